@@ -4,21 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { runScenario } from '../src/experiment/application';
-import type { RunRecord } from '../src/history/run';
 import { Expectations } from '../src/analysis/checks/expectations';
 import type { Verdict } from '../src/history/verdict';
-import { describeFault } from '../src/analysis/explain/format/describe-fault';
-import { formatTime } from '../src/common/time-format';
-import type { ResolvedFault } from '../src/scenario/model/fault-plan';
-import { nodeName } from '../src/node/base/address';
 import type { Scenario } from '../src/scenario/model/scenario';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { anomaliesIn, type Anomaly } from './anomaly-files';
 import { RunDiagram } from './run-diagram';
 
 const SEED = '1';
-/** Fault steps that are listed above a diagram. The diagram itself shows crashes and restarts. */
-const LISTED_ACTIONS = ['link', 'partition', 'clock'];
 
 const INTRODUCTION = `# Anomalies
 
@@ -27,24 +20,23 @@ scenarios that differ in one setting. The \`.fault.yaml\` scenario fails its che
 and the \`.cure.yaml\` scenario passes:
 
 \`\`\`sh
-./Application explain testcases/anomalies/S01-stale-read.fault.yaml --check acknowledgedWritesSurvive
+./Application explain testcases/anomalies/S01-stale-read.fault.yaml
 ./Application run testcases/anomalies/S01-stale-read.cure.yaml --seeds 100
 \`\`\`
 
-\`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram shows the events for
-one key. If the key is written more than once, the diagram omits the initial write of the value \`v0\`.
-Similar events within 20 ms share a row.
+\`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram follows one key, whose initial value is
+\`v0\`. Similar events within 20 ms share a row. The scenario files have the exact faults.
 
 | Mark | Meaning |
 | --- | --- |
-| \`update v1\`, \`read\` | The node starts to coordinate an operation |
-| \`=ok v1\`, \`=unknown\` | The result returned to the client |
-| \`has v1\` | The value that the replica stores after handling a request |
+| \`update v1\`, \`=ok v1\` | The node starts to coordinate a write, or returns its outcome |
+| \`read v1\` | The node returns the result of a read |
+| \`has v1\` | The replica's value after a request |
 | \`copy v1\`, \`hint v1\` | The node stores a value copied from another replica, or a hint for another replica |
 | \`cache v1\`, \`hit v1\` | The client caches a value, or returns it from its cache |
 | \`ring 2\` | The node switches to version (epoch) 2 of the ring |
-| \`/3\`, \`!3\` | A message to n3 is blocked (\`/3\`) or dropped (\`!3\`) |
-| \`..\` | The node has more events at this time than the diagram shows |
+| \`/3\`, \`!3\` | A message to n3 is blocked or dropped |
+| \`..\` | Further events are omitted |
 `;
 
 /** Returns the Markdown text of the anomalies guide. */
@@ -54,8 +46,8 @@ export function anomalyDocs(anomalies: readonly Anomaly[]): string {
 
 function formatSection({ name, fault, cure }: Anomaly): string {
   const scenario = parseScenario(fault);
-  const { run, verdict } = runAndCheck(scenario);
-  if (verdict.verdict !== 'fail' || runAndCheck(parseScenario(cure)).verdict.verdict !== 'pass') {
+  const verdict = runAndCheck(scenario);
+  if (verdict.verdict !== 'fail' || runAndCheck(parseScenario(cure)).verdict !== 'pass') {
     throw new Error(`${name}: the fault scenario must fail and the cure scenario must pass`);
   }
   const diagram = new RunDiagram(verdict.evidence, scenario.tickMicros);
@@ -72,7 +64,6 @@ function formatSection({ name, fault, cure }: Anomaly): string {
     `\`testcases/anomalies/${name}.fault.yaml\` fails \`${verdict.check}\`:`,
     '',
     '```text',
-    ...listFaults(run, scenario.tickMicros),
     ...(diagram.lines() ?? verdict.reason.replace(/(\\u0000){2,}/, '$1...').split('; ', 1)),
     '```',
     '',
@@ -83,34 +74,14 @@ function formatSection({ name, fault, cure }: Anomaly): string {
 }
 
 /** Runs a scenario and returns the result of its first check. */
-function runAndCheck(scenario: Scenario): { run: RunRecord; verdict: Verdict } {
+function runAndCheck(scenario: Scenario): Verdict {
   const expectations = new Expectations(scenario);
   const run = runScenario(scenario, SEED, expectations.sinks);
-  return { run, verdict: expectations.finish(run)[0]!.verdict };
+  return expectations.finish(run)[0]!.verdict;
 }
 
 function parseScenario(text: string): Scenario {
   return readYaml('anomaly.yaml', new TextEncoder().encode(text)).scenarioFor(SEED);
-}
-
-/** Lists the network, clock and ring steps of a run, followed by a blank line. */
-function listFaults({ plan: { faults } }: RunRecord, tickMicros: number | undefined): string[] {
-  const lines = faults.flatMap((step) => {
-    const description = LISTED_ACTIONS.some((action) => action in step)
-      ? describeFault(step, tickMicros)
-      : describeRingChange(step);
-    if (description === '') return [];
-    const heal = faults.find((other) => 'heal' in other && other.heal === step.id);
-    const end = heal === undefined ? '' : ` to ${formatTime(heal.at, tickMicros)}`;
-    return [`${formatTime(step.at, tickMicros)}${end}: ${description}`];
-  });
-  return lines.length === 0 ? [] : [...lines, ''];
-}
-
-function describeRingChange(step: ResolvedFault): string {
-  if (!('addOwner' in step)) return '';
-  const replacing = step.replaces === undefined ? '' : `, replacing ${nodeName(step.replaces)}`;
-  return `${nodeName(step.addOwner)} starts to join the ring${replacing}`;
 }
 
 /** Returns the lines of a scenario's opening comment, without the schema directive. */

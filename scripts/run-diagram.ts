@@ -37,12 +37,12 @@ interface PendingMark {
   readonly node: string;
   readonly key: string | undefined;
   readonly request: string | undefined;
-  readonly operation: OperationName | undefined;
   readonly weight: Weight;
   readonly text: () => string;
 }
 
 interface WrittenValue {
+  readonly request: string;
   readonly key: string;
   readonly value: string;
   readonly version: Version;
@@ -67,8 +67,6 @@ const NODE_LABELS: Readonly<Record<string, (data: EventData) => string>> = {
   storageDamaged: () => 'damaged',
   snapshotBegun: () => 'snapshot',
 };
-/** Message types whose loss is drawn. */
-const DRAWN_MESSAGE_TYPES = ['replicaRequest', 'replicaReply'];
 
 /** The longest time that one row can span. */
 const ROW_TICKS = 20;
@@ -124,17 +122,19 @@ export class RunDiagram implements EventSink {
     const [failedKey] = points.flatMap(({ key }) => key ?? []);
     if (failedKey === undefined) return undefined;
     const end = Math.max(...points.map(({ time }) => time));
-    const isOverwritten = this.written.filter(({ key }) => key === failedKey).length > 1;
+    const [first, second] = this.written.filter(({ key }) => key === failedKey);
+    const setup = second !== undefined && first?.value === 'v0' ? first.request : undefined;
     const marks = this.marks
       .filter(({ time, key }) => time <= end && (key === undefined || key === failedKey))
       .map((mark) => {
-        const isSetup = isOverwritten && mark.operation === 'create';
+        const isSetup = setup !== undefined && mark.request === setup;
         const weight: Weight = isEvidence(mark, points) ? 4 : isSetup ? 1 : mark.weight;
         return { ...mark, text: mark.text(), weight };
       })
       .filter(({ weight }) => weight > 1);
+    const replicas = this.marks.filter(({ request }) => setup !== undefined && request === setup);
     const [header = '', ...rows] = renderDiagram({
-      nodes: [...new Set(marks.map(({ node }) => node))],
+      nodes: [...new Set([...marks, ...replicas].map(({ node }) => node))],
       marks: shareRows(marks),
       stateAt: (node, time) => this.lifecycles.stateOf(parseAddress(node)!, time),
       tickMicros: this.tickMicros,
@@ -150,19 +150,24 @@ export class RunDiagram implements EventSink {
     const isRead = operation === 'read';
     const isWrite = !isRead && operation !== 'delete';
     if (event.kind === 'invoked') {
+      if (isRead) return;
       this.addMark(event, weight, () => (isWrite ? `${operation} ${value}` : operation), data);
     } else if (event.kind === 'served') {
+      // Earlier rows already show the value that a read finds.
+      if (isRead && outcome === 'ok') return;
       const has = () => `has ${this.nameOf(version, value)}`;
       this.addMark(event, weight, isRead || outcome === 'ok' ? has : () => 'rejects', data);
+    } else if (isRead) {
+      this.addMark(event, weight, () => `read ${outcome === 'ok' ? value : 'fails'}`, data);
     } else {
-      if (!isRead) this.recordWrite(data, isWrite ? value : 'deleted');
+      this.recordWrite(data, isWrite ? value : 'deleted');
       const hasValue = outcome === 'ok' && operation !== 'delete';
       this.addMark(event, weight, () => `=${outcome}${hasValue ? ` ${value}` : ''}`, data);
     }
   }
 
   private onDropped(event: EventView<'dropped'>): void {
-    if (!DRAWN_MESSAGE_TYPES.includes(messageTypeOf(event))) return;
+    if (messageTypeOf(event) !== 'replicaRequest') return;
     const text = `${event.reason === 'cut' ? '/' : '!'}${event.to}`;
     this.addMark(event, 3, () => text);
   }
@@ -174,14 +179,13 @@ export class RunDiagram implements EventSink {
     data?: EventData,
   ): void {
     const request = data?.request === undefined ? undefined : `${data.client} ${data.request}`;
-    const { key, operation } = data ?? {};
-    this.marks.push({ id, time, node: nodeName(node), key, request, operation, weight, text });
+    this.marks.push({ id, time, node: nodeName(node), key: data?.key, request, weight, text });
   }
 
-  private recordWrite({ key, version }: EventData, value: string): void {
+  private recordWrite({ client, request, key, version }: EventData, value: string): void {
     const isKnown = this.written.some((known) => compareVersions(known.version, version) === 0);
     if (!isKnown && compareVersions(version, NO_VERSION) !== 0) {
-      this.written.push({ key, value, version });
+      this.written.push({ request: `${client} ${request}`, key, value, version });
     }
   }
 
@@ -206,7 +210,7 @@ function shareRows(marks: readonly DiagramMark[]): DiagramMark[] {
   const kindOf = ({ text }: DiagramMark) => text?.split(' ')[0];
   let row: DiagramMark[] = [];
   return marks.map((mark) => {
-    // A dropped reply stays next to the event that sent it.
+    // A dropped request stays next to the event that sent it.
     const isSameCell = row.some(({ node, time }) => node === mark.node && time === mark.time);
     const fits = (other: DiagramMark) =>
       other.node !== mark.node &&

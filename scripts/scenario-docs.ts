@@ -56,6 +56,8 @@ expect: # the run fails if a check does
 - **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
   independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
+- **Latencies** are a time, or a map with a \`distribution\`: \`constant\` (with \`delay\`), \`uniform\` (\`min\`, \`max\`),
+  \`exponential\` (\`floor\`, \`mean\`) or \`tail\` (like \`uniform\`, but a \`slowShare\` of the messages takes up to \`slow\`).
 - **Step ids** default to the action and trigger, as in \`crash at 12s\`; a second such step is \`crash at 12s (2)\`. Give
   duplicate steps an explicit \`id\`, so that reordering them does not change their random choices.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
@@ -66,7 +68,10 @@ expect: # the run fails if a check does
 
 Each scenario in \`testcases/twins/\` differs from its namesake in \`testcases/\` in one setting, so that a check fails.
 
-In the tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`. A \`time\` is at least one tick unless stated otherwise.
+In headings and tables, \`crash.wipe\` means the key \`wipe\` inside \`crash\`, and \`[]\` marks a list.
+A *time* can be zero, whereas a *duration* is at
+least one tick. A *count* is a nonnegative 32-bit integer. Booleans default to false unless stated otherwise.
+Keys marked † need \`preset: production\`.
 `;
 
 /** Title of the section that documents the node selectors shared by all actions. */
@@ -81,7 +86,14 @@ const TOP_LEVEL = 'Top level';
 const ENUM_MAX = 4;
 
 /** Maps whose keys are documented in another section. */
-const DOCUMENTED_ELSEWHERE = ['expectFailure[]', 'faults[].link.latency', 'expect[].sometimes'];
+const DOCUMENTED_ELSEWHERE = [
+  'expectFailure[]',
+  'network.latency',
+  'workload.announcements[]',
+  'cluster.starts',
+  'faults[].link.latency',
+  'expect[].sometimes',
+];
 
 /** Maps nested in these get their own section. All others are listed in their parent's table. */
 const SECTION_PARENTS = [TOP_LEVEL, 'cluster'];
@@ -90,6 +102,21 @@ const SECTION_PARENTS = [TOP_LEVEL, 'cluster'];
 const MEMBERSHIP = 'cluster.membership';
 const MEMBERSHIP_KEYS = ['protocol', 'preset', 'introducers'];
 const MEMBERSHIP_LINK = 'See [Membership protocols](membership.md) for the protocol parameters.\n';
+
+/** Checks and operation shares all take the same type of value, so their tables omit it. */
+const CHECKS = 'expect[]';
+const CHECK_OPTIONS = 'Some checks take options, as in `viewsAgree: { within: 10s }`:\n';
+const MIX = 'workload.mix';
+const NEEDS_PRESET = ' Needs `preset: production`.';
+
+/** The terms that the introduction defines for common ranges. */
+const RANGE_NAMES: Readonly<Record<string, string>> = {
+  'time, at least 1 tick': 'duration',
+  'time, 0 or more': 'time',
+  'rate, positive': 'rate',
+  '0% to 100%': 'percentage',
+  '0 to 2147483647': 'count',
+};
 
 type Row = readonly [key: string, description: string, value: string, defaultValue: string];
 
@@ -106,7 +133,10 @@ export function scenarioDocs(schema: Schema): string {
         );
   const rowsOf = (path: string, map: Schema, prefix = ''): Row[] =>
     keysOf(path, map).flatMap((key) => {
-      const child = SECTION_PARENTS.includes(path) ? undefined : childOf(path, map, key);
+      const child = childOf(path, map, key);
+      if (child && hasSection(path, child.path)) {
+        return isOnlyMap(child.field) ? [] : [keyRow(map, key)];
+      }
       const nested = child ? rowsOf(child.path, child.map, `${prefix}${child.segment}.`) : [];
       return [keyRow(map, key, prefix), ...nested];
     });
@@ -117,13 +147,19 @@ export function scenarioDocs(schema: Schema): string {
       if (isAnomaly) anomalies.push([`\`${path}.${key.slice(1)}`, ...cells]);
       return !isAnomaly;
     });
-  const sectionsOf = (path: string, map: Schema): string[] => [
+  const sectionsOf = (path: string, map: Schema, intro: readonly string[] = []): string[] => [
     `## ${path}\n`,
+    ...intro,
     ...(path === MEMBERSHIP ? [MEMBERSHIP_LINK] : []),
-    tableOf(ordinaryRowsOf(path, map)),
-    ...(SECTION_PARENTS.includes(path) ? keysOf(path, map) : []).flatMap((key) => {
+    ...tablesOf(path, ordinaryRowsOf(path, map)),
+    ...keysOf(path, map).flatMap((key) => {
       const child = childOf(path, map, key);
-      return child ? sectionsOf(child.path, child.map) : [];
+      if (!child || !hasSection(path, child.path)) return [];
+      return sectionsOf(
+        child.path,
+        child.map,
+        isOnlyMap(child.field) ? [introOf(child.field)] : [],
+      );
     }),
   ];
   return [
@@ -136,17 +172,30 @@ export function scenarioDocs(schema: Schema): string {
   ].join('\n');
 }
 
+function hasSection(parent: string, path: string): boolean {
+  return SECTION_PARENTS.includes(parent) || path === MIX;
+}
+
+/** Such a key has no shorthand form, so its section can replace its row. */
+function isOnlyMap(field: Schema): boolean {
+  return itemOf(field).properties !== undefined;
+}
+
+function introOf({ 'x-is': description = '', 'x-default': value }: Schema): string {
+  return value === undefined ? `${description}\n` : `${description} Default: ${value}.\n`;
+}
+
 /** Returns the map nested under a key, unless there is none or another section documents it. */
 function childOf(
   parent: string,
   { properties }: Schema,
   key: string,
-): { path: string; segment: string; map: Schema } | undefined {
+): { path: string; segment: string; field: Schema; map: Schema } | undefined {
   const field = properties![key]!;
   const map = mapIn(itemOf(field));
   const segment = field.type === 'array' ? `${key}[]` : key;
   const path = parent === TOP_LEVEL ? segment : `${parent}.${segment}`;
-  return map && !DOCUMENTED_ELSEWHERE.includes(path) ? { path, segment, map } : undefined;
+  return map && !DOCUMENTED_ELSEWHERE.includes(path) ? { path, segment, field, map } : undefined;
 }
 
 function selectsNodes(schema: Schema): boolean {
@@ -166,19 +215,52 @@ function mapIn(schema: Schema): Schema | undefined {
 function keyRow({ properties, required = [] }: Schema, key: string, prefix = ''): Row {
   const field = properties![key]!;
   const defaultValue = field['x-default'] ?? (required.includes(key) ? 'required' : '');
-  return [`\`${prefix}${key}\``, field['x-is'] ?? '', valueOf(field), defaultValue];
+  const description = field['x-is'] ?? '';
+  return [
+    `\`${prefix}${key}\`${description.includes(NEEDS_PRESET) ? '†' : ''}`,
+    description.replace(NEEDS_PRESET, ''),
+    valueOf(field),
+    defaultValue === 'false' ? '' : defaultValue,
+  ];
+}
+
+function tablesOf(path: string, rows: readonly Row[]): string[] {
+  const descriptionsOf = (some: readonly Row[]) =>
+    formatTable(
+      ['Key', 'Description'],
+      some.map((cells) => cells.slice(0, 2)),
+    );
+  if (path === MIX) return [descriptionsOf(rows)];
+  if (path !== CHECKS) return [tableOf(rows)];
+  const options = rows.filter(([key]) => key.includes('.'));
+  const checks = rows.filter((cells) => !options.includes(cells));
+  return [descriptionsOf(checks), CHECK_OPTIONS, tableOf(options)];
+}
+
+/** Gives the defaults their own column only if most keys have one. */
+function tableOf(rows: readonly Row[]): string {
+  const isDefault = (text: string) => text !== '' && text !== 'required';
+  if (2 * rows.filter(([, , , text]) => isDefault(text)).length > rows.length) {
+    return formatTable(['Key', 'Description', 'Value', 'Default'], rows);
+  }
+  return formatTable(
+    ['Key', 'Description', 'Value'],
+    rows.map(([key, description, value, text]) => {
+      const note = isDefault(text) ? `default: ${text}` : text;
+      return [key, description, note === '' ? value : `${value}; ${note}`];
+    }),
+  );
 }
 
 /** Keys that are documented identically share the row of the first one. */
-function tableOf(rows: readonly Row[]): string {
+function formatTable(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const keysByText = new Map<string, string[]>();
-  for (const [key, ...cells] of rows) {
+  for (const [key = '', ...cells] of rows) {
     const text = cells.join(' | ');
     keysByText.set(text, [...(keysByText.get(text) ?? []), key]);
   }
-  const head = row(['Key', 'Description', 'Value', 'Default']);
   const body = [...keysByText].map(([text, keys]) => row([keys.join(', '), text]));
-  return [head, '|---|---|---|---|', ...body, ''].join('\n');
+  return [row(head), `|${'---|'.repeat(head.length)}`, ...body, ''].join('\n');
 }
 
 function row(cells: readonly string[]): string {
@@ -194,12 +276,11 @@ function valueOf(schema: Schema): string {
   if (schema.items !== undefined) return `list (${valueOf(schema.items)})`;
   if (schema.type === 'object') return 'map';
   if (schema.type === 'boolean') return 'boolean';
-  const range = schema['x-range'];
   const unit = schema['x-unit'];
-  if (unit === 'node' || (unit === 'time' && range === 'at least 1 tick')) return unit;
-  if (unit === undefined && range === undefined) return 'string';
-  if (unit === undefined) return range!;
-  return range === undefined || unit === '%' ? (range ?? unit) : `${unit}, ${range}`;
+  if (unit === 'node') return unit;
+  const parts = [unit === '%' ? undefined : unit, schema['x-range']];
+  const text = parts.filter((part) => part !== undefined).join(', ');
+  return text === '' ? 'string' : (RANGE_NAMES[text] ?? text);
 }
 
 if (require.main === module) {

@@ -40,10 +40,8 @@ export function withTypes(document: string, root: string): string {
     (_, begin: string, name: string, file: string, end: string) => {
       const types = typesIn(file);
       if (!types.has(name)) throw new Error(`${file} does not declare ${name}`);
-      const rows = fieldsOf(name, types).map((field) => {
-        return [`\`${field.name}\``, `\`${field.type}\``, field.description];
-      });
-      return `${begin}\n${table([['Field', 'Type', 'Description'], ...rows])}\n${end}`;
+      const rows = fieldsOf(name, types).map((field) => [`\`${field.name}\``, field.description]);
+      return `${begin}\n${table([['Field', 'Description'], ...rows])}\n${end}`;
     },
   );
   return fields.replace(EVENTS, (_, begin: string, end: string) => {
@@ -72,7 +70,9 @@ function eventRows(types: ReadonlyMap<string, Declared>): string[][] {
     const others = fields
       .filter((field) => field.name !== 'kind')
       .map((field) => `\`${field.name}\``);
-    return [[level, kinds.map((kind) => `\`${kind}\``).join(', '), docOf(type), others.join(', ')]];
+    return [
+      [level, kinds.map((kind) => `\`${kind}\``).join(', '), summaryOf(type), others.join(', ')],
+    ];
   });
 }
 
@@ -117,6 +117,11 @@ function isPublic(parameter: ts.ParameterDeclaration): boolean {
 
 function isPrivate(node: ts.Declaration): boolean {
   return (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Private) !== 0;
+}
+
+/** Returns the first sentence of the docstring. The others describe fields, like the API reference. */
+function summaryOf(node: ts.Node): string {
+  return docOf(node).replace(/\. .*/, '.').replace(' (production preset only).', '.†');
 }
 
 /** Returns the docstring on a single line. */

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S03-failed-write-surfaces.fault.yaml.
-# With blocking read repair, the first read that finds the new value copies the value to a write
-# quorum before returning.
+# The first read that finds the new value copies it to a write quorum.
 name: read repair completes a timed-out write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, readRepair: blocking } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S04-clock-ahead.fault.yaml.
-# A hybrid logical clock never falls behind a timestamp that the node has received, so the later
-# write gets the higher timestamp.
+# A hybrid clock never falls behind a timestamp that it has seen, so the later write wins.
 name: a hybrid clock tolerates clock skew
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, clock: hybrid } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S05-tie.fault.yaml.
-# Every replica breaks a timestamp tie by comparing the writers' IDs, so all replicas keep the same
-# write.
+# All replicas break the tie by writer ID, and keep the same write.
 name: replicas break timestamp ties consistently
 duration: 90s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, ties: actor } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A replica misses a delete and stays down for longer than the tombstone grace period and the hint
-# window. The other replicas purge the tombstone. When the stale replica restarts, the other
-# replicas copy the deleted value from it.
+# A replica misses a delete and stays down until the hint expires and the others purge the
+# tombstone. They then copy the deleted value from it.
 name: a deleted value comes back
 duration: 50s
 cluster:

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S10-sloppy-quorum.fault.yaml.
-# Hints no longer count toward the write quorum, as with Riak's PW setting, so the write is not
-# acknowledged.
+# As with Riak's PW setting, hints do not count, so the write is not acknowledged.
 name: a write needs a quorum of replicas
 duration: 60s
 cluster:

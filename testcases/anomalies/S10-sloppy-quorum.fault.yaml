@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A partition separates two replicas from the third. A write on the third replica's side reaches its
-# quorum by counting hints on fallback nodes. A read on the other side of the partition also reaches
-# its quorum, but misses the write.
+# During a partition, n3 reaches a write quorum by counting hints on n4 and n5. On the other side,
+# n1 and n2 form a read quorum without the write.
 name: sloppy quorums do not intersect
 duration: 60s
 cluster:

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S11-hint-counted.fault.yaml.
-# A write that reaches only one replica is no longer acknowledged, so the client knows that the
-# write may be lost.
+# A write that reaches only one replica is not acknowledged.
 name: a hint does not count toward the write quorum
 duration: 60s
 cluster:

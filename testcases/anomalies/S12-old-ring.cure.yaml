@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S12-old-ring.fault.yaml.
-# Replicas reject a request whose ring epoch differs from their own, so the write that uses the
-# outdated ring is not acknowledged.
+# Replicas reject the write, because its ring epoch differs from theirs.
 name: replicas reject a write with an outdated ring
 duration: 30s
 cluster:

@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S12-ring-changes-at-once.fault.yaml.
-# While n4 receives its data, reads use the old ring, and writes go to the replicas of both the old
-# and the new ring. The outgoing replica n3 and the incoming replica n4 count as one vote in the
-# write quorum, and only if both acknowledge the write.
+# While n4 receives its data, writes go to both rings. n3 and n4 count as one vote, and only if both
+# acknowledge.
 name: quorums intersect during a ring change
 duration: 30s
 cluster:

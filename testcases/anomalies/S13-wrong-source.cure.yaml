@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S13-wrong-source.fault.yaml.
-# n4 streams its data from n3, the replica that it replaces, and so receives every write that n3
-# acknowledged.
+# n4 streams from n3, and so receives every write that n3 acknowledged.
 name: a new replica streams from the replica it replaces
 duration: 30s
 cluster:

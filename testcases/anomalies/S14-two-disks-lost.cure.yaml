@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S14-two-disks-lost.fault.yaml.
-# A write needs all three replicas, so the client gets an unknown outcome instead of an
-# acknowledgment.
+# The write needs all three replicas, so it is not acknowledged.
 name: writes to all replicas survive two lost disks
 duration: 40s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 3 } }

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Each node truncates its WAL before it writes the snapshot that replaces the WAL. All nodes crash
-# after the truncation but before the snapshot is durable, and restart with no data.
+# All nodes crash after truncating the WAL but before its snapshot is durable, and restart with no
+# data.
 name: the WAL is truncated before the snapshot is durable
 duration: 60s
 cluster:

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S18-undead-node.fault.yaml.
-# The node persists its boot count and uses the count to choose a higher incarnation number after
-# each restart.
+# A persistent boot count gives each restart a higher incarnation.
 name: a restarted node rejoins with a higher incarnation
 duration: 3min
 cluster: { nodes: 5, membership: { protocol: heartbeat, incarnations: kept } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A node that was removed from the cluster restarts with its incarnation number reset to 0. The
-# other nodes have already marked that incarnation as removed, so they ignore the node's heartbeats
-# indefinitely.
+# A removed node restarts with incarnation 0. Its peers have marked that incarnation as removed, so
+# they ignore its heartbeats.
 name: a restarted node cannot rejoin
 duration: 3min
 cluster: { nodes: 5, membership: { protocol: heartbeat, incarnations: forgotten } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S19-permanent-split.fault.yaml.
-# Nodes periodically probe removed members, so the two clusters merge as soon as a probe gets a
-# response.
+# Nodes periodically probe removed members, so the clusters merge.
 name: a split cluster merges again
 duration: 10min
 cluster: { nodes: 6, membership: { protocol: swim, heal: true } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A partition lasts until the nodes on each side have removed the other side's nodes from their
-# membership views. Nodes never contact removed members, so two separate clusters remain after the
-# network heals.
+# A partition lasts until each side has removed the other. Nodes never contact removed members, so
+# two clusters remain after it heals.
 name: a partition splits the cluster permanently
 duration: 10min
 cluster: { nodes: 6, membership: { protocol: swim, heal: false } }

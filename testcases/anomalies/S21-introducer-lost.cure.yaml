@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S21-introducer-lost.fault.yaml.
-# The two introducers start separate clusters, which merge when the initial partition heals. Nodes
-# that start after the crash join through the surviving introducer.
+# The two introducers' clusters merge, and later nodes join through the survivor.
 name: one of two introducers fails
 duration: 10min
 cluster: { nodes: 6, later: [n5, n6], membership: { protocol: swim, introducers: [n1, n2] } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S24-token-collision.fault.yaml.
-# A contested token goes to the node with the lower address, so nodes with the same membership view
-# compute the same ring.
+# Every node gives the token to the lower address.
 name: a token collision is resolved by address
 duration: 40s
 cluster:

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# n8 and n34 hash to the same token. Each node gives the token to whichever member it discovered
-# first, so n8 and n34 each claim the token for themselves. The two nodes have the same membership
-# view but compute different rings.
+# n8 and n34 hash to the same token. Each gives it to the member that it discovered first, itself,
+# so equal views produce different rings.
 name: two nodes claim the same token
 duration: 40s
 cluster:

@@ -40,7 +40,7 @@ export const heartbeat: MembershipProtocol<HeartbeatOptions> = {
       inCourse: 5,
     },
     fanOut: {
-      what: 'How many members a node gossips to in each round. `auto` uses the smallest number that makes it unlikely for a live member to be removed, and `all` sends to every member.',
+      what: 'Members to gossip to in each round. `auto` uses the fewest that make false removals unlikely.',
       kind: 'word',
       words: ['auto', 'all'],
       default: 'auto',

@@ -35,7 +35,7 @@ export const phi: MembershipProtocol<PhiOptions> = {
       default: 'exponential',
     },
     threshold: {
-      what: 'Suspicion level (phi) at which a member is suspected of having failed.',
+      what: 'Suspicion level (phi) at which a member is suspected.',
       kind: 'number',
       min: 0.1,
       max: THRESHOLD_MAX,

@@ -31,7 +31,7 @@ export const app = map(
       'Nonzero exit codes that do not fail `appsPass`. An uncaught error still fails it.',
       count('An exit code.', { min: 1, max: 255 }),
     ),
-    at: moment('Time at which the processes start.', {
+    at: moment('Start time.', {
       implicitDefault: 'when the cluster is ready',
     }),
     mustFinish: flag(

@@ -225,7 +225,7 @@ export const CHECKS = {
   availability: withTimeWindow(
     check(
       'store',
-      'The share of completed operations that succeed is at least `atLeast`. "Not found" and "already exists" count as successes. A full disk, an unreachable quorum and a timeout count as failures.',
+      'Enough of the completed operations succeed. "Not found" and "already exists" count as successes.',
       { atLeast: share('Minimum success rate.') },
       {
         from: moment('Ignore operations that start before this time.', {
@@ -240,24 +240,21 @@ export const CHECKS = {
     ),
   ),
   messageLoad: check('sums', 'Limits the average message rate per node.', {
-    atMost: rate('Maximum average message rate per node.'),
+    atMost: rate('Maximum rate.'),
   }),
   detectionTime: check(
     'sums',
     'Limits the time to detect a crashed node.',
     {},
     {
-      first: duration('Maximum time from a crash until the first node detects the crash.', {
+      first: duration('Limit for the first node.', {
         min: 0,
         field: 'firstTicks',
       }),
-      all: duration(
-        'Maximum time from a crash until every node that stayed up has detected the crash.',
-        {
-          min: 0,
-          field: 'allTicks',
-        },
-      ),
+      all: duration('Limit for all nodes that stayed up.', {
+        min: 0,
+        field: 'allTicks',
+      }),
       of: word('The event that counts as detection.', ['removal', 'suspicion'], {
         implicitDefault: 'removal',
       }),
@@ -268,14 +265,14 @@ export const CHECKS = {
     'sums',
     'Limits how long the removal of a failed node takes to spread.',
     {
-      atMost: duration(
-        'Maximum time between the first and the last node removing the failed node.',
-        { min: 0, field: 'atMostTicks' },
-      ),
+      atMost: duration('Maximum time from the first removal to the last.', {
+        min: 0,
+        field: 'atMostTicks',
+      }),
     },
   ),
   falseSuspicions: check('sums', 'Limits how often live nodes are suspected.', {
-    atMost: count('Maximum number of times that live nodes may be suspected.'),
+    atMost: count('Number of suspicions to tolerate.'),
   }),
   outcome: check(
     'store',
@@ -286,7 +283,7 @@ export const CHECKS = {
   invariants: check('sums', 'The invariants of a custom store always hold.'),
   appsPass: check(
     'sums',
-    'No app violates an assertion of `ringsim/check`, throws an uncaught error, logs a `TypeError`, `ReferenceError` or `AssertionError`, has a call that never settles, or exits with a nonzero code that is not allowed, and those with `mustFinish` exit. A scenario with `apps` gets this check automatically.',
+    'No app violates an assertion, fails with an error, or has a call that never settles, and those with `mustFinish` exit. Added automatically.',
   ),
   sometimes: check(
     'sums',
@@ -294,7 +291,7 @@ export const CHECKS = {
     { event },
     {
       node: node('Match only events that occur on this node.'),
-      member: node('Match only events whose `member` is this node, such as its removal by a peer.'),
+      member: node('Match only events about this member.'),
       key: text('Match only events about this key.'),
     },
   ),

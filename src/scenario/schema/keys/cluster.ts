@@ -27,7 +27,7 @@ const commonKeys = {
     { builderDefault: 'joining' },
   ),
   starts: map(
-    'Rate at which the initial nodes start, in order from n1.',
+    'Rate at which the initial nodes start, in order from n1, as in `{ nodes: 2, in: 1s }`.',
     {
       nodes: count('Number of nodes to start in each interval.', { min: 1, max: NODES_MAX }),
       in: duration('Length of the interval.', {
@@ -43,7 +43,7 @@ const commonKeys = {
   ),
   ring,
   coordinator: word(
-    'Which host coordinates an operation: the node that the client contacts (`node`), the client itself (`client`), or one shared server outside the cluster (`server`).',
+    'Host that coordinates an operation. `server` is one shared host outside the cluster.',
     ['node', 'client', 'server'],
     { implicitDefault: 'node' },
   ),
@@ -57,7 +57,7 @@ const commonKeys = {
 export const CLUSTER_KEYS = ['nodes', 'membership', ...Object.keys(commonKeys)];
 
 /** The keys that do not depend on the available membership protocols. */
-export const cluster = map('Nodes and their settings.', {}, commonKeys);
+export const cluster = map('Nodes and their settings (required).', {}, commonKeys);
 
 /** Returns the complete `cluster` section, whose `membership` key accepts the given protocols. */
 export function clusterWith(protocols: Protocols) {

@@ -33,7 +33,7 @@ const DRIFT_PPM_MAX = 900_000;
 const BURST_MAX = 100_000;
 
 const faultDuration = duration('Duration of the fault.');
-const wipe = flag("Erase each node's disk before starting the node.");
+const wipe = flag('Erase the disk first.');
 const changedOwner = node('Node that joins or leaves the ring.');
 const by = node('Node that receives the request.', {
   implicitDefault: 'the lowest-numbered live owner',
@@ -43,7 +43,7 @@ const ifOutdated = flag('Use a backup only if every other node can detect that i
 export const FAULTS = {
   crash: nodeFault(target('Crashes nodes.'), {
     restartAfter: duration('Delay before the nodes restart.'),
-    wipe: flag("Erase each node's disk before restarting the node."),
+    wipe: flag('Erase the disk first.'),
     unsynced: word(
       'Power failure: files lose their unsynced data (`lost`) or keep a random prefix of it (`torn`). By default, that data survives.',
       ['lost', 'torn'],
@@ -62,7 +62,7 @@ export const FAULTS = {
     nodeTarget(
       'Stops nodes as SIGTERM stops `serve`; they remain members. Needs `preset: production`.',
     ),
-    { restartAfter: duration('Delay between the exit of a node and its restart.') },
+    { restartAfter: duration('Delay before the nodes restart.') },
   ),
   pause: nodeFault(
     target(
@@ -72,7 +72,7 @@ export const FAULTS = {
   ),
   resume: nodeFault(
     target(
-      'Resumes paused nodes. To end only one of several overlapping pauses, give this step the id `ID resume`, where `ID` is the id of the `pause` step.',
+      'Resumes paused nodes. With the id `ID resume`, it ends only the pause with the id `ID`.',
     ),
   ),
   partition: keyedFault(
@@ -103,7 +103,7 @@ export const FAULTS = {
       from: target('Change only links from these nodes.', { implicitDefault: 'all' }),
       to: target('Change only links to these nodes.', { implicitDefault: 'all' }),
       messages: list(
-        'Apply the change only to these message kinds, such as `[ping, ack]`.',
+        'Change only these message kinds, such as `[ping, ack]`.',
         text('A message kind.'),
         {
           implicitDefault: 'all',
@@ -117,16 +117,13 @@ export const FAULTS = {
     map(
       'Drops one message.',
       {
-        from: host('Sender of the message to drop.'),
-        to: host('Receiver of the message to drop.'),
+        from: host('Sender of the message.'),
+        to: host('Receiver of the message.'),
       },
       {
-        order: count(
-          'Which message to drop if `from` sends several to `to` in the same tick, counting from 0.',
-          {
-            default: 0,
-          },
-        ),
+        order: count('Index of the message on its link within the tick.', {
+          default: 0,
+        }),
       },
     ),
     { at: 'the time when the message is sent' },
@@ -134,19 +131,13 @@ export const FAULTS = {
   clock: nodeFault(
     target('Skews the clocks of nodes.'),
     {
-      drift: partsPerMillion(
-        'Clock drift in parts per million. A negative value makes the clock run slow.',
-        {
-          most: DRIFT_PPM_MAX,
-          field: 'driftPpm',
-        },
-      ),
-      step: shift(
-        'Amount by which the wall clock jumps forward, or backward if negative. Timers are unaffected.',
-        {
-          field: 'stepTicks',
-        },
-      ),
+      drift: partsPerMillion('Clock drift; negative is slow.', {
+        most: DRIFT_PPM_MAX,
+        field: 'driftPpm',
+      }),
+      step: shift('Jump of the wall clock. Timers are unaffected.', {
+        field: 'stepTicks',
+      }),
     },
     { changes: ['drift', 'step'] },
   ),
@@ -155,9 +146,7 @@ export const FAULTS = {
     'node',
     changedOwner,
     {
-      replaces: node(
-        'Existing owner to replace, which may be up or down. The new node takes over its tokens, so only the new node receives data.',
-      ),
+      replaces: node('Owner, up or down, whose tokens the new node takes over.'),
       by,
     },
   ),
@@ -179,10 +168,10 @@ export const FAULTS = {
         min: 0,
         field: 'slowSyncTicks',
       }),
-      stall: duration(
-        'Extra latency of each write to the table of `lsm` storage, as when compaction falls behind. `0s` ends it.',
-        { min: 0, field: 'stallTicks' },
-      ),
+      stall: duration('Extra latency of each write to the `lsm` table. `0s` ends it.', {
+        min: 0,
+        field: 'stallTicks',
+      }),
       fails: list(
         'Operations that fail, until a step sets `[]`. A failed write stores part of its data, and any failure makes the node exit.',
         word('A disk operation.', DISK_ERRORS),
@@ -194,7 +183,7 @@ export const FAULTS = {
         FILES,
       ),
       bytes: pair(
-        'Range of byte offsets, `[first, last]`, in which `rot` flips a bit. The default is the whole file.',
+        'Limits `rot` to the byte offsets `[first, last]`.',
         count('A byte offset in the file.'),
         'offsets',
       ),
@@ -251,7 +240,7 @@ export const FAULTS = {
     },
   ),
   interrupt: keyedFault(
-    'Waits for the next matching call of an app, and injects a fault into its process at that call.',
+    'Injects a fault into an app at its next matching call.',
     'with',
     word(
       'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`).',

@@ -22,8 +22,8 @@ export const network = map(
         'Message loss, optionally limited to a time window.',
         { probability: share('Probability that a message is lost.') },
         {
-          from: moment('Time at which message loss starts.', { default: '0s', field: 'firstTick' }),
-          to: end('Time at which message loss ends, inclusive.', { field: 'lastTick' }),
+          from: moment('Start of the window.', { default: '0s', field: 'firstTick' }),
+          to: end('End of the window, inclusive.', { field: 'lastTick' }),
         },
         { implicitDefault: '0%' },
       ),

@@ -14,7 +14,7 @@ export const lines = list('Lines to print when this step runs.', text('A line to
 export const operation = map(
   'A scripted operation.',
   {
-    at: moment('Time at which the operation starts.'),
+    at: moment('Start time.'),
     operation: word(
       '`create` fails if the key exists, but is not a lock. `read`, `update` and `delete` fail if it does not. `put` creates or updates. `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.',
       ALL_OPERATIONS,
@@ -26,7 +26,7 @@ export const operation = map(
       'Value to store, at most 1 MiB. For `read` and `delete`, the value is logged but not checked. For `increment`, it is the integer to add.',
       { default: '' },
     ),
-    expected: text('Value that the key must have for a `compareAndSet` to succeed.', {
+    expected: text('Value that the key must have.', {
       implicitDefault: 'required for `compareAndSet`',
     }),
     coordinator: node('Node that receives the request.', { implicitDefault: 'a random live node' }),
@@ -40,7 +40,7 @@ export const operation = map(
       field: 'ttlTicks',
     }),
     basedOn: text(
-      'Id of the read that this write is based on. With vector clocks, the write replaces exactly the values that the read returned.',
+      'Id of the read that this write is based on. With vector clocks, the write replaces only its values.',
       { implicitDefault: 'the write replaces all older values' },
     ),
     id: text('Unique id of the operation.', { builderDefault: 'derived from the other keys' }),
@@ -75,7 +75,10 @@ const announcement = map(
   { at: moment('Time to print the lines.'), lines },
   {},
 );
-const announcementList = list('Lines to print during the run.', announcement);
+const announcementList = list(
+  'Lines to print during the run, as in `[{ at: 1s, lines: [hello] }]`.',
+  announcement,
+);
 
 export const announcements: typeof announcementList = {
   ...announcementList,

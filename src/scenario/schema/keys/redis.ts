@@ -9,7 +9,7 @@ export const redis = map(
   {
     scripting: flag('Whether nodes run Lua scripts.', { implicitDefault: true }),
     multiKeyTransactions: flag(
-      'Whether a transaction may have several keys. It is then atomic for each key, but not as a whole.',
+      'Allow transactions on several keys, which are atomic only per key.',
     ),
   },
 );

@@ -105,15 +105,14 @@ const settings = map(
     hints: orNone('window', hints),
     antiEntropy: orNone('kind', antiEntropy),
     clock: word(
-      'Clock for versions. With `wall` and `hybrid`, the last write wins; a hybrid clock stays ahead of every version that it has seen. With `vector`, concurrent writes are kept as siblings.',
+      'Clock for versions. `vector` keeps concurrent writes as siblings; otherwise, the last write wins.',
       ['wall', 'hybrid', 'vector'],
       { implicitDefault: 'wall' },
     ),
     atomic: flag(
-      'Make every operation linearizable, and allow atomic operations, scripts and transactions. Needs `r` and `w` above half of `n`, `clock: hybrid`, and the `ring` settings of the production preset.',
+      'Make every operation linearizable, and allow atomic operations. Needs majority quorums, `clock: hybrid`, and the `ring` settings of the production preset.',
       {
-        implicitDefault:
-          'false, but with `serve` or the production preset, true if the other settings allow it',
+        implicitDefault: 'false; in production, true if possible',
       },
     ),
     maxSiblings: count('With `clock: vector`, the most siblings that a write may leave.', {
@@ -126,7 +125,7 @@ const settings = map(
       { implicitDefault: 'no limit', field: 'maxClockOffsetTicks' },
     ),
     clockGuard: flag(
-      'A node stops timestamping writes and expiring keys while its clock differs from the clocks of most ring owners by more than `maxClockOffset`.',
+      'A node stops timestamping writes and expiring keys while its clock skew exceeds `maxClockOffset`.',
       { implicitDefault: false },
     ),
     ties: word(
@@ -135,7 +134,7 @@ const settings = map(
       { implicitDefault: 'actor' },
     ),
     tombstoneGrace: duration(
-      'Minimum time to keep tombstones and expired values, measured from when they were written. `serve` and the production preset derive their default from the other settings, normally 90s.',
+      'Minimum time to keep tombstones and expired values, from when they were written. In production, the default is normally 90s.',
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     maxMemory: {

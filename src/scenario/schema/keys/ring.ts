@@ -12,7 +12,7 @@ const settings = withShorthand(
   word('How the nodes that own the ring are chosen.', POLICIES),
   'policy',
   map(
-    'How keys are assigned to nodes: a `policy`, or a map of ring settings.',
+    'How keys are assigned to nodes.',
     {},
     {
       preset: word(

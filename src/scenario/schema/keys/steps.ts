@@ -36,7 +36,7 @@ export const event = map(
   { event: locatedText('Event kind, such as `removed`, `crashed` or an event of a custom store.') },
   {
     node: node('Match only events that occur on this node.'),
-    member: node('Match only events whose `member` is this node, such as its removal by a peer.'),
+    member: node('Match only events about this member.'),
     key: text('Match only events about this key.'),
     messages: list('Match only `sent` events of these message kinds.', text('A message kind.')),
   },

@@ -18,12 +18,9 @@ const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
 
 /** The mutually exclusive selector keys. */
 const SELECTORS = {
-  nodes: withDescription(nodes, 'Selects specific nodes, such as `n3` or `[n1, n2]`.'),
+  nodes: withDescription(nodes, 'Selects specific nodes.'),
   random: count('Selects this many live nodes at random.', { min: 1, max: NODES_MAX }).schema,
-  replica: word(
-    'Selects the primary, secondary or tertiary live replica of the key given in `of`.',
-    REPLICA_RANKS,
-  ).schema,
+  replica: word('Selects one live replica of the key given in `of`.', REPLICA_RANKS).schema,
   replicas: count('Selects this many random replicas of the key given in `of`.', {
     min: 1,
     max: REPLICAS_MAX,
@@ -39,15 +36,12 @@ const SELECTORS = {
     }),
     'Selects the nodes whose ring position lies in the inclusive range `[from, to]`, going clockwise.',
   ),
-  draw: word(
-    "Selects random nodes as the course's tests do: a single node (`one`), or half of the nodes with consecutive numbers (`half`).",
-    ['one', 'half'],
-  ).schema,
+  draw: word("Selects random consecutive nodes, as the course's tests do.", ['one', 'half']).schema,
 };
 
 export const TARGET_KEYS = {
   ...SELECTORS,
-  of: text('The stored key whose replicas are selected by `replica` or `replicas`.').schema,
+  of: text('Key for `replica` or `replicas`.').schema,
 };
 
 export const ONE_TARGET: ExclusiveKeys = {

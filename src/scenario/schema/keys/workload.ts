@@ -41,27 +41,27 @@ const keys = withShorthand(
 );
 
 const commandShare = (description: string) =>
-  share(`${description} Needs \`preset: production\` with atomic operations.`, {
+  share(`${description} Needs \`preset: production\`.`, {
     implicitDefault: '0%',
   });
 
 const shares = map(
-  "Shares of the operations, adding up to 100%. With vector clocks, writes carry the context of the client's last read of the key.",
+  "Shares of the operations, adding up to 100%. All but `read`, `update`, `delete` and `put` need `replication.atomic`. With vector clocks, writes carry the context of the client's last read of the key.",
   {},
   {
-    read: share('Share of reads.', { default: '0%' }),
-    update: share('Share of updates.', { default: '0%' }),
-    delete: share('Share of deletes.', { default: '0%' }),
-    put: share('Share of puts (create or update).', { implicitDefault: '0%' }),
-    setIfAbsent: share('Share of atomic creates. Needs `replication.atomic`.', {
+    read: share('Share of this operation.', { default: '0%' }),
+    update: share('Share of this operation.', { default: '0%' }),
+    delete: share('Share of this operation.', { default: '0%' }),
+    put: share('Share of this operation.', { implicitDefault: '0%' }),
+    setIfAbsent: share('Share of this operation.', {
       implicitDefault: '0%',
     }),
     compareAndSet: share(
-      'Share of atomic updates that expect the last value that the client saw. Needs `replication.atomic`.',
+      'Share of atomic updates that expect the last value that the client saw.',
       { implicitDefault: '0%' },
     ),
     increment: share(
-      'Share of atomic increments by 1. With increments, all written values are integers. Needs `replication.atomic`.',
+      'Share of atomic increments by 1. With increments, all written values are integers.',
       { implicitDefault: '0%' },
     ),
     expire: commandShare('Share of EXPIRE and EXPIREAT commands, with or without a condition.'),
@@ -105,12 +105,9 @@ const clientKeys = {
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'grpcCount' },
   ),
   cache,
-  ratePerClient: interval(
-    'Rate at which each client sends requests, without waiting for responses (open loop).',
-    {
-      field: false,
-    },
-  ),
+  ratePerClient: interval('Request rate, regardless of responses (open loop).', {
+    field: false,
+  }),
   thinkTime: mean('Mean time between a response and the next request (closed loop).', {
     field: false,
   }),
@@ -146,7 +143,7 @@ const clientKeys = {
 };
 
 const clientCount = count(
-  'Number of clients, named c1, c2 and so on. Initially, c1 sends its requests to n1, c2 to n2, and so on.',
+  'Number of clients, named c1, c2 and so on. Initially, c1 uses n1, and so on.',
   {
     min: 1,
     max: CLIENTS_MAX,
