@@ -2,20 +2,17 @@
 
 import { nodeName } from '../node/base/address';
 import type { Catalog } from '../node/base/message';
-import { type EventSink, type EventView, createView } from '../node/base/events';
+import { type EventSink, type EventView, createView, type PackedEvent } from '../node/base/events';
 
 /** The kinds of event for which a node's handler is called. */
 export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'command'] as const;
 
 export class LastHandled implements EventSink {
   readonly kinds = HANDLER_KINDS;
-  private readonly types: ReadonlyMap<number, string>;
   /** A copy of the latest event's fields. It is formatted only on demand, because that is slow. */
   private readonly last = createView({});
 
-  constructor(messages: Catalog) {
-    this.types = new Map(messages.kinds().map(({ name, number }) => [number, name]));
-  }
+  constructor(private readonly messages: Catalog) {}
 
   /** ID of the event that the latest handler call was for; 0 if no handler has run yet. */
   get event(): number {
@@ -30,7 +27,7 @@ export class LastHandled implements EventSink {
   }
 
   on(event: EventView): void {
-    const last: Omit<EventView, 'kind' | 'data'> & { kind: string; data: unknown } = this.last;
+    const last: PackedEvent = this.last;
     last.id = event.id;
     last.time = event.time;
     last.node = event.node;
@@ -44,7 +41,7 @@ export class LastHandled implements EventSink {
     const { last } = this;
     switch (last.kind) {
       case 'delivered':
-        return `received ${this.types.get(last.messageType) ?? 'a message'} from ${nodeName(last.from)}`;
+        return `received ${this.messages.nameOf(last.messageType)} from ${nodeName(last.from)}`;
       case 'timer':
         return `ran its timer ${last.data}`;
       case 'started':

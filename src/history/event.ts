@@ -12,6 +12,8 @@ import type { CommandEffect } from '../node/requests/linearizable/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
 import type { DropReason, EventView } from '../node/base/events';
 import type { ChangeResult } from '../node/data/change';
+// Keeps the catalogs' additions to `EventData` in the published declarations.
+import '../node/cluster/catalogs';
 import type * as App from '../scenario/model/app-events';
 
 /** The fields common to all events. */

@@ -9,6 +9,8 @@ import {
   RENAMED_EVENTS,
   type EventName,
   createView,
+  type PackedEvent,
+  eventNamesOf,
 } from '../node/base/events';
 import {
   type EventField,
@@ -22,6 +24,7 @@ import { omitUndefined } from '../common/omit-undefined';
 import { APP_EVENT_KINDS } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
 import { storeBehind } from '../node/custom-store/attached-store';
+import { clusterNodeEvents } from '../node/cluster/catalogs';
 
 /**
  * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
@@ -44,74 +47,10 @@ export interface EventFilter<K extends EventKind = EventKind> extends Readonly<
 }
 
 const OUTCOMES: EventName[] = [
-  'started',
-  'crashed',
-  'stopped',
-  'paused',
-  'resumed',
-  'changed',
-  'note',
-  'groupStarted',
-  'clientStarted',
-  'clientCrashed',
-  'joinTried',
-  'knewAll',
-  'joined',
-  'returned',
-  'suspected',
-  'aliveAgain',
-  'removed',
-  'left',
-  'invoked',
-  'served',
-  'completed',
-  'copied',
-  'handedOff',
-  'replyForgotten',
-  'prepared',
-  'promised',
-  'proposed',
-  'roundEnded',
-  'clockSkewed',
-  'clockRecovered',
-  'memoryFull',
-  'asked',
-  'answered',
-  'retried',
-  'cacheRead',
-  'cacheFilled',
-  'cacheInvalidated',
-  'prefetching',
-  'hinted',
-  'hintDelivered',
-  'hintExpired',
-  'repairing',
-  'purged',
-  'synced',
-  'startup',
-  'peerFailed',
-  'diskStalled',
-  'diskResumed',
-  'keyBlocked',
-  'keyUnblocked',
-  'ringChangeStalled',
-  'scanned',
-  'rebuilt',
-  'ringChanged',
-  'moveRefused',
-  'recovered',
-  'recalled',
-  'removing',
-  'tornTail',
-  'storageDamaged',
-  'tableDamaged',
-  'migrating',
-  'storageNewer',
-  'diskFailed',
-  'storeEvent',
-  'invariantViolated',
-  'snapshotBegun',
-  'snapshotTaken',
+  ...(['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed', 'note'] as const),
+  ...(['clientStarted', 'clientCrashed'] as const),
+  // `diskFull` serves only the log of a real node.
+  ...eventNamesOf(clusterNodeEvents).filter((kind) => kind !== 'diskFull'),
   ...APP_EVENT_KINDS,
 ];
 const PROTOCOL: EventName[] = [...OUTCOMES, 'command', 'timer', 'stored'];
@@ -296,7 +235,11 @@ export class History implements EventSink, Iterable<SimulationEvent> {
    * @param to index after the last event to replay
    * @internal
    */
-  replayInto<T extends EventSink>(sink: T, from = 0, to = this.length): T {
+  replayInto<T extends { readonly kinds: readonly string[]; on(event: PackedEvent): void }>(
+    sink: T,
+    from = 0,
+    to = this.length,
+  ): T {
     for (let i = from; i < to; i++) {
       if (sink.kinds.includes(this.kindAt(i))) sink.on(this.view(i));
     }

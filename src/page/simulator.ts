@@ -167,7 +167,7 @@ function advanceToEnd(application: Application): ProgramError | undefined {
 /** Returns the ID of the last event for which a handler was called. */
 function lastHandled(): number {
   let id = history.length;
-  while (id > 1 && !HANDLER_KINDS.includes(history.at(id - 1)!.kind)) id--;
+  while (id > 1 && !HANDLER_KINDS.some((kind) => kind === history.at(id - 1)!.kind)) id--;
   return id;
 }
 

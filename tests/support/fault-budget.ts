@@ -52,7 +52,7 @@ export class FaultBudget implements EventSink {
         this.end(node, time);
         break;
       case 'ringChanged':
-        this.ring.onRingChanged(data as RingChangedEvent);
+        this.ring.onRingChanged(data);
         for (const [key, nodes] of this.replicas) {
           for (const each of this.ring.replicasOf(key)) nodes.add(each);
         }

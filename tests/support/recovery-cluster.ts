@@ -64,7 +64,7 @@ export class RecoveryCluster extends KernelCluster {
     this.simulation.subscribe({
       kinds: ['moveRefused', 'completed'],
       on: ({ data }) => {
-        this.onEvent(data as RingEvent | StoreEvent);
+        this.onEvent(data);
       },
     });
     this.startAll().run(10).write(1, 'old');

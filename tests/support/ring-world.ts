@@ -152,7 +152,7 @@ export class RingWorld extends KernelCluster {
       kinds: ['ringChanged', 'moveRefused'],
       on: ({ time, node, data }) => {
         const disk = this.lost.get(node) ?? 0;
-        this.recorded.push({ time, node, disk, event: data as RingEvent });
+        this.recorded.push({ time, node, disk, event: data });
       },
     });
     this.startAll();

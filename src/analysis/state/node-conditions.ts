@@ -80,10 +80,10 @@ export class NodeConditions implements EventSink {
         this.end(event, 'starting');
         return;
       case 'changed':
-        this.onFault(node, (data as { readonly text: string }).text);
+        this.onFault(node, data.text);
         return;
       case 'startup':
-        this.onStartup(event, data as StartupEvent);
+        this.onStartup(event, data);
         return;
       case 'groupStarted':
       case 'joinTried':

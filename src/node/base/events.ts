@@ -86,7 +86,7 @@ interface KernelFields extends Record<Exclude<LifecycleKind, 'started'>, 'boot'>
 }
 
 /** The form in which events of all kinds are hashed and stored. */
-class PackedEvent {
+export class PackedEvent {
   id = 0;
   /** The simulator's clock, in ticks. */
   time = 0;

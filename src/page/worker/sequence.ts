@@ -10,7 +10,7 @@ import { type TimedPlan, timeOf } from '../../analysis/explain/format/times';
 import type { Findings, Picture } from '../../analysis/explain/types';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import type { History } from '../../history/history';
-import { type EventView, eventKey, FATES } from '../../node/base/events';
+import { type EventView, eventKey } from '../../node/base/events';
 import type {
   Sequence,
   SequenceArrow,
