@@ -5,7 +5,6 @@
  */
 
 import { ReplicaPlacement } from '../../src/analysis/checks/trackers/replica-placement';
-import type { RingChangedEvent } from '../../src/node/ring/consensus/ring-events';
 import { ringPlan, type Scenario } from '../../src/scenario/model/scenario';
 import type { EventSink, EventView } from '../../src/node/base/events';
 
