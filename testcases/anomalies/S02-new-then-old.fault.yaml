@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A write has reached one replica and is still in flight to the other two. One read returns the new
-# value, but a later read uses the other two replicas and returns the old value. Intersecting
-# quorums guarantee only that reads see completed writes.
+# A write has reached only n1. One read returns it, but a later read uses the other two replicas.
+# Intersecting quorums guarantee only that reads see completed writes.
 name: reads go back in time during a slow write
 duration: 15s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, timeout: 2s, readRepair: none } }

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# During a partition, a write is acknowledged by one replica and by one node that stores a hint.
-# Both nodes lose their disks before the partition heals, so the write is lost although only one
-# replica failed.
+# During a partition, one replica and one node with a hint acknowledge a write. Both lose their
+# disks, so the write is lost although only one replica failed.
 name: a write is lost with its hint
 duration: 60s
 cluster:

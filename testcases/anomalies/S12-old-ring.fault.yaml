@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# n4 replaces n3 as a replica of a key. Coordinator n5 misses the ring change and sends a write to
-# the old replicas, and n2 and n3 acknowledge it. A read on the new ring uses n1 and n4, which do
-# not have the write yet.
+# n4 replaces n3 as a replica. n5 misses that change, and completes a write on n2 and n3. A read on
+# the new ring then uses n1 and n4.
 name: a coordinator writes with an outdated ring
 duration: 30s
 cluster:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# n4 replaces n3 as a replica of a key, with immediate effect. n2 and n3 acknowledge a write on the
-# old ring while a read on the new ring uses n1 and n4. The read and write quorums do not intersect.
+# n4 replaces n3 as a replica, with immediate effect. n2 and n3 acknowledge a write on the old ring,
+# while a read on the new ring uses n1 and n4.
 name: a ring change without a pending phase
 duration: 30s
 cluster:

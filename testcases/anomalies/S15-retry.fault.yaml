@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# Acknowledgments are delayed by 300 ms, so a client times out and retries through another
-# coordinator. The retry gets a new timestamp, and can overwrite writes that other clients made
-# between the two attempts.
+# A client times out and retries through another coordinator. The retry gets a new timestamp, and
+# can overwrite writes made between the two attempts.
 name: a retried write is applied twice
 duration: 30s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2, dedupe: false } }

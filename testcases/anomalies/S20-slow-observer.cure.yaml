@@ -1,8 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S20-slow-observer.fault.yaml.
-# Lifeguard extends the suspicion timeout to as much as 36 s unless other nodes confirm the
-# suspicion, and a node probes less often while its own probes fail. Lifeguard causes at most a
-# tenth as many false removals as SWIM in this scenario.
+# Lifeguard waits up to 36 s unless other nodes confirm a suspicion, and a node probes less often
+# while its probes fail. That prevents at least 90% of these removals.
 name: Lifeguard limits false removals by a slow node
 duration: 150s
 cluster: { nodes: 32, membership: { protocol: lifeguard } }

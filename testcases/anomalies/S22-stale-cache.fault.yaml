@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A client caches a value for 5 s, and another writer overwrites it. The client is not notified, so it
-# returns the old value until its entry times out, even though read and write quorums intersect.
+# A client caches a value for 5 s, and keeps returning it after another writer has overwritten it,
+# even though quorums intersect.
 name: a cache returns an overwritten value
 duration: 7s
 cluster: { nodes: 3, preset: production }

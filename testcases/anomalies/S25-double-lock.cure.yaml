@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S25-double-lock.fault.yaml.
-# The clients can then use `setIfAbsent`, which asks a majority for the current value before any
-# replica stores a new one. Bob's write fails because the key exists, and his read returns Alice's name.
+# `setIfAbsent` asks a majority for the current value before it stores a new one, so Bob's write
+# fails.
 name: only one client takes the lock
 duration: 15s
 cluster:
