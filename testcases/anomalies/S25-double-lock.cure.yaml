@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S25-double-lock.fault.yaml.
-# `setIfAbsent` asks a majority for the current value before it stores a new one, so Bob's write
-# fails.
+# With `setIfAbsent`, a majority reports the current value first, so Bob's write fails.
 name: only one client takes the lock
 duration: 15s
 cluster:
