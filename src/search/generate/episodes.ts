@@ -12,6 +12,7 @@ import type { ClientsOptions } from '../../scenario/parts/clients';
 import { isWithoutValue, type OperationStep, type Script } from '../../scenario/parts/workload';
 import type { RandomRoot, Stream } from '../../simulation/random';
 import type { FaultTargets, Period } from './fault-kind';
+import { roundTripTicksOf } from './fault-targets';
 import { logUniform, oneOf, someOf } from './random-choice';
 
 const EPISODES = 200;
@@ -36,17 +37,20 @@ export function wavesOf(random: RandomRoot, targets: FaultTargets): Period[] {
 
 /** Adds episodes with the operations of the clients' mix. */
 export function withEpisodes(
-  { cluster, workload: written }: Scenario,
+  scenario: Scenario,
   waves: readonly Period[],
   random: RandomRoot,
 ): Scenario['workload'] {
+  const { cluster, durationTicks, workload: written } = scenario;
   if (waves.length === 0) return written;
   const workload = written as Required<Script>;
-  const { mix, ttlTicks } = workload.clients;
+  const { mix, ttlTicks, firstTick } = workload.clients;
   const draw = random.stream('search: episodes');
   const operations = [...workload.operations];
   const taken = new Set(operations.flatMap(({ id, key }) => [id.split('.')[0], key]));
-  const perWave = Math.min(EPISODES_PER_WAVE_MAX, Math.floor(EPISODES / waves.length));
+  // A short scenario gets fewer, so that its other runs keep most of the time.
+  const count = Math.min(EPISODES, durationTicks / roundTripTicksOf(scenario));
+  const perWave = Math.min(EPISODES_PER_WAVE_MAX, Math.floor(count / waves.length));
   const coordinatorsOf = coordinatorChooser(draw, cluster);
   let number = 0;
   for (const wave of waves) {
@@ -56,6 +60,8 @@ export function withEpisodes(
       const key = `e${++number}`;
       if (taken.has(key)) continue;
       const at = wave.at + draw.integer(1, Math.ceil(wave.ticks / 3));
+      // A store need not be ready before the scenario's clients start.
+      if (at < firstTick) continue;
       const coordinators = coordinatorsOf(key);
       operations.push(...episode(draw, { key, coordinators, at, gapTicks, choices, ttlTicks }));
     }
