@@ -53,20 +53,23 @@ test('link faults cover consensus messages, and only the named kinds of fault oc
   expect(generate(PRODUCTION, '4', { kinds: ['restart'] }).shape).not.toBe('episodes');
 });
 
-/** Acknowledges a put without hearing from any replica, so a read misses it if a copy is lost. */
+/** Acknowledges a put without hearing from any replica, so a read misses it if a copy is late. */
 const store = keyValueStore({
   name: 'eager',
   messages: {
     spread: { fields: { key: fields.text(64), value: fields.text(64) } },
-    unused: { fields: {} },
+    unusedA: { fields: {} },
+    unusedB: { fields: {} },
+    unusedC: { fields: {} },
+    unusedD: { fields: {} },
   },
-  tolerates: ['loss', 'partition'],
+  tolerates: ['delay'],
   create(host, { nodes }) {
     const values = new Map<string, string>();
     return {
       onOperation(operation, respond) {
         const { key } = operation;
-        if (operation.type === 'put') {
+        if (operation.type !== 'read') {
           for (const node of nodes)
             host.send(node, { kind: 'spread', key, value: operation.value });
           host.setTimer(2, () => {
@@ -86,7 +89,7 @@ function withStore(clients: number): Scenario {
   const text = `duration: 10s
 cluster: { nodes: 3, membership: swim, replication: {} }
 network: { latency: 1ms }
-workload: { clients: ${clients}, from: 1s, thinkTime: 5s, mix: { put: 100% } }
+workload: { clients: ${clients}, from: 1s, thinkTime: 5s, mix: { read: 50%, put: 50% } }
 expect: [linearizable]`;
   return readYaml('eager.yaml', Buffer.from(text), [], createPlugins({ store })).scenarioFor('1');
 }
