@@ -44,8 +44,9 @@ export function coverageByFile(
   const listed = new Set<Profiler.CoverageRange>();
   eachMapping(new TraceMap(sourceMap), (mapping) => {
     let offset = lineStarts[mapping.generatedLine - 1]! + mapping.generatedColumn;
-    // esbuild maps a statement from the spaces before it, which V8 counts to the enclosing block.
-    while (bundle[offset] === ' ') offset++;
+    // esbuild maps a statement from the space before it, which V8 counts to the enclosing block. The
+    // mapping of an indentation only repeats the previous one, so it is ignored below.
+    if (mapping.generatedColumn > 0 && bundle[offset] === ' ') offset++;
     const block = blocks[innermost[offset]!];
     // The space after a `return` is a block too, but it has no code.
     if (mapping.source === null || block === undefined || /[\s{}]/.test(bundle[offset]!)) return;
