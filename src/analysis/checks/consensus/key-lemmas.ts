@@ -37,6 +37,10 @@ export interface Write {
   readFrom?: Set<Address>;
   /** For a plain put, its coordinators and the replicas that have stored it or are storing it. */
   witnesses?: Set<Address>;
+  /** The witnesses that a round can know of: the coordinators, and those that have told a round. */
+  knownWitnesses?: Set<Address>;
+  /** For a round, when each replica last sent its promise. */
+  promises?: Map<Address, number>;
 }
 
 export class KeyLemmas {
@@ -99,13 +103,23 @@ export class KeyLemmas {
 
   /** Checks a command that a round answers, if only witnesses can justify the answer. */
   checkOverwritten(put: Write): void {
-    const { witnesses, attempts, isOrdered, version } = put;
-    if (witnesses === undefined || attempts.length > 1 || isOrdered === true || hasEffect(put))
-      return;
+    const { witnesses, knownWitnesses, attempts, isOrdered, version } = put;
+    if (witnesses === undefined || attempts.length > 1 || isOrdered === true) return;
     if (this.above(version).some(({ ancestors }) => ancestors.includes(put))) return;
     this.checkOrder('Order', 'counted a put as overwritten', put);
-    if (2 * witnesses.size < this.replicas)
+    // A lone known witness implies a second one.
+    const count = Math.min(witnesses.size, Math.max(2, knownWitnesses!.size));
+    if (2 * count < this.replicas)
       this.report('Witness', 'counted a put as overwritten with too few witnesses', put.proposed);
+  }
+
+  /** Only promises sent after a put began can show that no newer write had completed by then. */
+  checkAdoption({ promises }: Write, base: Write): void {
+    this.checkOrder('Adoption', 'built a round on a write', base);
+    if (base.witnesses === undefined || promises === undefined) return;
+    const later = [...promises.values()].filter((event) => event > base.began);
+    if (2 * later.length < this.replicas)
+      this.report('Adoption', 'built a round on a put that began after its promises', base.began);
   }
 
   checkOrder(lemma: Lemma, action: string, { version, began, predecessor }: Write): void {

@@ -140,6 +140,7 @@ export class LemmasHold implements EventSink {
     const put = this.writeOf(key, request.version);
     if (put.witnesses?.has(node) === true) return;
     (put.witnesses ??= new Set()).add(node);
+    (put.knownWitnesses ??= new Set()).add(node);
     if (put.proposed === undefined) key.propose(put, [put], id);
     const { floor } = this.replicaOf(key);
     if (floor !== undefined && !key.isCurrent(put.version, floor.version))
@@ -165,12 +166,14 @@ export class LemmasHold implements EventSink {
 
   private onPromise({ ballot, evidence }: KeyPromise): void {
     const round = this.writes.get(requestIdOf(ballot));
-    if (round === undefined || evidence === undefined) return;
+    if (round === undefined) return;
+    (round.promises ??= new Map()).set(this.event.node, this.event.id);
+    if (evidence === undefined) return;
     const { key } = round;
     for (const put of this.inquiries.get(round) ?? []) {
       const read = this.replicaOf(key).returned.get(put);
       if (evidence.witnessed.some((stamp) => isSameVersion(stamp, put.version)))
-        put.witnesses?.add(this.event.node);
+        for (const set of [put.witnesses, put.knownWitnesses]) set?.add(this.event.node);
       else if (read !== undefined && !key.isCurrent(evidence.forgotten, put.version))
         key.report('Witness', 'denied a put that it had returned to a read', read, put.proposed);
     }
@@ -185,7 +188,7 @@ export class LemmasHold implements EventSink {
     key.checkOrder('Order', 'proposed a round', round);
     if (base === undefined) return;
     round.ancestors.push(base);
-    key.checkOrder('Adoption', 'built a round on a write', base);
+    key.checkAdoption(round, base);
   }
 
   private onAccept(key: KeyLemmas, { record, receipts, lineage }: Accept): void {
