@@ -242,7 +242,7 @@ search-planted: $(GENERATED)
 	node dist/search-planted.js
 
 # Lists the branches of the store that a search rarely reaches in CPU_SECONDS=60.
-search-coverage: $(DEPENDENCIES)
+search-coverage: $(GENERATED)
 	$(BUNDLE) tests/search/coverage/search.ts $(LAZY) --sourcemap --outfile=dist/covered-search.js
 	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=dist/search-coverage.js
 	node $(V8_FLAGS) dist/search-coverage.js
