@@ -18,6 +18,7 @@ import { createPlugins } from '../../../src/scenario/builder/plugins';
 
 const SEARCHES = Number(process.env['SEARCHES'] ?? 1);
 const SEEDS_MAX = 1_000;
+const CPU_SECONDS_MAX = process.env['BLIND'] === '1' ? 60 : Infinity;
 
 /** The median cost of the searches. A lower bound if `isFound` is false. */
 export interface SearchResult {
@@ -67,7 +68,7 @@ function median(of: 'seeds' | 'cpuSeconds'): number {
 
 /** A search that has passed both medians cannot change them, so it can stop. */
 function matters({ failure, seeds, cpuSeconds }: Search): boolean {
-  if (failure !== undefined || seeds === SEEDS_MAX) return false;
+  if (failure !== undefined || seeds === SEEDS_MAX || cpuSeconds >= CPU_SECONDS_MAX) return false;
   return seeds <= median('seeds') || cpuSeconds <= median('cpuSeconds');
 }
 

@@ -1,7 +1,7 @@
 /**
  * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
- * `SEARCHES=10` for the median of ten searches per bug.
+ * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` runs the blind trial instead.
  */
 
 import { execFile } from 'node:child_process';
@@ -10,10 +10,12 @@ import { availableParallelism } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { build, type Plugin } from 'esbuild';
+import { BLIND_BUGS } from './blind-bugs';
 import { PLANTED_BUGS } from './bugs';
 import type { SearchResult } from './find';
 import type { PlantedBug } from './planted-bug';
 
+const BUGS = process.env['BLIND'] === '1' ? BLIND_BUGS : PLANTED_BUGS;
 const HERE = 'tests/search/planted';
 /** Every other scenario in this directory is tuned to expose particular bugs. */
 const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
@@ -38,7 +40,7 @@ function planted(bug: PlantedBug): Plugin {
 }
 
 async function searchesFor(bug: PlantedBug): Promise<Row> {
-  const stem = `dist/planted-${PLANTED_BUGS.indexOf(bug)}`;
+  const stem = `dist/planted-${BUGS.indexOf(bug)}`;
   const [program, store] = [`${stem}.js`, `${stem}-store.ts`];
   const { scenario = join(HERE, 'store.yaml') } = bug;
   await build({
@@ -79,9 +81,9 @@ function printSummary(title: string, rows: readonly Row[]): void {
 
 async function main(): Promise<void> {
   const wanted = process.env['BUG'];
-  const bugs = PLANTED_BUGS.filter(({ name }) => wanted === undefined || name.startsWith(wanted));
+  const bugs = BUGS.filter(({ name }) => wanted === undefined || name.startsWith(wanted));
   if (bugs.length === 0) {
-    const names = PLANTED_BUGS.map(({ name }) => `'${name}'`).join(', ');
+    const names = BUGS.map(({ name }) => `'${name}'`).join(', ');
     console.error(`Unknown planted bug '${wanted}'. Valid names: ${names}.`);
     process.exitCode = 2;
     return;
