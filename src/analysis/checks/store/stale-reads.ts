@@ -22,11 +22,7 @@ export function acknowledgedWritesSurvive(ledger: StaleReadDetector): RawVerdict
  * Returns a verdict that fails if stale reads were detected. If `byDelete` is true, it considers
  * only reads that returned a deleted value. Otherwise it considers all other stale reads.
  */
-function noStaleReads(
-  check: string,
-  ledger: StaleReadDetector,
-  byDelete: boolean,
-): RawVerdict {
+function noStaleReads(check: string, ledger: StaleReadDetector, byDelete: boolean): RawVerdict {
   const { staleReads, undecidedCounts, undecidedByClockFaults } = ledger;
   const stale = staleReads.filter((read) => read.byDelete === byDelete);
   const open = undecidedCounts[byDelete ? 'byDelete' : 'byWrite'];
