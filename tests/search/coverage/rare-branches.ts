@@ -42,11 +42,14 @@ export function coverageByFile(
   const lineStarts = [0, ...[...bundle.matchAll(/\n/g)].map(({ index }) => index + 1)];
   const files = new Map<string, FileCoverage>();
   const listed = new Set<Profiler.CoverageRange>();
+  let previous = '';
   eachMapping(new TraceMap(sourceMap), (mapping) => {
     let offset = lineStarts[mapping.generatedLine - 1]! + mapping.generatedColumn;
-    // esbuild maps a statement from the space before it, which V8 counts to the enclosing block. The
-    // mapping of an indentation only repeats the previous one, so it is ignored below.
-    if (mapping.generatedColumn > 0 && bundle[offset] === ' ') offset++;
+    // esbuild maps a statement from the spaces before it, which V8 counts to the enclosing block. The
+    // mapping of a method's indentation only repeats the previous one, so it is ignored below.
+    const origin = `${mapping.source ?? ''}:${mapping.originalLine ?? 0}:${mapping.originalColumn ?? 0}`;
+    if (origin !== previous) while (bundle[offset] === ' ') offset++;
+    previous = origin;
     const block = blocks[innermost[offset]!];
     // The space after a `return` is a block too, but it has no code.
     if (mapping.source === null || block === undefined || /[\s{}]/.test(bundle[offset]!)) return;
