@@ -128,6 +128,9 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     });
     kinds.set(name, ids);
   }
+  // A kind that only this run's shape lacks must not be reported as ruled out by the scenario.
+  for (const [name, kind] of Object.entries(KINDS))
+    if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
   const last = isSingle ? [] : blackout(random, settings);
   return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds, waves };
 }

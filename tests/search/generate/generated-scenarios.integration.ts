@@ -75,10 +75,14 @@ test('at most W - 1 nodes lose their disks, unless `beyond` is set', () => {
   expect(Math.max(...beyond)).toBeGreaterThan(1);
 });
 
+test('a run of any shape lists the kinds that the scenario allows', () => {
+  expect(SEEDS.filter((seed) => !generate(SAFE, seed).kinds.has('full disk'))).toEqual([]);
+});
+
 test('runs that focus on disks combine most kinds of disk fault', () => {
   const counts = Array.from({ length: 400 }, (_, i) => generate(SAFE, String(i)).kinds)
     // Episode runs and rebuild runs have no focus.
-    .filter((kinds) => kinds.has('full disk'))
+    .filter((kinds) => !/^(loss by link|rebuild)/.test([...kinds.keys()][0]!))
     .map(
       (kinds) =>
         [...kinds].filter(([name, ids]) => /(full|slow) disk/.test(name) && ids.length > 0).length,
