@@ -159,6 +159,8 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
     requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
     if (messages !== undefined && kind !== 'sent')
       throw new InputError(withDetail(place, 'when.messages'), 'applies only with `event: sent`');
+    if (messages?.length === 0)
+      throw new InputError(withDetail(place, 'when.messages'), 'list at least one message kind');
     requireMessages(withDetail(place, 'when.messages'), messages ?? [], limits);
     const { first = 0 } = step;
     requireInteger(withDetail(place, 'first'), first, 0, last);

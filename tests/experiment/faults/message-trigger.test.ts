@@ -19,6 +19,7 @@ test('`when.messages` waits until one of the message kinds is sent', () => {
 
 test.each([
   ['event: crashed, messages: [ack]', 'applies only with `event: sent`'],
+  ['event: sent, messages: []', 'list at least one message kind'],
   ['event: sent, messages: [akc]', 'unknown message kind "akc"'],
 ])('`when: { %s }` is rejected', (when, problem) => {
   expect(() => withTrigger(when)).toThrow(problem);

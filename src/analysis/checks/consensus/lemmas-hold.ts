@@ -79,7 +79,11 @@ export class LemmasHold implements EventSink {
       return { check: CHECK, verdict: 'unknown', reason, evidence: [] };
     }
     const passed = 'every step of per-key consensus met its lemmas';
-    return this.violations.verdict(CHECK, passed, 'writes by consensus to check');
+    return this.violations.verdict(
+      CHECK,
+      passed,
+      'writes by consensus (`replication.atomic`) to check',
+    );
   }
 
   private onStoreEvent(data: StoreEvent | AtomicEvent): void {

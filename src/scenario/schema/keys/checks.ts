@@ -287,7 +287,7 @@ export const CHECKS = {
   ),
   sometimes: check(
     'sums',
-    'An event, matched with the keys of `when`, occurs in at least one run of a `search`.',
+    'An event, matched by `node`, `member` or `key`, occurs in at least one run of a `search`.',
     { event },
     {
       node: node('Match only events that occur on this node.'),
