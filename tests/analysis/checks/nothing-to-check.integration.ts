@@ -60,7 +60,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   readsWereWritten: [WRITTEN, 'read', READ],
   readsAreMonotone: [WRITTEN, 'read', READ],
   linearizable: [WRITTEN, 'read', READ],
-  lemmasHold: [WRITTEN, 'writes by consensus', LOCKED],
+  lemmasHold: [WRITTEN, 'writes by consensus (`replication.atomic`)', LOCKED],
   locksAreExclusive: [IDLE, 'locks', LOCKED],
   tokensNeverFall: [IDLE, 'locks', LOCKED],
   cacheCoherent: [WRITTEN, 'read', READ],
