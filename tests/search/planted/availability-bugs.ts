@@ -19,7 +19,7 @@ export const AVAILABILITY_BUGS: readonly PlantedBug[] = [
     scenario,
     file: 'requests/linearizable/acceptor.ts',
     right: 'if (this.isClockAhead(proposal, ballot))',
-    wrong: 'if (this.context.replica.isTooFarAhead(ballot, record))',
+    wrong: 'if (replica.isTooFarAhead(ballot, replica.stateOf(key)))',
   },
   {
     name: 'availability: stalled source',

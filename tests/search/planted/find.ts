@@ -46,6 +46,8 @@ function failureWith(seed: string): FailureSignature | undefined {
   try {
     return failureSignature(runGenerated(scenarioFor(seed), seed));
   } catch (error) {
+    // Patches are not type-checked. One that uses a name that has gone must not count as found.
+    if (/is not (defined|a function)/.test(String(error))) throw error;
     return crashSignature(error);
   }
 }
