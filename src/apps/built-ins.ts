@@ -34,7 +34,8 @@ export function findBuiltIns(more: Record<string, unknown>): Map<object, string>
   }, 'generator');
   for (const [object, name] of names) {
     for (const key of ownKeys(object)) {
-      const { value, get, set }: Descriptor = getOwnPropertyDescriptor(object, key)!;
+      const descriptor: Descriptor = getOwnPropertyDescriptor(object, key)!;
+      const { value, get, set } = descriptor;
       for (const each of [value, get, set]) add(each, `${name}.${String(key)}`);
     }
     add(getPrototypeOf(object), `${name}.__proto__`);

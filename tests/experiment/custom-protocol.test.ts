@@ -47,6 +47,7 @@ class Lonely implements Membership {
   }
 }
 
+// eslint-disable-next-line @typescript-eslint/no-deprecated -- released names must keep compiling
 const definition: UsersProtocol<LonelyOptions> = {
   name: 'lonely',
   messages: { alone: { number: 224, fields: {} } },

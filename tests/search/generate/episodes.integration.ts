@@ -75,7 +75,7 @@ const store = keyValueStore({
           host.setTimer(2, () => {
             respond('ok');
           });
-        } else if (values.has(key)) respond('ok', values.get(key)!);
+        } else if (values.has(key)) respond('ok', values.get(key));
         else respond('notFound');
       },
       onMessage(_, message) {
