@@ -53,7 +53,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     effect: 'A late purge request removes a value that was written after the tombstone.',
     file: 'repair/tombstone-gc.ts',
     right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
-    wrong: 'stored !== undefined && covers(stored.version, version);',
+    wrong: 'stored !== undefined && coversTombstone(stored, version);',
   },
   {
     name: 'early offer response',
@@ -81,7 +81,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     effect: 'A late purge request removes a newer tombstone.',
     file: 'repair/tombstone-gc.ts',
     right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
-    wrong: 'stored?.deleted === true && covers(stored.version, version);',
+    wrong: 'stored?.deleted === true && coversTombstone(stored, version);',
   },
   {
     name: 'reordered removal',
