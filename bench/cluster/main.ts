@@ -13,18 +13,18 @@ import { buildDriver, drive, type Load, type Measurement } from './go-driver';
 import { isInstalled, Processes } from './processes';
 import { type Cluster, type System, SYSTEMS } from './systems';
 
-const PLAN = IS_QUICK ? { warmUp: '0.3s', duration: '0.3s' } : { warmUp: '20s', duration: '10s' };
+const PLAN = IS_QUICK ? { warmUp: '0.3s', duration: '0.3s' } : { warmUp: '20s', duration: '15s' };
 
-const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'> & { clients: number[] }>> = {
-  SET: { reads: 0, clients: [16, 64] },
-  GET: { reads: 1, clients: [16, 64] },
-  CAS: { reads: 0, write: 'cas', clients: [16, 64] },
-  'hot INCR': { reads: 0, write: 'incr', clients: [16] },
-  DELIFEQ: { reads: 0, write: 'delifeq', clients: [16] },
-  'unlock script': { reads: 0, write: 'script', clients: [16] },
+const LOADS: Readonly<Record<string, Pick<Load, 'reads' | 'write'>>> = {
+  SET: { reads: 0 },
+  GET: { reads: 1 },
+  CAS: { reads: 0, write: 'cas' },
+  'hot INCR': { reads: 0, write: 'incr' },
+  DELIFEQ: { reads: 0, write: 'delifeq' },
+  'unlock script': { reads: 0, write: 'script' },
 };
 const WORKLOADS = Object.entries(LOADS).flatMap(([name, load]) =>
-  load.clients.map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
+  [16, 64].map((clients) => ({ name: `${name}, ${clients}`, ...load, clients })),
 );
 
 function throughput({ operations, seconds }: Measurement): number {

@@ -11,7 +11,7 @@ import { freePorts, listens, Processes, until } from './processes';
 import { HOST } from './systems';
 
 const ENGINES = ['log', 'lsm'];
-const KEYS = IS_QUICK ? 500 : 200_000;
+const KEYS = IS_QUICK ? 500 : 500_000;
 const READS = KEYS / 5;
 const VALUE_BYTES = 100;
 const IN_FLIGHT = 100;
