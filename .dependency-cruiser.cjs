@@ -65,7 +65,7 @@ const NODE_LAYERS = [
   'cluster/',
   'redis/protocol/',
   'redis/commands/',
-  'redis/programs/',
+  'redis/procedures/',
   'redis/',
   'redis/sandbox/',
 ];

@@ -5,7 +5,7 @@
 
 import type { Address } from '../src/node/base/address';
 import { address, oneOf, unsigned } from '../src/node/base/fields';
-import type { Host, Program, TimerKind } from '../src/node/host/host';
+import type { Host, Reactor, TimerKind } from '../src/node/host/host';
 import { Catalog, type Message } from '../src/node/base/message';
 import { Kernel } from '../src/simulation/kernel';
 import { timed } from './cpu-time';
@@ -28,7 +28,7 @@ const events = Catalog.of<{ kind: 'settled'; on: number }>({
 const PERIOD: TimerKind = { name: 'period', layer: 'membership' };
 const PERIOD_TICKS = 1000;
 
-class Averaging implements Program {
+class Averaging implements Reactor {
   private value: number;
 
   constructor(
@@ -86,7 +86,7 @@ export function averaging(nodes: number): string {
       maxInFlight: nodes,
     },
     disk: { latencyTicks: 0, maxRecords: 0 },
-    program: { messages, events, create: (host) => new Averaging(host, nodes) },
+    reactor: { messages, events, create: (host) => new Averaging(host, nodes) },
     nodes,
     nodeOrder: 'arrival',
   });

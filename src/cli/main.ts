@@ -1,7 +1,7 @@
 /** Entry point of the CLI and of its worker threads. */
 
 import { isMainThread } from 'node:worker_threads';
-import { runProgram } from './program';
+import { runCommandLine } from './command-line';
 import { handleWriteErrors } from './terminal/terminal';
 
 if (isMainThread) {
@@ -9,7 +9,7 @@ if (isMainThread) {
   // Processes spawned by `cluster` must exit with their parent, even if it dies while they are
   // starting.
   if (process.argv[2] === 'serve' || process.argv[2] === 'proxy') exitWithParent();
-  void runProgram(process.argv.slice(2)).then((code) => {
+  void runCommandLine(process.argv.slice(2)).then((code) => {
     process.exitCode = code;
   });
 } else {

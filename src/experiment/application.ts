@@ -9,7 +9,7 @@ import { Apps } from './apps/apps';
 import { tcpMessages } from './apps/tcp';
 import { BaseApplication, type Extensions } from './base-application';
 import { Deployment } from './production/deployment';
-import { clientProgram } from './workload/client-programs';
+import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
 
 export type { ApplicationOptions } from './base-application';
@@ -23,7 +23,7 @@ export class Application extends BaseApplication {
       CustomStoreNode,
       InvariantMonitor,
       ClientRunner,
-      clientProgram,
+      clientReactor,
     };
   }
 }

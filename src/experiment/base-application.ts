@@ -27,7 +27,7 @@ import {
 import type { EventSink, EventView } from '../node/base/events';
 import { Kernel } from '../simulation/kernel';
 import { type CourseTimeline, courseTimeline } from '../course/timeline';
-import type { clientProgram, ClientSetting } from './workload/client-programs';
+import type { clientReactor, ClientSetting } from './workload/client-reactors';
 import type { ClientRunner } from './workload/client-runner';
 import { clientsOf, COORDINATOR } from '../scenario/parts/clients';
 import { ScriptRunner } from './workload/script-runner';
@@ -66,7 +66,7 @@ export interface Extensions {
   readonly CustomStoreNode: typeof CustomStoreNode;
   readonly InvariantMonitor: typeof InvariantMonitor;
   readonly ClientRunner: typeof ClientRunner;
-  readonly clientProgram: typeof clientProgram;
+  readonly clientReactor: typeof clientReactor;
 }
 
 export class BaseApplication {
@@ -120,15 +120,15 @@ export class BaseApplication {
       custom === undefined
         ? new Node(host, nodeOptions, views)
         : new this.extensions.CustomStoreNode(host, custom, nodeOptions, views);
-    const program = {
+    const reactor = {
       messages: this.messages,
       events: EVENTS,
       bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
       create: (host: Host) =>
         isClient(host.self)
-          ? (this.apps?.createProgram(host) ??
-            this.extensions.clientProgram(host, clientSetting!, this.deployment))
-          : (this.deployment?.createProgram(host) ?? createNode(host)),
+          ? (this.apps?.createReactor(host) ??
+            this.extensions.clientReactor(host, clientSetting!, this.deployment))
+          : (this.deployment?.createReactor(host) ?? createNode(host)),
     };
     const { nodes, nodeOrder } = cluster;
     const origin = describePlugins(scenario);
@@ -139,7 +139,7 @@ export class BaseApplication {
       seed,
       network,
       disk,
-      program,
+      reactor,
       nodes,
       nodeOrder,
       checkMessages,

@@ -69,7 +69,7 @@ export interface SavedRun extends RunRecord, RunResults {
 
 /**
  * Builds the contents of a saved run file.
- * @param ringsim the version of this program
+ * @param ringsim the version of ringsim
  */
 export function createSavedRun(run: RunRecord, results: RunResults, ringsim: string): SavedRun {
   return { format: RUN_FORMAT, ...run, ringsim, ...results, digests: digestsOf(run) };

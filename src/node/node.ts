@@ -3,7 +3,7 @@
 import { type Address, type NodeName, nodeName } from './base/address';
 import { ClockGuard, type ClockStatus } from './clock/clock-guard';
 import { clockEvents, clockMessages } from './clock/clock-messages';
-import type { DiskResult, DiskToken, Host, Program, TimerKind } from './host/host';
+import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from './host/host';
 import { fireTimer } from './host/timer';
 import { heartbeatMessages } from './membership/heartbeat/heartbeat-messages';
 import type { Membership, MembershipListener } from './membership/core/membership';
@@ -97,7 +97,7 @@ const NO_OP_LISTENER: MembershipListener = {
   left: () => undefined,
 };
 
-export class Node implements Program {
+export class Node implements Reactor {
   private readonly membership: Membership;
   private readonly ring: RingPolicy | undefined;
   /** Undefined if the node runs only the membership protocol. */

@@ -19,7 +19,7 @@ import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
 import { buildColumns } from './data/event-columns';
 import { faultBands, interruptBands, outageBands } from './data/fault-bands';
-import { ProgramError } from '../simulation/execution-context';
+import { ReactorError } from '../simulation/execution-context';
 import {
   explainFailure,
   explainOneEvent,
@@ -154,12 +154,12 @@ function runOnce(given: ViewerRun): void {
 }
 
 /** Runs the simulation to its end. Returns the exception of a node that ended it early. */
-function advanceToEnd(application: Application): ProgramError | undefined {
+function advanceToEnd(application: Application): ReactorError | undefined {
   try {
     while (!application.advance(SLICE_EVENTS)) page.postMessage({ doneTicks: application.now });
     return undefined;
   } catch (error) {
-    if (error instanceof ProgramError) return error;
+    if (error instanceof ReactorError) return error;
     throw error;
   }
 }

@@ -2,7 +2,7 @@
 
 import type { RunEvaluation } from '../experiment/run-evaluator';
 import { InputError } from '../common/input-error';
-import { ProgramError } from '../simulation/execution-context';
+import { ReactorError } from '../simulation/execution-context';
 
 /** The check name under which exceptions and infinite loops are reported. */
 export const CRASH = 'crash';
@@ -43,7 +43,7 @@ export function findingOf(check: string, message: string): Finding {
 
 /** Describes an exception without the node, tick and event that the simulator adds to it. */
 export function describeCrash(thrown: unknown): string {
-  const cause = thrown instanceof ProgramError ? thrown.cause : thrown;
+  const cause = thrown instanceof ReactorError ? thrown.cause : thrown;
   // The text of an InputError already describes the error in a plug-in.
   if (cause instanceof InputError) return cause.problem;
   return cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause);

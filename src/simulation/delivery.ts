@@ -28,20 +28,20 @@ export class Delivery {
     sentId: number,
     message: Message,
   ): void {
-    const { net, programs, boots } = this.world;
+    const { net, reactors, boots } = this.world;
     const slot = this.world.slotOf(to);
-    const program = programs[slot];
+    const reactor = reactors[slot];
     // Drop a message if the receiver has restarted since it was sent. A message sent before the
     // receiver's first start is still delivered.
     const isStale = boot !== 0 && boots[slot] !== boot;
-    if (program === undefined || isStale) {
+    if (reactor === undefined || isStale) {
       net.purge(from, to, type, sentId, 'nobody there');
       return;
     }
     const id = net.arrive(from, to, type, sentId);
     this.context.enter(to, id);
     this.sent?.onDeliver(unwrap(message));
-    const known = program.onMessage(from, message);
+    const known = reactor.onMessage(from, message);
     this.context.exit();
     if (!known) net.dropUnknown(from, to, type, sentId);
   }

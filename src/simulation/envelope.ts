@@ -1,7 +1,7 @@
 import type { Message } from '../node/base/message';
 
 /**
- * A message with a transport header, such as port numbers. The receiving program gets the envelope.
+ * A message with a transport header, such as port numbers. The receiving reactor gets the envelope.
  * Sizes, digests and the event log cover only the message.
  */
 export class Envelope<Header> implements Message {

@@ -8,15 +8,16 @@ import type { Address } from '../node/base/address';
 import type { EventLog } from '../node/base/events';
 import type { MutationDetector } from './mutation-detector';
 
-/** Wraps an exception thrown by a node's program, which is available as `cause`. */
-export class ProgramError extends Error {
+/** Wraps an exception thrown by a node's reactor, which is available as `cause`. */
+export class ReactorError extends Error {
+  /** Callers of the library recognize the error by this name. */
   override readonly name = 'ProgramError';
 }
 
 /** Stops a run because a user's program did something that cannot be simulated. */
 export class UnsupportedError extends InputError {}
 
-/** Thrown by `Host.abort` to unwind the program's stack. */
+/** Thrown by `Host.abort` to unwind the reactor's stack. */
 export class Aborted extends Error {
   override readonly name = 'Aborted';
 }
@@ -71,6 +72,6 @@ export class ExecutionContext {
     const where = `node n${this.node}, tick ${this.log.time}, event ${this.log.cause}`;
     this.log.cause = 0;
     this.node = 0;
-    return new ProgramError(`${where}: ${what}`, { cause: error });
+    return new ReactorError(`${where}: ${what}`, { cause: error });
   }
 }

@@ -1,12 +1,12 @@
 /**
  * The simulation kernel. It runs nodes on a virtual clock with a simulated network and disks,
- * dispatches due events to the nodes' programs, and records those events. It is independent of the
+ * dispatches due events to the nodes' reactors, and records those events. It is independent of the
  * protocols that the nodes run.
  */
 
 import { type Address, clientNumber, isClient } from '../node/base/address';
 import { Digest } from '../node/base/fields';
-import type { Program, TimerKind } from '../node/host/host';
+import type { Reactor, TimerKind } from '../node/host/host';
 import type { Message, RecordedEvent } from '../node/base/message';
 import { ExecutionContext } from './execution-context';
 import { Delivery } from './delivery';
@@ -21,7 +21,7 @@ import { ParcelMaker } from './parcel-maker';
 import { RandomRoot } from './random';
 import { Scheduler } from './scheduler';
 import { MutationDetector } from './mutation-detector';
-import { ENTRY, LANE, LANES, type ProgramEntry, SimulatedHost, type World } from './simulated-host';
+import { ENTRY, LANE, LANES, type ReactorEntry, SimulatedHost, type World } from './simulated-host';
 import { TimerDigests } from './timer-digests';
 
 const { crashed, clientCrashed } = KERNEL_EVENTS;
@@ -30,12 +30,12 @@ export interface KernelOptions {
   readonly seed: string;
   readonly network: NetworkOptions;
   readonly disk: DiskOptions;
-  readonly program: ProgramEntry;
+  readonly reactor: ReactorEntry;
   /** Number of nodes. Addresses start at 1, and no node runs until it is started. */
   readonly nodes: number;
   /**
    * The number of clients in addition to the first one, `c0`. If undefined, there are no clients at
-   * all. Clients run programs and use the network like nodes, but `upNodes` omits them.
+   * all. Clients run reactors and use the network like nodes, but `upNodes` omits them.
    */
   readonly clients?: number;
   /**
@@ -79,18 +79,18 @@ export class Kernel {
   private eventsAtTickStart = 0;
 
   constructor(private readonly options: KernelOptions) {
-    const { program, network, disk } = options;
+    const { reactor, network, disk } = options;
     const { nodes, clients } = options;
     const falling = options.nodeOrder === 'falling';
     this.random = new RandomRoot(options.seed);
     const { hasFingerprint = true } = options;
-    this.log = new EventLog(program.events.kinds(), program.messages, hasFingerprint);
+    this.log = new EventLog(reactor.events.kinds(), reactor.messages, hasFingerprint);
     this.scheduler = new Scheduler({ lanes: LANES.length, ranks: falling ? nodes + 1 : 1 });
     this.net = new EmulNet(network, nodes, this.random, this.log, this.transport(), (address) =>
       this.exists(address),
     );
     const sent =
-      options.checkMessages === true ? new MutationDetector(program.messages) : undefined;
+      options.checkMessages === true ? new MutationDetector(reactor.messages) : undefined;
     this.context = new ExecutionContext(this.log, sent, (node) => {
       this.takeDown(this.host(node), isClient(node) ? clientCrashed : crashed);
     });
@@ -101,12 +101,12 @@ export class Kernel {
       log: this.log,
       random: this.random,
       disk,
-      entry: program,
-      parcels: new ParcelMaker(program.messages, hasFingerprint, sent, program.bytesOf),
+      entry: reactor,
+      parcels: new ParcelMaker(reactor.messages, hasFingerprint, sent, reactor.bytesOf),
       eventDigest: new Digest(),
       maxMessageBytes: network.maxMessageBytes,
       boots: new Int32Array(slots),
-      programs: new Array<Program | undefined>(slots).fill(undefined),
+      reactors: new Array<Reactor | undefined>(slots).fill(undefined),
       paused: new Set(),
       slotOf: (address) => (isClient(address) ? nodes + 1 + clientNumber(address) : address),
       // Within an execution phase, clients run after all nodes.
@@ -130,15 +130,15 @@ export class Kernel {
   }
 
   isUp(node: Address): boolean {
-    return this.programOf(node) !== undefined;
+    return this.reactorOf(node) !== undefined;
   }
 
   /** Live nodes, in ascending order. */
   upNodes(): Address[] {
     const up: Address[] = [];
-    const { programs } = this.world;
+    const { reactors } = this.world;
     for (let node = 1; node <= this.options.nodes; node++) {
-      if (programs[node] !== undefined) up.push(node);
+      if (reactors[node] !== undefined) up.push(node);
     }
     return up;
   }
@@ -150,12 +150,12 @@ export class Kernel {
   /** Boots a node. Throws if it is already up. */
   start(node: Address): void {
     const host = this.host(node);
-    if (host.program !== undefined) throw new Error(`node ${node} is up already`);
+    if (host.reactor !== undefined) throw new Error(`node ${node} is up already`);
     const { boot, storageId } = host;
     const kind = isClient(node) ? KERNEL_EVENTS.clientStarted : KERNEL_EVENTS.started;
     const id = this.log.emit(kind, node, boot + 1, storageId, 0, undefined, 0, 0);
     this.context.run(node, id, () => {
-      host.startProgram().start();
+      host.startReactor().start();
     });
   }
 
@@ -166,7 +166,7 @@ export class Kernel {
    */
   crash(node: Address, unsynced: Unsynced | 'kept' = 'kept'): void {
     const host = this.host(node);
-    if (host.program === undefined) throw new Error(`node ${node} is down already`);
+    if (host.reactor === undefined) throw new Error(`node ${node} is down already`);
     this.takeDown(host, isClient(node) ? clientCrashed : crashed);
     if (unsynced === 'kept') return;
     const draws = this.random.stream(`loss of power, node ${node}, boot ${host.boot}`);
@@ -176,27 +176,27 @@ export class Kernel {
   /** Stops a node gracefully, letting it announce its departure. Throws if it is down or paused. */
   leave(node: Address): void {
     const host = this.host(node);
-    const { program } = host;
-    if (program === undefined) throw new Error(`node ${node} is down already`);
+    const { reactor } = host;
+    if (reactor === undefined) throw new Error(`node ${node} is down already`);
     if (host.deferred !== undefined) throw new Error(`node ${node} is paused: resume it first`);
     this.context.run(node, this.log.cause, () => {
-      program.leave();
+      reactor.leave();
     });
     // The node is already down if its leave handler aborted.
-    if (host.program !== undefined) this.takeDown(host, KERNEL_EVENTS.stopped);
+    if (host.reactor !== undefined) this.takeDown(host, KERNEL_EVENTS.stopped);
   }
 
-  /** Stops a client whose program has ended. The program records that event itself. */
+  /** Stops a client whose reactor has ended. The reactor records that event itself. */
   exit(client: Address): void {
     this.takeDown(this.host(client), undefined);
   }
 
-  /** Sends a message on behalf of a machine's operating system, even if its program is down. */
+  /** Sends a message on behalf of a machine's operating system, even if its reactor is down. */
   send(from: Address, to: Address, message: Message): void {
     this.host(from).send(to, message);
   }
 
-  /** Records an event of a machine, even if its program is down. */
+  /** Records an event of a machine, even if its reactor is down. */
   record(node: Address, event: RecordedEvent): void {
     this.host(node).record(event);
   }
@@ -204,7 +204,7 @@ export class Kernel {
   /** Defers a node's events until it resumes. Throws if it is down or already paused. */
   pause(node: Address): void {
     const host = this.host(node);
-    if (host.program === undefined) throw new Error(`node ${node} is down`);
+    if (host.reactor === undefined) throw new Error(`node ${node} is down`);
     if (host.deferred !== undefined) throw new Error(`node ${node} is paused already`);
     host.pause();
     this.log.emit(KERNEL_EVENTS.paused, node, host.boot, 0, 0, undefined, 0, 0);
@@ -251,7 +251,7 @@ export class Kernel {
   /** Erases a node's disk and gives it a new storage id. The node must be down. */
   wipe(node: Address): void {
     const host = this.host(node);
-    if (host.program !== undefined) throw new Error(`node ${node} is up: crash it first`);
+    if (host.reactor !== undefined) throw new Error(`node ${node} is up: crash it first`);
     host.machine.storage.wipe();
   }
 
@@ -270,20 +270,20 @@ export class Kernel {
    */
   command(node: Address, command: Message): void {
     const host = this.host(node);
-    const { program } = host;
-    if (program === undefined) throw new Error(`node ${node} is down`);
+    const { reactor } = host;
+    if (reactor === undefined) throw new Error(`node ${node} is down`);
     if (host.deferred !== undefined) {
       this.deferCommand(host, command);
       return;
     }
-    const { messages } = this.options.program;
+    const { messages } = this.options.reactor;
     this.digest.reset();
     if (this.log.hasFingerprint) messages.digest(command, this.digest);
     const { low, high } = this.digest;
     const type = messages.numberOf(command.kind);
     const id = this.log.emit(KERNEL_EVENTS.command, node, type, 0, 0, command, low, high);
     this.context.run(node, id, () => {
-      program.onCommand(command);
+      reactor.onCommand(command);
     });
   }
 
@@ -305,12 +305,12 @@ export class Kernel {
 
   /** A node's state as plain data; undefined if it is down. */
   inspect(node: Address): unknown {
-    return this.programOf(node)?.inspect();
+    return this.reactorOf(node)?.inspect();
   }
 
-  /** A node's operator status; undefined if it is down or its program reports none. */
+  /** A node's operator status; undefined if it is down or its reactor reports none. */
   status(node: Address): unknown {
-    return this.programOf(node)?.status?.();
+    return this.reactorOf(node)?.status?.();
   }
 
   /**
@@ -421,7 +421,7 @@ export class Kernel {
     }
     machine.deferredCommands++;
     const ref = () => {
-      if (host.program !== undefined && host.boot === boot) this.command(self, command);
+      if (host.reactor !== undefined && host.boot === boot) this.command(self, command);
     };
     const waiting = { x: 0, boot, data: 0, cause: this.log.cause, ref, handle: 0 };
     machine.deferred!.push({ tag: ENTRY.action, lane: LANE.application, ...waiting });
@@ -429,7 +429,7 @@ export class Kernel {
 
   private takeDown(host: SimulatedHost, kind: number | undefined): void {
     const { self, boot } = host;
-    const deferred = host.stopProgram();
+    const deferred = host.stopReactor();
     if (kind !== undefined) this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
     for (const { tag, x, data, cause } of deferred) {
       if (tag === ENTRY.delivery) this.net.purge(x, self, data, cause);
@@ -478,17 +478,17 @@ export class Kernel {
     kind: TimerKind,
     data: number,
   ): void {
-    const { programs, boots } = this.world;
+    const { reactors, boots } = this.world;
     const slot = this.world.slotOf(node);
-    const program = programs[slot];
-    if (program === undefined || boots[slot] !== boot) return;
+    const reactor = reactors[slot];
+    if (reactor === undefined || boots[slot] !== boot) return;
     this.log.cause = cause;
     const { low, high } = this.log.hasFingerprint
       ? this.timerDigests.of(kind.name, data)
       : NO_DIGEST;
     const id = this.log.emit(KERNEL_EVENTS.timer, node, data, 0, 0, kind.name, low, high);
     this.context.enter(node, id);
-    program.onTimer(kind, data);
+    reactor.onTimer(kind, data);
     this.context.exit();
   }
 
@@ -500,13 +500,13 @@ export class Kernel {
     token: number,
   ): void {
     const host = this.host(node);
-    const { program } = host;
-    if (program === undefined || host.boot !== boot) return;
+    const { reactor } = host;
+    if (reactor === undefined || host.boot !== boot) return;
     this.log.cause = cause;
     const id = this.log.emit(KERNEL_EVENTS.stored, node, token, 0, 0, operation.kind, 0, 0);
     const result = host.completeDisk(operation);
     this.context.enter(node, id);
-    program.onDisk(token, result);
+    reactor.onDisk(token, result);
     this.context.exit();
   }
 
@@ -520,9 +520,9 @@ export class Kernel {
     return host;
   }
 
-  private programOf(node: Address): Program | undefined {
+  private reactorOf(node: Address): Reactor | undefined {
     this.requireNode(node);
-    return this.world.programs[this.world.slotOf(node)];
+    return this.world.reactors[this.world.slotOf(node)];
   }
 
   private requireNode(node: Address): void {

@@ -24,7 +24,7 @@ export interface Deferred {
 export class Machine {
   readonly clock = new NodeClock();
   readonly storage: SimulatedDisk;
-  /** The `Disk` interface through which the node's program submits operations to `storage`. */
+  /** The `Disk` interface through which the node's reactor submits operations to `storage`. */
   readonly disk: Disk;
   diskTokens = 0;
   /** Completion time of the latest disk operation. Operations complete in order. */
@@ -38,7 +38,7 @@ export class Machine {
   /** Number of client commands in `deferred`. */
   deferredCommands = 0;
   /**
-   * For timers that were rescheduled after a pause, maps the id that the program knows to the new
+   * For timers that were rescheduled after a pause, maps the id that the reactor knows to the new
    * scheduler handle.
    */
   readonly rescheduledTimers = new Map<TimerId, TimerId>();

@@ -40,7 +40,7 @@ export class Prefetcher {
   step(): void {
     if (--this.untilNext > 0 || this.scheduler.pending < PENDING_MIN) return;
     const { scheduler, hosts, entries } = this;
-    const { programs, boots } = this.world;
+    const { reactors, boots } = this.world;
     const count = scheduler.peek(entries);
     // A short batch ends a list, such as one node's deliveries. The next list needs its own batch.
     this.untilNext = count < EVENTS ? count + 1 : EVENTS;
@@ -51,11 +51,11 @@ export class Prefetcher {
       const node = scheduler.node(entry);
       // `typeof` reads the object's header, which loads it into the CPU cache.
       if (typeof scheduler.refOf(entry) === 'object') seen++;
-      if (typeof programs[node] === 'object') seen++;
+      if (typeof reactors[node] === 'object') seen++;
       if (hosts[node]?.self === node) seen += boots[node]!;
     }
     for (let i = 0; i < count; i++) {
-      seen += programs[scheduler.node(entries[i]!)]?.prefetch?.() ?? 0;
+      seen += reactors[scheduler.node(entries[i]!)]?.prefetch?.() ?? 0;
     }
     this.seen = seen;
   }

@@ -1,6 +1,6 @@
 /**
  * Implements `Host` on the virtual clock, the emulated network and a simulated disk. Each node has
- * one host. Every boot runs a new program on it, and that program receives no events from earlier
+ * one host. Every boot runs a new reactor on it, and that reactor receives no events from earlier
  * boots.
  */
 
@@ -11,7 +11,7 @@ import type {
   DiskOperation,
   DiskResult,
   Host,
-  Program,
+  Reactor,
   Random,
   TimerId,
   TimerKind,
@@ -48,11 +48,11 @@ export const LANE = {
 /** The types of events in the scheduler's queue. */
 export const ENTRY = { delivery: 1, timer: 2, disk: 3, action: 4 } as const;
 
-/** Describes a node program: its factory, messages and events. */
-export interface ProgramEntry {
+/** Describes a node reactor: its factory, messages and events. */
+export interface ReactorEntry {
   readonly messages: Catalog;
   readonly events: Catalog;
-  create(host: Host): Program;
+  create(host: Host): Reactor;
   /** The size to report for a message, if it differs from the encoded size. */
   readonly bytesOf?: ((message: Message) => number | undefined) | undefined;
 }
@@ -64,14 +64,14 @@ export interface World {
   readonly log: EventLog;
   readonly random: RandomRoot;
   readonly disk: DiskOptions;
-  readonly entry: ProgramEntry;
+  readonly entry: ReactorEntry;
   readonly parcels: ParcelMaker;
   readonly eventDigest: Digest;
   readonly maxMessageBytes: number;
   /** Each node's boot number, indexed by `slotOf`; 0 if the node has never started. */
   readonly boots: Int32Array;
-  /** Each node's running program, indexed by `slotOf`; undefined while the node is down. */
-  readonly programs: (Program | undefined)[];
+  /** Each node's running reactor, indexed by `slotOf`; undefined while the node is down. */
+  readonly reactors: (Reactor | undefined)[];
   readonly paused: Set<Address>;
   /**
    * Returns the index of an address in per-host arrays. A node's index is its address, and clients
@@ -110,9 +110,9 @@ export class SimulatedHost extends Stream implements Host {
     return this;
   }
 
-  /** The running program; undefined while the node is down. */
-  get program(): Program | undefined {
-    return this.world.programs[this.slot];
+  /** The running reactor; undefined while the node is down. */
+  get reactor(): Reactor | undefined {
+    return this.world.reactors[this.slot];
   }
 
   get machine(): Machine {
@@ -233,28 +233,28 @@ export class SimulatedHost extends Stream implements Host {
   }
 
   /**
-   * Starts the node's program with a new boot number. Events for earlier boots are no longer
+   * Starts the node's reactor with a new boot number. Events for earlier boots are no longer
    * delivered.
    */
-  startProgram(): Program {
+  startReactor(): Reactor {
     this.world.boots[this.slot]!++;
     this.machineIfAny?.reboot();
-    const program = this.world.entry.create(this);
-    this.world.programs[this.slot] = program;
-    return program;
+    const reactor = this.world.entry.create(this);
+    this.world.reactors[this.slot] = reactor;
+    return reactor;
   }
 
   /** Stops the node, and returns any events that were deferred by a pause. */
-  stopProgram(): readonly Deferred[] {
+  stopReactor(): readonly Deferred[] {
     const { deferred = [] } = this;
-    this.world.programs[this.slot] = undefined;
+    this.world.reactors[this.slot] = undefined;
     this.world.paused.delete(this.self);
     if (this.machineIfAny !== undefined) this.machineIfAny.deferred = undefined;
     return deferred;
   }
 
   completeDisk(operation: StorageOperation): DiskResult {
-    // The simulated disk treats values as opaque, and returns them as the program wrote them.
+    // The simulated disk treats values as opaque, and returns them as the reactor wrote them.
     return this.machine.storage.perform(operation) as DiskResult;
   }
 

@@ -2,7 +2,7 @@
 
 import { runProgram } from '../../src/experiment/production/run-program';
 import { readLuaBinary } from '../../src/lua/binary';
-import { encodeProgram } from '../../src/node/redis/programs/program-encoding';
+import { encodeProcedure } from '../../src/node/redis/procedures/procedure-encoding';
 import { UnsupportedError } from '../../src/simulation/execution-context';
 import { RealNodes } from '../support/real-nodes';
 import { exchange, request, splitReplies } from '../support/resp-servers';
@@ -39,8 +39,8 @@ test('a node rejects scripts without effect, logs once, tries once and keeps ser
 });
 
 test('a simulation ends, because an error reply would change the run', () => {
-  const program = encodeProgram({ kind: 'command', protocol: 2, commands: [EVAL] });
-  const run = () => runProgram({ program, key: 'a', entry: undefined, now: 0 });
+  const procedure = encodeProcedure({ kind: 'command', protocol: 2, commands: [EVAL] });
+  const run = () => runProgram({ program: procedure, key: 'a', entry: undefined, now: 0 });
   expect(run).toThrow(UnsupportedError);
   expect(run).toThrow(FIX);
 });

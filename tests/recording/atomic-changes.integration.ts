@@ -4,8 +4,8 @@ import '../../src/jest';
 import type { ClientReply } from '../../src/node/messages/client-messages';
 import * as batch from '../../src/node/requests/linearizable/batch';
 import { type Change, changeOf } from '../../src/node/data/change';
-import { programChange, WATCH } from '../../src/node/data/program';
-import { encodeScript } from '../../src/node/redis/programs/program-encoding';
+import { procedureChange, WATCH } from '../../src/node/data/procedure';
+import { encodeScript } from '../../src/node/redis/procedures/procedure-encoding';
 import type { KeyState } from '../../src/node/requests/linearizable/key-state';
 import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';
@@ -84,10 +84,10 @@ test('every kind of change is an operation with the values that it found and lef
   expect(run).acknowledgedWritesSurvive();
 });
 
-test('programs replay exactly, and are operations with the values that they found and left', async () => {
+test('procedures replay exactly, and are operations with the values that they found and left', async () => {
   const cluster = atomicCluster();
   const run = (node: number, source: string, isReadOnly = false, watch = '') =>
-    change(cluster, node, programChange(encodeScript(source, ['k'], []), isReadOnly, watch));
+    change(cluster, node, procedureChange(encodeScript(source, ['k'], []), isReadOnly, watch));
   const append = "redis.call('APPEND', KEYS[1], 'x') return 'reply'";
   const { number: watch } = change(cluster, 0, WATCH);
   run(0, append);

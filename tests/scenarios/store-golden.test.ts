@@ -112,7 +112,7 @@ function sendCommands(application: Application, replies: string[]): void {
     argument: CommandArgument<N>,
   ) => {
     application.simulation.at(tick, 'application', () => {
-      const active = application.deployment!.server(node).program!.active!;
+      const active = application.deployment!.server(node).reactor!.active!;
       executeCommand(active, { id: 0, name, argument }, (reply) => {
         const { outcome, reason, previous, keys } = (reply ?? {}) as Record<string, unknown>;
         const parts = typeof reply === 'number' ? [reply] : [outcome, reason, previous, keys];

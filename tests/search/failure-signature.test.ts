@@ -1,6 +1,6 @@
 import type { UnmetExpectation } from '../../src/experiment/run-evaluator';
 import { crashSignature, failureSignature } from '../../src/search/failure-signature';
-import { ProgramError } from '../../src/simulation/execution-context';
+import { ReactorError } from '../../src/simulation/execution-context';
 
 function shortfall(name: string, reason: string, isUndecided = false): UnmetExpectation {
   return { name, verb: 'failed', reason, line: '', isUndecided, isExplainable: true, index: 0 };
@@ -55,7 +55,7 @@ test('reasons that differ in more than names and numbers have different signatur
 
 test("a crash signature is the node's error, without the node, tick or event", () => {
   const cause = new TypeError('no entry 17');
-  const thrown = new ProgramError('node n3, tick 8, event 90: TypeError: no entry 17', { cause });
+  const thrown = new ReactorError('node n3, tick 8, event 90: TypeError: no entry 17', { cause });
   const failure = { check: 'crash', reason: 'TypeError: no entry …' };
   expect(crashSignature(thrown)).toEqual(failure);
   expect(crashSignature(new TypeError('no entry 4'))).toEqual(failure);

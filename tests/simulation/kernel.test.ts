@@ -1,6 +1,6 @@
 import type { TimerKind } from '../../src/node/host/host';
 import { DROP_REASONS, type EventView } from '../../src/node/base/events';
-import { ProgramError } from '../../src/simulation/execution-context';
+import { ReactorError } from '../../src/simulation/execution-context';
 import type { Kernel } from '../../src/simulation/kernel';
 import {
   constant,
@@ -26,10 +26,10 @@ const ping = (number: number): ToyMessage => ({ kind: 'ping', number });
 const write = (content: number) =>
   ({ kind: 'write', key: 'key', value: toyRecord(content) }) as const;
 
-/** Creates a scripted program and the list of lines that it logs. */
+/** Creates a scripted reactor and the list of lines that it logs. */
 function journal(make: (write: (line: string) => void) => Script) {
   const lines: string[] = [];
-  return { lines, program: scripted(make((line) => lines.push(line))) };
+  return { lines, reactor: scripted(make((line) => lines.push(line))) };
 }
 
 function start(world: Kernel, ...nodes: number[]): void {
@@ -55,7 +55,7 @@ function fingerprintOf(world: Kernel): string {
 
 describe('the network', () => {
   test.each([1, 2, 300])('delivers after %d ticks, in send order', (ticks) => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         if (host.self === 1) for (const number of [3, 1, 2]) host.send(2, ping(number));
       },
@@ -64,7 +64,7 @@ describe('the network', () => {
         return true;
       },
     }));
-    const world = simulation(program, { network: { delay: constant(ticks) } });
+    const world = simulation(reactor, { network: { delay: constant(ticks) } });
     start(world, 2, 1);
     world.advance(ticks - 1);
     expect(lines).toEqual([]);
@@ -75,7 +75,7 @@ describe('the network', () => {
   });
 
   test('drops a message whose encoded size exceeds the limit', () => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         for (const size of [10, 11, 12]) {
           host.send(host.self, { kind: 'baton', laps: 1, padding: 'x'.repeat(size) });
@@ -87,7 +87,7 @@ describe('the network', () => {
       },
     }));
     // One byte for the kind, eight for laps, two for the length, then the text.
-    const world = simulation(program, { network: { maxMessageBytes: 22 } });
+    const world = simulation(reactor, { network: { maxMessageBytes: 22 } });
     start(world, 1);
     world.advance(5);
     expect(lines.map((line) => line.length)).toEqual([10, 11]);
@@ -115,7 +115,7 @@ describe('the network', () => {
   });
 
   test('drops and counts messages whose receiver is down when they arrive', () => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         if (host.self === 1) host.setTimer(4, PING);
       },
@@ -127,7 +127,7 @@ describe('the network', () => {
         return true;
       },
     }));
-    const world = simulation(program, { network: { delay: constant(3), maxInFlight: 2 } });
+    const world = simulation(reactor, { network: { delay: constant(3), maxInFlight: 2 } });
     start(world, 1, 2);
     world.at(5, 'faults', () => {
       world.crash(2);
@@ -165,9 +165,9 @@ describe('boots', () => {
   });
 
   test('do not receive the timers, messages or disk results of an earlier boot', () => {
-    const { lines, program } = journal(chatter);
+    const { lines, reactor } = journal(chatter);
     const slow = { network: { delay: constant(10) }, disk: { latencyTicks: 10 } };
-    const world = simulation(program, slow);
+    const world = simulation(reactor, slow);
     start(world, 1, 2);
     restart(world, 2, 6, 8);
     world.advance(200);
@@ -183,12 +183,12 @@ describe('boots', () => {
   });
 
   test('are numbered from 1, on the host and in events', () => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         note(`${host.self} starts boot ${host.boot}`);
       },
     }));
-    const world = simulation(program);
+    const world = simulation(reactor);
     const keeper = new EventRecorder(['started', 'crashed']);
     world.subscribe(keeper);
     start(world, 2);
@@ -207,7 +207,7 @@ describe('boots', () => {
   });
 
   test("a message sent before its receiver's first boot is delivered if the receiver is up by then", () => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         if (host.self === 1) host.send(2, ping(1));
       },
@@ -216,7 +216,7 @@ describe('boots', () => {
         return true;
       },
     }));
-    const world = simulation(program, { network: { delay: constant(5) } });
+    const world = simulation(reactor, { network: { delay: constant(5) } });
     start(world, 1);
     world.at(2, 'faults', () => {
       world.start(2);
@@ -281,8 +281,8 @@ describe('storage', () => {
   });
 
   test('completes after its latency and survives a crash', () => {
-    const { lines, program } = journal(scanner);
-    const world = simulation(program, { disk: { latencyTicks: 4 } });
+    const { lines, reactor } = journal(scanner);
+    const world = simulation(reactor, { disk: { latencyTicks: 4 } });
     start(world, 1);
     world.at(1, 'application', () => {
       world.command(1, ping(7));
@@ -297,8 +297,8 @@ describe('storage', () => {
   });
 
   test('discards operations that are pending at a crash', () => {
-    const { lines, program } = journal(scanner);
-    const world = simulation(program, { disk: { latencyTicks: 4 } });
+    const { lines, reactor } = journal(scanner);
+    const world = simulation(reactor, { disk: { latencyTicks: 4 } });
     start(world, 1);
     world.at(2, 'application', () => {
       world.command(1, ping(7));
@@ -309,7 +309,7 @@ describe('storage', () => {
   });
 
   test('with zero latency completes asynchronously in the same tick, after messages and before timers', () => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         host.send(1, ping(1));
         host.setTimer(1, PING);
@@ -327,7 +327,7 @@ describe('storage', () => {
         note(`${host.monotonicNow()} stored`);
       },
     }));
-    const world = simulation(program);
+    const world = simulation(reactor);
     start(world, 1);
     world.advance(5);
     expect(lines).toEqual(['1 ping', '1 stored', '1 timer', '2 pong', '2 stored']);
@@ -335,11 +335,11 @@ describe('storage', () => {
 
   test('a wipe loses what was stored and gives a new storageId; a crash does neither', () => {
     const ids: number[] = [];
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       ...scanner(note),
       create: (host) => ids.push(host.storageId),
     }));
-    const world = simulation(program);
+    const world = simulation(reactor);
     start(world, 1);
     world.advance(1);
     world.command(1, ping(5));
@@ -390,8 +390,8 @@ describe('the order within a tick', () => {
     };
   };
   const run = (nodeOrder: 'arrival' | 'falling') => {
-    const { lines, program } = journal(busy);
-    const world = simulation(program, { nodeOrder, disk: { latencyTicks: 1 } });
+    const { lines, reactor } = journal(busy);
+    const world = simulation(reactor, { nodeOrder, disk: { latencyTicks: 1 } });
     world.at(2, 'application', () => lines.push('application'));
     world.at(2, 'faults', () => lines.push('faults'));
     start(world, 2, 1, 3);
@@ -438,7 +438,7 @@ describe('the order within a tick', () => {
 
 describe('advance', () => {
   test('stops the clock at the limit and runs no later events', () => {
-    const { lines, program } = journal((note) => ({
+    const { lines, reactor } = journal((note) => ({
       start: (host) => {
         host.setTimer(10, PING);
         host.setTimer(11, PING);
@@ -447,7 +447,7 @@ describe('advance', () => {
         note(`${host.monotonicNow()}`);
       },
     }));
-    const world = simulation(program);
+    const world = simulation(reactor);
     start(world, 1);
     expect(world.advance(10)).toBe(true);
     expect([world.now, lines]).toEqual([10, ['10']]);
@@ -505,7 +505,7 @@ describe('advance', () => {
     }).toThrow('cannot schedule at tick 9: the current tick is 10');
   });
 
-  test('enables the leak guard while programs run and disables it afterward', () => {
+  test('enables the leak guard while reactors run and disables it afterward', () => {
     const world = simulation(
       scripted({ timer: () => Math.random(), start: (host) => host.setTimer(1, PING) }),
     );
@@ -598,7 +598,7 @@ describe('mutating a message after sending it', () => {
 
   test('is detected when one receiver mutates a message shared with another', () => {
     const message = { kind: 'ping' as const, number: 1 };
-    const program = scripted({
+    const reactor = scripted({
       start: (host) => {
         if (host.self === 3) for (const to of [1, 2]) host.send(to, message);
       },
@@ -607,7 +607,7 @@ describe('mutating a message after sending it', () => {
         return true;
       },
     });
-    const world = simulation(program, { checkMessages: true });
+    const world = simulation(reactor, { checkMessages: true });
     start(world, 1, 2, 3);
     expect(() => world.advance(5)).toThrow('a ping message was changed');
   });
@@ -615,7 +615,7 @@ describe('mutating a message after sending it', () => {
   test('is detected when the mutated message is sent again', () => {
     const message = { kind: 'ping' as const, number: 1 };
     const pong = { kind: 'pong' as const, number: 1 };
-    const program = scripted({
+    const reactor = scripted({
       start: (host) => {
         host.send(1, message);
         host.send(1, pong);
@@ -623,7 +623,7 @@ describe('mutating a message after sending it', () => {
         host.send(1, message);
       },
     });
-    const world = simulation(program, { checkMessages: true });
+    const world = simulation(reactor, { checkMessages: true });
     expect(() => {
       start(world, 1);
       world.advance(5);
@@ -637,7 +637,7 @@ describe('mutating a message after sending it', () => {
   });
 });
 
-describe('a program that throws', () => {
+describe('a reactor that throws', () => {
   const boom = (): never => {
     throw new TypeError('boom');
   };
@@ -669,7 +669,7 @@ describe('a program that throws', () => {
     } catch (error) {
       thrown = error;
     }
-    expect(thrown).toBeInstanceOf(ProgramError);
+    expect(thrown).toBeInstanceOf(ReactorError);
     expect((thrown as Error).message).toBe(`node n2, ${where}: TypeError: boom`);
     expect((thrown as Error).cause).toBeInstanceOf(TypeError);
   });
@@ -689,10 +689,10 @@ describe('a program that throws', () => {
     expect(() => world.advance(9)).toThrow(/^node n2, tick 4, event \d: TypeError: boom$/);
   });
 
-  test("does not turn a later error in the scenario's code into a ProgramError", () => {
+  test("does not turn a later error in the scenario's code into a ReactorError", () => {
     const world = simulation(scripted({ start: (host) => host.setTimer(1, PING), timer: boom }));
     start(world, 2);
-    expect(() => world.advance(2)).toThrow(ProgramError);
+    expect(() => world.advance(2)).toThrow(ReactorError);
     world.at(3, 'faults', () => {
       throw new Error('mine');
     });

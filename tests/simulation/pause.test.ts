@@ -18,7 +18,7 @@ const MAILBOX = 10_000;
 
 const ping = (number: number): ToyMessage => ({ kind: 'ping', number });
 
-/** Creates a kernel whose programs log every callback. */
+/** Creates a kernel whose reactors log every callback. */
 function journal(script: Script = {}, changes: Parameters<typeof simulation>[1] = {}) {
   const lines: string[] = [];
   const note = (self: number, now: number, what: string) => lines.push(`${now}: n${self} ${what}`);

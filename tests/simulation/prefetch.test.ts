@@ -5,7 +5,7 @@ const NODES = 6000;
 
 /** Every node sends to its neighbor for ten ticks, so the pending events exceed the CPU cache. */
 function run() {
-  const program = scripted({
+  const reactor = scripted({
     start: (host) => {
       host.setTimer(1 + host.random.below(3), PING);
     },
@@ -16,7 +16,7 @@ function run() {
     },
     message: () => true,
   });
-  const world = simulation(program, {
+  const world = simulation(reactor, {
     nodes: NODES,
     network: { delay: constant(2), maxInFlight: NODES * 10 },
   });

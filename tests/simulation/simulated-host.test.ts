@@ -11,8 +11,8 @@ import {
 /** Starts nodes 1 and 2 with a script and returns their hosts. */
 function hosted(script: Script = {}, maxMessageBytes = 1000) {
   const hosts: Host[] = [];
-  const program = scripted({ ...script, create: (host) => hosts.push(host) });
-  const world = simulation(program, { network: { maxMessageBytes } });
+  const reactor = scripted({ ...script, create: (host) => hosts.push(host) });
+  const world = simulation(reactor, { network: { maxMessageBytes } });
   world.start(1);
   world.start(2);
   return { world, host: hosts[0]!, other: hosts[1]! };

@@ -1,7 +1,7 @@
 /** Runs simulated clients against stub nodes whose responses the test controls. */
 
 import { type Address, isClient } from '../../src/node/base/address';
-import type { Host, Program, TimerKind } from '../../src/node/host/host';
+import type { Host, Reactor, TimerKind } from '../../src/node/host/host';
 import type { Message } from '../../src/node/base/message';
 import { nodeEvents, nodeMessages } from '../../src/node/node';
 import { ringOf } from '../../src/node/ring/placement/initial-ring';
@@ -18,7 +18,7 @@ import type {
 import { Kernel } from '../../src/simulation/kernel';
 import { type ClientsOptions, clientsOf } from '../../src/scenario/parts/clients';
 import { ClientRunner } from '../../src/experiment/workload/client-runner';
-import { clientProgram, type ClientSetting } from '../../src/experiment/workload/client-programs';
+import { clientReactor, type ClientSetting } from '../../src/experiment/workload/client-reactors';
 import { constant } from './toy-protocol';
 
 /** A request that a node received from a client. */
@@ -95,11 +95,11 @@ export class ClientRun {
       nodeOrder: 'arrival',
       network: { delay: constant(1), maxMessageBytes: 3983, maxInFlight: 1000 },
       disk: { latencyTicks: 0, maxRecords: 0 },
-      program: {
+      reactor: {
         messages: nodeMessages,
         events: nodeEvents,
         create: (host) =>
-          isClient(host.self) ? clientProgram(host, setting) : this.program(host, respond),
+          isClient(host.self) ? clientReactor(host, setting) : this.reactor(host, respond),
       },
       clients: clients.count,
     });
@@ -127,7 +127,7 @@ export class ClientRun {
     return this.attempts.filter((each) => each.request === request && each.client === client);
   }
 
-  private program(host: Host, respond: Respond): Program {
+  private reactor(host: Host, respond: Respond): Reactor {
     const waiting: { readonly to: Address; readonly answer: AnswerMessage }[] = [];
     const onMessage = (from: Address, message: Message) => {
       const asked = message as Operation;

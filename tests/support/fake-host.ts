@@ -11,7 +11,7 @@ import type {
   DiskToken,
   Host,
   Layer,
-  Program,
+  Reactor,
   Random,
   TimerId,
   TimerKind,
@@ -182,8 +182,8 @@ export class FakeHost implements Host {
 }
 
 /** Executes all pending disk operations of a host, including any that they trigger. */
-export function completeDisk(host: FakeHost, program: Pick<Program, 'onDisk'>): void {
+export function completeDisk(host: FakeHost, reactor: Pick<Reactor, 'onDisk'>): void {
   for (let done = host.completeOne(); done !== undefined; done = host.completeOne()) {
-    program.onDisk(done.token, done.result);
+    reactor.onDisk(done.token, done.result);
   }
 }

@@ -1,17 +1,17 @@
 /**
- * Runs programs on fake hosts with a shared clock. Each tick handles messages, disks, membership
+ * Runs reactors on fake hosts with a shared clock. Each tick handles messages, disks, membership
  * timers and store timers, in the simulator's order. The test can drop, duplicate or reorder any
  * message.
  */
 
 import type { Address } from '../../src/node/base/address';
-import type { Host, Program } from '../../src/node/host/host';
+import type { Host, Reactor } from '../../src/node/host/host';
 import { completeDisk, FakeHost, type Sent } from './fake-host';
 
-export class FakeWorld<P extends Program> {
+export class FakeWorld<P extends Reactor> {
   now = 0;
   readonly hosts = new Map<Address, FakeHost>();
-  readonly programs = new Map<Address, P>();
+  readonly reactors = new Map<Address, P>();
   /** Returns how many copies of a message to deliver. 0 drops it. */
   fate: (sent: Sent) => number = () => 1;
   /** The order in which the messages of a tick arrive. */
@@ -36,16 +36,16 @@ export class FakeWorld<P extends Program> {
         this.hosts.set(node, host);
       } else host.restart();
       host.now = this.now;
-      const program = this.create(host);
-      this.programs.set(node, program);
-      program.start();
+      const reactor = this.create(host);
+      this.reactors.set(node, reactor);
+      reactor.start();
     }
     return this;
   }
 
   crash(...nodes: Address[]): this {
     for (const node of nodes) {
-      this.programs.delete(node);
+      this.reactors.delete(node);
       this.hosts.get(node)!.restart();
       // Messages in flight to a crashed node are lost, even if it restarts.
       this.mail = this.mail.filter(({ to }) => to !== node);
@@ -57,8 +57,8 @@ export class FakeWorld<P extends Program> {
     return this.hosts.get(node)!;
   }
 
-  program(node: Address): P {
-    return this.programs.get(node)!;
+  reactor(node: Address): P {
+    return this.reactors.get(node)!;
   }
 
   /** Advances by one tick. */
@@ -67,11 +67,11 @@ export class FakeWorld<P extends Program> {
     this.now++;
     for (const host of this.hosts.values()) host.now = this.now;
     const arriving = this.order(this.mail.splice(0));
-    for (const sent of arriving) this.programs.get(sent.to)?.onMessage(sent.from, sent.message);
+    for (const sent of arriving) this.reactors.get(sent.to)?.onMessage(sent.from, sent.message);
     if (this.diskWorks) this.forEach(completeDisk);
     for (const layer of ['membership', 'store'] as const) {
-      this.forEach((host, program) => {
-        for (const { kind, data } of host.dueTimers(layer)) program.onTimer(kind, data);
+      this.forEach((host, reactor) => {
+        for (const { kind, data } of host.dueTimers(layer)) reactor.onTimer(kind, data);
       });
     }
     this.collect();
@@ -87,8 +87,8 @@ export class FakeWorld<P extends Program> {
     return this.history.slice(since).filter(({ message }) => message.kind === kind);
   }
 
-  private forEach(action: (host: FakeHost, program: P) => void): void {
-    for (const [node, program] of this.programs) action(this.hosts.get(node)!, program);
+  private forEach(action: (host: FakeHost, reactor: P) => void): void {
+    for (const [node, reactor] of this.reactors) action(this.hosts.get(node)!, reactor);
   }
 
   private collect(): void {

@@ -74,14 +74,14 @@ export class FullNodes extends FakeWorld<Node> {
     value: string,
     { ttl, above }: { ttl?: number; above?: Version } = {},
   ): OperationResponse {
-    const version = stampFor(this.program(at).store!.context, key, above);
+    const version = stampFor(this.reactor(at).store!.context, key, above);
     const expiresAt = ttl === undefined ? 0 : this.host(at).wallNow() + ttl;
     const options = stampedWriteOptions(version, expiresAt);
     return this.operate(at, { operation: 'put', key, value, options });
   }
 
   delete(at: Address, key: string): OperationResponse {
-    const options = stampedWriteOptions(stampFor(this.program(at).store!.context, key), 0);
+    const options = stampedWriteOptions(stampFor(this.reactor(at).store!.context, key), 0);
     return this.operate(at, { operation: 'delete', key, value: '', options });
   }
 
@@ -94,12 +94,12 @@ export class FullNodes extends FakeWorld<Node> {
   operate(at: Address, fields: Omit<Operation, 'kind' | 'client' | 'request'>): OperationResponse {
     const since = this.history.length;
     const operation = { kind: 'operation', client: CLIENT, request: ++this.requests, ...fields };
-    this.program(at).onMessage(CLIENT, nodeMessages.decode(nodeMessages.encode(operation))!);
+    this.reactor(at).onMessage(CLIENT, nodeMessages.decode(nodeMessages.encode(operation))!);
     this.run(STORE.operationTimeoutTicks + 1);
     return this.sentOf('answer', since)[0]!.message as OperationResponse;
   }
 
   store(node: Address) {
-    return this.program(node).status().store!;
+    return this.reactor(node).status().store!;
   }
 }

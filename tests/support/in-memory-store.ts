@@ -1,7 +1,7 @@
 import { type AppliedChange, applyChange, type Entry } from '../../src/node/data/apply-change';
 import { luaEngine } from '../../src/lua/engine';
-import { isProgram } from '../../src/node/data/program';
-import { evaluateProgram } from '../../src/node/redis/sandbox/program';
+import { isProcedure } from '../../src/node/data/procedure';
+import { evaluateProcedure } from '../../src/node/redis/sandbox/procedure';
 import { NO_VERSION } from '../../src/node/data/record';
 import {
   APPLIED,
@@ -50,7 +50,7 @@ export class InMemoryStore implements KeyValueStore {
 
   private apply(command: Command, done: Done): void {
     const { key, change, operation } = command;
-    const { entry, result } = isProgram(change)
+    const { entry, result } = isProcedure(change)
       ? this.run(command)
       : applyChange(change, this.find(key), Date.now());
     if (operation !== 'read' && result.status === 'applied')
@@ -68,13 +68,13 @@ export class InMemoryStore implements KeyValueStore {
     const unmet = { ...APPLIED, status: 'unmet', number } as const;
     if (change.action === 'watch' || ![number, ''].includes(change.expected))
       return { entry, result: unmet };
-    const output = evaluateProgram(
+    const output = evaluateProcedure(
       { program: change.operand, key, entry, now: Date.now() },
       () => luaEngine,
     );
     const previous = output.reply;
     if (output.status !== 'written') return { entry, result: { ...unmet, previous } };
-    if (change.action === 'query') throw new Error('a read-only program wrote its key');
+    if (change.action === 'query') throw new Error('a read-only procedure wrote its key');
     return { entry: output.entry, result: { ...APPLIED, previous } };
   }
 

@@ -1,11 +1,11 @@
-/** The base of the test clusters that run a program directly on the simulation kernel. */
+/** The base of the test clusters that run a reactor directly on the simulation kernel. */
 
 import type { Address } from '../../src/node/base/address';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';
 import { range } from './course-logs';
 
 export interface KernelClusterOptions extends Partial<Omit<KernelOptions, 'network' | 'disk'>> {
-  readonly program: KernelOptions['program'];
+  readonly reactor: KernelOptions['reactor'];
   readonly nodes: number;
   readonly network?: Partial<KernelOptions['network']> | undefined;
   readonly disk?: Partial<KernelOptions['disk']>;

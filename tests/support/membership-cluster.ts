@@ -1,7 +1,7 @@
 /** Simulated nodes that run only a membership protocol. */
 
 import type { Address } from '../../src/node/base/address';
-import type { Host, Program } from '../../src/node/host/host';
+import type { Host, Reactor } from '../../src/node/host/host';
 import type { Membership, MembershipListener } from '../../src/node/membership/core/membership';
 import { membershipEvents } from '../../src/node/membership/core/membership-events';
 import type { Catalog } from '../../src/node/base/message';
@@ -32,16 +32,16 @@ export class MembershipCluster extends ClusterWithViews {
   private readonly memberships = new Map<Address, Membership>();
 
   constructor({ messages, create, ...options }: MembershipClusterOptions) {
-    const program = {
+    const reactor = {
       messages,
       events: membershipEvents,
       create: (host: Host) => {
         const membership = create(host, listenerOf(this.notifications[host.self]!));
         this.memberships.set(host.self, membership);
-        return programOf(membership);
+        return reactorOf(membership);
       },
     };
-    super({ ...options, program });
+    super({ ...options, reactor });
     this.notifications = Array.from({ length: options.nodes + 1 }, () => []);
     this.simulation.subscribe({
       kinds: eventNamesOf(membershipEvents),
@@ -90,7 +90,7 @@ function listenerOf(notifications: string[]): MembershipListener {
   };
 }
 
-function programOf(membership: Membership): Program {
+function reactorOf(membership: Membership): Reactor {
   return {
     start: () => {
       membership.start();

@@ -79,7 +79,7 @@ export class ProductionCluster {
 
   active(node: Address): ActiveNode | undefined {
     const { simulation, deployment } = this.application;
-    return simulation.isUp(node) ? deployment!.server(node).program!.active : undefined;
+    return simulation.isUp(node) ? deployment!.server(node).reactor!.active : undefined;
   }
 
   /** The nodes that reported a step, in order. */

@@ -72,7 +72,7 @@ export class Cluster extends ClusterWithViews {
       seed: options.seed,
       nodes: options.nodes ?? 10,
       nodeOrder: options.nodeOrder ?? 'falling',
-      program: { messages: nodeMessages, events: nodeEvents, create },
+      reactor: { messages: nodeMessages, events: nodeEvents, create },
       network: options.loss && { loss: options.loss },
       disk: {
         latencyTicks: options.diskLatency ?? 0,

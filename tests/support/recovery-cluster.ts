@@ -58,8 +58,8 @@ export class RecoveryCluster extends KernelCluster {
       this.nodes.set(host.self, node);
       return node;
     };
-    const program = { messages: nodeMessages, events: nodeEvents, create };
-    super({ seed, network, disk, program, nodes: all.length, checkMessages: false });
+    const reactor = { messages: nodeMessages, events: nodeEvents, create };
+    super({ seed, network, disk, reactor, nodes: all.length, checkMessages: false });
     this.initial = initial;
     this.simulation.subscribe({
       kinds: ['moveRefused', 'completed'],

@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../src/node/base/address';
-import type { Host, Program, TimerKind } from '../../src/node/host/host';
+import type { Host, Reactor, TimerKind } from '../../src/node/host/host';
 import { Catalog, type Message } from '../../src/node/base/message';
 import { type OperatorOptions, OperatorRing } from '../../src/node/ring/operator-ring';
 import {
@@ -47,7 +47,7 @@ interface Disks {
   readonly wiped: Set<Address>;
 }
 
-class RingProgram implements Program {
+class RingReactor implements Reactor {
   readonly versions: RingVersion[] = [];
   readonly ring: OperatorRing;
   private readonly storing: (() => void)[] = [];
@@ -142,12 +142,12 @@ export class RingWorld extends KernelCluster {
       loss: { probability: loss, firstTick: 0, lastTick: 1000 },
     };
     const isUp = (node: Address) => this.simulation.isUp(node);
-    const program = {
+    const reactor = {
       messages: Catalog.union(ringMessages),
       events: ringEvents,
-      create: (host: Host) => new RingProgram(host, this.disks, isUp, options),
+      create: (host: Host) => new RingReactor(host, this.disks, isUp, options),
     };
-    super({ seed, network, program, nodes });
+    super({ seed, network, reactor, nodes });
     this.simulation.subscribe({
       kinds: ['ringChanged', 'moveRefused'],
       on: ({ time, node, data }) => {

@@ -3,10 +3,10 @@
  * `TempDirectory.run` to test signals, pipes, terminals, memory use or module loading.
  */
 
-import './set-program-name';
+import './set-cli-name';
 import { spawnSync } from 'node:child_process';
 import { Writable } from 'node:stream';
-import { runProgram } from '../../src/cli/program';
+import { runCommandLine } from '../../src/cli/command-line';
 import { ENVIRONMENT, type TempDirectory, Result, ROOT } from './cli-program';
 
 /** Captures stdout or stderr. Acts as a terminal if `columns` is set. */
@@ -27,7 +27,7 @@ class CapturedStream extends Writable {
 
 /** Runs the CLI with `here` as its working directory. */
 export function runCli(here: TempDirectory, ...args: string[]): Promise<Result> {
-  return captureOutput(here, () => runProgram(args));
+  return captureOutput(here, () => runCommandLine(args));
 }
 
 /** Runs the CLI with stdout attached to a fake terminal of the given width. */
@@ -36,7 +36,7 @@ export function runCliOnTerminal(
   here: TempDirectory,
   ...args: string[]
 ): Promise<Result> {
-  return captureOutput(here, () => runProgram(args), new CapturedStream(columns));
+  return captureOutput(here, () => runCommandLine(args), new CapturedStream(columns));
 }
 
 /**

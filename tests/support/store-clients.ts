@@ -91,7 +91,7 @@ export class StoreClients {
     const create = (host: Host) => new ClientStore(host, setting, this);
     this.world = new FakeWorld(create, undefined, setting.seed);
     this.world.start(...nodes);
-    for (const node of nodes) this.world.program(node).store.onRing(this.ring);
+    for (const node of nodes) this.world.reactor(node).store.onRing(this.ring);
     this.world.run(3);
   }
 
@@ -122,7 +122,7 @@ export class StoreClients {
       value,
       ...(options === undefined ? {} : { options: { ...NO_OPTIONS, ...options } }),
     };
-    this.world.program(at).onCommand(command);
+    this.world.reactor(at).onCommand(command);
     return request;
   }
 
@@ -157,8 +157,8 @@ export class StoreClients {
 
   /** The records for one key on the live nodes, by node. */
   stored(key: string): Map<number, StoredRecord> {
-    const found = [...this.world.programs].flatMap(([node, program]) => {
-      const { records } = program.inspect() as { records: Record<string, StoredRecord> };
+    const found = [...this.world.reactors].flatMap(([node, reactor]) => {
+      const { records } = reactor.inspect() as { records: Record<string, StoredRecord> };
       const record = records[key];
       return record === undefined ? [] : [[node, record] as const];
     });
@@ -177,9 +177,9 @@ export class StoreClients {
     this.world.start(...nodes).step();
     for (const node of nodes) {
       this.down.delete(node);
-      this.world.program(node).store.onRing(this.ring);
-      for (const [other, program] of this.world.programs) {
-        if (other !== node) program.store.store.repairs.onUp(node);
+      this.world.reactor(node).store.onRing(this.ring);
+      for (const [other, reactor] of this.world.reactors) {
+        if (other !== node) reactor.store.store.repairs.onUp(node);
       }
     }
     return this;

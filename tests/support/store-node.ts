@@ -1,11 +1,11 @@
 /** A node that runs only a store. */
 
-import type { Program } from '../../src/node/host/host';
+import type { Reactor } from '../../src/node/host/host';
 import type { Message } from '../../src/node/base/message';
 import type { ReplicatedStore } from '../../src/node/replicated-store';
 import { fireTimer } from '../../src/node/host/timer';
 
-export abstract class StoreNode implements Program {
+export abstract class StoreNode implements Reactor {
   abstract readonly store: ReplicatedStore;
 
   abstract onCommand(command: Message): void;
@@ -22,11 +22,11 @@ export abstract class StoreNode implements Program {
     return this.store.onMessage(from, message);
   }
 
-  onTimer(...args: Parameters<Program['onTimer']>): void {
+  onTimer(...args: Parameters<Reactor['onTimer']>): void {
     fireTimer(...args);
   }
 
-  onDisk(...args: Parameters<Program['onDisk']>): void {
+  onDisk(...args: Parameters<Reactor['onDisk']>): void {
     this.store.onDisk(...args);
   }
 

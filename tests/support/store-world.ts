@@ -34,7 +34,7 @@ export const SIXTEENTHS: TokenSpace = {
 };
 
 /** A store whose ring the test sets. */
-export class StoreProgram extends StoreNode {
+export class StoreReactor extends StoreNode {
   ring: RingVersion;
   readonly store: ReplicatedStore;
 
@@ -49,7 +49,7 @@ export class StoreProgram extends StoreNode {
   }
 
   override inspect(): { records: Record<string, StoredRecord>; unacknowledged: { key: string }[] } {
-    return super.inspect() as ReturnType<StoreProgram['inspect']>;
+    return super.inspect() as ReturnType<StoreReactor['inspect']>;
   }
 }
 
@@ -59,7 +59,7 @@ export function recordOf(timestamp: number, deleted = false): StoredRecord {
 }
 
 export class Stores {
-  readonly world: FakeWorld<StoreProgram>;
+  readonly world: FakeWorld<StoreReactor>;
   private epoch = 0;
   private readonly owners = new Map<number, Owner>();
 
@@ -69,7 +69,7 @@ export class Stores {
     private readonly space = SIXTEENTHS,
   ) {
     const all = { ...OPTIONS, ...options };
-    this.world = new FakeWorld((host) => new StoreProgram(host, all, space), undefined, seed);
+    this.world = new FakeWorld((host) => new StoreReactor(host, all, space), undefined, seed);
   }
 
   /** Starts nodes with their existing disk contents. */
@@ -100,10 +100,10 @@ export class Stores {
   notifyRing(...nodes: number[]): this {
     this.epoch++;
     const { ring } = this;
-    for (const [node, program] of this.world.programs) {
+    for (const [node, reactor] of this.world.reactors) {
       if (nodes.length > 0 && !nodes.includes(node)) continue;
-      program.ring = ring;
-      program.store.onRing(ring);
+      reactor.ring = ring;
+      reactor.store.onRing(ring);
     }
     return this;
   }
@@ -131,15 +131,15 @@ export class Stores {
   /** Stores a record on one replica, as if a write had reached only that replica. */
   give(node: number, key: string, record: StoredRecord): this {
     const copy = { kind: 'copy', key, record };
-    const program = this.world.program(node);
-    program.onMessage(UNKNOWN_SENDER, copy);
-    completeDisk(this.world.host(node), program);
+    const reactor = this.world.reactor(node);
+    reactor.onMessage(UNKNOWN_SENDER, copy);
+    completeDisk(this.world.host(node), reactor);
     return this;
   }
 
   /** Restarts all nodes, so that they reload their disks, and notifies them of the current ring. */
   reload(): this {
-    const nodes = [...this.world.programs.keys()];
+    const nodes = [...this.world.reactors.keys()];
     this.world.crash(...nodes);
     this.world.start(...nodes).step();
     return this.notifyRing();
@@ -156,8 +156,8 @@ export class Stores {
 
   /** Every node's records. Also asserts that its memory and disk agree. */
   get stored(): readonly (readonly [number, Record<string, StoredRecord>])[] {
-    return [...this.world.programs].map(([node, program]) => {
-      const { records } = program.inspect();
+    return [...this.world.reactors].map(([node, reactor]) => {
+      const { records } = reactor.inspect();
       expect(Object.fromEntries(this.world.host(node).stored)).toEqual(records);
       return [node, records];
     });
@@ -177,7 +177,7 @@ export class Stores {
   }
 
   get unacknowledged(): number {
-    const lists = [...this.world.programs.values()].map((store) => store.inspect().unacknowledged);
+    const lists = [...this.world.reactors.values()].map((store) => store.inspect().unacknowledged);
     return lists.flat().length;
   }
 

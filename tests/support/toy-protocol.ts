@@ -1,10 +1,10 @@
 import { counter, oneOf, text, unsigned } from '../../src/node/base/fields';
-import type { DiskResult, Host, Program, TimerKind } from '../../src/node/host/host';
+import type { DiskResult, Host, Reactor, TimerKind } from '../../src/node/host/host';
 import { Catalog, type Message } from '../../src/node/base/message';
 import type { StoredRecord } from '../../src/node/data/record';
 import type { Delay } from '../../src/simulation/network/delay';
 import type { EventSink, EventView, EventName } from '../../src/node/base/events';
-import type { ProgramEntry } from '../../src/simulation/simulated-host';
+import type { ReactorEntry } from '../../src/simulation/simulated-host';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';
 
 /**
@@ -51,7 +51,7 @@ export interface ToyRing {
 }
 
 /** Stores the baton, waits a random time and passes it on. Also sends a ping every few ticks. */
-class ToyProgram implements Program {
+class ToyReactor implements Reactor {
   private laps = 0;
   private pings = 0;
 
@@ -137,8 +137,8 @@ export interface Script {
   readonly command?: (host: Host, command: ToyMessage) => void;
 }
 
-/** Creates a program that runs the script's handlers and uses the toy protocol's messages. */
-export function scripted(script: Script): ProgramEntry {
+/** Creates a reactor that runs the script's handlers and uses the toy protocol's messages. */
+export function scripted(script: Script): ReactorEntry {
   return {
     messages: toyMessages,
     events: toyEvents,
@@ -164,7 +164,7 @@ export function constant(ticks: number): Delay {
 
 /** Creates a kernel, by default with three nodes, a one-tick delay and no loss. */
 export function simulation(
-  program: ProgramEntry,
+  reactor: ReactorEntry,
   changes: Partial<Omit<KernelOptions, 'network' | 'disk'>> & {
     readonly network?: Partial<KernelOptions['network']>;
     readonly disk?: Partial<KernelOptions['disk']>;
@@ -175,7 +175,7 @@ export function simulation(
     nodes: 3,
     nodeOrder: 'arrival',
     ...changes,
-    program,
+    reactor,
     network: { delay: constant(1), maxMessageBytes: 1000, maxInFlight: 1000, ...changes.network },
     disk: { latencyTicks: 0, maxRecords: 100, ...changes.disk },
   });
@@ -213,7 +213,7 @@ export function toyRun(
     {
       messages: toyMessages,
       events: toyEvents,
-      create: (host) => new ToyProgram(host, ring),
+      create: (host) => new ToyReactor(host, ring),
     },
     {
       seed: changes.seed ?? 'toy',

@@ -59,7 +59,7 @@ class Session {
   constructor() {
     this.application.advanceTo(START);
     for (const node of [1, 2, 3]) {
-      const { host } = this.programOf(node);
+      const { host } = this.reactorOf(node);
       const send = host.send.bind(host);
       host.send = (to, message) => {
         const isLost = this.show(node, to, unwrap(message));
@@ -81,7 +81,7 @@ class Session {
         const request: Operation = { kind: 'operation', ...id, operation: name, key, value };
         application.simulation.at(tick, 'application', () => {
           this.show(client, node, request);
-          this.programOf(node).onMessage(client, request);
+          this.reactorOf(node).onMessage(client, request);
         });
         return;
       }
@@ -103,8 +103,8 @@ class Session {
     }
   }
 
-  private programOf(node: Address) {
-    return this.application.deployment!.server(node).program!;
+  private reactorOf(node: Address) {
+    return this.application.deployment!.server(node).reactor!;
   }
 
   /** Prints a message of the request path, and returns whether it is lost. */

@@ -18,7 +18,7 @@ import {
 } from '../../io/history-file/read-history';
 import { readLimited } from '../../io/load-scenario';
 import { parseIntegerFlag } from '../flags/integer-flag';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { formatJson } from '../terminal/json';
 import { loadColors, printLine, printProse, warn, yieldToEventLoop } from '../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from './command';
@@ -94,7 +94,7 @@ export const check = command({
         'Check histories of a register whose initial value is 0',
       ),
   run: ({ files, _: rest, model, initial, 'failed-cas': failedCas, budget, json }) => {
-    const example = `${PROGRAM} check history.edn`;
+    const example = `${CLI_NAME} check history.edn`;
     const given = requirePositionals(collectPositionals(files, rest, 'check'), 'history', example);
     const options = {
       model,

@@ -3,7 +3,7 @@
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { PARTS } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 
 interface CommandDefinition<Flags> {
   readonly name: string;
@@ -67,7 +67,7 @@ export function requirePositionals(
   example: string,
 ): readonly string[] {
   if (words.length > 0) return words;
-  throw new InputError(PROGRAM, `no ${what} given; see --help, or try ${example}`);
+  throw new InputError(CLI_NAME, `no ${what} given; see --help, or try ${example}`);
 }
 
 /** Throws an InputError if the command was given a positional argument. */
@@ -76,7 +76,7 @@ export function requireNoPositionals(rest: readonly (string | number)[], name: s
   if (word === undefined) return;
   throw new InputError(
     word,
-    `${name} takes no positional arguments; see ${PROGRAM} ${name} --help`,
+    `${name} takes no positional arguments; see ${CLI_NAME} ${name} --help`,
   );
 }
 
@@ -107,6 +107,6 @@ export function requireScenarioFiles(
   }: { readonly files?: string[] | undefined; readonly _: readonly (string | number)[] },
   name: string,
 ): readonly string[] {
-  const example = `${PROGRAM} ${name} testcases/create.conf`;
+  const example = `${CLI_NAME} ${name} testcases/create.conf`;
   return requirePositionals(collectPositionals(files, rest, name), 'scenario', example);
 }

@@ -13,7 +13,7 @@ import { startRun } from '../workers/start-run';
 import { command, collectPositionals } from './command';
 import { formatJson } from '../terminal/json';
 import { exitCodeOf } from '../../experiment/run-evaluator';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { formatFlag, formatPluginFlags } from '../files/scenario-file';
 import { parseSeeds } from '../flags/seeds';
 import { yieldToEventLoop, loadColors, printLine, Progress } from '../terminal/terminal';
@@ -94,7 +94,7 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
   const summaries: CaseSummary[] = [];
   const progress = new Progress(cases.length * seeds.length, 'runs', isShown);
   const named = flags.name === undefined ? '' : ` ${flags.name}`;
-  const suite = `${PROGRAM} conformance${named}${formatPluginFlags(flags)}`;
+  const suite = `${CLI_NAME} conformance${named}${formatPluginFlags(flags)}`;
   try {
     for (const each of cases) {
       const replay = (seed: string) =>
@@ -142,7 +142,7 @@ function selectProtocol(
     'conformance',
   );
   if (more.length > 0)
-    throw new InputError(PROGRAM, 'the conformance command accepts only one protocol');
+    throw new InputError(CLI_NAME, 'the conformance command accepts only one protocol');
   const names = [...protocols.keys()];
   if (protocol !== undefined) {
     if (given === undefined || given === protocol) return protocol;
@@ -152,9 +152,9 @@ function selectProtocol(
     );
   }
   if (given !== undefined && protocols.has(given)) return given;
-  const example = `${PROGRAM} conformance swim`;
+  const example = `${CLI_NAME} conformance swim`;
   if (given === undefined)
-    throw new InputError(PROGRAM, `no protocol given; see --help, or try ${example}`);
+    throw new InputError(CLI_NAME, `no protocol given; see --help, or try ${example}`);
   throw new InputError(given, `unknown protocol: ${suggestName(given, names)}`);
 }
 

@@ -17,7 +17,7 @@ import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
 import { command, requirePositionals, collectPositionals } from './command';
 import { driveRun, type SeededScenario } from '../workers/drive-run';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { readSavedRunFile } from '../files/saved-run-file';
 import { formatCommand, formatPluginFlags } from '../files/scenario-file';
 import { printLine, printProse } from '../terminal/terminal';
@@ -39,7 +39,7 @@ export const diff = command({
       .example('$0 diff saved edited', 'Show the effect of editing the fault plan of a saved run')
       .example('$0 diff seed-1 seed-2', 'Show where runs with two different seeds diverge'),
   run: ({ runs: words, _: rest, ...paths }) => {
-    const example = `${PROGRAM} diff one other`;
+    const example = `${CLI_NAME} diff one other`;
     const [a, b, ...more] = requirePositionals(
       collectPositionals(words, rest, 'diff'),
       'run',
@@ -47,7 +47,7 @@ export const diff = command({
     );
     if (b === undefined || more.length > 0) {
       throw new InputError(
-        PROGRAM,
+        CLI_NAME,
         `the diff command requires exactly two saved runs, for example: ${example}`,
       );
     }

@@ -5,7 +5,7 @@ import { type DiskTask, inOrder, SYNC_DIRECTORY } from '../../node/storage/disk-
 import { InputError, InputErrors } from '../../common/input-error';
 import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from '../terminal/confirm';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printProse } from '../terminal/terminal';
@@ -88,7 +88,7 @@ async function forkNode(
   printProse(
     "Fork the other nodes' backups with the same --cluster-name, then start them with --join.",
   );
-  printProse(`To remove a node that has no backup, run: ${PROGRAM} owners force-remove NODE`);
+  printProse(`To remove a node that has no backup, run: ${CLI_NAME} owners force-remove NODE`);
 }
 
 function* copyDurably(from: string, file: string): DiskTask<void> {

@@ -13,7 +13,7 @@ import { defaultReplicas } from '../../scenario/parts/ring-options';
 import { allNodes, ringPlan } from '../../scenario/model/scenario';
 import { command, requirePositionals, collectPositionals } from './command';
 import { formatJson } from '../terminal/json';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { readScenarios } from '../files/scenario-file';
 import { type Column, formatTable } from '../terminal/table';
 import { printLine } from '../terminal/terminal';
@@ -25,7 +25,7 @@ export const locate = command({
   describe: 'Show which nodes store a key',
   flags: locateFlags,
   run: ({ keys: words, _: rest, scenario, json }) => {
-    const example = `${PROGRAM} locate user:7`;
+    const example = `${CLI_NAME} locate user:7`;
     const keys = requirePositionals(collectPositionals(words, rest, 'locate'), 'key', example);
     keys.forEach(requireKey);
     const cluster = loadCluster(scenario);

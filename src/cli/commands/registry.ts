@@ -55,7 +55,7 @@ export function loadCommand(name: string): Promise<Command> {
   return LOADERS.get(name)!();
 }
 
-/** Loads every command, for the program's help and for completion scripts. */
+/** Loads every command, for the CLI's help and for completion scripts. */
 export function loadCommandGroups(): Promise<CommandGroup[]> {
   return Promise.all(
     Object.entries(GROUPS).map(async ([title, loaders]) => ({

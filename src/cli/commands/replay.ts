@@ -19,7 +19,7 @@ import { InputError, escapeControlCharacters } from '../../common/input-error';
 import type { FingerprintCheckpoint } from '../../node/base/fingerprint';
 import { command, requirePositionals, collectPositionals } from './command';
 import { driveRun } from '../workers/drive-run';
-import { PROGRAM, VERSION } from '../process/program-name';
+import { CLI_NAME, VERSION } from '../process/cli-name';
 import {
   EVENTS_FILE,
   type SavedRunFile,
@@ -82,9 +82,9 @@ export const replay = command({
       return isSame ? 0 : NOT_DETERMINISTIC;
     }
     rejectOtherDirectories(given);
-    const [kept, ...more] = requirePositionals(given, 'run', `${PROGRAM} replay saved`);
+    const [kept, ...more] = requirePositionals(given, 'run', `${CLI_NAME} replay saved`);
     if (more.length > 0)
-      throw new InputError(PROGRAM, 'the replay command takes only one saved run');
+      throw new InputError(CLI_NAME, 'the replay command takes only one saved run');
     return replayCommand(readSavedRunFile(kept!, await loadPlugins(paths)), paths);
   },
 });

@@ -17,7 +17,7 @@ import { TABLE } from '../../node/host/table';
 import { InputError, InputErrors } from '../../common/input-error';
 import { command, requireNoPositionals } from './command';
 import { confirm, YES_FLAG } from '../terminal/confirm';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { readTable, withDamagedTable } from '../files/read-table';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
@@ -121,7 +121,7 @@ function requireNoPeers(directory: string, { id, peers }: Identity): void {
   throw new InputErrors([
     `${directory}: ${id} has peers, but the salvage command works only on single-node clusters.`,
     'Start the node with its usual serve command to rebuild its data from the other replicas.',
-    `If all other replicas are lost, fork this node into its own cluster first; see ${PROGRAM} fork --help`,
+    `If all other replicas are lost, fork this node into its own cluster first; see ${CLI_NAME} fork --help`,
   ]);
 }
 

@@ -12,7 +12,7 @@ import { PRIVATE_FILE } from '../../server/host/file-modes';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
 import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
-import { PROGRAM, VERSION } from '../process/program-name';
+import { CLI_NAME, VERSION } from '../process/cli-name';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../files/saved-run-file';
 import {
   formatCommand,
@@ -55,7 +55,7 @@ export const view = command({
     }
     rejectOtherDirectories(given);
     if (given.length > 2)
-      throw new InputError(PROGRAM, 'the view command accepts at most two runs');
+      throw new InputError(CLI_NAME, 'the view command accepts at most two runs');
     const faults = parseFaultMode(paths, given);
     if (given.length > 0)
       return viewCommand(given, { seed, faults, plugins: await loadPlugins(paths) }, out, !noOpen);

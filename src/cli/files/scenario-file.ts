@@ -9,7 +9,7 @@ import type { CourseScenario, Scenario } from '../../scenario/model/scenario';
 import { requireMemory } from '../process/memory-check';
 import { readCourseFile, readScenarioFile } from '../../io/load-scenario';
 import { findViewerLimit } from '../../page/viewer-limits';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { RUN_FILE } from './saved-run-file';
 import { warn } from '../terminal/terminal';
 import { DEFAULT_SEED } from '../../io/default-seed';
@@ -149,7 +149,7 @@ export function formatCommand(name: string, ...files: readonly string[]): string
   const paths = files.map((file) =>
     quoteShellArg(file.startsWith('-') ? `./${file}` : file, shell),
   );
-  return [PROGRAM, name, ...paths].join(' ');
+  return [CLI_NAME, name, ...paths].join(' ');
 }
 
 /** Formats a flag and its value, quoted for the user's shell. */

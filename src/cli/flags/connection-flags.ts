@@ -7,7 +7,7 @@ import {
   ConnectionError,
   CONNECTION_REFUSED,
 } from '../../server/client/resp-client';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { readPassword } from './credentials';
 import { readPem } from './tls-files';
 
@@ -58,7 +58,7 @@ export async function withConnectionHint<T>(connecting: Promise<T>): Promise<T> 
     if (!(error instanceof ConnectionError) || error.problem !== CONNECTION_REFUSED) throw error;
     throw new InputError(
       error.place,
-      `${CONNECTION_REFUSED}; to start a local cluster, run: ${PROGRAM} cluster`,
+      `${CONNECTION_REFUSED}; to start a local cluster, run: ${CLI_NAME} cluster`,
     );
   }
 }

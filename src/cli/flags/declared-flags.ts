@@ -21,7 +21,7 @@ export interface DeclaredOption {
 export interface Declarations {
   readonly flags: readonly DeclaredOption[];
   readonly positionals: readonly DeclaredOption[];
-  /** Usage examples for the help. In an example, `$0` stands for the program's name. */
+  /** Usage examples for the help. In an example, `$0` stands for the CLI's name. */
   readonly examples: readonly (readonly [command: string, description: string])[];
 }
 

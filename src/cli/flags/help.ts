@@ -7,7 +7,7 @@ import { wordsOf, wrapWords } from '../../common/word-wrap';
 import type { Command, CommandGroup } from '../commands/command';
 import { type Declarations, readDeclarations, type DeclaredOption } from './declared-flags';
 import { wrapTerminalLine } from '../terminal/word-wrap';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { stdoutColumns } from '../terminal/terminal';
 
 type Row = readonly [term: string, description: string];
@@ -22,14 +22,14 @@ const USAGE = 'The default command is run. Every command takes --help and --vers
 const EXAMPLES = ['testcases/create.conf', 'run --help'];
 
 /** Formats the top-level help, which lists the commands by group. */
-export function formatProgramHelp(groups: readonly CommandGroup[]): string {
+export function formatTopLevelHelp(groups: readonly CommandGroup[]): string {
   const rowsOf = ({ commands }: CommandGroup) =>
     commands.map(({ name, describe }): Row => [name, describe]);
   const column = descriptionColumn(groups.flatMap(rowsOf));
   return joinSections([
     wrapProse(ABOUT, helpWidth()),
     ...groups.map((group) => formatSection(group.title, rowsOf(group), column)),
-    [...wrapProse(USAGE, helpWidth()), ...EXAMPLES.map((words) => `${INDENT}${PROGRAM} ${words}`)],
+    [...wrapProse(USAGE, helpWidth()), ...EXAMPLES.map((words) => `${INDENT}${CLI_NAME} ${words}`)],
   ]);
 }
 
@@ -51,7 +51,7 @@ function joinSections(sections: readonly (readonly string[])[]): string {
 }
 
 function formatUsage({ name, words }: Command): string {
-  return `${PROGRAM} ${name} ${words}`.trimEnd();
+  return `${CLI_NAME} ${name} ${words}`.trimEnd();
 }
 
 function formatDeclarations({ positionals, flags, examples }: Declarations): string[][] {
@@ -80,7 +80,7 @@ function describeOption({ describe, choices, defaultValue, isRequired }: Declare
 /** Formats an example as a shell comment followed by the command, so that both can be pasted. */
 function formatExample(command: string, description: string): string[] {
   const prefix = `${INDENT}# `;
-  const line = INDENT + command.replaceAll('$0', () => PROGRAM);
+  const line = INDENT + command.replaceAll('$0', () => CLI_NAME);
   return [
     ...wrapProse(description, helpWidth() - prefix.length).map((text) => prefix + text),
     ...wrapTerminalLine(line, helpWidth(), ({ length }) => length),

@@ -6,10 +6,10 @@ import { InputError } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
 import { COMMAND_NAMES, loadCommand, loadCommandGroups } from '../commands/registry';
 import { formatCommand } from '../files/scenario-file';
-import { PROGRAM, VERSION } from '../process/program-name';
+import { CLI_NAME, VERSION } from '../process/cli-name';
 import { print } from '../terminal/terminal';
 import { type Declarations, readDeclarations, findFlag } from './declared-flags';
-import { formatCommandHelp, formatProgramHelp } from './help';
+import { formatCommandHelp, formatTopLevelHelp } from './help';
 import { toUsageError } from './usage-errors';
 
 const DEFAULT_COMMAND = 'run';
@@ -22,7 +22,7 @@ export async function parseArguments(args: string[]): Promise<number> {
   if (isHelpRequested(args)) {
     print(
       name === undefined
-        ? formatProgramHelp(await loadCommandGroups())
+        ? formatTopLevelHelp(await loadCommandGroups())
         : formatCommandHelp(command),
     );
     return 0;
@@ -31,7 +31,7 @@ export async function parseArguments(args: string[]): Promise<number> {
   const declared = readDeclarations(command);
   let exitCode = 0;
   const parser = yargs(args)
-    .scriptName(PROGRAM)
+    .scriptName(CLI_NAME)
     .parserConfiguration({
       'parse-numbers': false,
       'parse-positional-numbers': false,

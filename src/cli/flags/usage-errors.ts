@@ -3,7 +3,7 @@
 import { InputError } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
 import { type Declarations, findFlag, flagNames } from './declared-flags';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 
 /**
  * Matches yargs' "Unknown argument" error and captures the first name. For `--a-b`, yargs lists
@@ -35,7 +35,7 @@ export function toUsageError(problem: string, declared: Declarations): InputErro
     );
   }
   const hint = suggestFlag(problem, declared) ?? 'use --help to list the options';
-  return new InputError(PROGRAM, `${problem}; ${hint}`);
+  return new InputError(CLI_NAME, `${problem}; ${hint}`);
 }
 
 function suggestFlag(problem: string, { flags }: Declarations): string | undefined {

@@ -216,7 +216,7 @@ export class Progress {
       stream: process.stderr,
       barsize: Math.max(0, Math.min(BAR_COLUMNS, room)),
       clearOnComplete: true,
-      // Let Ctrl-C exit the program rather than just stop the bar, and leave the terminal modes
+      // Let Ctrl-C exit the CLI rather than just stop the bar, and leave the terminal modes
       // alone.
       gracefulExit: false,
       linewrap: true,

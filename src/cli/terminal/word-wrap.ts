@@ -1,7 +1,7 @@
 /** Wraps lines to the terminal width. */
 
 import { wordsOf, wrapWords } from '../../common/word-wrap';
-import { PROGRAM } from '../process/program-name';
+import { CLI_NAME } from '../process/cli-name';
 import { detectShell } from '../../io/detect-shell';
 
 /**
@@ -34,7 +34,7 @@ export function wrapTerminalLine(
   const [{ length }] = LABEL.exec(line)!;
   const label = length <= LABEL_MAX ? length : 0;
   const indent = ' '.repeat(label || INDENT);
-  const blank = line.indexOf(` ${PROGRAM} `, Math.max(0, label - 1));
+  const blank = line.indexOf(` ${CLI_NAME} `, Math.max(0, label - 1));
   const command = blank < 0 ? undefined : line.slice(blank + 1);
   const [first, ...rest] = wordsOf(line.slice(label, blank < 0 ? undefined : blank + 1));
   const words = [line.slice(0, label) + first!, ...rest];

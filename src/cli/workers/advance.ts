@@ -8,7 +8,7 @@ import type { BaseApplication } from '../../experiment/base-application';
 import type { LastHandled } from '../../experiment/last-handled';
 import { IS_BUNDLE } from '../../io/bundle';
 import { withLeakGuard } from '../../simulation/leak-guard';
-import { ProgramError } from '../../simulation/execution-context';
+import { ReactorError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
 import { formatThrown, printWarnings, UserCodeError } from './user-code-error';
 
@@ -94,7 +94,7 @@ async function advanceWithin(
         throw error instanceof TimeLimitError
           ? new HangError(`${error.message}, in ${where}`)
           : error;
-      const thrown = error instanceof ProgramError ? error.cause : undefined;
+      const thrown = error instanceof ReactorError ? error.cause : undefined;
       const problem = `${describePluginError(error)}, in ${where}`;
       throw new UserCodeError(userCode.origin, problem, thrown, error instanceof TimeLimitError);
     }
@@ -144,6 +144,6 @@ function forbidPromises<T>(handled: LastHandled, work: () => T): T {
 /** Describes a plug-in's error in one line. Rethrows ringsim's own internal errors. */
 function describePluginError(error: unknown): string {
   if (error instanceof TimeLimitError || error instanceof PromiseCreatedError) return error.message;
-  if (!(error instanceof ProgramError)) throw error;
+  if (!(error instanceof ReactorError)) throw error;
   return formatThrown(error.cause);
 }

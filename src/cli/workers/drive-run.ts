@@ -8,7 +8,7 @@ import type { Application } from '../../experiment/application';
 import type { RunRecord } from '../../history/run';
 import type { SeededScenario } from '../../scenario/model/seeding';
 import type { EventSink } from '../../node/base/events';
-import { ProgramError } from '../../simulation/execution-context';
+import { ReactorError } from '../../simulation/execution-context';
 import { advance, isHang } from './advance';
 import { UserCodeError } from './user-code-error';
 import { RunProgress, SLICE_EVENTS } from './run-progress';
@@ -39,7 +39,7 @@ export async function driveRun(
     }
   } catch (error) {
     const isCrash =
-      error instanceof ProgramError || error instanceof UserCodeError || isHang(error);
+      error instanceof ReactorError || error instanceof UserCodeError || isHang(error);
     if (onCrash === undefined || !isCrash) throw error;
     onCrash(error as Error);
   } finally {

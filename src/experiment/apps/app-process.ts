@@ -12,7 +12,7 @@ import {
 import type { CallDescription, Services } from '../../apps/services';
 import { type Address, clientNumber, nodeName } from '../../node/base/address';
 import type { Message } from '../../node/base/message';
-import type { Host, Program, TimerId, TimerKind } from '../../node/host/host';
+import type { Host, Reactor, TimerId, TimerKind } from '../../node/host/host';
 import { programOf } from '../../scenario/builder/programs';
 import { type RecordedAppEvent, SIGTERM_EXIT_CODE } from '../../scenario/model/app-events';
 import { type AppMachine, type AppOptions, expandVariables } from '../../scenario/parts/apps';
@@ -41,7 +41,7 @@ export interface ProcessContext {
   restoreBuiltIns?: (() => string[]) | undefined;
 }
 
-export class AppProcess implements Program, AppMachine, SocketOwner {
+export class AppProcess implements Reactor, AppMachine, SocketOwner {
   readonly address: Address;
   private readonly sources = new WeakMap<Call, string>();
   readonly libraryCalls = new Map<number, Call>();

@@ -3,7 +3,7 @@
 import { REPLACE_ADVICE } from '../../apps/process-types';
 import type { Address } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
-import type { Host, Program } from '../../node/host/host';
+import type { Host, Reactor } from '../../node/host/host';
 import {
   allNodes,
   appMachines,
@@ -61,7 +61,7 @@ export class Apps {
   }
 
   /** Returns the next boot of a machine's program, or undefined if the machine runs no app. */
-  createProgram(host: Host): Program | undefined {
+  createReactor(host: Host): Reactor | undefined {
     const app = this.options.get(host.self);
     if (app === undefined) return undefined;
     const process = new AppProcess(host, app, this.context);
@@ -118,11 +118,11 @@ export class Apps {
 
   private readonly startIfReady = (): void => {
     const { kernel, deployment } = this;
-    const programs = kernel.upNodes().map((node) => deployment.server(node).program!);
+    const servers = kernel.upNodes().map((node) => deployment.server(node).reactor!);
     const needsAtomic = this.scenario.cluster.store!.atomic === true;
     const isReady =
-      programs.length > 0 &&
-      programs.every(
+      servers.length > 0 &&
+      servers.every(
         ({ isServing, main }) => isServing && (!needsAtomic || main.node.queries!.isAtomic()),
       );
     if (!isReady) kernel.at(kernel.now + READY_POLL_TICKS, 'application', this.startIfReady);

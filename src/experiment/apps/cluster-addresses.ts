@@ -44,9 +44,9 @@ export class ClusterAddresses {
     if (node === undefined || isClient(node) || node > this.nodes) return undefined;
     const endpoint = this.tcp.connect(client, node);
     endpoint.peer.listener = (flag) => {
-      const program = this.deployment.server(node).program!;
-      if (flag === 'syn' && program.isServing && (isBalanced || port === program.main.port))
-        program.redis.accept(endpoint.peer, program.main.port, onServed);
+      const reactor = this.deployment.server(node).reactor!;
+      if (flag === 'syn' && reactor.isServing && (isBalanced || port === reactor.main.port))
+        reactor.redis.accept(endpoint.peer, reactor.main.port, onServed);
       else endpoint.peer.close('rst');
     };
     return endpoint;
@@ -57,7 +57,7 @@ export class ClusterAddresses {
     const { kernel, deployment, streams } = this;
     const healthy = kernel
       .upNodes()
-      .filter((node) => !kernel.isPaused(node) && deployment.server(node).program!.isServing);
+      .filter((node) => !kernel.isPaused(node) && deployment.server(node).reactor!.isServing);
     const stream = streams.get(client) ?? kernel.random.stream(`balancer ${nodeName(client)}`);
     streams.set(client, stream);
     return healthy.length === 0 ? 1 : healthy[stream.below(healthy.length)]!;

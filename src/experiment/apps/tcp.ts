@@ -24,7 +24,7 @@ interface SegmentFields {
   readonly bytes: string;
 }
 
-/** A segment carries its handler, which the program of the receiving machine must call. */
+/** A segment carries its handler, which the reactor of the receiving machine must call. */
 export interface Segment extends SegmentFields {
   receive(): void;
 }

@@ -100,11 +100,11 @@ function conditionOf({ ifOutdated }: { readonly ifOutdated?: boolean }): {
  */
 function restartIfIsolated(node: Address, kernel: Kernel, deployment: Deployment): void {
   const server = deployment.server(node);
-  const { program } = server;
+  const { reactor } = server;
   const check = () => {
     const hasJoined = server.directory.identity?.isMember === true;
-    if (hasJoined || server.program !== program || !kernel.isUp(node)) return;
-    if (program!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
+    if (hasJoined || server.reactor !== reactor || !kernel.isUp(node)) return;
+    if (reactor!.main.node.active?.ringMonitor.isIsolated !== true || kernel.isPaused(node))
       kernel.at(kernel.now + OPERATOR_TICKS, 'faults', check);
     else {
       kernel.crash(node);

@@ -2,7 +2,7 @@
 
 import type { Host, TimerId, TimerKind } from '../../node/host/host';
 
-/** A timer that carries its handler. A program calls `fire` instead of passing the timer on. */
+/** A timer that carries its handler. A reactor calls `fire` instead of passing the timer on. */
 export interface ActionTimer extends TimerKind {
   fire(): void;
 }

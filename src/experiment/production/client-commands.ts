@@ -4,7 +4,7 @@ import type { ClientOperation, ClientResponse } from '../../node/client/client-e
 import { type Change, changeOf } from '../../node/data/change';
 import { changeCommand, type Command, failure, type Result } from '../../node/requests/command';
 import { answerTo, commandOfOperation } from '../../node/requests/operations';
-import { changeToSend, resultOfSent } from '../workload/programs';
+import { changeToSend, resultOfSent } from '../workload/procedures';
 
 export function commandOfClient(asked: ClientOperation): Command {
   const { client, request, operation, key, command, attempt } = asked;

@@ -16,7 +16,7 @@ import { runOn } from './action-timer';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';
 import type { LibraryClient } from './library-client';
-import { ServerProgram } from './server-program';
+import { ServerReactor } from './server-reactor';
 import { type ProcessEnvironment, SimulatedProcess } from './simulated-process';
 
 const FIRST_PORT = 7000;
@@ -27,7 +27,7 @@ interface Server {
   port: number;
   backup?: Backup | undefined;
   /** The simulated server process that was most recently started on this machine. */
-  program?: ServerProgram;
+  reactor?: ServerReactor;
 }
 
 /** Replaces the flags of every node, to simulate DNS names, port ranges and rolling upgrades. */
@@ -68,7 +68,7 @@ export class Deployment {
     return server;
   }
 
-  createProgram(host: Host): ServerProgram {
+  createReactor(host: Host): ServerReactor {
     const { kernel } = this;
     const server = this.server(host.self);
     const { directory } = server;
@@ -85,13 +85,13 @@ export class Deployment {
           directory.save(reset);
         }
         kernel.at(kernel.now, 'faults', () => {
-          if (server.program === program) kernel.start(host.self);
+          if (server.reactor === reactor) kernel.start(host.self);
         });
         return host.abort();
       },
     };
     const flags = this.flagsOf(host.self);
-    const program = new ServerProgram(
+    const reactor = new ServerReactor(
       host,
       new SimulatedProcess(host, environment, flags),
       {
@@ -100,8 +100,8 @@ export class Deployment {
       },
       this.scenario.cluster.redis,
     );
-    server.program = program;
-    return program;
+    server.reactor = reactor;
+    return reactor;
   }
 
   /**
@@ -110,9 +110,9 @@ export class Deployment {
    */
   stop(node: Address, onExit: () => void): void {
     const { kernel } = this;
-    const program = this.server(node).program!;
+    const reactor = this.server(node).reactor!;
     const exit = () => {
-      if (this.server(node).program !== program || !kernel.isUp(node)) return;
+      if (this.server(node).reactor !== reactor || !kernel.isUp(node)) return;
       if (kernel.isPaused(node)) kernel.at(kernel.now + 1, 'faults', exit);
       else {
         kernel.leave(node);
@@ -120,8 +120,8 @@ export class Deployment {
         onExit();
       }
     };
-    runOn(program.host, 0, 'sigterm', () => {
-      program.stop(() => {
+    runOn(reactor.host, 0, 'sigterm', () => {
+      reactor.stop(() => {
         kernel.at(kernel.now, 'faults', exit);
       });
     });
@@ -132,10 +132,10 @@ export class Deployment {
    * up and have a backup.
    */
   startClone(node: Address): void {
-    const { program, backup } = this.server(node);
+    const { reactor, backup } = this.server(node);
     const address = { host: nodeName(node), port: CLONE_PORT };
-    program!.clone?.stop();
-    program!.clone = new Clone(program!.host, backup!, { ...this.flagsOf(node), address });
+    reactor!.clone?.stop();
+    reactor!.clone = new Clone(reactor!.host, backup!, { ...this.flagsOf(node), address });
   }
 
   /**
@@ -173,8 +173,8 @@ export class Deployment {
   /** Tells the nodes that a client's process has ended. */
   private resetConnections(client: Address): void {
     for (const node of this.kernel.upNodes()) {
-      const program = this.server(node).program!;
-      runOn(program.host, 0, 'clientClosed', program.onClientClosed.bind(program, client));
+      const reactor = this.server(node).reactor!;
+      runOn(reactor.host, 0, 'clientClosed', reactor.onClientClosed.bind(reactor, client));
     }
   }
 
@@ -185,7 +185,7 @@ export class Deployment {
     // The node's last messages normally arrive first.
     const delay = Math.ceil(typicalTicks(this.scenario.network.delay));
     for (const peer of kernel.upNodes()) {
-      const { host, main } = this.server(peer).program!;
+      const { host, main } = this.server(peer).reactor!;
       runOn(host, delay, 'connectionClosed', () => {
         main.node.handle({ kind: 'disconnected', contact, rejection: undefined });
       });

@@ -7,7 +7,7 @@ import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages
 import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../node/client/cluster-client';
 import { firstCacheRequestOf } from '../../node/messages/request-numbers';
 import { addressOf, type Contact, parseContact } from '../../node/base/contact';
-import type { Host, Program, TimerKind } from '../../node/host/host';
+import type { Host, Reactor, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
 import { commandOfClient, responseTo } from './client-commands';
 import type { Operation } from '../../node/messages/store-messages';
@@ -25,7 +25,7 @@ const SCAN_COUNT = 1000;
  */
 export type WithPort<T> = T & { readonly port: number };
 
-export class LibraryClient implements Program {
+export class LibraryClient implements Reactor {
   private readonly client: ClusterClient;
   private readonly sessions: TransactionSessions;
 

@@ -2,8 +2,8 @@
 
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
 import type { LuaEngine } from '../../node/host/lua';
-import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
-import { evaluateProgram } from '../../node/redis/sandbox/program';
+import type { ProcedureInput, TimedProcedureOutput } from '../../node/data/procedure';
+import { evaluateProcedure } from '../../node/redis/sandbox/procedure';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { exposingRefusals } from '../apps/refusals';
 
@@ -17,7 +17,7 @@ function requireEngine(): LuaEngine {
   throw new UnsupportedError('cannot load the Lua engine', failure.message);
 }
 
-export function runProgram(input: ProgramInput, scripting = true): TimedProgramOutput {
-  const output = evaluateProgram(input, scripting ? requireEngine : undefined);
+export function runProgram(input: ProcedureInput, scripting = true): TimedProcedureOutput {
+  const output = evaluateProcedure(input, scripting ? requireEngine : undefined);
   return { ...output, micros: output.status === 'stopped' ? STOPPED_MICROS : 0 };
 }

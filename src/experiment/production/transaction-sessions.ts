@@ -6,7 +6,7 @@
 import type { ClientOperation } from '../../node/client/client-events';
 import type { Host } from '../../node/host/host';
 import { changeCommand, type Done, failure, type Result } from '../../node/requests/command';
-import { queuedCommands, unexpectedReply, WATCH_COMMAND } from '../workload/programs';
+import { queuedCommands, unexpectedReply, WATCH_COMMAND } from '../workload/procedures';
 import { type Pipeline, ProxyConnection } from './proxy-connection';
 
 /** A request, and how its reply must begin. */

@@ -24,7 +24,7 @@ import type { ClientOperation } from '../../node/client/client-events';
 import type { Change } from '../../node/data/change';
 import { generateCommand, LOCK_KEY } from './commands';
 import { type KeyChooser, keyChooser } from './key-chooser';
-import { WATCH_COMMAND } from './programs';
+import { WATCH_COMMAND } from './procedures';
 
 const RANDOM_RANGE = 0x1_0000_0000;
 const ATOMIC_KINDS = [...ATOMIC_OPERATIONS, ...COMMAND_KINDS];

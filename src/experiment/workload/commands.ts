@@ -6,11 +6,11 @@ import type { AtomicCommand } from '../../node/messages/store-events';
 import type { CommandKind } from '../../scenario/parts/clients';
 import {
   commandOfTemplate,
-  type ProgramArguments,
+  type ProcedureArguments,
   SCRIPTS,
   TRANSACTIONS,
   WATCH_COMMAND,
-} from './programs';
+} from './procedures';
 
 export const LOCK_KEY = 'lock';
 /** Short enough for many keys to expire in a run. The production preset has ticks of 1 ms. */
@@ -71,16 +71,16 @@ export function generateCommand(kind: CommandKind, input: CommandInput): AtomicC
     case 'lock':
       return lockCommand(input);
     case 'script':
-      return commandOfTemplate(pick(input, SCRIPTS), programArguments(input));
+      return commandOfTemplate(pick(input, SCRIPTS), procedureArguments(input));
     case 'transaction': {
       const { watch, below } = input;
       if (watch === undefined && below(2) === 0) return WATCH_COMMAND;
-      return { ...commandOfTemplate(pick(input, TRANSACTIONS), programArguments(input)), watch };
+      return { ...commandOfTemplate(pick(input, TRANSACTIONS), procedureArguments(input)), watch };
     }
   }
 }
 
-function programArguments({ value, seen, below }: CommandInput): ProgramArguments {
+function procedureArguments({ value, seen, below }: CommandInput): ProcedureArguments {
   return { value, seen, digits: String(1 + below(99)), ttlTicks: 1 + below(TTL_TICKS_MAX) };
 }
 

@@ -33,7 +33,7 @@ import {
   success,
   withUncertainty,
 } from '../requests/command';
-import { isProgram } from '../data/program';
+import { isProcedure } from '../data/procedure';
 import { isSameVersion, NO_EXPIRY, type Version } from '../data/record';
 import { SMALL_BYTES } from '../data/record-size';
 import {
@@ -44,7 +44,7 @@ import {
   type ClientScan,
   type ClientStep,
   type NodeReplyMessage,
-  PROGRAM_MARK,
+  PROCEDURE_MARK,
   stepResult,
   type StepResult,
 } from '../messages/client-messages';
@@ -331,7 +331,7 @@ export class ClusterClient {
         request,
         operation,
         key,
-        ttlTicks: isProgram(change) ? PROGRAM_MARK : ttlTicks,
+        ttlTicks: isProcedure(change) ? PROCEDURE_MARK : ttlTicks,
         expiresAt,
         context,
       });
@@ -369,7 +369,7 @@ export class ClusterClient {
     else if (outcome === 'ok' && step.kind === 'clientPrepare') {
       const { cluster, client, operation, key, context } = step;
       const { change } = call.call as Command;
-      if (isProgram(change) && reply.number !== PROGRAM_MARK) {
+      if (isProcedure(change) && reply.number !== PROCEDURE_MARK) {
         this.end(call, failedStep('upgrade pending', false));
         return;
       }

@@ -6,7 +6,7 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, Program, TimerKind } from '../host/host';
+import type { Host, Reactor, TimerKind } from '../host/host';
 import { fireTimer } from '../host/timer';
 import type { Message } from '../base/message';
 import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
@@ -25,7 +25,7 @@ export interface StandaloneCoordinatorOptions {
   readonly ring: RingOptions;
 }
 
-export class StandaloneCoordinator implements Program {
+export class StandaloneCoordinator implements Reactor {
   private readonly ring: OperatorRing;
   private readonly calls: QuorumCalls;
   private readonly coordinator: Coordinator;

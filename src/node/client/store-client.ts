@@ -5,7 +5,7 @@
  */
 
 import type { Address } from '../base/address';
-import type { Host, Program, TimerKind } from '../host/host';
+import type { Host, Reactor, TimerKind } from '../host/host';
 import { fireTimer } from '../host/timer';
 import type { Message } from '../base/message';
 import { asRetry, operationOptions } from '../messages/operation-options';
@@ -72,7 +72,7 @@ const SKIP_FOR_TIMEOUTS = 10;
  */
 const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 
-export class StoreClient implements Program {
+export class StoreClient implements Reactor {
   private readonly coordinator: StandaloneCoordinator | undefined;
   private readonly retries: RetryLoop<ClientOperation, Address>;
   /** The newest timestamp that this client has received in any response. */

@@ -18,7 +18,7 @@ export const SILENCE_TICKS = 3_000;
 /** The revision of the messages between nodes. Each revision only adds optional fields. */
 export const PROTOCOL = 2;
 /** The first revision with each capability: those of releases 0.4 and 0.5. */
-export const REVISIONS = { programs: 1, sizeLimits: 2, purgeGuard: 2 };
+export const REVISIONS = { procedures: 1, sizeLimits: 2, purgeGuard: 2 };
 
 /** A node's identity, address, settings and state, which it sends in every handshake message. */
 export interface Profile extends Contact {

@@ -62,7 +62,7 @@ export class PeerTable {
 
   /** Whether a peer runs release 0.4 or a later one. */
   isCurrent(number: Address): boolean {
-    return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.programs;
+    return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.procedures;
   }
 
   /** See `StoreDependencies.lacksPurgeGuard`. */
@@ -73,7 +73,8 @@ export class PeerTable {
   /** A peer that has been down since this node started does not count, because it may stay down. */
   get hasOldPeer(): boolean {
     for (const [number, { protocol }] of this.links)
-      if (protocol < REVISIONS.programs && this.records.get(number)?.hasLeft !== true) return true;
+      if (protocol < REVISIONS.procedures && this.records.get(number)?.hasLeft !== true)
+        return true;
     return false;
   }
 

@@ -1,7 +1,7 @@
 /** A node that runs a user-defined store on top of a membership protocol. */
 
 import { type Address, nodeName } from '../base/address';
-import type { DiskResult, DiskToken, Host, Program, TimerId, TimerKind } from '../host/host';
+import type { DiskResult, DiskToken, Host, Reactor, TimerId, TimerKind } from '../host/host';
 import { Timer } from '../host/timer';
 import { requireSynchronous } from '../membership/checked-membership';
 import type { Membership } from '../membership/core/membership';
@@ -33,7 +33,7 @@ export interface CustomStoreCluster {
   readonly monitor: InvariantMonitor | undefined;
 }
 
-export class CustomStoreNode implements Program {
+export class CustomStoreNode implements Reactor {
   private readonly settings: StoreOptions;
   private readonly membership: Membership;
   private readonly ring: AutoRing;

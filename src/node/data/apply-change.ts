@@ -102,7 +102,7 @@ function updateOf({ action, operand, offset }: Change, value: string | undefined
     case 'run':
     case 'query':
     case 'watch':
-      throw new Error('a program must be evaluated by its host');
+      throw new Error('a procedure must be evaluated by its host');
   }
 }
 

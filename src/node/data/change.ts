@@ -23,8 +23,8 @@ export const ACTIONS = [
   'append',
   'setRange',
 ] as const;
-/** See `program.ts`. */
-const PROGRAM_ACTIONS = ['run', 'query', 'watch'] as const;
+/** See `procedure.ts`. */
+const PROCEDURE_ACTIONS = ['run', 'query', 'watch'] as const;
 export const EXPIRIES = ['keep', 'never', 'after', 'at'] as const;
 export const RETURNS = ['nothing', 'previous', 'token'] as const;
 const STATUSES = [
@@ -50,7 +50,7 @@ export interface Change {
   readonly condition: (typeof CONDITIONS)[number];
   readonly expected: string;
   /** What happens to the value. The increments treat a missing key as 0. */
-  readonly action: (typeof ACTIONS | typeof PROGRAM_ACTIONS)[number];
+  readonly action: (typeof ACTIONS | typeof PROCEDURE_ACTIONS)[number];
   /** The value to set, the decimal number to add, or the bytes to append or to write at `offset`. */
   readonly operand: string;
   readonly offset: number;
@@ -106,7 +106,7 @@ export function expiryMode(mode: 'after' | 'at', time: number): Change['expiry']
 export const changeField: Field<Change> = struct<Change>({
   condition: oneOf(...CONDITIONS),
   expected: valueField,
-  action: oneOf(...ACTIONS, ...PROGRAM_ACTIONS),
+  action: oneOf(...ACTIONS, ...PROCEDURE_ACTIONS),
   operand: valueField,
   offset: counter,
   expiry: oneOf(...EXPIRIES),

@@ -2,7 +2,7 @@
 
 import type { Address } from '../base/address';
 import type { AnyKinded, Message } from '../base/message';
-import type { ProgramInput, TimedProgramOutput } from '../data/program';
+import type { ProcedureInput, TimedProcedureOutput } from '../data/procedure';
 import type { StoredRecord } from '../data/record';
 import type { Table, TableOperation } from './table';
 
@@ -34,7 +34,7 @@ export interface Random {
 }
 
 /**
- * A storage operation. Results are delivered to `Program.onDisk`. Those of operations on records and
+ * A storage operation. Results are delivered to `Reactor.onDisk`. Those of operations on records and
  * files arrive in submission order.
  */
 export type DiskOperation = RecordOperation | FileOperation | TableOperation;
@@ -151,8 +151,8 @@ export interface Host<M extends Message = AnyKinded> {
   cancel(timer: TimerId): void;
   readonly disk: Disk;
   readonly random: Random;
-  /** Evaluates a script or a transaction. A host may omit it if its node never receives one. */
-  runProgram?(input: ProgramInput): TimedProgramOutput;
+  /** Evaluates a procedure (a script or a transaction). Omitted if the node never receives one. */
+  runProgram?(input: ProcedureInput): TimedProcedureOutput;
   /** Crashes the node immediately. Use it when continuing would be unsafe. */
   abort(): never;
   /** Like `abort`, but starts the node again. Omitted if only a supervisor can do that. */
@@ -162,10 +162,10 @@ export interface Host<M extends Message = AnyKinded> {
 }
 
 /**
- * The code that a node runs. It is constructed on each boot, started once, and then receives
+ * The code that a node or client runs. It is constructed on each boot, started once, and then receives
  * events.
  */
-export interface Program {
+export interface Reactor {
   start(): void;
   /**
    * Called just before the node leaves the cluster gracefully and permanently. Messages sent from

@@ -266,10 +266,10 @@ export function cancellationOf({ cluster, client, request, key }: ClientCommit):
 }
 
 /**
- * The `ttlTicks` of the prepare for a program. A node that can decode programs repeats it in the
+ * The `ttlTicks` of the prepare for a procedure. A node that can decode procedures repeats it in the
  * `number` of its reply, whereas earlier releases ignore the TTL of a change.
  */
-export const PROGRAM_MARK = 1;
+export const PROCEDURE_MARK = 1;
 
 export function isCancellation({ ttlTicks, expiresAt }: ClientPrepare): boolean {
   return ttlTicks === 0 && expiresAt === 1;

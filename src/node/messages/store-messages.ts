@@ -430,7 +430,7 @@ export const REASONS: readonly Reason[] = [
   'not atomic',
   'mismatch',
   'not an integer',
-  // Earlier releases cannot decode these, so a peer or a library client gets them only for a program.
+  // Earlier releases cannot decode these, so a peer or a library client gets them only for a procedure.
   'overloaded',
   'canceled',
 ];

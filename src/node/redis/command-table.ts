@@ -8,9 +8,9 @@ import { SCAN_COMMANDS } from './commands/key-commands';
 import { KEYSPACE_COMMANDS } from './commands/keyspace-commands';
 import { ringCommand } from './commands/ring-command';
 import { ringsimCommand } from './commands/ringsim-command';
-import { SCRIPT_COMMANDS } from './programs/script-commands';
+import { SCRIPT_COMMANDS } from './procedures/script-commands';
 import { SERVER_COMMANDS } from './commands/server-commands';
-import { TRANSACTION_COMMANDS } from './programs/transactions';
+import { TRANSACTION_COMMANDS } from './procedures/transactions';
 
 const table = new Map<string, RespCommand>(
   [

@@ -13,7 +13,7 @@ import {
 import { COMMANDS } from './command-table';
 import { unsupportedCommandError } from './commands/unsupported-commands';
 import { error } from './protocol/reply';
-import { execReply, queueInTransaction } from './programs/transactions';
+import { execReply, queueInTransaction } from './procedures/transactions';
 
 const NO_AUTH_COMMANDS = ['auth', 'hello', 'quit'];
 const NO_DATABASE =

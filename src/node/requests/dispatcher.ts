@@ -1,7 +1,7 @@
 /** The entry point of the request path, and the only place that chooses a command's engine. */
 
 import { type Address, isClient } from '../base/address';
-import { isProgram } from '../data/program';
+import { isProcedure } from '../data/procedure';
 import { isAtomicOperation, type Operation } from '../messages/store-messages';
 import { Attempts, requestIdOf } from './attempts';
 import { type Command, deferral, type Done, failure, isExternal } from './command';
@@ -80,7 +80,7 @@ export class Dispatcher {
   private engineFor(command: Command): Engine | undefined {
     const { operation, change, context } = command;
     const { eventual, linearizable } = this.engines;
-    if (isProgram(change))
+    if (isProcedure(change))
       return this.context.store.isAtomic && !this.context.hasOldPeer() ? linearizable : undefined;
     if (context !== undefined || isExternal(command)) return eventual;
     if (this.context.store.isAtomic) return linearizable;

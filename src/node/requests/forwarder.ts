@@ -8,7 +8,7 @@
 import { InFlightSet } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import type { Message } from '../base/message';
-import { isProgram } from '../data/program';
+import { isProcedure } from '../data/procedure';
 import type { Version } from '../data/record';
 import { RequestMap } from '../messages/request-map';
 import type { Reason, RequestId } from '../messages/store-messages';
@@ -219,7 +219,7 @@ export class Forwarder {
       .map(({ address }) => address);
     if (!nodes.includes(self)) nodes.push(self);
     const reachable = nodes.filter(
-      (node) => context.isReachable(node) && (!isProgram(change) || context.isCurrent(node)),
+      (node) => context.isReachable(node) && (!isProcedure(change) || context.isCurrent(node)),
     );
     const staying = reachable.filter((node) => !context.isStopping(node));
     return staying.length > 0 ? staying : reachable;

@@ -5,7 +5,7 @@
 
 import { crc32 } from './crc32';
 
-/** The format version that this program writes, and the newest that it can read. */
+/** The format version that this release writes, and the newest that it can read. */
 export const FORMAT_VERSION = 1;
 /**
  * The format version of the `snapshot` file of `lsm` storage. It is far above `FORMAT_VERSION`, so

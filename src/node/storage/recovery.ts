@@ -33,7 +33,7 @@ export function* openFiles(hasWatermark = true): DiskTask<StoredFiles> {
 }
 
 /**
- * The first file whose format version is too new for this program, if any.
+ * The first file whose format version is too new for this release, if any.
  * @param alsoReadable a higher format version that the caller can read
  */
 export function findNewerFormat(

@@ -23,7 +23,7 @@ export type StorageEvent =
    * all storage files as damaged and starts empty.
    */
   | { readonly kind: 'storageDamaged'; readonly file: LogFile; readonly offset: number }
-  /** A file's format version is too new for this program. The node stops. */
+  /** A file's format version is too new for this release. The node stops. */
   | { readonly kind: 'storageNewer'; readonly file: LogFile; readonly version: number }
   /** A disk operation failed, and the node stops. `file` is empty if the operation has no file. */
   | {

@@ -2,7 +2,7 @@
 
 import type { Application } from '../../experiment/application';
 import type { Address } from '../../node/base/address';
-import { ProgramError } from '../../simulation/execution-context';
+import { ReactorError } from '../../simulation/execution-context';
 
 export class NodeInspector {
   private application: Application | undefined;
@@ -28,7 +28,7 @@ export class NodeInspector {
         this.application.advance(eventCount - simulation.log.count);
     } catch (error) {
       // The run ends with this exception, so the state stays as the handler left it.
-      if (!(error instanceof ProgramError)) throw error;
+      if (!(error instanceof ReactorError)) throw error;
       this.crashed = this.application;
     }
     return simulation.inspect(node);

@@ -1,7 +1,7 @@
 /** Describes atomic changes, such as INCR or EXPIRE, as operations of the history. */
 
 import type { Change, ChangeResult } from '../../node/data/change';
-import { isProgram } from '../../node/data/program';
+import { isProcedure } from '../../node/data/procedure';
 import type { OperationName, Reason } from '../../node/messages/store-messages';
 import type { Attempt, AttemptResult } from './attempt';
 import type { Execution } from './consensus-rounds';
@@ -20,7 +20,7 @@ const SET_OPERATIONS: Readonly<Partial<Record<Change['condition'], OperationName
  */
 export function describeRequest(change: Change, wall: number): Description {
   const { expiry, time } = change;
-  const value = isProgram(change) ? '' : change.operand;
+  const value = isProcedure(change) ? '' : change.operand;
   const ttlTicks = expiry === 'after' ? time : expiry === 'at' ? time - wall : undefined;
   return { operation: operationOf(change), value, ttlTicks, change, effect: {} };
 }
@@ -35,7 +35,7 @@ export function describeResult(
   execution: Execution | undefined,
 ): { readonly attempt: Attempt; readonly end: AttemptResult } {
   const change = attempt.change!;
-  const previous = isProgram(change) ? '' : result.previous;
+  const previous = isProcedure(change) ? '' : result.previous;
   const found = execution && (result.existed ? previous || execution.before : null);
   if (result.status !== 'applied') {
     return {

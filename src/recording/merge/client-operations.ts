@@ -6,7 +6,7 @@ import { FIRST_ROUTER_ID } from '../../node/messages/request-numbers';
 import { NOT_FOUND, type Result } from '../../node/requests/command';
 import type { Message } from '../../node/base/message';
 import type { ChangeResult } from '../../node/data/change';
-import { isProgram } from '../../node/data/program';
+import { isProcedure } from '../../node/data/procedure';
 import type { KeyResponse } from '../../node/requests/linearizable/messages';
 import type { StoreCompletedEvent } from '../../node/messages/store-events';
 import type {
@@ -168,7 +168,7 @@ export class ClientOperations {
       versions.delete(request);
     }
     const end =
-      (response === undefined || isReadOfProgram(attempt, response, reply as AnyReply)
+      (response === undefined || isReadOfProcedure(attempt, response, reply as AnyReply)
         ? this.endWithoutRound(operation, reply as AnyReply, message, completed)
         : this.endAtomically(operation, response)) ?? resultOf(attempt, reply, answer);
     operation.end = { ...end, boot, command };
@@ -230,9 +230,9 @@ function hasEnded({ end }: RecordedOperation): boolean {
   return end !== undefined && end.outcome !== 'unknown';
 }
 
-/** Whether a response only read the key, for a program that the receiving node then evaluated. */
-function isReadOfProgram({ change }: Attempt, { result }: KeyResponse, reply: AnyReply): boolean {
-  if (change === undefined || !isProgram(change)) return false;
+/** Whether a response only read the key, for a procedure that the receiving node then evaluated. */
+function isReadOfProcedure({ change }: Attempt, { result }: KeyResponse, reply: AnyReply): boolean {
+  if (change === undefined || !isProcedure(change)) return false;
   return result?.status === 'applied' && (reply.changed ?? reply).status !== 'applied';
 }
 

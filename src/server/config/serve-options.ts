@@ -43,7 +43,7 @@ export interface ServeOptions {
   readonly tlsFiles?: CertificateStatus | undefined;
   /** Records the node's inputs and outputs for replay. */
   readonly record?: RecordingOptions | undefined;
-  /** Version of this program. */
+  /** Version of ringsim. */
   readonly version?: string | undefined;
   /**
    * Creates the metrics collector, each time the node starts or restarts within the process. If

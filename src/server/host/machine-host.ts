@@ -11,8 +11,8 @@ import type { Contact } from '../../node/base/contact';
 import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host/host';
 import type { Message, RecordedEvent } from '../../node/base/message';
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
-import type { ProgramInput, TimedProgramOutput } from '../../node/data/program';
-import { evaluateProgram } from '../../node/redis/sandbox/program';
+import type { ProcedureInput, TimedProcedureOutput } from '../../node/data/procedure';
+import { evaluateProcedure } from '../../node/redis/sandbox/procedure';
 import { FileDisk } from './file-disk';
 import type { RocksTable } from './rocks-table';
 import { IdentityWriter } from './identity-writer';
@@ -138,10 +138,10 @@ export class MachineHost implements ClusterHost {
     return Date.now();
   }
 
-  runProgram(input: ProgramInput): TimedProgramOutput {
+  runProgram(input: ProcedureInput): TimedProcedureOutput {
     let startedAt = performance.now();
     const lua = () => {
-      // Loading the engine is not the program's time, which would delay the programs after it.
+      // Loading the engine is not the procedure's time, which would delay the procedures after it.
       const loadingAt = performance.now();
       const failure = loadLuaEngine();
       startedAt += performance.now() - loadingAt;
@@ -150,7 +150,7 @@ export class MachineHost implements ClusterHost {
       this.hasReportedLua = true;
       return failure;
     };
-    const output = evaluateProgram(input, this.options.scripting === false ? undefined : lua);
+    const output = evaluateProcedure(input, this.options.scripting === false ? undefined : lua);
     return { ...output, micros: Math.round(1000 * (performance.now() - startedAt)) };
   }
 

@@ -49,7 +49,7 @@ export class RecordingWriter {
   private flushTimer: NodeJS.Timeout | undefined;
   private readonly directory: RecordingDirectory;
 
-  /** @param ringsim the version of this program */
+  /** @param ringsim the version of ringsim */
   constructor(
     host: ClusterHost,
     nodeOptions: ClusterNodeOptions,

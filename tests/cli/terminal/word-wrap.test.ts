@@ -1,4 +1,4 @@
-import '../../support/set-program-name';
+import '../../support/set-cli-name';
 import { spawnSync } from 'node:child_process';
 import { wrapTerminalLine } from '../../../src/cli/terminal/word-wrap';
 import { quoteShellArg } from '../../../src/io/shell-quote';

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { Application } from '../../../src/experiment/application';
 import { RunEvaluator } from '../../../src/experiment/run-evaluator';
 import { generateCommand } from '../../../src/experiment/workload/commands';
-import { SCRIPTS, TRANSACTIONS } from '../../../src/experiment/workload/programs';
+import { SCRIPTS, TRANSACTIONS } from '../../../src/experiment/workload/procedures';
 import { ACTIONS, type Change, CONDITIONS, EXPIRIES, RETURNS } from '../../../src/node/data/change';
 import type { StoreAnsweredEvent } from '../../../src/node/messages/store-events';
 import { ClientSession } from '../../../src/node/redis/commands/client-session';
@@ -68,12 +68,12 @@ test('every kind of client gets commands applied, and only gRPC clients retry wi
 
 test.each(['log', 'lsm'])('every script and transaction is answered with %s storage', (kind) => {
   const text = fileOf('scripts').replace('preset: production', `$&, storage: { kind: ${kind} }`);
-  const programs = run(text).answers.filter(({ command }) => command?.name.match(/^E(VAL|XEC)/));
-  const names = programs.flatMap(({ command, result }) => (result ? command!.name : []));
+  const procedures = run(text).answers.filter(({ command }) => command?.name.match(/^E(VAL|XEC)/));
+  const names = procedures.flatMap(({ command, result }) => (result ? command!.name : []));
   expect(new Set([...names, 'EVAL other key'])).toEqual(
     new Set([...SCRIPTS, ...TRANSACTIONS].map(({ name }) => name)),
   );
-  const watched = programs.filter(({ command }) => command!.watch !== undefined);
+  const watched = procedures.filter(({ command }) => command!.watch !== undefined);
   expect(new Set(watched.map(({ outcome }) => outcome))).toEqual(new Set(['ok', 'fail']));
 });
 

@@ -3,7 +3,7 @@ import {
   type ClientRingMessage,
   type ClientStep,
   isCancellation,
-  PROGRAM_MARK,
+  PROCEDURE_MARK,
   stepResult,
   type StepResult,
 } from '../../../src/node/messages/client-messages';
@@ -16,7 +16,7 @@ import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../../src/node/data/record';
 import { FakeHost } from '../../support/fake-host';
-import { programChange } from '../../../src/node/data/program';
+import { procedureChange } from '../../../src/node/data/procedure';
 import {
   changeCommand,
   deleteCommand,
@@ -276,15 +276,15 @@ test('slow commits lengthen the wait before a failover', () => {
   expect(Array.from({ length: 8 }, attemptsOfPut)).toEqual([2, 2, 2, 2, 2, 2, 1, 1]);
 });
 
-test('sends a program only after a node has shown that it can decode one', () => {
+test('sends a procedure only after a node has shown that it can decode one', () => {
   const fixture = new Fixture();
-  const program = changeCommand(KEY, programChange('source'));
-  fixture.submit(program).answer(prepared(1));
+  const procedure = changeCommand(KEY, procedureChange('source'));
+  fixture.submit(procedure).answer(prepared(1));
   expect(fixture.results).toMatchObject([{ outcome: 'fail', reason: 'upgrade pending' }]);
-  fixture.submit(program).answer({ ...prepared(2), number: PROGRAM_MARK });
+  fixture.submit(procedure).answer({ ...prepared(2), number: PROCEDURE_MARK });
   expect(fixture.steps.map(({ step }) => step)).toMatchObject([
-    { kind: 'clientPrepare', ttlTicks: PROGRAM_MARK },
+    { kind: 'clientPrepare', ttlTicks: PROCEDURE_MARK },
     { kind: 'clientPrepare' },
-    { kind: 'clientCommit', change: program.change },
+    { kind: 'clientCommit', change: procedure.change },
   ]);
 });

@@ -10,8 +10,8 @@ const guarded = (nodes: number) =>
     hints: { windowTicks: 1000, countTowardW: false },
   }));
 
-function stamping({ programs }: FullNodes): number[] {
-  return [...programs]
+function stamping({ reactors }: FullNodes): number[] {
+  return [...reactors]
     .flatMap(([address, node]) => (node.store!.store.clock.wall.isTrusted() ? [address] : []))
     .sort((a, b) => a - b);
 }
@@ -29,10 +29,10 @@ describe.each([
     'immediately stops only the skewed node of %i from assigning timestamps, until corrected',
     (size) => {
       const world = guarded(size).skew(skew, 2);
-      expect(world.program(2).store!.store.clock.wall.isTrusted()).toBe(false);
+      expect(world.reactor(2).store!.store.clock.wall.isTrusted()).toBe(false);
       expect(stamping(world.run(50))).not.toContain(2);
       expect(stamping(world)).toHaveLength(size - 1);
-      expect(findHealthProblem('n2', world.program(2).status())).toContain(`3600.0 s ${direction}`);
+      expect(findHealthProblem('n2', world.reactor(2).status())).toContain(`3600.0 s ${direction}`);
       expect(stamping(world.skew(0, 2).run(5))).toHaveLength(size);
       expect(world.host(2).events.filter(({ kind }) => kind.startsWith('clock'))).toEqual([
         { kind: 'clockSkewed', direction, ticks: HOUR },
@@ -89,7 +89,7 @@ test('a node whose clock is unchecked neither assigns timestamps nor evaluates T
   const world = dropProbes(guarded(3));
   world.put(1, 'k', 'v', { ttl: 500 });
   world.crash(2).skew(HOUR, 2).start(2).run(100);
-  expect(world.program(2).store!.context.isCheckingClock()).toBe(true);
+  expect(world.reactor(2).store!.context.isCheckingClock()).toBe(true);
   expect([world.get(2, 'k'), world.get(1, 'k')]).toEqual(['clock skew', 'v']);
 });
 
@@ -114,7 +114,7 @@ test('replies that are late or addressed to an earlier boot are ignored', () => 
     { sentAt: world.now, boot: 0 },
   ]) {
     const reply = { kind: 'clockReply', ...probe, wall: 5, state: 'ok' };
-    for (const from of [2, 3]) world.program(1).onMessage(from, reply);
+    for (const from of [2, 3]) world.reactor(1).onMessage(from, reply);
     expect(stamping(world)).toContain(1);
   }
 });
@@ -138,7 +138,7 @@ test('probes and replies round-trip', () => {
 
 describe('after all clocks were ahead', () => {
   function withFutureKey(world: FullNodes): FullNodes {
-    const all = [...world.programs.keys()];
+    const all = [...world.reactors.keys()];
     expect(stamping(world.skew(HOUR, ...all).run(30))).toEqual(all);
     expect(world.put(1, 'k', 'ahead').outcome).toBe('ok');
     return world

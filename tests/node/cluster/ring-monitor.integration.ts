@@ -8,7 +8,7 @@ function simulate(text: string, kind: EventName) {
   const sink = { kinds: [kind], on: (event: EventView) => events.push(event.copy()) };
   const application = new Application(scenarioOf(text), '1', [sink]);
   const queriesOf = (node: number) =>
-    application.deployment!.server(node).program!.main.node.queries!;
+    application.deployment!.server(node).reactor!.main.node.queries!;
   return { application, events, queriesOf };
 }
 

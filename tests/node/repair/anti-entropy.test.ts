@@ -34,7 +34,7 @@ function comparing({ kind, everyTicks = 5, nodes = [1, 6], ...rest }: Setting): 
 /** Starts stores that all hold the same records. */
 function same(setting: Setting, keys: readonly string[], record = recordOf(1)): Stores {
   const stores = comparing(setting);
-  for (const node of stores.world.programs.keys()) {
+  for (const node of stores.world.reactors.keys()) {
     for (const key of keys) stores.give(node, key, record);
   }
   stores.world.step();
@@ -63,8 +63,8 @@ function saidSince(stores: Stores, before: number): string[] {
 type State = Map<number, Readonly<Record<string, StoredRecord>>>;
 
 function stateOf(stores: Stores): State {
-  const found = [...stores.world.programs].map(([node, program]) => {
-    return [node, { ...program.inspect().records }] as const;
+  const found = [...stores.world.reactors].map(([node, reactor]) => {
+    return [node, { ...reactor.inspect().records }] as const;
   });
   return new Map(found);
 }
@@ -111,7 +111,7 @@ function diverge(stores: Stores, held: readonly (readonly number[])[]): void {
 /** The converged state, in which every replica has the newest initial version of each key. */
 function newestOf(stores: Stores, held: readonly (readonly number[])[]): State {
   const { ring } = stores;
-  const state = new Map([...stores.world.programs.keys()].map((node) => [node, {}]));
+  const state = new Map([...stores.world.reactors.keys()].map((node) => [node, {}]));
   for (const [i, versions] of held.entries()) {
     const owners = ring.preferenceList(`key ${i}`, 3);
     const newest = Math.max(...versions.slice(0, owners.length));
@@ -281,7 +281,7 @@ describe.each(KINDS)('anti-entropy, %s', (kind) => {
     const list = stores.ring.preferenceList(key!, 4).map(({ address }) => address);
     const entries = [{ key, version: recordOf(1).version }];
     const syncKeys = { kind: 'syncKeys', lists: [{ first: 0, last: 0, entries }] };
-    for (const node of list) stores.world.program(node).onMessage(1, syncKeys);
+    for (const node of list) stores.world.reactor(node).onMessage(1, syncKeys);
     stores.run(1);
     const asking = stores.world.sentOf('want').map(({ from }) => from);
     expect(asking.sort()).toEqual(list.slice(0, 3).sort());

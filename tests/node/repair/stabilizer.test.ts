@@ -154,7 +154,7 @@ describe('merging', () => {
       const stores = six().put(primary, key, recordOf(1)).put(secondary, key, recordOf(1)).reload();
       stores.run(ticks);
       const write = { kind: 'copy', key, record: recordOf(5) };
-      stores.world.program(tertiary).onMessage(nonOwner, write);
+      stores.world.reactor(tertiary).onMessage(nonOwner, write);
       stores.run(40);
       expect(stores.misplaced([key], recordOf(5))).toEqual([]);
       expect(stores.unacknowledged).toBe(0);
@@ -186,7 +186,7 @@ describe('a key that is no longer owned', () => {
     stores.put(d!, key!, recordOf(2)).reload();
     for (const node of [a, b, c]) {
       const entries = [{ key: key!, version: recordOf(1).version }];
-      stores.world.program(d!).onMessage(node!, { kind: 'held', entries } as Message);
+      stores.world.reactor(d!).onMessage(node!, { kind: 'held', entries } as Message);
     }
     stores.world.fate = () => 0;
     stores.run(10);
@@ -198,7 +198,7 @@ describe('a key that is no longer owned', () => {
     const [given] = stores.world.sentOf('copy') as [Sent];
     const key = keyOf(given.message);
     const nonOwner = [1, 3, 5, 6, 7, 9, 11].find((node) => !stores.holders(key).has(node))!;
-    stores.world.program(nonOwner).onMessage(given.from, given.message);
+    stores.world.reactor(nonOwner).onMessage(given.from, given.message);
     stores.run(20);
     expect(stores.misplaced(KEYS, recordOf(1))).toEqual([]);
   });

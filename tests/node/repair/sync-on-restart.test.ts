@@ -21,8 +21,8 @@ function returned() {
   const placed = [1, 2, 3].map((address) => {
     return { address, incarnation: address === 3 ? 1 : 0, position: address * 32 };
   });
-  for (const program of clients.world.programs.values()) {
-    program.store.onRing(placedVersion(1, placed));
+  for (const reactor of clients.world.reactors.values()) {
+    reactor.store.onRing(placedVersion(1, placed));
   }
   return { clients: clients.run(30), before };
 }

@@ -124,6 +124,6 @@ test('hints and requested copies are sent in bounded bursts', () => {
   for (let tick = 0; tick < 50 && world.sentOf('copy').length === 0; tick++) world.step();
   expect(world.sentOf('copy')).toHaveLength(48);
   const want = { kind: 'want', keys };
-  world.program(1).onMessage(3, want);
+  world.reactor(1).onMessage(3, want);
   expect(world.host(1).take()).toHaveLength(48);
 });

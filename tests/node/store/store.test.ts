@@ -182,7 +182,7 @@ describe('during an operator-managed movement', () => {
     const nonOwner = [1, 2, 3, 4, 5].find((node) => !clients.homes('k').includes(node))!;
     const wantedFrom = (node: number) => {
       const before = clients.world.history.length;
-      clients.world.program(first).store.onMessage(node, message);
+      clients.world.reactor(first).store.onMessage(node, message);
       return clients.run(1).world.sentOf('want', before).length;
     };
     expect(wantedFrom(nonOwner)).toBe(0);

@@ -1,4 +1,4 @@
-/** Bugs in expiry, locks, programs and request IDs, which only some kinds of write commands reveal. */
+/** Bugs in expiry, locks, procedures and request IDs, which only some kinds of write commands reveal. */
 
 import type { PlantedBug } from './planted-bug';
 
@@ -82,15 +82,15 @@ export const COMMAND_BUGS: readonly PlantedBug[] = [
     name: 'EXEC ignores the watch',
     effect: 'A transaction runs although its watched key has changed.',
     scenario: 'testcases/production.yaml',
-    file: 'redis/programs/transactions.ts',
-    right: 'program, watch?.token)',
-    wrong: 'program)',
+    file: 'redis/procedures/transactions.ts',
+    right: 'procedure, watch?.token)',
+    wrong: 'procedure)',
   },
   {
     name: 'EXEC keeps the watch',
     effect: 'The next transaction of a connection depends on the WATCH of the previous one.',
     scenario: 'testcases/production.yaml',
-    file: 'redis/programs/transactions.ts',
+    file: 'redis/procedures/transactions.ts',
     right: 'session.endTransaction();',
     wrong: 'session.transaction = undefined;',
   },
@@ -98,7 +98,7 @@ export const COMMAND_BUGS: readonly PlantedBug[] = [
     name: 'EXEC drops a command',
     effect: 'A transaction omits the third of its queued commands.',
     scenario: 'testcases/production.yaml',
-    file: 'redis/programs/transactions.ts',
+    file: 'redis/procedures/transactions.ts',
     right: 'transaction.commands.map(',
     wrong: 'transaction.commands.toSpliced(2, 1).map(',
   },

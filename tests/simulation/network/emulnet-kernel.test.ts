@@ -18,7 +18,7 @@ const LINK_12 = { from: [1], to: [2] };
 /** Sets up three nodes that send each other the current tick in ticks 1 to 19. */
 function chatter(network: Partial<NetworkOptions> = {}) {
   const heard: { from: number; to: number; sent: number; at: number; boot: number }[] = [];
-  const program = scripted({
+  const reactor = scripted({
     start: (host) => host.setTimer(1, PING),
     timer: (host) => {
       const now = host.monotonicNow();
@@ -33,7 +33,7 @@ function chatter(network: Partial<NetworkOptions> = {}) {
       return true;
     },
   });
-  const world = simulation(program, { network });
+  const world = simulation(reactor, { network });
   const at = (time: number, action: () => void) => {
     world.at(time, 'faults', action);
   };
@@ -142,7 +142,7 @@ describe('held messages', () => {
 
   test('reach a node that first starts during the hold', () => {
     const heard: number[] = [];
-    const program = scripted({
+    const reactor = scripted({
       start: (host) => {
         if (host.self === 1) host.send(2, { kind: 'ping', number: 1 });
       },
@@ -151,7 +151,7 @@ describe('held messages', () => {
         return true;
       },
     });
-    const world = simulation(program);
+    const world = simulation(reactor);
     world.net.addRule('hold', { ...LINK_12, hold: true });
     world.start(1);
     world.at(5, 'faults', () => {

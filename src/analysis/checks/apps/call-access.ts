@@ -1,6 +1,6 @@
 /** Finds the keys that a call of an app accesses. */
 
-import { keysOf, mayWrite } from '../../../node/redis/programs/command-keys';
+import { keysOf, mayWrite } from '../../../node/redis/procedures/command-keys';
 import type { AppCalled } from '../../../scenario/model/app-events';
 
 export interface Access {

@@ -1,7 +1,7 @@
 /** Ranks the calls of all apps by their relevance to the keys that the failed process used. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { keysOf, mayWrite } from '../../../node/redis/programs/command-keys';
+import { keysOf, mayWrite } from '../../../node/redis/procedures/command-keys';
 import type { RecordedStep } from './story-recorder';
 
 /** Event IDs of the steps that a report always shows (`clues`) and never shows (`polls`). */

@@ -38,7 +38,7 @@ export function compute({ action, operand, offset }: Change, value: string | und
     case 'run':
     case 'query':
     case 'watch':
-      throw new Error('a program must be checked as the change that it stands for');
+      throw new Error('a procedure must be checked as the change that it stands for');
   }
 }
 

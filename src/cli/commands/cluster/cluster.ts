@@ -8,7 +8,7 @@ import { GRPC_PORT_OFFSET, HOST, NODES_MAX, planNodes } from './cluster-plan';
 import { ClusterSupervisor } from './supervisor';
 import { command, collectPositionals } from '../command';
 import { describeSystemError } from '../../../io/system-error';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { formatFlag } from '../../files/scenario-file';
 import { loadNodeColors, printLine } from '../../terminal/terminal';
 import type { ClusterSettings } from '../../../server/config/settings';
@@ -26,7 +26,7 @@ export const cluster = command({
   run: async ({ nodes: given, port, dataDir, grpc, proxy, config, _: rest, ...flags }) => {
     const [word, ...more] = collectPositionals([given], rest, 'cluster');
     if (more.length > 0)
-      throw new InputError(PROGRAM, 'the cluster command takes one argument, the number of nodes');
+      throw new InputError(CLI_NAME, 'the cluster command takes one argument, the number of nodes');
     const count = parseIntegerFlag('nodes', word!, 1, NODES_MAX);
     const portMax = PORT_MAX - (grpc ? GRPC_PORT_OFFSET : 0);
     const first = parseIntegerFlag('--port', port, proxy ? 2 : 1, portMax + 1 - count);
@@ -47,7 +47,7 @@ export const cluster = command({
       await loadNodeColors(),
     ).run();
     const restartCommand = [
-      PROGRAM,
+      CLI_NAME,
       'cluster',
       count,
       formatFlag('port', port),

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { ConnectionError, RespClient } from '../../../server/client/resp-client';
 import { HOST } from './cluster-plan';
 import { describeSystemError } from '../../../io/system-error';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { detectShell } from '../../../io/detect-shell';
 
@@ -46,7 +46,7 @@ export class ServerProcess {
   /** The shell command that starts this process on its own. */
   get command(): string {
     const shell = detectShell();
-    return [PROGRAM, ...this.args.map((word) => quoteShellArg(word, shell))].join(' ');
+    return [CLI_NAME, ...this.args.map((word) => quoteShellArg(word, shell))].join(' ');
   }
 
   /** Resolves once the process serves clients or has exited. */

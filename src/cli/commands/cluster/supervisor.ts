@@ -2,7 +2,7 @@
 
 import { HOST, type PlannedNode, type PlannedProxy, proxyArgs, serveArgs } from './cluster-plan';
 import { ServerProcess } from './server-process';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { printLine } from '../../terminal/terminal';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -50,7 +50,7 @@ export class ClusterSupervisor {
     const { port } = proxy?.isRunning === true ? proxy : node;
     if (node.grpcPort !== undefined)
       printLine(`To list the gRPC services: grpcurl -plaintext ${HOST}:${node.grpcPort} list`);
-    printLine(`To connect: ${PROGRAM} kv --port ${port}, or redis-cli -p ${port}`);
+    printLine(`To connect: ${CLI_NAME} kv --port ${port}, or redis-cli -p ${port}`);
   }
 
   private start(name: string, port: number, args: readonly string[]): ServerProcess {

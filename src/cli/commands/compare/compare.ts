@@ -22,7 +22,7 @@ import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
 import { renderComparisonReport } from '../../charts/comparison-report';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { loadColors, printLine, warn } from '../../terminal/terminal';
@@ -182,7 +182,7 @@ async function runComparison(
 }
 
 function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
-  const example = `${PROGRAM} compare testcases/detectors.yaml --vary network.loss=1%,5%`;
+  const example = `${CLI_NAME} compare testcases/detectors.yaml --vary network.loss=1%,5%`;
   const [file, ...more] = requirePositionals(
     collectPositionals(files, rest, 'compare'),
     'scenario',
@@ -190,7 +190,7 @@ function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
   );
   if (more.length === 0) return file!;
   throw new InputError(
-    PROGRAM,
+    CLI_NAME,
     `unexpected argument ${more[0]!}: the compare command accepts only one scenario file`,
   );
 }
@@ -223,7 +223,7 @@ function combineSettings(varied: readonly VariedSetting[]): Combination[] {
   if (varied.length === 0) {
     const example = '--vary cluster.membership.fail=3s,5s';
     throw new InputError(
-      PROGRAM,
+      CLI_NAME,
       `the compare command requires at least one --vary flag, such as ${example}; see --help`,
     );
   }

@@ -35,7 +35,7 @@ const DIRECTORY_OPTIONS: ReadonlySet<string> = new Set([
 /**
  * The executable names that the script completes, regardless of the directory they are run from.
  */
-const PROGRAMS = 'Application ringsim';
+const CLI_NAMES = 'Application ringsim';
 
 /**
  * Generates the completion script for a shell.
@@ -84,7 +84,7 @@ ${commands.flatMap(bashCases).join('\n')}
     if [[ -n $files ]]; then compgen -f -X "!$files" -- "$word"; fi
   )
 }
-complete -o filenames -F _ringsim ${PROGRAMS}
+complete -o filenames -F _ringsim ${CLI_NAMES}
 `;
 }
 
@@ -140,7 +140,7 @@ ${commands.map(zshCase).join('\n')}
   esac
   return ret
 }
-compdef _ringsim ${PROGRAMS}
+compdef _ringsim ${CLI_NAMES}
 `;
 }
 

@@ -10,7 +10,7 @@ import {
 } from '../command';
 import { COMPLETION_SHELLS, completionScript } from './completion-script';
 import { InputError } from '../../../common/input-error';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 
 /**
  * Creates the `completion` command.
@@ -26,7 +26,7 @@ export function createCompletionCommand(
     flags: completionFlags,
     run: async ({ shell, _: rest }) => {
       const given = shell === undefined ? [] : [shell];
-      const example = `${PROGRAM} completion bash`;
+      const example = `${CLI_NAME} completion bash`;
       const [name, ...more] = requirePositionals(
         collectPositionals(given, rest, 'completion'),
         'shell',
@@ -35,7 +35,7 @@ export function createCompletionCommand(
       const known = COMPLETION_SHELLS.find((each) => each === name);
       if (known === undefined || more.length > 0) {
         throw new InputError(
-          PROGRAM,
+          CLI_NAME,
           `the completion command requires a shell name, bash or zsh; for example: ${example}`,
         );
       }

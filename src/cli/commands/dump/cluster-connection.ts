@@ -8,7 +8,7 @@ import { type ClientCredentials, RespClient } from '../../../server/client/resp-
 import { encodeContext } from '../../../node/redis/commands/context-token';
 import { toByteString } from '../../../node/redis/protocol/byte-string';
 import { withConnectionHint } from '../../flags/connection-flags';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { type DumpEntry, type DumpValue, entryOf } from './dump-format';
 import type { Contact } from '../../../node/base/contact';
 
@@ -112,7 +112,7 @@ export class ClusterConnection {
       if (retries === RETRIES_MAX || performance.now() - this.succeededAt > OUTAGE_MS)
         throw new ClusterError(
           this.address,
-          `${problem}; check the cluster with ${PROGRAM} owners`,
+          `${problem}; check the cluster with ${CLI_NAME} owners`,
         );
       await setTimeout(BACKOFF_MS << retries);
     }

@@ -68,7 +68,7 @@ function toLine(fields: Fields): string {
 
 /**
  * Whether a line is the header of a dump.
- * @throws FormatError if the dump has a version that this program cannot read
+ * @throws FormatError if the dump has a version that this release cannot read
  */
 export function isHeader(line: string): boolean {
   const { format, version } = parseObject(line) ?? {};

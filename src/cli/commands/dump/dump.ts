@@ -16,7 +16,7 @@ import {
   withHostFlag,
 } from '../../flags/connection-flags';
 import { parsePort } from '../../flags/host-port';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { command, requireNoPositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
@@ -113,7 +113,7 @@ function dumpNode(directory: string, identity: Identity | undefined, out: string
   });
 }
 
-const REPAIR = `start the node to rebuild it from its peers, or run ${PROGRAM} salvage if it has none`;
+const REPAIR = `start the node to rebuild it from its peers, or run ${CLI_NAME} salvage if it has none`;
 const PROBLEMS: Readonly<Record<Exclude<StoredRecordsProblem, 'lsm'>, string>> = {
   newer: 'the directory was written by a newer version of ringsim; upgrade ringsim to read it',
   damaged: `the directory contains a damaged file; ${REPAIR}`,

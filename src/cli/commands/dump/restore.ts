@@ -9,7 +9,7 @@ import {
   withHostFlag,
 } from '../../flags/connection-flags';
 import { parsePort } from '../../flags/host-port';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
 import { collectPositionals, command, requirePositionals } from '../command';
 import { ClusterConnection } from './cluster-connection';
@@ -48,7 +48,7 @@ export const restore = command({
       .example('$0 restore data.json --port 7001', 'Import a {"key": "value"} file'),
   run: async ({ file, host, port, _: rest, ...flags }) => {
     const words = collectPositionals(file === undefined ? [] : [file], rest, 'restore');
-    const example = `${PROGRAM} restore backup.jsonl --port 7001`;
+    const example = `${CLI_NAME} restore backup.jsonl --port 7001`;
     const [path, extra] = requirePositionals(words, 'file', example) as [string, string?];
     if (extra !== undefined)
       throw new InputError(extra, 'the restore command accepts only one file');

@@ -5,7 +5,7 @@ import { openRecordings } from '../../../io/recording-files';
 import { formatCommand } from '../../files/scenario-file';
 import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { printProse } from '../../terminal/terminal';
 import { loadHistory, printHistory, runHistoryPasses } from '../recordings/load-history';
 import { parseMoment } from '../recordings/moments';
@@ -21,7 +21,7 @@ export async function explainRecordings(
 ): Promise<void> {
   if ((event ?? check ?? key ?? at) === undefined)
     throw new InputError(
-      PROGRAM,
+      CLI_NAME,
       'specify an operation or event with --key, --at, --event or --check',
     );
   const id = event === undefined ? undefined : parseEventId(event);

@@ -7,7 +7,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
-import { PROGRAM, VERSION } from '../../process/program-name';
+import { CLI_NAME, VERSION } from '../../process/cli-name';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
 import {
@@ -103,9 +103,9 @@ export const explain = command({
       return 0;
     }
     rejectOtherDirectories(given);
-    const example = `${PROGRAM} explain saved --event 4396`;
+    const example = `${CLI_NAME} explain saved --event 4396`;
     const [file, ...more] = requirePositionals(given, 'run', example);
-    if (more.length > 0) throw new InputError(PROGRAM, 'the explain command accepts only one run');
+    if (more.length > 0) throw new InputError(CLI_NAME, 'the explain command accepts only one run');
     const plugins = await loadPlugins(paths);
     const faults = parseFaultMode(paths, [file!]);
     const flags = seed === undefined ? '' : ` ${formatFlag('seed', seed)}`;
@@ -148,7 +148,7 @@ export const explain = command({
       else if (check !== undefined) await printCheck(request, check);
       else if (!(await printFirstProblem(request)))
         throw new InputError(
-          PROGRAM,
+          CLI_NAME,
           `nothing failed in this run, so the explain command requires --event or --check, for example: ${example}`,
         );
       return 0;
@@ -181,7 +181,7 @@ function explainFromSavedEvents(
 ): void {
   const what = event === undefined ? check : `event ${event}`;
   if (what === undefined)
-    throw new InputError(PROGRAM, 'the explain command requires --event or --check');
+    throw new InputError(CLI_NAME, 'the explain command requires --event or --check');
   printTitle(what, file, toSeededScenario(kept));
   const notice = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}, so the explanation uses only the saved events.`;
   printProse(escapeControlCharacters(notice));

@@ -10,7 +10,7 @@ import { type GradedLog, gradeLog } from './log-grader';
 import { formatJson } from '../../terminal/json';
 import { PLACEHOLDER_LEGEND, formatLostPoints } from './lost-points';
 import { describeSystemError } from '../../../io/system-error';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { formatFlag, type NamedScenario, readCourseScenarios } from '../../files/scenario-file';
 import { type Column, formatTable } from '../../terminal/table';
 import { yieldToEventLoop, loadColors, printLine, Progress } from '../../terminal/terminal';
@@ -50,7 +50,7 @@ function statsOf(path: string): { isDirectory(): boolean; readonly size: number 
 function regradeCommand({ scenario, part }: GradeLogFlags, path: string): string {
   const by = scenario === undefined ? '' : ` ${formatFlag('scenario', scenario)}`;
   const which = part === undefined ? '' : ` --part ${part}`;
-  return `${PROGRAM} grade ${formatFlag('log', path)}${by}${which}`;
+  return `${CLI_NAME} grade ${formatFlag('log', path)}${by}${which}`;
 }
 
 async function gradeOne(

@@ -6,7 +6,7 @@ import type { Argv } from 'yargs';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { command, collectPositionals } from '../command';
 import { OutputFiles } from '../../files/output-files';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { formatCommand } from '../../files/scenario-file';
 import { printLine } from '../../terminal/terminal';
 import { projectFiles, TEMPLATE_NAMES } from './project';
@@ -21,7 +21,7 @@ export const init = command({
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'init');
     const [directory = '.', ...more] = given;
     if (more.length > 0)
-      throw new InputError(PROGRAM, 'the init command accepts only one directory');
+      throw new InputError(CLI_NAME, 'the init command accepts only one directory');
     const { publishedSchema } = await import('../../../scenario/schema/schema.js');
     const texts = template === undefined ? starterFiles() : projectFiles(template);
     texts.set(SCHEMA, `${JSON.stringify(publishedSchema(), null, 2)}\n`);

@@ -9,7 +9,7 @@ import { InputError, escapeControlCharacters } from '../../../common/input-error
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { command, requirePositionals, collectPositionals } from '../command';
 import { readChunks, resolveLogPath } from './log-file';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import {
   yieldToEventLoop,
   wrapToTerminal,
@@ -25,8 +25,8 @@ export const log = command({
   flags: logFlags,
   run: ({ log: word, _: rest, ...flags }) => {
     const given = collectPositionals(word === undefined ? [] : [word], rest, 'log');
-    const [path, ...more] = requirePositionals(given, 'log', `${PROGRAM} log dbg.log`);
-    if (more.length > 0) throw new InputError(PROGRAM, 'the log command takes only one log file');
+    const [path, ...more] = requirePositionals(given, 'log', `${CLI_NAME} log dbg.log`);
+    if (more.length > 0) throw new InputError(CLI_NAME, 'the log command takes only one log file');
     const filter = parseFilter(flags);
     return logCommand(resolveLogPath(path!), filter, flags.all);
   },

@@ -3,7 +3,7 @@
 export interface RingProblem {
   readonly problem: string;
   readonly fix: string;
-  /** The command that applies the suggested fix, without the program name; may be empty. */
+  /** The command that applies the suggested fix, without the CLI's name; may be empty. */
   readonly command: string;
 }
 

@@ -13,7 +13,7 @@ import {
   withHostFlag,
 } from '../../flags/connection-flags';
 import { isChanging, type OwnersStatus, describeProgress } from './owners-status';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { RingClient, UndecidedError } from './ring-client';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { type Column, formatTable } from '../../terminal/table';
@@ -129,7 +129,7 @@ function parseSubcommand(name: string, ids: readonly string[]): OwnersSubcommand
   }
   if (change.nodes === 'one or more' ? ids.length > 0 : ids.length === change.nodes) return change;
   if (change.nodes === 0) throw new InputError(name, 'takes no node IDs');
-  throw new InputError(name, `wrong number of node IDs; usage: ${PROGRAM} owners ${change.usage}`);
+  throw new InputError(name, `wrong number of node IDs; usage: ${CLI_NAME} owners ${change.usage}`);
 }
 
 /**
@@ -183,7 +183,7 @@ function printStatus(status: OwnersStatus, flags: string): void {
 function printProblems({ problems }: OwnersStatus, flags: string): void {
   for (const { problem, fix, command } of problems) {
     printProse(`${problem} ${fix}`);
-    if (command !== '') printLine(`  ${PROGRAM} ${command}${flags}`);
+    if (command !== '') printLine(`  ${CLI_NAME} ${command}${flags}`);
   }
 }
 
@@ -212,7 +212,7 @@ async function followChange(
 }
 
 function exitOnInterrupt(): never {
-  printLine(`The ring change is still in progress. To check its status, run: ${PROGRAM} owners`);
+  printLine(`The ring change is still in progress. To check its status, run: ${CLI_NAME} owners`);
   process.exit(INTERRUPTED);
 }
 

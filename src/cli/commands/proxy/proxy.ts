@@ -8,7 +8,7 @@ import type { ProxyServer } from '../../../server/proxy/proxy-server';
 import { readProxyCredentials } from '../../flags/credentials';
 import { parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
-import { VERSION } from '../../process/program-name';
+import { VERSION } from '../../process/cli-name';
 import { command, requireNoPositionals } from '../command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';
 import { cacheFlags, parseCacheFlags } from './cache-flags';

@@ -18,7 +18,7 @@ import { formatJson } from '../../terminal/json';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
 import { renderRingReport } from '../../charts/ring-report';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import {
   type ScenarioRing,
   LISTED_REPLICAS_MAX,
@@ -42,7 +42,7 @@ export const ring = command({
     const [file] = requirePositionals(
       scenario === undefined ? [] : [scenario],
       'scenario',
-      `${PROGRAM} ring testcases/create.conf`,
+      `${CLI_NAME} ring testcases/create.conf`,
     );
     const found = loadRing(file!);
     const changes = parseChanges(found, join, leave);

@@ -12,7 +12,7 @@ import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
-import { VERSION } from '../../process/program-name';
+import { VERSION } from '../../process/cli-name';
 import { EVENTS_FILE, RUN_FILE } from '../../files/saved-run-file';
 
 export interface SaveOptions {

@@ -31,7 +31,7 @@ import { maxConcurrentRuns } from '../../process/memory-check';
 import { formatJson } from '../../terminal/json';
 import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { PROGRAM, VERSION } from '../../process/program-name';
+import { CLI_NAME, VERSION } from '../../process/cli-name';
 import { formatCommand, formatFlag } from '../../files/scenario-file';
 import {
   digestOfFile,
@@ -189,7 +189,7 @@ function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>
 }
 
 function requireYamlScenario(words: readonly string[]): string {
-  const example = `${PROGRAM} search testcases/minority.yaml`;
+  const example = `${CLI_NAME} search testcases/minority.yaml`;
   const [file = '', ...more] = requirePositionals(words, 'scenario', example);
   if (more.length > 0)
     throw new InputError(more[0]!, 'the search command accepts only one scenario file');
@@ -254,7 +254,7 @@ async function mergeCommand(
   isJson: boolean,
   shrinks: boolean,
 ): Promise<number> {
-  const example = `${PROGRAM} search --merge 1.json 2.json`;
+  const example = `${CLI_NAME} search --merge 1.json 2.json`;
   const given = requirePositionals(files, 'search result file', example);
   const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
   const { seeds } = whole.search;

@@ -11,7 +11,7 @@ import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-
 import { parseJoinList } from '../../flags/join-list';
 import { parseRecordFlags } from '../../flags/record-flags';
 import { keepHeapCompact } from '../../process/compact-heap';
-import { PROGRAM, VERSION } from '../../process/program-name';
+import { CLI_NAME, VERSION } from '../../process/cli-name';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
 import { redisCliCommand, ServeLog } from './serve-log';
@@ -126,7 +126,7 @@ export const serve = command({
         if (grpc !== undefined) log.write('grpc', `${nodeId} serves gRPC on ${host}:${grpc.port}`);
         log.write('started', `${nodeId} is ready for clients: ${client}. Press Ctrl-C to stop.`);
         if (node.status().store!.isRebuilding && node.active!.ids().size === 1) {
-          const salvage = `${PROGRAM} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
+          const salvage = `${CLI_NAME} salvage --data-dir ${quoteShellArg(dataDir, detectShell())}`;
           log.write(
             'salvageNeeded',
             `${nodeId} has damaged or missing data and no peer to rebuild from. Stop it and run: ${salvage}`,

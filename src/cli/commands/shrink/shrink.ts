@@ -14,7 +14,7 @@ import type { SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
 import type { ShrunkFailure } from '../../../io/reproducer';
 import { isYaml } from '../../../io/load-scenario';
-import { PROGRAM } from '../../process/program-name';
+import { CLI_NAME } from '../../process/cli-name';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
 import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
@@ -64,8 +64,8 @@ export const shrink = command({
       ),
   run: async ({ run: word, _: rest, seed, out, ...paths }) => {
     const words = collectPositionals(word === undefined ? [] : [word], rest, 'shrink');
-    const [file, ...more] = requirePositionals(words, 'run', `${PROGRAM} shrink saved`);
-    if (more.length > 0) throw new InputError(PROGRAM, 'the shrink command accepts only one run');
+    const [file, ...more] = requirePositionals(words, 'run', `${CLI_NAME} shrink saved`);
+    if (more.length > 0) throw new InputError(CLI_NAME, 'the shrink command accepts only one run');
     const plugins = await loadPlugins(paths);
     const faults = parseFaultMode(paths, [file!]);
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;

@@ -32,7 +32,7 @@ import {
   type ClientStep,
   isCancellation,
   type NodeReplyMessage,
-  PROGRAM_MARK,
+  PROCEDURE_MARK,
   stepResult,
   type StepResult,
 } from '../../messages/client-messages';
@@ -155,10 +155,10 @@ export class ClientService {
     }
     // A change reads the key when it is applied, so it needs only a unique version.
     if (operation === 'change') {
-      const number = step.ttlTicks === PROGRAM_MARK ? PROGRAM_MARK : 0;
+      const number = step.ttlTicks === PROCEDURE_MARK ? PROCEDURE_MARK : 0;
       const value = String(this.context.replica.sizeAbove(key, storedBytesMax) ?? '');
       // The client would send the commit to any replica.
-      if (number === PROGRAM_MARK && this.context.hasOldPeer())
+      if (number === PROCEDURE_MARK && this.context.hasOldPeer())
         done(stepResult('failed', 'upgrade pending'));
       else if (!wall.isTrusted()) done(stepResult('failed', 'clock skew'));
       else done(stepResult('ok', '', { version: stampFor(this.context, key), number, value }));

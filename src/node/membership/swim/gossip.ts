@@ -98,7 +98,7 @@ export class Gossip {
     this.deadSince?.delete(index);
   }
 
-  /** Warms the CPU cache; see `Program.prefetch`. */
+  /** Warms the CPU cache; see `Reactor.prefetch`. */
   prefetch(): number {
     return this.phase;
   }

@@ -140,7 +140,7 @@ export class Prober {
     return this.lastSequence;
   }
 
-  /** Warms the CPU cache; see `Program.prefetch`. */
+  /** Warms the CPU cache; see `Reactor.prefetch`. */
   prefetch(): number {
     return this.target + this.lastSequence + (this.round?.size ?? 0);
   }

@@ -101,7 +101,7 @@ export function writeError(answer: Ending): string | undefined {
 }
 
 /** Like `writeError`, for a script, transaction or WATCH. */
-export function programError(answer: Ending, isReadOnly: boolean): string | undefined {
+export function procedureError(answer: Ending, isReadOnly: boolean): string | undefined {
   const { outcome, reason } = answer;
   if (outcome === 'ok' || !isReadOnly) return writeError(answer);
   return error(`${failureCode(reason)} the key could not be read: ${withAdvice(reason)}`);

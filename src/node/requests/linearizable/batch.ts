@@ -15,14 +15,14 @@ import {
   tombstone,
   type Version,
 } from '../../data/record';
-import { isProgram } from '../../data/program';
+import { isProcedure } from '../../data/procedure';
 import { APPLIED, failure, NOT_FOUND, type Result, success } from '../command';
 import { tokenOf } from './ballot';
 import type { KeyState } from './key-state';
 import type { CommandEffect, KeyCommand, KeyPromise, KnownRequest, Receipt } from './messages';
 import { bytesOfResult, nameOf } from './receipts';
 import type { ChangeResult } from '../../data/change';
-import type { ProgramRunner } from './program-runner';
+import type { ProcedureRunner } from './procedure-runner';
 import { isUnchanged } from './watch';
 
 export interface BatchInput {
@@ -34,13 +34,13 @@ export interface BatchInput {
   readonly state: KeyState;
   /** The wall-clock time. */
   readonly now: number;
-  /** What TIME returns in a program. */
+  /** What TIME returns in a procedure. */
   readonly time: number;
   /** The version below which a command's effect may have been deleted and purged. */
   readonly horizon: Version;
   /** The stamp below which a command is too late to be applied. */
   readonly oldestStamp: Version;
-  readonly programs: ProgramRunner;
+  readonly procedures: ProcedureRunner;
   /** See `WatchedKey.since`. */
   readonly unchangedSince: Version;
 }
@@ -137,8 +137,8 @@ class Batch {
     const { type, stamp, change } = command;
     const { ballot, now, promises } = this.input;
     const token = change.returns === 'token' ? tokenOf(ballot) : '';
-    const applied = isProgram(change)
-      ? this.runProgram(command)
+    const applied = isProcedure(change)
+      ? this.runProcedure(command)
       : applyChange(change, this.entry, now, token);
     if (applied === undefined) return undefined;
     const { entry, result } = applied;
@@ -158,8 +158,8 @@ class Batch {
     return this.confirm(command, type === 'change' ? result : APPLIED);
   }
 
-  private runProgram(command: KeyCommand): AppliedChange | undefined {
-    const { programs, now, time, unchangedSince: since, horizon } = this.input;
+  private runProcedure(command: KeyCommand): AppliedChange | undefined {
+    const { procedures, now, time, unchangedSince: since, horizon } = this.input;
     const { entry } = this;
     const exists = entry !== undefined;
     const watch = command.change.expected;
@@ -167,7 +167,7 @@ class Batch {
       watch === '' ||
       (this.changes === 0 && isUnchanged(watch, { since, exists, horizon: horizon.timestamp }));
     return mayRun
-      ? programs.run(command, entry, now, time)
+      ? procedures.run(command, entry, now, time)
       : { entry, result: { ...NOT_FOUND, existed: exists } };
   }
 

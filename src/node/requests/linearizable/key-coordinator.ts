@@ -2,7 +2,7 @@
 
 import { InFlightMap } from '../../base/in-flight-map';
 import type { Address } from '../../base/address';
-import { isProgram } from '../../data/program';
+import { isProcedure } from '../../data/procedure';
 import { isSameVersion } from '../../data/record';
 import { Attempts, requestIdOf } from '../attempts';
 import { deferral, type Done } from '../command';
@@ -11,7 +11,7 @@ import { Acceptor } from './acceptor';
 import { FastPath } from './fast-path';
 import { BUSY, KeyQueue, type QueueContext } from './key-queue';
 import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
-import { ProgramRunner } from './program-runner';
+import { ProcedureRunner } from './procedure-runner';
 import { IdleRounds } from './watch';
 
 /** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
@@ -23,12 +23,12 @@ const SETTLE_BYTES_MAX = 1_048_576;
 export class KeyCoordinator {
   readonly acceptor: Acceptor;
   readonly fastPath: FastPath;
-  readonly programs: ProgramRunner;
+  readonly procedures: ProcedureRunner;
   private readonly context: QueueContext;
   private readonly queues = new InFlightMap<string, KeyQueue>();
   private readonly attempts: Attempts;
-  /** The nodes that have forwarded a program to this one. */
-  private readonly programSenders = new Set<Address>();
+  /** The nodes that have forwarded a procedure to this one. */
+  private readonly procedureSenders = new Set<Address>();
   /** The large values whose abandoned promises this node is closing, by key. */
   private readonly settling = new Map<string, { readonly size: number; readonly endsAt: number }>();
   private isSweepScheduled = false;
@@ -39,14 +39,14 @@ export class KeyCoordinator {
     const { histories } = this.acceptor;
     this.fastPath = new FastPath(context, (version) => histories.isRecent(version));
     this.attempts = new Attempts(node.replica.retryMemory);
-    this.programs = new ProgramRunner(node.host);
+    this.procedures = new ProcedureRunner(node.host);
     this.context = {
       ...context,
       fastPath: this.fastPath,
       rounds: new InFlightMap(),
       floorOf: (key) => this.acceptor.promises.floorOf(key),
       histories,
-      programs: this.programs,
+      procedures: this.procedures,
       idleRounds: new IdleRounds(node),
       onIdle: (key) => this.queues.delete(key),
     };
@@ -103,7 +103,7 @@ export class KeyCoordinator {
       host.send(from, response);
     };
     clock.observe(stamp);
-    if (isProgram(command.change)) this.programSenders.add(from);
+    if (isProcedure(command.change)) this.procedureSenders.add(from);
     this.attempts.run(
       requestIdOf(stamp),
       type === 'read' ? type : isRetry ? 'retry' : 'first',
@@ -136,8 +136,8 @@ export class KeyCoordinator {
     const { acceptor, queues } = this;
     this.isSweepScheduled = false;
     for (const queue of queues.values()) queue.sweep();
-    if (this.programs.waitTicks > -this.context.sweepTicks)
-      for (const node of this.programSenders) this.context.host.send(node, BUSY);
+    if (this.procedures.waitTicks > -this.context.sweepTicks)
+      for (const node of this.procedureSenders) this.context.host.send(node, BUSY);
     acceptor.sweep(this.settler());
     if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
   }

@@ -15,7 +15,7 @@ import {
   type Version,
   versionAt,
 } from '../../data/record';
-import { isProgram } from '../../data/program';
+import { isProcedure } from '../../data/procedure';
 import { recordBytes } from '../../data/record-size';
 import { nextBallot } from './ballot';
 import { applyBatch, type BatchOutput } from './batch';
@@ -27,7 +27,7 @@ import type { KeyCommand, Prepare } from './messages';
 import { type Head, type KeyHistories, RETRY_WINDOW_TIMEOUTS } from './key-histories';
 import { KeyState, type ReceivedPromise } from './key-state';
 import { lineageToSend } from './receipts';
-import type { ProgramRunner } from './program-runner';
+import type { ProcedureRunner } from './procedure-runner';
 import { Round } from './round';
 import { type IdleRounds, purgeHorizon } from './watch';
 import type { Address } from '../../base/address';
@@ -38,7 +38,7 @@ export interface QueueContext extends AtomicContext {
   /** The rounds in progress on this node, by the counter of their ballots. */
   readonly rounds: InFlightMap<number, Round>;
   readonly histories: KeyHistories;
-  readonly programs: ProgramRunner;
+  readonly procedures: ProcedureRunner;
   readonly idleRounds: IdleRounds;
   /** The highest version of the key that the local replica has promised or stored. */
   floorOf(key: string): Version;
@@ -114,11 +114,11 @@ export class KeyQueue {
 
   sweep(): void {
     const { step, now } = this;
-    const { programs, sweepTicks } = this.context;
-    if (programs.waitTicks > -sweepTicks) {
+    const { procedures, sweepTicks } = this.context;
+    if (procedures.waitTicks > -sweepTicks) {
       const soon = now + SHED_SWEEPS * sweepTicks;
       this.giveUp(
-        ({ command, endsAt }) => isProgram(command.change) && endsAt <= soon,
+        ({ command, endsAt }) => isProcedure(command.change) && endsAt <= soon,
         'overloaded',
       );
     }
@@ -169,10 +169,10 @@ export class KeyQueue {
       context.fastPath.read(key, this.beginFastStep());
     else if (waiting.length === 1 && this.isPlainPut(first)) this.putWithoutRound(first);
     else if (
-      waiting.every(({ command }) => isProgram(command.change)) &&
-      context.programs.waitTicks > 0
+      waiting.every(({ command }) => isProcedure(command.change)) &&
+      context.procedures.waitTicks > 0
     )
-      this.backOff(Math.max(0, context.programs.waitTicks));
+      this.backOff(Math.max(0, context.procedures.waitTicks));
     else this.beginRoundInTurn();
   }
 
@@ -379,7 +379,7 @@ export class KeyQueue {
     promises: readonly ReceivedPromise[],
     state: KeyState,
   ): BatchOutput {
-    const { clock, options, programs, idleRounds } = this.context;
+    const { clock, options, procedures, idleRounds } = this.context;
     const now = clock.wall.now();
     // Scripts get the ballot's time, which never decreases for a key. If it is further ahead than
     // clocks can differ, it stems from clocks that were since corrected, so use the local time.
@@ -394,7 +394,7 @@ export class KeyQueue {
       time: isPlausible ? ballot.timestamp : now,
       horizon: versionAt({ timestamp: purgeHorizon(now, options.graceTicks) }, 0, 0),
       oldestStamp: this.oldestStamp,
-      programs,
+      procedures,
       unchangedSince: idleRounds.since(this.key, state.record?.version ?? NO_VERSION),
     });
   }

@@ -6,7 +6,7 @@
 import type { Address } from '../../base/address';
 import { applyChange, type Entry } from '../../data/apply-change';
 import { type Change, digestOfChange } from '../../data/change';
-import { isProgram } from '../../data/program';
+import { isProcedure } from '../../data/procedure';
 import { covers, isAlive, NO_VERSION, storedExpiry, type Version } from '../../data/record';
 import {
   blindWriteOptions,
@@ -24,13 +24,13 @@ import { isBallot } from './ballot';
 import { needsRound } from './fast-path';
 import { KeyCoordinator } from './key-coordinator';
 import { type KeyCancel, type KeyCommand, type KeyResponse, resultOfResponse } from './messages';
-import { ProgramRouter } from './program-router';
+import { ProcedureRouter } from './procedure-router';
 import { recordEvent } from '../../base/events';
 
 export class LinearizableEngine implements Engine {
   readonly coordinator: KeyCoordinator;
   private readonly route: Route<KeyCommand>;
-  private readonly programs: ProgramRouter;
+  private readonly procedures: ProcedureRouter;
 
   constructor(
     private readonly context: RequestContext,
@@ -55,7 +55,7 @@ export class LinearizableEngine implements Engine {
       idOf: ({ stamp }) => requestIdOf(stamp),
       coordinate: this.coordinator.onCommand.bind(this.coordinator, context.host.self),
     };
-    this.programs = new ProgramRouter(context, this.coordinator.programs, {
+    this.procedures = new ProcedureRouter(context, this.coordinator.procedures, {
       read: this.readFirst.bind(this),
       forward: (command, endsAt, done) => {
         forwarder.forward(command, this.route, endsAt, done);
@@ -67,7 +67,7 @@ export class LinearizableEngine implements Engine {
     const { operation, change, id } = command;
     const done =
       operation === 'change' || id !== undefined ? then : this.record(command, operation, then);
-    if (isProgram(change)) this.programs.execute(command, endsAt, done);
+    if (isProcedure(change)) this.procedures.execute(command, endsAt, done);
     else if (operation === 'read' || this.mayBeNoOp(command)) this.readFirst(command, endsAt, done);
     else this.forwarder.forward(command, this.route, endsAt, done);
   }

@@ -227,7 +227,7 @@ export type AtomicMessage =
   | Prepare
   | Accept
   | AcceptorReply
-  /** The sender is behind with programs, which a failover would only spread to other nodes. */
+  /** The sender is behind with procedures, which a failover would only spread to other nodes. */
   | { readonly kind: 'keyBusy' }
   /** Tells the replicas the final results of commands that have IDs. */
   | { readonly kind: 'keyLearn'; readonly receipts: readonly Receipt[] };

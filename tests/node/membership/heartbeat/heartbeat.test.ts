@@ -1,5 +1,5 @@
 import '../../../../src/jest';
-import type { Host, Program } from '../../../../src/node/host/host';
+import type { Host, Reactor } from '../../../../src/node/host/host';
 import { fanOutFor } from '../../../../src/node/membership/heartbeat/fan-out';
 import {
   Heartbeat,
@@ -37,8 +37,8 @@ const OPTIONS: HeartbeatOptions = {
   heal: true,
 };
 
-/** Runs the heartbeat protocol as a complete program and logs its listener calls. */
-class Member implements Program {
+/** Runs the heartbeat protocol as a complete reactor and logs its listener calls. */
+class Member implements Reactor {
   readonly told: string[] = [];
   readonly heartbeat: Heartbeat;
 
@@ -70,7 +70,7 @@ class Member implements Program {
     return this.heartbeat.onMessage(from, message);
   }
 
-  onTimer(...[kind]: Parameters<Program['onTimer']>): void {
+  onTimer(...[kind]: Parameters<Reactor['onTimer']>): void {
     this.heartbeat.onTimer(kind);
   }
 
@@ -99,17 +99,17 @@ class Group extends FakeWorld<Member> {
   }
 
   view(node: number): number[] {
-    return [...this.program(node).heartbeat.view.members()].sort((a, b) => a - b);
+    return [...this.reactor(node).heartbeat.view.members()].sort((a, b) => a - b);
   }
 
   /** The running nodes whose view differs from the set of running nodes. */
   get disagreeing(): number[] {
-    const up = [...this.programs.keys()].sort((a, b) => a - b).join();
-    return [...this.programs.keys()].filter((node) => this.view(node).join() !== up);
+    const up = [...this.reactors.keys()].sort((a, b) => a - b).join();
+    return [...this.reactors.keys()].filter((node) => this.view(node).join() !== up);
   }
 
   incarnation(node: number, seenBy: number): number | undefined {
-    return this.program(seenBy)
+    return this.reactor(seenBy)
       .inspect()
       .find(({ member }) => member === node)?.incarnation;
   }
@@ -127,13 +127,13 @@ class Group extends FakeWorld<Member> {
 
   /** The listener calls about `member` on all other nodes. */
   toldOf(member: number): string[] {
-    return [...this.programs].flatMap(([node, { told }]) =>
+    return [...this.reactors].flatMap(([node, { told }]) =>
       node === member ? [] : told.filter((line) => line.split(' ')[1] === `n${member}`),
     );
   }
 
   deliver(to: number, from: number, message: HeartbeatMessage): this {
-    this.program(to).onMessage(from, message);
+    this.reactor(to).onMessage(from, message);
     return this;
   }
 }
@@ -156,9 +156,9 @@ describe('joining', () => {
     const group = ten();
     expect(group.disagreeing).toEqual([]);
     for (const node of TEN) {
-      const joined = group.program(node).told.filter((line) => line.startsWith('joined'));
+      const joined = group.reactor(node).told.filter((line) => line.startsWith('joined'));
       expect(joined.sort()).toEqual(TEN.map((member) => `joined n${member} 0`).sort());
-      expect(group.program(node).told).toHaveLength(10);
+      expect(group.reactor(node).told).toHaveLength(10);
     }
   });
 
@@ -231,7 +231,7 @@ describe('a member that stops sending heartbeats', () => {
     const crashed = group.now;
     const when = (what: string) => TEN.filter((n) => n !== 4).map((n) => at(group, n, what));
     const at = (of: Group, node: number, what: string) =>
-      of.program(node).told.includes(what) ? of.now - crashed : undefined;
+      of.reactor(node).told.includes(what) ? of.now - crashed : undefined;
     const seen = { suspected: new Set<unknown>(), removed: new Set<unknown>() };
     const before = { suspected: Infinity, removed: Infinity };
     for (let tick = 1; tick <= TREMOVE + 10; tick++) {
@@ -253,7 +253,7 @@ describe('a member that stops sending heartbeats', () => {
   test('is removed exactly once by each node, and no live member is removed', () => {
     const group = ten().crash(2, 3, 4, 5, 6).run(300);
     for (const node of [1, 7, 8, 9, 10]) {
-      const removed = group.program(node).told.filter((line) => line.startsWith('removed'));
+      const removed = group.reactor(node).told.filter((line) => line.startsWith('removed'));
       expect(removed.sort()).toEqual([
         'removed n2',
         'removed n3',
@@ -284,14 +284,14 @@ describe('a member that stops sending heartbeats', () => {
       .heal();
     // The suspect makes contact first, because it now suspects all other members.
     group.deliver(1, 4, gossip(rowsOf([4, 0, 1000])));
-    expect(group.program(1).told.slice(-1)).toEqual(['aliveAgain n4']);
-    expect(group.program(1).heartbeat.view.stateOf(4)).toBe('alive');
+    expect(group.reactor(1).told.slice(-1)).toEqual(['aliveAgain n4']);
+    expect(group.reactor(1).heartbeat.view.stateOf(4)).toBe('alive');
     expect(group.incarnation(4, 1)).toBe(0);
   });
 
   test('is not revived by gossip from before its removal', () => {
     const group = ten();
-    const last = group.program(4).inspect()[0]!.heartbeat;
+    const last = group.reactor(4).inspect()[0]!.heartbeat;
     group.crash(4).run(TREMOVE + 6);
     const before = group.toldOf(4).length;
     for (let heartbeat = 0; heartbeat <= last; heartbeat++) {
@@ -311,7 +311,7 @@ describe('a member that stops sending heartbeats', () => {
     expect(group.host(1).take()).toEqual([
       { from: 1, to: 4, message: { kind: 'removalNotice', incarnation: 0 } },
     ]);
-    expect(group.program(1).heartbeat.view.stateOf(4)).toBe('removed');
+    expect(group.reactor(1).heartbeat.view.stateOf(4)).toBe('removed');
   });
 });
 
@@ -326,7 +326,7 @@ describe('a member that rejoins', () => {
       expect(group.incarnation(4, 4)).toBeGreaterThan(0);
       const after = ticks >= TREMOVE + 5 ? 'joined' : 'returned';
       for (const node of TEN.filter((other) => other !== 4)) {
-        const told = group.program(node).told.filter((line) => line.includes('n4 '));
+        const told = group.reactor(node).told.filter((line) => line.includes('n4 '));
         expect(told.at(-1)).toBe(`${after} n4 ${group.incarnation(4, 4)!}`);
       }
     },
@@ -452,7 +452,7 @@ describe('after the only introducer has crashed', () => {
 describe('a member that leaves', () => {
   /** Makes a node leave and stop, and delivers its leave messages. */
   function leaves(group: Group, node: number): Group {
-    group.program(node).leave();
+    group.reactor(node).leave();
     const goodbyes = group.host(node).take();
     group.crash(node);
     for (const { to, message } of goodbyes) group.deliver(to, node, message as HeartbeatMessage);
@@ -462,7 +462,7 @@ describe('a member that leaves', () => {
   test('notifies each other member exactly once', () => {
     const group = ten();
     group.host(4).take();
-    group.program(4).leave();
+    group.reactor(4).leave();
     const sent = group.host(4).take();
     expect(sent.map(({ to }) => to).sort((a, b) => a - b)).toEqual(TEN.filter((n) => n !== 4));
     for (const { message } of sent) expect(message).toEqual({ kind: 'leaving', incarnation: 0 });
@@ -472,10 +472,10 @@ describe('a member that leaves', () => {
     const group = leaves(ten(), 4);
     expect(group.disagreeing).toEqual([]);
     for (const node of TEN.filter((other) => other !== 4)) {
-      expect(group.program(node).told.at(-1)).toBe('left n4');
+      expect(group.reactor(node).told.at(-1)).toBe('left n4');
       expect(group.host(node).events.at(-1)).toEqual({ kind: 'left', member: 4, incarnation: 0 });
-      expect(group.program(node).heartbeat.view.size).toBe(9);
-      expect(group.program(node).heartbeat.view.stateOf(4)).toBe('removed');
+      expect(group.reactor(node).heartbeat.view.size).toBe(9);
+      expect(group.reactor(node).heartbeat.view.stateOf(4)).toBe('removed');
     }
     const before = group.toldOf(4).length;
     group.run(3 * TREMOVE);
@@ -497,16 +497,16 @@ describe('a member that leaves', () => {
   test('is reported once even if its leave message is duplicated', () => {
     const group = leaves(ten(), 4);
     group.deliver(1, 4, { kind: 'leaving', incarnation: 0 });
-    expect(group.program(1).told.filter((line) => line === 'left n4')).toHaveLength(1);
-    expect(group.program(1).heartbeat.view.size).toBe(9);
+    expect(group.reactor(1).told.filter((line) => line === 'left n4')).toHaveLength(1);
+    expect(group.reactor(1).heartbeat.view.size).toBe(9);
   });
 
   test('is suspected and removed by nodes that missed its leave message', () => {
     const group = ten().crash(4);
     group.deliver(1, 4, { kind: 'leaving', incarnation: 0 });
     group.run(TREMOVE + 6);
-    expect(group.program(1).told.at(-1)).toBe('left n4');
-    expect(group.program(2).told.slice(-2)).toEqual(['suspected n4', 'removed n4']);
+    expect(group.reactor(1).told.at(-1)).toBe('left n4');
+    expect(group.reactor(2).told.slice(-2)).toEqual(['suspected n4', 'removed n4']);
     expect(group.disagreeing).toEqual([]);
   });
 
@@ -516,7 +516,7 @@ describe('a member that leaves', () => {
     const incarnation = group.incarnation(4, 4)!;
     expect(incarnation).toBeGreaterThan(0);
     for (const node of TEN.filter((other) => other !== 4)) {
-      expect(group.program(node).told.at(-1)).toBe(`joined n4 ${incarnation}`);
+      expect(group.reactor(node).told.at(-1)).toBe(`joined n4 ${incarnation}`);
     }
     // A delayed leave message from the previous incarnation is ignored.
     const before = group.toldOf(4).length;
@@ -527,11 +527,11 @@ describe('a member that leaves', () => {
 
   test('is ignored if it is unknown or is the receiver itself', () => {
     const group = ten();
-    const told = group.program(1).told.length;
+    const told = group.reactor(1).told.length;
     group.deliver(1, 77, { kind: 'leaving', incarnation: 0 });
     group.deliver(1, 1, { kind: 'leaving', incarnation: 0 });
-    expect(group.program(1).told).toHaveLength(told);
-    expect(group.program(1).heartbeat.view.size).toBe(10);
+    expect(group.reactor(1).told).toHaveLength(told);
+    expect(group.reactor(1).heartbeat.view.size).toBe(10);
   });
 });
 
@@ -539,7 +539,7 @@ describe('suspects', () => {
   const LEFT = [1, 2, 3, 4, 5];
   const CUT = TREMOVE - 5;
   const removals = (group: Group) =>
-    TEN.flatMap((node) => group.program(node).told).filter((line) => line.startsWith('removed'));
+    TEN.flatMap((node) => group.reactor(node).told).filter((line) => line.startsWith('removed'));
 
   test.seeds(20)(
     'two halves that are partitioned for less than TREMOVE do not remove each other',
@@ -549,7 +549,7 @@ describe('suspects', () => {
         .run(CUT);
       expect(removals(group)).toEqual([]);
       const suspects = TEN.flatMap((node) => {
-        const { view } = group.program(node).heartbeat;
+        const { view } = group.reactor(node).heartbeat;
         const others = TEN.filter((other) => LEFT.includes(other) !== LEFT.includes(node));
         return others.filter((other) => view.stateOf(other) === 'suspected');
       });
@@ -624,7 +624,7 @@ describe('messages', () => {
     group.fate = () => 1;
     group.run(60);
     expect(group.disagreeing).toEqual([]);
-    const removed = TEN.filter((n) => n !== 4).flatMap((n) => group.program(n).told);
+    const removed = TEN.filter((n) => n !== 4).flatMap((n) => group.reactor(n).told);
     expect(removed.filter((line) => line.startsWith('removed'))).toEqual(
       Array(9).fill('removed n4'),
     );
@@ -638,12 +638,12 @@ describe('messages', () => {
       group.run(100);
       group.history.length = 0;
     }
-    expect(TEN.flatMap((node) => group.program(node).told).join()).not.toContain('removed');
+    expect(TEN.flatMap((node) => group.reactor(node).told).join()).not.toContain('removed');
   });
 
   test('of other protocols are not handled', () => {
     const group = new Group().start(1);
-    expect(group.program(1).onMessage(2, { kind: 'offer' })).toBe(false);
+    expect(group.reactor(1).onMessage(2, { kind: 'offer' })).toBe(false);
   });
 
   test('go to as many distinct members as the fan-out, never to the sender', () => {
@@ -663,7 +663,7 @@ describe('messages', () => {
 describe('the view of a node', () => {
   test('has a consistent size, states and member list', () => {
     const group = ten().crash(4).run(30);
-    const { view } = group.program(1).heartbeat;
+    const { view } = group.reactor(1).heartbeat;
     expect(view.size).toBe(9);
     expect(view.stateOf(4)).toBe('removed');
     expect(view.stateOf(5)).toBe('alive');
@@ -673,7 +673,7 @@ describe('the view of a node', () => {
 
   test('records the same events that it reports to the listener', () => {
     const group = ten().crash(4).run(30).start(4).run(15);
-    const { told } = group.program(7);
+    const { told } = group.reactor(7);
     const events = group.host(7).events as MembershipEvent[];
     const recorded = events.flatMap((event) => ('member' in event ? [event] : []));
     expect(recorded.map((event) => `${event.kind} n${event.member}`)).toEqual(
@@ -729,7 +729,7 @@ describe('packed rows', () => {
   test('a group keeps its views while its heartbeats outgrow 15 bits', () => {
     const group = chunked().start(...TWENTY);
     for (const node of TWENTY)
-      (Reflect.get(group.program(node).heartbeat, 'table') as MemberTable).heartbeat[OWN_ROW] =
+      (Reflect.get(group.reactor(node).heartbeat, 'table') as MemberTable).heartbeat[OWN_ROW] =
         0x7fff - 25 - node;
     expect(nextGossip(group.run(20)).isPacked).toBe(true);
     const next = nextGossip(group.crash(20).run(2 * TREMOVE));
@@ -759,7 +759,7 @@ describe('packed rows', () => {
         .heal()
         .crash(7)
         .run(25);
-      return [...group.programs.values()].map((member) => [member.told, member.inspect()]);
+      return [...group.reactors.values()].map((member) => [member.told, member.inspect()]);
     };
     expect(outcome(packed)).toEqual(outcome(wide));
     expect(nextGossip(packed).isPacked).toBe(true);

@@ -1,21 +1,21 @@
 /** Evaluates a script or transaction against one key, as a pure function. */
 
-import type { ProgramInput, ProgramOutput } from '../../data/program';
+import type { ProcedureInput, ProcedureOutput } from '../../data/procedure';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { type LuaEngine, LuaLoadError } from '../../host/lua';
 import { array, error, OK, type RespVersion } from '../protocol/reply';
 import { errorReplyOf, parseKeyword } from '../commands/command';
-import { keysOf } from '../programs/command-keys';
+import { keysOf } from '../procedures/command-keys';
 import { REPLY_TOO_LARGE } from '../commands/error-replies';
 import { KeySandbox } from './key-sandbox';
-import { decodeProgram, encodeList, type Words } from '../programs/program-encoding';
+import { decodeProcedure, encodeList, type Words } from '../procedures/procedure-encoding';
 import {
   isReadOnlyScript,
   isScriptCall,
   parseScriptArguments,
   parseShebang,
   SCRIPTING_OFF,
-} from '../programs/script-call';
+} from '../procedures/script-call';
 
 /** Each script has its own time limit, so their number bounds the time of a transaction. */
 const SCRIPTS_MAX = 4;
@@ -25,7 +25,7 @@ const TOO_MANY_SCRIPTS = error(
 
 type LoadEngine = () => LuaEngine | LuaLoadError;
 
-/** Unwinds a program that must have no effect. */
+/** Unwinds a procedure that must have no effect. */
 class Abort extends Error {
   constructor(readonly reply: string) {
     super(reply);
@@ -33,14 +33,14 @@ class Abort extends Error {
 }
 
 /** @param lua loads the engine; undefined if scripting is disabled */
-export function evaluateProgram(
-  { program: encoded, key, entry, now, time }: ProgramInput,
+export function evaluateProcedure(
+  { program: encoded, key, entry, now, time }: ProcedureInput,
   lua: LoadEngine | undefined,
-): ProgramOutput {
+): ProcedureOutput {
   const stopped = (reply: string) => ({ status: 'stopped', entry: undefined, reply }) as const;
-  const program = decodeProgram(encoded);
-  if (program === undefined) return stopped(error('ERR invalid program; upgrade this node'));
-  const { kind, protocol, commands } = program;
+  const procedure = decodeProcedure(encoded);
+  if (procedure === undefined) return stopped(error('ERR invalid program; upgrade this node'));
+  const { kind, protocol, commands } = procedure;
   if (commands.filter(isScriptCall).length > SCRIPTS_MAX) return stopped(TOO_MANY_SCRIPTS);
   const hasKey = commands.some((words) => keysOf(words).length > 0);
   const sandbox = new KeySandbox(hasKey ? key : undefined, entry, now, time);
@@ -109,7 +109,7 @@ class Evaluation {
     if (this.lua === undefined) throw new Abort(error(SCRIPTING_OFF));
     const engine = this.lua();
     if (!(engine instanceof LuaLoadError)) return engine;
-    // As when scripting is off, the whole program has no effect, so any node may repeat this reply.
+    // As when scripting is off, the whole procedure has no effect, so any node may repeat this reply.
     throw new Abort(
       error(
         `ERR the script did not run, because a node cannot load the Lua engine: ${engine.message}`,

@@ -9,7 +9,7 @@ import {
   type StandaloneCoordinatorOptions,
 } from '../../node/client/standalone-coordinator';
 import { StoreClient } from '../../node/client/store-client';
-import type { Host, Program } from '../../node/host/host';
+import type { Host, Reactor } from '../../node/host/host';
 import { hasHybridTime } from '../../node/clock/hybrid-clock';
 import { cacheOf } from '../../scenario/parts/client-cache';
 import {
@@ -31,11 +31,11 @@ export interface ClientSetting {
   readonly clients: ClientsOptions | undefined;
 }
 
-export function clientProgram(
+export function clientReactor(
   host: Host,
   setting: ClientSetting,
   deployment?: Deployment,
-): Program {
+): Reactor {
   const { coordinator, lone, clients } = setting;
   if (clients === undefined || host.self === COORDINATOR)
     return new StandaloneCoordinator(host, lone);

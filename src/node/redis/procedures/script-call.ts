@@ -1,7 +1,7 @@
 /** Parses EVAL and its variants. */
 
 import { CommandError, excerptOf, parseInteger, parseKeyword } from '../commands/command';
-import type { Words } from './program-encoding';
+import type { Words } from './procedure-encoding';
 
 export const EVAL_NAMES = ['eval', 'eval_ro', 'evalsha', 'evalsha_ro'];
 export const NO_SCRIPT = 'NOSCRIPT No matching script. Please use EVAL.';

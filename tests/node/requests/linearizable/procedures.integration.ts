@@ -1,14 +1,14 @@
 import type { Profile } from '../../../../src/node/cluster/greeting';
 import { NodeSession } from '../../../../src/node/cluster/session';
 import { changeOf } from '../../../../src/node/data/change';
-import { programChange, WATCH } from '../../../../src/node/data/program';
+import { procedureChange, WATCH } from '../../../../src/node/data/procedure';
 import { NO_VERSION, VALUE_BYTES_MAX } from '../../../../src/node/data/record';
-import { PROGRAM_MARK } from '../../../../src/node/messages/client-messages';
-import * as evaluation from '../../../../src/node/redis/sandbox/program';
+import { PROCEDURE_MARK } from '../../../../src/node/messages/client-messages';
+import * as evaluation from '../../../../src/node/redis/sandbox/procedure';
 import {
   encodeScript,
   encodeTransaction,
-} from '../../../../src/node/redis/programs/program-encoding';
+} from '../../../../src/node/redis/procedures/procedure-encoding';
 import { MemoryBudget } from '../../../../src/node/replica/memory-budget';
 import {
   APPLIED,
@@ -27,9 +27,9 @@ import { patchMethod } from '../../../support/patch-method';
 import { commandOf, ProductionCluster } from '../../../support/production-cluster';
 
 const script = (source: string, isReadOnly = false, key = 'k') =>
-  changeCommand(key, programChange(encodeScript(source, [key], []), isReadOnly));
+  changeCommand(key, procedureChange(encodeScript(source, [key], []), isReadOnly));
 const exec = (watch: string, ...words: string[]) =>
-  changeCommand('k', programChange(encodeTransaction([words]), words[0] === 'GET', watch));
+  changeCommand('k', procedureChange(encodeTransaction([words]), words[0] === 'GET', watch));
 const COUNT = "return redis.call('INCR', KEYS[1])";
 const READ = "return redis.call('GET', KEYS[1])";
 /** Stopped like a runaway script, and as slow in simulated time, but quick in real time. */
@@ -39,7 +39,7 @@ const ABORTED = { outcome: 'ok', previous: '' };
 afterEach(() => jest.restoreAllMocks());
 
 class Cluster extends ProductionCluster {
-  readonly evaluations = jest.spyOn(evaluation, 'evaluateProgram').mock.calls;
+  readonly evaluations = jest.spyOn(evaluation, 'evaluateProcedure').mock.calls;
   readonly rounds = jest.spyOn(Round.prototype, 'start').mock.calls;
 
   constructor(options: Partial<ScenarioSpec> = {}) {
@@ -83,7 +83,7 @@ test('a retry through another coordinator gets the original reply, even a large 
   expect(cluster.evaluations).toHaveLength(1);
 });
 
-test('read-only programs, WATCH and repeated programs that write nothing need no round', () => {
+test('read-only procedures, WATCH and repeated procedures that write nothing need no round', () => {
   const cluster = new Cluster();
   cluster.request(1, 'put', 'k', 'v');
   expect(cluster.execute(2, script(READ, true)).previous).toBe('$1\r\nv\r\n');
@@ -192,8 +192,8 @@ describe('a runaway script', () => {
     const commands = jest.spyOn(KeyCoordinator.prototype, 'onCommand').mock.calls;
     // Each takes 100 ms, and a node spends half of its time on them.
     expect(cluster.wait(1).evaluations.length).toBeLessThanOrEqual(3 * 8);
-    const programs = cluster.wait(6).evaluations.map(([{ program }]) => program);
-    expect(new Set(programs).size).toBe(programs.length);
+    const procedures = cluster.wait(6).evaluations.map(([{ program }]) => program);
+    expect(new Set(procedures).size).toBe(procedures.length);
     expect(commands.filter(([, { isRetry }]) => isRetry)).toEqual([]);
     expect(results).toHaveLength(flood.length);
     expect(new Set(results.map(({ outcome, reason }) => `${outcome} ${reason}`))).toEqual(
@@ -206,7 +206,7 @@ test('a reply that exceeds the size of a value discards the writes', () => {
   const cluster = new Cluster();
   const reply = 'x'.repeat(VALUE_BYTES_MAX + 1);
   jest
-    .mocked(evaluation.evaluateProgram)
+    .mocked(evaluation.evaluateProcedure)
     .mockReturnValue({ status: 'written', entry: { value: 'v' }, reply });
   expect(cluster.execute(1, script(COUNT))).toMatchObject({ outcome: 'ok', status: 'too large' });
   expect(cluster.request(1, 'read', 'k')).toBe('no such key');
@@ -262,7 +262,7 @@ describe('a watched transaction', () => {
   test('survives a script that reads its key, however many other keys are read', () => {
     const cluster = new Cluster({ nodes: 1, replication: { n: 1, r: 1, w: 1 } });
     jest
-      .mocked(evaluation.evaluateProgram)
+      .mocked(evaluation.evaluateProcedure)
       .mockReturnValue({ status: 'unchanged', entry: undefined, reply: ':0\r\n' });
     const watch = cluster.watch();
     cluster.execute(1, script(READ));
@@ -305,7 +305,7 @@ describe('a watched transaction', () => {
 });
 
 test.each([{ clock: 'vector' }, { atomic: false }] as const)(
-  'programs fail with %j',
+  'procedures fail with %j',
   (replication) => {
     const cluster = new Cluster({ replication });
     for (const command of [script(COUNT), script(READ, true), changeCommand('k', WATCH)])
@@ -313,7 +313,7 @@ test.each([{ clock: 'vector' }, { atomic: false }] as const)(
   },
 );
 
-test('programs fail until every node has announced that it supports them', () => {
+test('procedures fail until every node has announced that it supports them', () => {
   patchMethod(
     NodeSession,
     'profile',
@@ -334,7 +334,7 @@ test('programs fail until every node has announced that it supports them', () =>
     request: 1,
     operation: 'change',
     key: 'k',
-    ttlTicks: PROGRAM_MARK,
+    ttlTicks: PROCEDURE_MARK,
     expiresAt: 0,
   } as const;
   expect(

@@ -4,10 +4,10 @@ import { textOf } from '../protocol/byte-string';
 import { array, integer } from '../protocol/reply';
 import { type CommandCall, parseKey, parseKeyword } from '../commands/command';
 import { keysOf } from './command-keys';
-import { type Ending, multiWriteError, programError } from '../commands/error-replies';
-import { decodeList, type Program, type Words } from './program-encoding';
+import { type Ending, multiWriteError, procedureError } from '../commands/error-replies';
+import { decodeList, type Procedure, type Words } from './procedure-encoding';
 import { isScriptCall } from './script-call';
-import { programCommand, programReply, requireSmallProgram } from './submit-program';
+import { procedureCommand, procedureReply, requireSmallProcedure } from './submit-procedure';
 
 /** One key's share of a command: the key, and the position among that key's commands. */
 type Share = readonly [key: string, index: number];
@@ -32,12 +32,12 @@ export function execPerKey(commands: readonly Words[], call: CommandCall): void 
     }),
   );
   const keys = [...byKey.keys()];
-  const programOf = (key: string): Program => ({
+  const procedureOf = (key: string): Procedure => ({
     kind: 'part',
     protocol,
     commands: byKey.get(key)!,
   });
-  keys.map(programOf).forEach(requireSmallProgram);
+  keys.map(procedureOf).forEach(requireSmallProcedure);
   const replies = new Map<string, string[]>();
   let replyBytes = 0;
   let isReadOnly = true;
@@ -48,10 +48,10 @@ export function execPerKey(commands: readonly Words[], call: CommandCall): void 
         done(NOT_STARTED);
         return;
       }
-      const command = programCommand(key, programOf(key));
+      const command = procedureCommand(key, procedureOf(key));
       isReadOnly &&= command.change.action === 'query';
       store.submit(command, (result) => {
-        const reply = programReply(command, result);
+        const reply = procedureReply(command, result);
         replyBytes += reply.length;
         hold(reply.length);
         replies.set(key, decodeList(reply));
@@ -66,7 +66,7 @@ export function execPerKey(commands: readonly Words[], call: CommandCall): void 
           shares[i]!.map(([key, index]) => replies.get(key)![index]!),
         );
       const problem = isReadOnly
-        ? endings.map((ending) => programError(ending, true)).find(Boolean)
+        ? endings.map((ending) => procedureError(ending, true)).find(Boolean)
         : multiWriteError(keys, endings);
       respond(problem ?? array(commands.map(replyTo)));
     },

@@ -1,21 +1,21 @@
 /** Sends a script or transaction to the store. */
 
-import { programChange } from '../../data/program';
+import { procedureChange } from '../../data/procedure';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { changeCommand, type Command, type Result } from '../../requests/command';
 import { CommandError } from '../commands/command';
 import { mayWrite } from './command-keys';
-import { programError, REPLY_TOO_LARGE } from '../commands/error-replies';
-import { encodeProgram, type Program } from './program-encoding';
+import { procedureError, REPLY_TOO_LARGE } from '../commands/error-replies';
+import { encodeProcedure, type Procedure } from './procedure-encoding';
 
-/** Routes a program that has no key. The program can neither read nor write this key. */
+/** Routes a procedure that has no key. The procedure can neither read nor write this key. */
 const NO_KEY = 'ringsim:no-key';
 /** Covers the encoding of a word's length and its share of the command's. */
 const WORD_OVERHEAD_BYTES = 24;
 const HEADER_BYTES = 32;
 
-/** Measures the program before it is encoded, because a short EVALSHA can stand for a long script. */
-export function requireSmallProgram({ commands }: Program): void {
+/** Measures the procedure before it is encoded, because a short EVALSHA can stand for a long script. */
+export function requireSmallProcedure({ commands }: Procedure): void {
   const bytes = commands.flat().reduce((sum, { length }) => sum + length + WORD_OVERHEAD_BYTES, 0);
   if (bytes + HEADER_BYTES <= VALUE_BYTES_MAX) return;
   throw new CommandError(
@@ -24,13 +24,20 @@ export function requireSmallProgram({ commands }: Program): void {
 }
 
 /** @param watch the token of a WATCH of the key */
-export function programCommand(key: string | undefined, program: Program, watch?: string): Command {
-  const isReadOnly = key === undefined || !program.commands.some(mayWrite);
-  return changeCommand(key ?? NO_KEY, programChange(encodeProgram(program), isReadOnly, watch));
+export function procedureCommand(
+  key: string | undefined,
+  procedure: Procedure,
+  watch?: string,
+): Command {
+  const isReadOnly = key === undefined || !procedure.commands.some(mayWrite);
+  return changeCommand(
+    key ?? NO_KEY,
+    procedureChange(encodeProcedure(procedure), isReadOnly, watch),
+  );
 }
 
 /** Returns the encoded reply, which is empty if a watched key has changed. */
-export function programReply({ change }: Command, result: Result): string {
-  const problem = programError(result, change.action === 'query');
+export function procedureReply({ change }: Command, result: Result): string {
+  const problem = procedureError(result, change.action === 'query');
   return problem ?? (result.status === 'too large' ? REPLY_TOO_LARGE : result.previous);
 }

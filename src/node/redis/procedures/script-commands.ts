@@ -10,11 +10,11 @@ import {
   type RespCommand,
   unknownSubcommandError,
 } from '../commands/command';
-import type { Program, Words } from './program-encoding';
+import type { Procedure, Words } from './procedure-encoding';
 import type { ScriptCache } from '../commands/script-cache';
 import { EVAL_NAMES, isReadOnlyScript, parseScriptArguments, SCRIPTING_OFF } from './script-call';
 import type { ServerContext } from '../commands/server-context';
-import { programCommand, programReply, requireSmallProgram } from './submit-program';
+import { procedureCommand, procedureReply, requireSmallProcedure } from './submit-procedure';
 
 const COMPILE_ERROR = '-ERR Error compiling script';
 
@@ -45,13 +45,13 @@ function evaluate({ args, protocol, server, store, respond }: CommandCall): void
   const words = withSource(args, scripts);
   // Reports NOSCRIPT and an invalid shebang without a request to the store.
   isReadOnlyScript(words);
-  const program: Program = { kind: 'command', protocol, commands: [words] };
-  requireSmallProgram(program);
+  const procedure: Procedure = { kind: 'command', protocol, commands: [words] };
+  requireSmallProcedure(procedure);
   // The script is cached before it is compiled, because a pipelined EVALSHA may follow.
   const added = words === args ? scripts.add(args[1]!) : undefined;
-  const command = programCommand(key, program);
+  const command = procedureCommand(key, procedure);
   store.submit(command, (result) => {
-    const reply = programReply(command, result);
+    const reply = procedureReply(command, result);
     if (added !== undefined && reply.startsWith(COMPILE_ERROR)) scripts.delete(added);
     respond(reply);
   });
@@ -59,11 +59,11 @@ function evaluate({ args, protocol, server, store, respond }: CommandCall): void
 
 /** A node compiles the script, so that the proxy needs no engine. */
 function load({ args, protocol, store, respond }: CommandCall, scripts: ScriptCache): void {
-  const program: Program = { kind: 'command', protocol, commands: [args] };
-  requireSmallProgram(program);
-  const command = programCommand(undefined, program);
+  const procedure: Procedure = { kind: 'command', protocol, commands: [args] };
+  requireSmallProcedure(procedure);
+  const command = procedureCommand(undefined, procedure);
   store.submitBlocking(command, (result) => {
-    const reply = programReply(command, result);
+    const reply = procedureReply(command, result);
     respond(reply === OK ? bulk(scripts.add(args[2]!)) : reply);
   });
 }

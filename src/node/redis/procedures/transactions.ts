@@ -1,6 +1,6 @@
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 
-import { WATCH } from '../../data/program';
+import { WATCH } from '../../data/procedure';
 import { changeCommand } from '../../requests/command';
 import { array, nullArray, OK, simple } from '../protocol/reply';
 import { requestBytes } from '../protocol/request-parser';
@@ -15,12 +15,12 @@ import {
 } from '../commands/command';
 import { keysOf } from './command-keys';
 import { DATA_COMMANDS } from '../commands/data-commands';
-import { programError } from '../commands/error-replies';
+import { procedureError } from '../commands/error-replies';
 import { execPerKey } from './per-key-transaction';
-import type { Program, Words } from './program-encoding';
+import type { Procedure, Words } from './procedure-encoding';
 import { isScriptCall } from './script-call';
 import { scriptKeyOf, scriptsOf, withSource } from './script-commands';
-import { programCommand, programReply, requireSmallProgram } from './submit-program';
+import { procedureCommand, procedureReply, requireSmallProcedure } from './submit-procedure';
 
 const QUEUE_BYTES_MAX = 16_777_216;
 const NEVER_QUEUED = ['multi', 'exec', 'discard', 'watch', 'quit', 'reset'];
@@ -106,11 +106,11 @@ function commit(transaction: Transaction, watch: Watch | undefined, call: Comman
     execPerKey(commands, call);
     return;
   }
-  const program: Program = { kind: 'transaction', protocol, commands };
-  requireSmallProgram(program);
-  const command = programCommand([...keys][0], program, watch?.token);
+  const procedure: Procedure = { kind: 'transaction', protocol, commands };
+  requireSmallProcedure(procedure);
+  const command = procedureCommand([...keys][0], procedure, watch?.token);
   store.submit(command, (result) => {
-    respond(programReply(command, result) || nullArray(protocol));
+    respond(procedureReply(command, result) || nullArray(protocol));
   });
 }
 
@@ -137,7 +137,7 @@ function watch({ args, session, store, respond }: CommandCall): void {
   const [key = ''] = keys;
   store.submitBlocking(changeCommand(key, WATCH), (result) => {
     if (result.outcome === 'ok') session.watch = { key, token: result.number };
-    respond(programError(result, true) ?? OK);
+    respond(procedureError(result, true) ?? OK);
   });
 }
 

@@ -4,11 +4,11 @@
  */
 
 import { type Change, changeOf, type ChangeResult } from '../../node/data/change';
-import { programChange, WATCH } from '../../node/data/program';
+import { procedureChange, WATCH } from '../../node/data/procedure';
 import type { AtomicCommand } from '../../node/messages/store-events';
-import { encodeScript, encodeTransaction } from '../../node/redis/programs/program-encoding';
+import { encodeScript, encodeTransaction } from '../../node/redis/procedures/procedure-encoding';
 
-export interface ProgramArguments {
+export interface ProcedureArguments {
   /** A value that no other operation writes. */
   readonly value: string;
   /** The last value that the client saw for the key. */
@@ -21,7 +21,7 @@ export interface ProgramArguments {
 /** Replies with the value that it found, and then with nil if a condition was not met. */
 interface Template {
   readonly name: string;
-  readonly meaning: (given: ProgramArguments) => Partial<Change>;
+  readonly meaning: (given: ProcedureArguments) => Partial<Change>;
 }
 
 interface Script extends Template {
@@ -111,7 +111,7 @@ function setFor(operand: string, time: number): Partial<Change> {
 
 export function commandOfTemplate(
   { name, meaning }: Template,
-  given: ProgramArguments,
+  given: ProcedureArguments,
 ): AtomicCommand {
   return { name, change: changeOf({ ...meaning(given), returns: 'previous' }) };
 }
@@ -122,12 +122,16 @@ export function changeToSend(key: string, { name, change, watch }: AtomicCommand
   const script = SCRIPTS.find((each) => each.name === name);
   if (script !== undefined) {
     const { operand, expected, time } = change;
-    const program = encodeScript(PROLOGUE + script.body, [key], [operand, expected, String(time)]);
-    return programChange(program, name.startsWith('EVAL_RO'));
+    const procedure = encodeScript(
+      PROLOGUE + script.body,
+      [key],
+      [operand, expected, String(time)],
+    );
+    return procedureChange(procedure, name.startsWith('EVAL_RO'));
   }
   const commands = queuedCommands(key, { name, change });
   if (commands === undefined) return change;
-  return programChange(encodeTransaction(commands), commands.length === 1, watch);
+  return procedureChange(encodeTransaction(commands), commands.length === 1, watch);
 }
 
 /** The commands between MULTI and EXEC; undefined unless the command is a transaction. */
@@ -145,7 +149,7 @@ export function unexpectedReply(request: string, reply: string): Error {
 
 /**
  * Converts the result of `changeToSend` into that of the command's own change. Returns undefined if
- * a program was rejected as it may be, which reveals nothing about the key.
+ * a procedure was rejected as it may be, which reveals nothing about the key.
  */
 export function resultOfSent(
   { name, watch }: AtomicCommand,

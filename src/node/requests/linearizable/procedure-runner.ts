@@ -1,5 +1,5 @@
 /**
- * Evaluates programs on one node. A program blocks the node, so programs get at most half of its
+ * Evaluates procedures on one node. A procedure blocks the node, so procedures get at most half of its
  * time, and heartbeats and other commands are handled in between.
  */
 
@@ -11,36 +11,36 @@ import type { Host } from '../../host/host';
 import type { Command } from '../command';
 
 const MICROS_PER_TICK = 1_000;
-/** How far programs may run ahead of their share of the time. */
+/** How far procedures may run ahead of their share of the time. */
 const BURST_TICKS = 100;
 
-type ProgramCommand = Pick<Command, 'key' | 'change'>;
+type ProcedureCommand = Pick<Command, 'key' | 'change'>;
 
-export interface ProgramEffect extends AppliedChange {
-  /** Whether the program wrote the key or called TIME, so that only a round can complete it. */
+export interface ProcedureEffect extends AppliedChange {
+  /** Whether the procedure wrote the key or called TIME, so that only a round can complete it. */
   readonly needsRound: boolean;
 }
 
-export class ProgramRunner {
-  /** When the programs so far will have had exactly their share, on the monotonic clock. */
+export class ProcedureRunner {
+  /** When the procedures so far will have had exactly their share, on the monotonic clock. */
   private evenAtMicros = -Infinity;
-  /** The results of programs that exceeded a limit, so that a repeated round does not rerun them. */
-  private readonly stopped = new WeakMap<ProgramCommand, ChangeResult>();
+  /** The results of procedures that exceeded a limit, so that a repeated round does not rerun them. */
+  private readonly stopped = new WeakMap<ProcedureCommand, ChangeResult>();
 
   constructor(private readonly host: Pick<Host, 'monotonicNow' | 'runProgram'>) {}
 
-  /** How long the next program must wait. If it is negative, none has had to wait for that long. */
+  /** How long the next procedure must wait. If it is negative, none has had to wait for that long. */
   get waitTicks(): number {
     return Math.floor(this.evenAtMicros / MICROS_PER_TICK) - BURST_TICKS - this.host.monotonicNow();
   }
 
-  /** Returns undefined if the program must wait. Its status is `applied` only if it wrote the key. */
+  /** Returns undefined if the procedure must wait. Its status is `applied` only if it wrote the key. */
   run(
-    command: ProgramCommand,
+    command: ProcedureCommand,
     entry: Entry | undefined,
     now: number,
     time?: number,
-  ): ProgramEffect | undefined {
+  ): ProcedureEffect | undefined {
     const known = this.stopped.get(command);
     if (known !== undefined) return { entry, result: known, needsRound: false };
     if (this.waitTicks > 0) return undefined;

@@ -1,6 +1,6 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { programName } from '../../../src/cli/process/program-name';
+import { cliName } from '../../../src/cli/process/cli-name';
 import { APPLICATION, tempDirectoryPerTest } from '../../support/cli-program';
 
 const a = tempDirectoryPerTest();
@@ -20,7 +20,7 @@ test.each([
   ['/home/me/ringsim', '/home/me', './ringsim'],
 ])('%s, started in %s, is %s', (script, here, name) => {
   const path = '/usr/bin:/usr/local/bin';
-  expect(programName({ script, here, path, platform: 'linux', shell: 'posix' })).toBe(name);
+  expect(cliName({ script, here, path, platform: 'linux', shell: 'posix' })).toBe(name);
 });
 
 test.each([
@@ -30,7 +30,7 @@ test.each([
   ['C:\\npm\\node_modules\\ringsim\\Application', 'C:\\me', 'ringsim'],
 ])('on Windows %s, started in %s, is %s', (script, here, name) => {
   const path = 'C:\\Windows;C:\\npm';
-  expect(programName({ script, here, path, platform: 'win32', shell: 'cmd' })).toBe(name);
+  expect(cliName({ script, here, path, platform: 'win32', shell: 'cmd' })).toBe(name);
 });
 
 test('the help, errors and replay commands use the name that the CLI was started with', () => {

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { sha1Hex } from '../../../src/node/base/sha1';
 import { NO_VERSION } from '../../../src/node/data/record';
-import { evaluateProgram } from '../../../src/node/redis/sandbox/program';
-import { encodeList, encodeScript } from '../../../src/node/redis/programs/program-encoding';
+import { evaluateProcedure } from '../../../src/node/redis/sandbox/procedure';
+import { encodeList, encodeScript } from '../../../src/node/redis/procedures/procedure-encoding';
 import { ScriptCache } from '../../../src/node/redis/commands/script-cache';
 import { bulk } from '../../../src/node/redis/protocol/reply';
 import { APPLIED, failure, type Result, success } from '../../../src/node/requests/command';
@@ -234,7 +234,7 @@ describe('scripts', () => {
       entry: undefined,
       now: 1,
     };
-    expect(evaluateProgram(input, undefined).reply).toMatch(/^-ERR scripting is disabled/);
+    expect(evaluateProcedure(input, undefined).reply).toMatch(/^-ERR scripting is disabled/);
   });
 
   test.each([
@@ -251,9 +251,12 @@ describe('scripts', () => {
 });
 
 test.each(['', 'x', '$7\r\ncommand\r\n$1\r\n2\r\n', '$4\r\npart\r\n$999\r\n'])(
-  'the malformed program %j gets an error',
-  (program) => {
-    const output = evaluateProgram({ program, key: 'a', entry: undefined, now: 1 }, undefined);
+  'the malformed procedure %j gets an error',
+  (procedure) => {
+    const output = evaluateProcedure(
+      { program: procedure, key: 'a', entry: undefined, now: 1 },
+      undefined,
+    );
     expect(output).toMatchObject({
       status: 'stopped',
       reply: expect.stringMatching(/^-ERR/) as string,

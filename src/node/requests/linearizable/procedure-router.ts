@@ -1,5 +1,5 @@
 /**
- * Serves programs on the node that received them. One that neither writes nor calls TIME needs only
+ * Serves procedures on the node that received them. One that neither writes nor calls TIME needs only
  * a linearizable read, which saves the disk writes of a round. All others go to the key's
  * coordinator.
  */
@@ -15,20 +15,20 @@ import {
   success,
 } from '../command';
 import type { RequestContext } from '../request-context';
-import type { ProgramRunner } from './program-runner';
+import type { ProcedureRunner } from './procedure-runner';
 import { isUnchanged, purgeHorizon, watchOf } from './watch';
 
 type Execute = (command: Command, endsAt: number, done: Done) => void;
 
 const KEYS_MAX = 1_024;
 
-export class ProgramRouter {
-  /** The keys whose last program wrote nothing, as when clients poll a lock that is taken. */
+export class ProcedureRouter {
+  /** The keys whose last procedure wrote nothing, as when clients poll a lock that is taken. */
   private readonly polled = new RecentMap<string, true>(KEYS_MAX);
 
   constructor(
     private readonly context: RequestContext,
-    private readonly runner: ProgramRunner,
+    private readonly runner: ProcedureRunner,
     private readonly engine: { readonly read: Execute; readonly forward: Execute },
   ) {}
 

@@ -1,4 +1,4 @@
-/** The program's version, and the program name to use in the command lines that ringsim prints. */
+/** The CLI's version, and its name in the command lines that ringsim prints. */
 
 import { posix, win32 } from 'node:path';
 import { type Shell, quoteShellArg } from '../../io/shell-quote';
@@ -9,7 +9,7 @@ declare const RINGSIM_VERSION: string | undefined;
 /** The package version, or `0.0.0` when running from source. */
 export const VERSION = typeof RINGSIM_VERSION === 'string' ? RINGSIM_VERSION : '0.0.0';
 
-/** How the program was started. */
+/** How the CLI was started. */
 export interface Invocation {
   /** The script path that was passed to node. */
   readonly script: string;
@@ -21,7 +21,7 @@ export interface Invocation {
   readonly shell: Shell;
 }
 
-export const PROGRAM = programName({
+export const CLI_NAME = cliName({
   script: process.argv[1] ?? '',
   here: workingDirectory(),
   path: process.env['PATH'] ?? '',
@@ -42,7 +42,7 @@ function workingDirectory(): string {
  * Returns the name the user invoked: `ringsim`, `npx ringsim`, `./Application` or `node
  * dist/ringsim.js`.
  */
-export function programName({ script, here, path, platform, shell }: Invocation): string {
+export function cliName({ script, here, path, platform, shell }: Invocation): string {
   const paths = platform === 'win32' ? win32 : posix;
   const { delimiter, sep } = paths;
   const isOnPath = (directory: string) => path.split(delimiter).includes(directory);

@@ -1,12 +1,12 @@
 /**
- * The program that a simulated machine runs under the production preset: a simulated `serve`
+ * The reactor that a simulated machine runs under the production preset: a simulated `serve`
  * process.
  */
 
 import type { Address } from '../../node/base/address';
 import type { ClientRequestMessage, NodeReplyMessage } from '../../node/messages/client-messages';
 import type { ActiveNode } from '../../node/cluster/active-node';
-import type { DiskResult, DiskToken, Host, Program, TimerKind } from '../../node/host/host';
+import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../node/host/host';
 import type { Message } from '../../node/base/message';
 import type { ClientOperation } from '../../node/client/client-events';
 import type { RequestId } from '../../node/messages/store-messages';
@@ -34,7 +34,7 @@ import {
 } from '../../node/cluster/client-service/connection-queue';
 import { failure } from '../../node/requests/command';
 
-export class ServerProgram implements Program {
+export class ServerReactor implements Reactor {
   clone: Clone | undefined;
   private readonly admission: AdmissionControl;
   private readonly connections = new Map<Address, ConnectionQueue>();

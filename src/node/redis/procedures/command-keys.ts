@@ -2,7 +2,7 @@
 
 import { CommandError, parseKeyword } from '../commands/command';
 import { DATA_COMMANDS } from '../commands/data-commands';
-import type { Words } from './program-encoding';
+import type { Words } from './procedure-encoding';
 import { isReadOnlyScript, isScriptCall, parseScriptArguments } from './script-call';
 
 /** Returns the keys as byte strings; none if malformed arguments keep the command from running. */

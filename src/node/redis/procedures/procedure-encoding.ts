@@ -6,7 +6,7 @@ import { bulk, type RespVersion } from '../protocol/reply';
 /** A command name and its arguments, as byte strings. */
 export type Words = readonly string[];
 
-export interface Program {
+export interface Procedure {
   /**
    * Determines the reply: that of the only `command`, the array of a `transaction`, or the
    * `encodeList` of the replies to one key's `part` of a transaction.
@@ -16,14 +16,14 @@ export interface Program {
   readonly commands: readonly Words[];
 }
 
-export function encodeProgram({ kind, protocol, commands }: Program): string {
+export function encodeProcedure({ kind, protocol, commands }: Procedure): string {
   return encodeList([kind, String(protocol), ...commands.map(encodeList)]);
 }
 
 /** Returns undefined for malformed input, which a client of the RINGSIM command can send. */
-export function decodeProgram(encoded: string): Program | undefined {
+export function decodeProcedure(encoded: string): Procedure | undefined {
   const [kind, protocol, ...rest] = decodeList(encoded);
-  // A word may become a stored value, and a slice would keep the whole program in memory.
+  // A word may become a stored value, and a slice would keep the whole procedure in memory.
   const commands = rest.map((words) =>
     decodeList(words).map((word) => byteStringOf(bytesOf(word))),
   );
@@ -34,11 +34,11 @@ export function decodeProgram(encoded: string): Program | undefined {
 
 export function encodeScript(source: string, keys: Words, args: Words): string {
   const commands = [['eval', source, String(keys.length), ...keys, ...args]];
-  return encodeProgram({ kind: 'command', protocol: 2, commands });
+  return encodeProcedure({ kind: 'command', protocol: 2, commands });
 }
 
 export function encodeTransaction(commands: readonly Words[]): string {
-  return encodeProgram({ kind: 'transaction', protocol: 2, commands });
+  return encodeProcedure({ kind: 'transaction', protocol: 2, commands });
 }
 
 export function encodeList(items: Words): string {
