@@ -24,6 +24,7 @@ import { loadColors, printLine, printProse, warn, yieldToEventLoop } from '../te
 import { collectPositionals, command, requirePositionals } from './command';
 import { areRecordings, rejectFlags } from './recordings/arguments';
 import { checkRecordings } from './recordings/check-recordings';
+import { switchFlag, textFlag } from '../flags/flag-types';
 
 const FILE_MIB_MAX = 128;
 const BUDGET_MAX = 1e14;
@@ -59,34 +60,27 @@ export const check = command({
         describe:
           "Recordings written by --record, or history files in EDN, JSON or Jepsen's log format",
       } as const)
-      .option('model', {
-        choices: MODEL_NAMES,
-        requiresArg: true,
-        describe: 'Data model to check the history against (default: inferred from the operations)',
-      } as const)
-      .option('initial', {
-        type: 'string',
-        requiresArg: true,
-        describe:
+      .options({
+        model: {
+          choices: MODEL_NAMES,
+          requiresArg: true,
+          describe:
+            'Data model to check the history against (default: inferred from the operations)',
+        } as const,
+        initial: textFlag(
           'Initial value of the object, in EDN (default: nil for registers, 0 for counters, an empty string for the kv model)',
-      } as const)
-      .option('failed-cas', {
-        choices: FAILED_CAS_RULES,
-        requiresArg: true,
-        describe:
-          'Meaning of a failed cas: none, as in Jepsen (ignore, the default), or that the register held another value, as in Porcupine (mismatch)',
-      } as const)
-      .option('budget', {
-        type: 'string',
-        requiresArg: true,
-        describe:
+        ),
+        'failed-cas': {
+          choices: FAILED_CAS_RULES,
+          requiresArg: true,
+          describe:
+            'Meaning of a failed cas: none, as in Jepsen (ignore, the default), or that the register held another value, as in Porcupine (mismatch)',
+        } as const,
+        budget: textFlag(
           'Maximum number of search steps per file (default: 20 million, plus 200 per operation)',
-      } as const)
-      .option('json', {
-        type: 'boolean',
-        default: false,
-        describe: 'Print the result as one JSON document',
-      } as const)
+        ),
+        json: switchFlag('Print the result as one JSON document'),
+      })
       .example('$0 check recordings', 'Check the client operations of a real cluster')
       .example('$0 check testcases/histories/stale-read.edn', 'Check one history')
       .example(

@@ -4,6 +4,7 @@ import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { PARTS } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
 import { CLI_NAME } from '../process/cli-name';
+import { switchFlag } from '../flags/flag-types';
 
 interface CommandDefinition<Flags> {
   readonly name: string;
@@ -88,16 +89,14 @@ export function withScenarioFlags(flags: Argv) {
       array: true,
       describe: 'Scenario files to run',
     } as const)
-    .option('part', {
-      choices: PARTS,
-      requiresArg: true,
-      describe: 'Course assignment of the .conf file (default: inferred from its contents)',
-    } as const)
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the result as one JSON document',
-    } as const);
+    .options({
+      part: {
+        choices: PARTS,
+        requiresArg: true,
+        describe: 'Course assignment of the .conf file (default: inferred from its contents)',
+      } as const,
+      json: switchFlag('Print the result as one JSON document'),
+    });
 }
 
 export function requireScenarioFiles(

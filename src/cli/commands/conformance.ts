@@ -22,6 +22,7 @@ import { withProtocolFlag } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import type { Plugins } from '../../scenario/builder/plugins';
 import { pluralize } from '../../common/pluralize';
+import { switchFlag, textFlag } from '../flags/flag-types';
 
 export const conformance = command({
   name: 'conformance',
@@ -39,22 +40,14 @@ function conformanceFlags(flags: Argv) {
       type: 'string',
       describe: 'Name of the protocol to test (default: the one exported by --protocol)',
     } as const)
-    .option('seeds', {
-      type: 'string',
-      requiresArg: true,
-      default: SEEDS,
-      describe: 'Seeds to run for each test case: a count such as 50, or a range such as 1..50',
-    } as const)
-    .option('case', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Run only the test case with this name (default: all cases)',
-    } as const)
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the results as one JSON document',
-    } as const)
+    .options({
+      seeds: textFlag(
+        'Seeds to run for each test case: a count such as 50, or a range such as 1..50',
+        { default: SEEDS },
+      ),
+      case: textFlag('Run only the test case with this name (default: all cases)'),
+      json: switchFlag('Print the results as one JSON document'),
+    })
     .example('$0 conformance swim', 'Test the built-in SWIM protocol')
     .example(
       '$0 conformance --protocol ./mine.ts --seeds 20',

@@ -9,6 +9,7 @@ import { CLI_NAME } from '../process/cli-name';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printProse } from '../terminal/terminal';
+import { textFlag } from '../flags/flag-types';
 
 const CLUSTER_NAME = /^[\w.-]{1,63}$/;
 
@@ -18,19 +19,17 @@ export const fork = command({
   describe: 'Create a separate cluster from a backup',
   flags: (flags) =>
     flags
-      .option('data-dir', {
-        type: 'string',
-        demandOption: true,
-        requiresArg: true,
-        describe: "Path to a backup of a node's data directory; the backup is modified in place",
-      } as const)
-      .option('cluster-name', {
-        type: 'string',
-        demandOption: true,
-        requiresArg: true,
-        describe: "Name of the new cluster; use the same name when you fork each node's backup",
-      } as const)
-      .option('yes', YES_FLAG)
+      .options({
+        'data-dir': textFlag(
+          "Path to a backup of a node's data directory; the backup is modified in place",
+          { demandOption: true },
+        ),
+        'cluster-name': textFlag(
+          "Name of the new cluster; use the same name when you fork each node's backup",
+          { demandOption: true },
+        ),
+        yes: YES_FLAG,
+      })
       .example(
         '$0 fork --data-dir drill/1 --cluster-name drill',
         'Ask for confirmation, then create a new cluster from a backup',

@@ -18,6 +18,7 @@ import { readScenarios } from '../files/scenario-file';
 import { type Column, formatTable } from '../terminal/table';
 import { printLine } from '../terminal/terminal';
 import { pluralize } from '../../common/pluralize';
+import { switchFlag, textFlag } from '../flags/flag-types';
 
 export const locate = command({
   name: 'locate',
@@ -39,17 +40,12 @@ export const locate = command({
 function locateFlags(flags: Argv) {
   return flags
     .positional('keys', { type: 'string', array: true, describe: 'Keys to look up' } as const)
-    .option('scenario', {
-      type: 'string',
-      requiresArg: true,
-      describe:
+    .options({
+      scenario: textFlag(
         'Scenario file that defines the cluster (default: a ten-node cluster with the course settings)',
-    } as const)
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the results as a JSON array',
-    } as const)
+      ),
+      json: switchFlag('Print the results as a JSON array'),
+    })
     .example('$0 locate user:7 007', 'Show the replicas of two keys')
     .example(
       '$0 locate x --scenario testcases/read.conf',

@@ -41,6 +41,7 @@ import {
 import { replayRecordings } from './recordings/replay-recordings';
 import { replayUntil } from './recordings/replay-until';
 import { pluralize } from '../../common/pluralize';
+import { textFlag } from '../flags/flag-types';
 
 const NOT_DETERMINISTIC = 4;
 const EVENT_ID_MAX = 1e12;
@@ -59,12 +60,11 @@ export const replay = command({
         describe:
           'Directory written by "run --save" or its run.json, or recordings written by --record',
       } as const)
-      .option('until', {
-        type: 'string',
-        requiresArg: true,
-        describe:
+      .options({
+        until: textFlag(
           'ID of an event in the recordings at which to print the state of its node, and to pause under "node --inspect"',
-      } as const)
+        ),
+      })
       .example('$0 replay recordings', 'Run recorded nodes again and compare every output')
       .example('$0 replay saved', 'Replay a saved run, and exit with code 4 if the result differs')
       .example(

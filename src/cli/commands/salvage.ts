@@ -22,6 +22,7 @@ import { readTable, withDamagedTable } from '../files/read-table';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printLine, printProse } from '../terminal/terminal';
+import { textFlag } from '../flags/flag-types';
 
 export const salvage = command({
   name: 'salvage',
@@ -29,13 +30,10 @@ export const salvage = command({
   describe: 'Recover the data of a damaged single-node cluster',
   flags: (flags) =>
     flags
-      .option('data-dir', {
-        type: 'string',
-        demandOption: true,
-        requiresArg: true,
-        describe: 'Data directory of the stopped node',
-      } as const)
-      .option('yes', YES_FLAG)
+      .options({
+        'data-dir': textFlag('Data directory of the stopped node', { demandOption: true }),
+        yes: YES_FLAG,
+      })
       .example(
         '$0 salvage --data-dir data/1',
         'Report the damage, ask for confirmation and recover the data',

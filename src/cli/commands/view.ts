@@ -37,6 +37,7 @@ import {
 } from './recordings/arguments';
 import { MOMENT_FORMS } from './recordings/moments';
 import { loadRecordedWindow } from './recordings/view-recordings';
+import { switchFlag, textFlag } from '../flags/flag-types';
 
 export const view = command({
   name: 'view',
@@ -75,31 +76,17 @@ function viewFlags(flags: Argv) {
       describe:
         'One or two scenario files or directories written by "run --save", or recordings; omit to open the scenario editor',
     } as const)
-    .option('seed', {
-      type: 'string',
-      requiresArg: true,
-      describe: `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
-    } as const)
-    .option('from', {
-      type: 'string',
-      requiresArg: true,
-      describe: `For recordings, the start of the window to show: ${MOMENT_FORMS}`,
-    } as const)
-    .option('to', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'For recordings, the end of the window to show',
-    } as const)
-    .option('out', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'HTML file to write (default: NAME.run.html, or playground.html for the editor)',
-    } as const)
-    .option('no-open', {
-      type: 'boolean',
-      default: false,
-      describe: 'Write the HTML file without opening a browser',
-    } as const)
+    .options({
+      seed: textFlag(
+        `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
+      ),
+      from: textFlag(`For recordings, the start of the window to show: ${MOMENT_FORMS}`),
+      to: textFlag('For recordings, the end of the window to show'),
+      out: textFlag(
+        'HTML file to write (default: NAME.run.html, or playground.html for the editor)',
+      ),
+      'no-open': switchFlag('Write the HTML file without opening a browser'),
+    })
     .example('$0 view testcases/minority.yaml', 'Open a run of a scenario in the viewer')
     .example('$0 view testcases/read.conf --seed 7', 'View a run with a different seed')
     .example('$0 view saved', 'View a saved run')

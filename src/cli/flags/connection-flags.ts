@@ -10,29 +10,23 @@ import {
 import { CLI_NAME } from '../process/cli-name';
 import { readPassword } from './credentials';
 import { readPem } from './tls-files';
+import { textFlag } from './flag-types';
 
 export function withHostFlag(flags: Argv) {
-  return flags.option('host', {
-    type: 'string',
-    default: 'localhost',
-    requiresArg: true,
-    describe: 'Hostname or IP address to connect to',
-  } as const);
+  return flags.options({
+    host: textFlag('Hostname or IP address to connect to', { default: 'localhost' }),
+  });
 }
 
 export function withCredentialFlags<Flags>(flags: Argv<Flags>) {
-  return flags
-    .option('password-file', {
-      type: 'string',
-      requiresArg: true,
-      describe:
-        'File containing the client password; by default, the password is read from RINGSIM_PASSWORD',
-    } as const)
-    .option('tls-ca', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'PEM file containing the CA certificate used to verify the node; enables TLS',
-    } as const);
+  return flags.options({
+    'password-file': textFlag(
+      'File containing the client password; by default, the password is read from RINGSIM_PASSWORD',
+    ),
+    'tls-ca': textFlag(
+      'PEM file containing the CA certificate used to verify the node; enables TLS',
+    ),
+  });
 }
 
 export function readClientCredentials({

@@ -40,10 +40,13 @@ export function readDeclarations({ flags: declare }: Command): Declarations {
   const recorder: object = new Proxy(
     {},
     {
-      get: (_, method) => (first: string, second: unknown) => {
-        if (method === 'option') flags.push(toDeclaredOption(first, second as Options));
-        if (method === 'positional') positionals.push(toDeclaredOption(first, second as Options));
-        if (method === 'example') examples.push([first, second as string]);
+      get: (_, method) => (first: unknown, second: unknown) => {
+        if (method === 'options')
+          for (const entry of Object.entries(first as Record<string, Options>))
+            flags.push(toDeclaredOption(...entry));
+        if (method === 'positional')
+          positionals.push(toDeclaredOption(first as string, second as Options));
+        if (method === 'example') examples.push([first, second] as [string, string]);
         return recorder;
       },
     },

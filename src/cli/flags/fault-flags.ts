@@ -21,16 +21,17 @@ export const FAULT_KINDS_FLAG = {
 
 /** Declares the flags for a command that repeats one seed of a search. */
 export function withFaultFlags<T>(flags: Argv<T>) {
-  return flags
-    .option('faults', {
+  return flags.options({
+    faults: {
       type: 'boolean',
       describe: 'Add the faults and checks that search --faults generates for this seed',
-    } as const)
-    .option('fault-kinds', FAULT_KINDS_FLAG)
-    .option('beyond', {
+    } as const,
+    'fault-kinds': FAULT_KINDS_FLAG,
+    beyond: {
       type: 'boolean',
       describe: 'Add the faults and checks that search --beyond generates for this seed',
-    } as const);
+    } as const,
+  });
 }
 
 /**

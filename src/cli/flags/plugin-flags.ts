@@ -2,21 +2,18 @@
 
 import type { Argv } from 'yargs';
 import { PLUGIN_KINDS, type PluginPaths } from '../../scenario/builder/plugins';
+import { textFlag } from './flag-types';
 
 export function withProtocolFlag<T>(flags: Argv<T>) {
-  return flags.option('protocol', {
-    type: 'string',
-    requiresArg: true,
-    describe: 'TypeScript or JavaScript module that exports a custom membership protocol',
-  } as const);
+  return flags.options({
+    protocol: textFlag('TypeScript or JavaScript module that exports a custom membership protocol'),
+  });
 }
 
 export function withPluginFlags<T>(flags: Argv<T>) {
-  return withProtocolFlag(flags).option('store', {
-    type: 'string',
-    requiresArg: true,
-    describe: 'TypeScript or JavaScript module that exports the key-value store to run',
-  } as const);
+  return withProtocolFlag(flags).options({
+    store: textFlag('TypeScript or JavaScript module that exports the key-value store to run'),
+  });
 }
 
 /** Picks the module paths from a command's flags. */

@@ -3,6 +3,7 @@
 import type { Argv } from 'yargs';
 import { InputError, quoteInput } from '../../common/input-error';
 import { parseSize } from '../../scenario/parts/quantities';
+import { textFlag } from './flag-types';
 
 const DEFAULT_LIMIT = '1024MiB';
 const LIMIT_BYTES_MIN = 1024 * 1024;
@@ -15,18 +16,14 @@ export interface RecordFlags {
 }
 
 export function withRecordFlags<Flags>(flags: Argv<Flags>) {
-  return flags
-    .option('record', {
-      type: 'string',
-      requiresArg: true,
-      describe:
-        'Directory in which to record all inputs for replay, including keys and values; disabled by default',
-    } as const)
-    .option('record-limit', {
-      type: 'string',
-      requiresArg: true,
-      describe: `Size limit for the recordings of one node (default: ${DEFAULT_LIMIT})`,
-    } as const);
+  return flags.options({
+    record: textFlag(
+      'Directory in which to record all inputs for replay, including keys and values; disabled by default',
+    ),
+    'record-limit': textFlag(
+      `Size limit for the recordings of one node (default: ${DEFAULT_LIMIT})`,
+    ),
+  });
 }
 
 /** Returns undefined if recording is off. */

@@ -4,10 +4,7 @@ import { createInterface } from 'node:readline';
 import { InputError } from '../../common/input-error';
 import { printProse } from './terminal';
 
-/**
- * The `--yes` flag, which skips the confirmation prompt. Declare it with `.option('yes',
- * YES_FLAG)`.
- */
+/** The `--yes` flag, which skips the confirmation prompt. */
 export const YES_FLAG = {
   type: 'boolean',
   default: false,

@@ -15,6 +15,7 @@ import type { ClusterSettings } from '../../../server/config/settings';
 import { loadSettings } from '../../flags/config-file';
 import { parseRecordFlags, withRecordFlags } from '../../flags/record-flags';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 const PORT_MAX = 65_535;
 
@@ -101,33 +102,19 @@ function clusterFlags(flags: Argv) {
       default: '3',
       describe: 'Number of nodes to run; increase it to add nodes to an existing cluster',
     } as const)
-    .option('port', {
-      type: 'string',
-      default: '7001',
-      requiresArg: true,
-      describe: 'Port of the first node; later nodes use consecutive ports',
-    } as const)
-    .option('data-dir', {
-      type: 'string',
-      default: 'data',
-      requiresArg: true,
-      describe: 'Directory that holds one data directory per node',
-    } as const)
-    .option('grpc', {
-      type: 'boolean',
-      default: false,
-      describe: `Enable gRPC; each node's gRPC port is its Redis port plus ${GRPC_PORT_OFFSET}`,
-    } as const)
-    .option('proxy', {
-      type: 'boolean',
-      default: false,
-      describe: "Also run a proxy for Redis clients, on the first node's port minus 1",
-    } as const)
-    .option('config', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'YAML file whose "cluster" section overrides the default settings of every node',
-    } as const)
+    .options({
+      port: textFlag('Port of the first node; later nodes use consecutive ports', {
+        default: '7001',
+      }),
+      'data-dir': textFlag('Directory that holds one data directory per node', { default: 'data' }),
+      grpc: switchFlag(
+        `Enable gRPC; each node's gRPC port is its Redis port plus ${GRPC_PORT_OFFSET}`,
+      ),
+      proxy: switchFlag("Also run a proxy for Redis clients, on the first node's port minus 1"),
+      config: textFlag(
+        'YAML file whose "cluster" section overrides the default settings of every node',
+      ),
+    })
     .example('$0 cluster', 'Run three nodes on ports 7001 to 7003')
     .example('$0 cluster 5', 'Restart a three-node cluster and add two nodes');
 }

@@ -29,6 +29,7 @@ import { loadColors, printLine, warn } from '../../terminal/terminal';
 import { chooseThreadCount } from '../../workers/worker-pool';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { pluginPathsOf } from '../../../scenario/builder/plugins';
+import { textFlag } from '../../flags/flag-types';
 
 export const compare = command({
   name: 'compare',
@@ -51,41 +52,27 @@ function compareFlags(flags: Argv) {
       array: true,
       describe: 'YAML scenario file',
     } as const)
-    .option('vary', {
-      type: 'string',
-      array: true,
-      requiresArg: true,
-      nargs: 1,
-      describe:
+    .options({
+      vary: textFlag(
         'Setting to vary, in the form PATH=VALUE,VALUE; repeat the flag to run every combination of several settings',
-    } as const)
-    .option('seeds', {
-      type: 'string',
-      requiresArg: true,
-      default: SEEDS,
-      describe: 'Seeds to run for each combination: a count such as 50, or a range such as 1..50',
-    } as const)
-    .option('workers', {
-      type: 'string',
-      requiresArg: true,
-      alias: 'jobs',
-      describe: 'Number of worker threads (default: one per CPU)',
-    } as const)
-    .option('page', {
-      type: 'string',
-      requiresArg: true,
-      alias: 'html',
-      describe: 'Also write charts of the results to this HTML file',
-    } as const)
-    .option('csv', {
-      type: 'boolean',
-      conflicts: 'json',
-      describe: 'Print the results as CSV',
-    } as const)
-    .option('json', {
-      type: 'boolean',
-      describe: 'Print the results as one JSON document',
-    } as const)
+        { array: true, nargs: 1 },
+      ),
+      seeds: textFlag(
+        'Seeds to run for each combination: a count such as 50, or a range such as 1..50',
+        { default: SEEDS },
+      ),
+      workers: textFlag('Number of worker threads (default: one per CPU)', { alias: 'jobs' }),
+      page: textFlag('Also write charts of the results to this HTML file', { alias: 'html' }),
+      csv: {
+        type: 'boolean',
+        conflicts: 'json',
+        describe: 'Print the results as CSV',
+      } as const,
+      json: {
+        type: 'boolean',
+        describe: 'Print the results as one JSON document',
+      } as const,
+    })
     .example('$0 compare x.yaml --vary network.loss=1%,5%', 'Compare two message loss rates')
     .example(
       '$0 compare x.yaml --vary cluster.membership.fail=3s,5s',

@@ -24,6 +24,7 @@ import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } fro
 import { readTable } from '../../files/read-table';
 import { reportFailure } from './report';
 import { pluralize } from '../../../common/pluralize';
+import { textFlag } from '../../flags/flag-types';
 
 export const dump = command({
   name: 'dump',
@@ -31,23 +32,15 @@ export const dump = command({
   describe: 'Back up a live cluster or a stopped node as JSON Lines',
   flags: (flags) =>
     withCredentialFlags(
-      withHostFlag(flags)
-        .option('port', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Port of any node in the running cluster',
-        } as const)
-        .option('data-dir', {
-          type: 'string',
-          requiresArg: true,
-          describe: 'Dump this data directory of a stopped node instead of a running cluster',
-        } as const)
-        .option('out', {
-          type: 'string',
+      withHostFlag(flags).options({
+        port: textFlag('Port of any node in the running cluster'),
+        'data-dir': textFlag(
+          'Dump this data directory of a stopped node instead of a running cluster',
+        ),
+        out: textFlag('Output file; an existing file is replaced only after the dump succeeds', {
           demandOption: true,
-          requiresArg: true,
-          describe: 'Output file; an existing file is replaced only after the dump succeeds',
-        } as const),
+        }),
+      }),
     )
       .example('$0 dump --port 7001 --out backup.jsonl', 'Back up a live cluster')
       .example('$0 dump --data-dir data/1 --out node1.jsonl', 'Export the keys of a stopped node'),

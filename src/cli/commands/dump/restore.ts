@@ -18,6 +18,7 @@ import { reportFailure } from './report';
 import { readEntries } from './read-entries';
 import type { ReadAt } from './text-scanner';
 import { pluralize } from '../../../common/pluralize';
+import { textFlag } from '../../flags/flag-types';
 
 const NO_SIBLINGS =
   'the dump contains siblings, but the cluster does not use vector clocks; restore it to a cluster with replication.clock: vector, or remove the "siblings" fields to keep only the newest values';
@@ -37,12 +38,12 @@ export const restore = command({
           type: 'string',
           describe: 'File written by "dump", or a JSON object of keys and values',
         } as const)
-        .option('port', {
-          type: 'string',
-          demandOption: true,
-          requiresArg: true,
-          describe: 'Port of any node in the target cluster; restored keys overwrite existing keys',
-        } as const),
+        .options({
+          port: textFlag(
+            'Port of any node in the target cluster; restored keys overwrite existing keys',
+            { demandOption: true },
+          ),
+        }),
     )
       .example('$0 restore backup.jsonl --port 7001', 'Restore a dump')
       .example('$0 restore data.json --port 7001', 'Import a {"key": "value"} file'),

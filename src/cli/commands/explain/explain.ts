@@ -44,6 +44,7 @@ import {
   printEvent,
   printFirstProblem,
 } from './print-explanation';
+import { textFlag } from '../../flags/flag-types';
 
 export const explain = command({
   name: 'explain',
@@ -56,39 +57,21 @@ export const explain = command({
         array: true,
         describe: 'Directory written by "run --save", a scenario file, or recordings',
       } as const)
-      .option('event', {
-        type: 'string',
-        requiresArg: true,
-        conflicts: 'check',
-        describe: 'ID of the event to explain',
-      } as const)
-      .option('check', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Name of the check or course test to explain (default: the first failure)',
-      } as const)
-      .option('key', {
-        type: 'string',
-        requiresArg: true,
-        conflicts: ['event', 'check'],
-        describe: 'For recordings, explain the last reply for this key, or the one nearest to --at',
-      } as const)
-      .option('at', {
-        type: 'string',
-        requiresArg: true,
-        conflicts: ['event', 'check'],
-        describe: `For recordings, explain the reply nearest to ${MOMENT_FORMS}`,
-      } as const)
-      .option('seed', {
-        type: 'string',
-        requiresArg: true,
-        describe: `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
-      } as const)
-      .option('svg', {
-        type: 'string',
-        requiresArg: true,
-        describe: 'Also write a diagram of the explanation to this SVG file',
-      } as const)
+      .options({
+        event: textFlag('ID of the event to explain', { conflicts: 'check' }),
+        check: textFlag('Name of the check or course test to explain (default: the first failure)'),
+        key: textFlag(
+          'For recordings, explain the last reply for this key, or the one nearest to --at',
+          { conflicts: ['event', 'check'] },
+        ),
+        at: textFlag(`For recordings, explain the reply nearest to ${MOMENT_FORMS}`, {
+          conflicts: ['event', 'check'],
+        }),
+        seed: textFlag(
+          `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
+        ),
+        svg: textFlag('Also write a diagram of the explanation to this SVG file'),
+      })
       .example('$0 explain saved --event 4396', 'Explain an event of a saved run')
       .example('$0 explain recordings --key cart', 'Follow a reply through a real cluster')
       .example(

@@ -24,6 +24,7 @@ import { loadColors, printLine } from '../../terminal/terminal';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { PLUGIN_KINDS, type PluginPaths } from '../../../scenario/builder/plugins';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const grade = command({
   name: 'grade',
@@ -65,38 +66,22 @@ export const grade = command({
 
 function gradeFlags(flags: Argv) {
   return withPluginFlags(withScenarioFlags(flags))
-    .option('seeds', {
-      type: 'string',
-      requiresArg: true,
-      describe: `Seeds to grade: a count such as 50, or a range such as 1..50 (default: ${DEFAULT_SEEDS})`,
-    } as const)
-    .option('log', {
-      type: 'string',
-      requiresArg: true,
-      describe:
+    .options({
+      seeds: textFlag(
+        `Seeds to grade: a count such as 50, or a range such as 1..50 (default: ${DEFAULT_SEEDS})`,
+      ),
+      log: textFlag(
         'Grade an existing dbg.log, or a directory with one subdirectory of logs per student',
-    } as const)
-    .option('scenario', {
-      type: 'string',
-      requiresArg: true,
-      describe:
+      ),
+      scenario: textFlag(
         'Scenario file that produced the logs given to --log (default: detected from each log)',
-    } as const)
-    .option('program', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Build, run and grade the course submission whose Makefile is in this directory',
-    } as const)
-    .option('runs', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Number of runs per scenario when grading with --program (default: 20)',
-    } as const)
-    .option('csv', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the grades from --log as CSV',
-    } as const)
+      ),
+      program: textFlag(
+        'Build, run and grade the course submission whose Makefile is in this directory',
+      ),
+      runs: textFlag('Number of runs per scenario when grading with --program (default: 20)'),
+      csv: switchFlag('Print the grades from --log as CSV'),
+    })
     .example('$0 grade testcases/*.conf', 'Grade all course scenarios with 100 seeds each')
     .example('$0 grade testcases/read.conf --seeds 5..9', 'Grade one scenario with seeds 5 to 9')
     .example('$0 grade testcases/*failure.conf --protocol mine.ts', 'Grade your own protocol')

@@ -49,11 +49,14 @@ function initFlags(flags: Argv) {
       type: 'string',
       describe: 'Directory to create the files in (default: the current directory)',
     } as const)
-    .option('template', {
-      choices: TEMPLATE_NAMES,
-      requiresArg: true,
-      describe: 'Create a TypeScript project for your own membership protocol, store or Redis app',
-    } as const)
+    .options({
+      template: {
+        choices: TEMPLATE_NAMES,
+        requiresArg: true,
+        describe:
+          'Create a TypeScript project for your own membership protocol, store or Redis app',
+      } as const,
+    })
     .example('$0 init', 'Create the files in the current directory')
     .example('$0 init tests/partition', 'Create the files in a new directory')
     .example('$0 init mp2 --template store', 'Start your own key-value store');

@@ -13,6 +13,7 @@ import {
 import { readLines } from './read-lines';
 import { isStdoutOpen, print, printLine, warn } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { textFlag } from '../../flags/flag-types';
 
 const PROMPT = 'kvstore> ';
 
@@ -70,12 +71,7 @@ async function runRepl(session: KvSession): Promise<void> {
 
 function kvFlags(flags: Argv) {
   return withCredentialFlags(withHostFlag(flags))
-    .option('port', {
-      type: 'string',
-      default: '7001',
-      requiresArg: true,
-      describe: 'Port of the node to connect to',
-    } as const)
+    .options({ port: textFlag('Port of the node to connect to', { default: '7001' }) })
     .example('$0 kv', 'Open an interactive session on port 7001')
     .example("echo 'get a' | $0 kv", 'Run commands from a pipe');
 }

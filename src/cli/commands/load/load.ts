@@ -23,6 +23,7 @@ import { parseSeed } from '../../flags/seeds';
 import { type Column, formatTable } from '../../terminal/table';
 import { printLine, Progress } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { textFlag } from '../../flags/flag-types';
 
 const CLIENTS_MAX = 1000;
 const OPERATIONS_MAX = 1_000_000_000;
@@ -148,63 +149,36 @@ function printReport(result: LoadResult): number {
 
 function loadFlags(flags: Argv) {
   return withCredentialFlags(withHostFlag(flags))
-    .option('port', {
-      type: 'string',
-      array: true,
-      requiresArg: true,
-      describe: `Port to connect to (default: ${DEFAULT_PORT}, or ${DEFAULT_PORT + GRPC_PORT_OFFSET} for gRPC); repeat the flag to spread the clients across several nodes`,
-    } as const)
-    .option('protocol', {
-      choices: PROTOCOLS,
-      default: 'resp',
-      requiresArg: true,
-      describe: 'How the clients connect: with the Redis protocol, gRPC or the client library',
-    } as const)
-    .option('clients', {
-      alias: 'threads',
-      type: 'string',
-      default: '8',
-      requiresArg: true,
-      describe: 'Number of concurrent clients, each with its own connection',
-    } as const)
-    .option('ops', {
-      type: 'string',
-      default: '10000',
-      requiresArg: true,
-      describe: 'Total number of operations across all clients',
-    } as const)
-    .option('read-ratio', {
-      alias: 'ratio',
-      type: 'string',
-      default: '0.5',
-      requiresArg: true,
-      describe: 'Fraction of operations that are reads, from 0 to 1',
-    } as const)
-    .option('delete-ratio', {
-      type: 'string',
-      default: '0',
-      requiresArg: true,
-      describe:
+    .options({
+      port: textFlag(
+        `Port to connect to (default: ${DEFAULT_PORT}, or ${DEFAULT_PORT + GRPC_PORT_OFFSET} for gRPC); repeat the flag to spread the clients across several nodes`,
+        { array: true },
+      ),
+      protocol: {
+        choices: PROTOCOLS,
+        default: 'resp',
+        requiresArg: true,
+        describe: 'How the clients connect: with the Redis protocol, gRPC or the client library',
+      } as const,
+      clients: textFlag('Number of concurrent clients, each with its own connection', {
+        alias: 'threads',
+        default: '8',
+      }),
+      ops: textFlag('Total number of operations across all clients', { default: '10000' }),
+      'read-ratio': textFlag('Fraction of operations that are reads, from 0 to 1', {
+        alias: 'ratio',
+        default: '0.5',
+      }),
+      'delete-ratio': textFlag(
         'Fraction of operations that are deletes; operations that are neither reads nor deletes are writes',
-    } as const)
-    .option('keys', {
-      type: 'string',
-      default: '10000',
-      requiresArg: true,
-      describe: 'Number of distinct keys',
-    } as const)
-    .option('value-size', {
-      type: 'string',
-      default: '100',
-      requiresArg: true,
-      describe: 'Size of each value in bytes',
-    } as const)
-    .option('seed', {
-      type: 'string',
-      default: DEFAULT_SEED,
-      requiresArg: true,
-      describe: 'Random seed; the same seed generates the same sequence of operations',
-    } as const)
+        { default: '0' },
+      ),
+      keys: textFlag('Number of distinct keys', { default: '10000' }),
+      'value-size': textFlag('Size of each value in bytes', { default: '100' }),
+      seed: textFlag('Random seed; the same seed generates the same sequence of operations', {
+        default: DEFAULT_SEED,
+      }),
+    })
     .example('$0 load --clients 32 --read-ratio 0.9', 'Run 32 clients with 90% reads')
     .example('$0 load --protocol grpc --delete-ratio 0.1', 'Use gRPC, with 10% deletes')
     .example('$0 load --port 7001 --port 7002', 'Spread the load over two nodes');

@@ -17,6 +17,7 @@ import {
   loadNodeColors,
   printLine,
 } from '../../terminal/terminal';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const log = command({
   name: 'log',
@@ -38,36 +39,14 @@ function logFlags(flags: Argv) {
       type: 'string',
       describe: 'Path of a dbg.log, or of the directory that contains it',
     } as const)
-    .option('node', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Show only lines logged by this node, written as n3, 3:0 or 3.0.0.0:0',
-    } as const)
-    .option('key', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Show only lines that mention this key',
-    } as const)
-    .option('from', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'First tick to show (default: the start of the log)',
-    } as const)
-    .option('to', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Last tick to show (default: the end of the log)',
-    } as const)
-    .option('grep', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Show only lines that contain this text, ignoring case',
-    } as const)
-    .option('all', {
-      type: 'boolean',
-      default: false,
-      describe: 'List each node join and removal instead of summarizing them',
-    } as const)
+    .options({
+      node: textFlag('Show only lines logged by this node, written as n3, 3:0 or 3.0.0.0:0'),
+      key: textFlag('Show only lines that mention this key'),
+      from: textFlag('First tick to show (default: the start of the log)'),
+      to: textFlag('Last tick to show (default: the end of the log)'),
+      grep: textFlag('Show only lines that contain this text, ignoring case'),
+      all: switchFlag('List each node join and removal instead of summarizing them'),
+    })
     .example('$0 log dbg.log --from 150 --to 180', 'Show ticks 150 to 180')
     .example('$0 log logs --node n3 --all', 'Show all lines that node n3 wrote to logs/dbg.log')
     .example('$0 log dbg.log --grep fail', 'Show lines that mention a failure');

@@ -20,6 +20,7 @@ import { type Column, formatTable } from '../../terminal/table';
 import { printLine, printProse, warn } from '../../terminal/terminal';
 import { detectShell } from '../../../io/detect-shell';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { textFlag } from '../../flags/flag-types';
 
 /** Interval between polls of a ring change's progress. */
 const POLL_MS = 200;
@@ -257,13 +258,10 @@ function ownersFlags(flags: Argv) {
         .map(({ usage }) => usage)
         .join(', ')}. By default, shows the status`,
     } as const)
-    .option('port', {
-      type: 'string',
-      default: DEFAULT_PORT,
-      requiresArg: true,
-      describe: 'Port of any node in the cluster',
-    } as const)
-    .option('yes', YES_FLAG)
+    .options({
+      port: textFlag('Port of any node in the cluster', { default: DEFAULT_PORT }),
+      yes: YES_FLAG,
+    })
     .example('$0 owners', 'Show the ring members and the status of the current ring change')
     .example('$0 owners remove node3', 'Remove node3 from the ring permanently');
 }

@@ -28,35 +28,36 @@ const { ttlTicks, maxEntries, maxBytes, prefetchDepth } = CACHE_DEFAULTS;
 
 export function cacheFlags<T>(flags: Argv<T>) {
   const text = { type: 'string', requiresArg: true } as const;
-  return flags
-    .option('cache', {
+  return flags.options({
+    cache: {
       choices: CACHE_POLICIES,
       requiresArg: true,
       describe:
         'Cache reads: "ttl" uses an entry until it times out, "invalidate" also drops it when a node reports a change, and "validate" checks its version on every read; disabled by default',
-    } as const)
-    .option('cache-ttl', {
+    } as const,
+    'cache-ttl': {
       ...text,
       describe: `Maximum age of a cache entry; ${ttlTicks / 1000}s by default`,
-    })
-    .option('cache-entries', {
+    },
+    'cache-entries': {
       ...text,
       describe: `Maximum number of cache entries; ${maxEntries} by default`,
-    })
-    .option('cache-size', {
+    },
+    'cache-size': {
       ...text,
       describe: `Maximum size of the cached keys and values; ${maxBytes / 2 ** 20}MiB by default`,
-    })
-    .option('prefetch', {
+    },
+    prefetch: {
       choices: PREFETCH_MODES,
       requiresArg: true,
       describe:
         'Prefetch mode for cache misses: "sequential" increments the last number in the key, and "successor" fetches the key that was read next the previous time',
-    } as const)
-    .option('prefetch-depth', {
+    } as const,
+    'prefetch-depth': {
       ...text,
       describe: `Number of keys to read ahead; ${prefetchDepth} by default`,
-    });
+    },
+  });
 }
 
 /** @throws InputError if a value is invalid, or a cache setting is given without `--cache` */

@@ -15,6 +15,7 @@ import { cacheFlags, parseCacheFlags } from './cache-flags';
 import { NodeWatcher } from './node-watcher';
 import type { Server } from 'node:http';
 import type { Contact } from '../../../node/base/contact';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 const NO_CACHE =
   'the cluster uses replication.clock: vector, and a cache cannot hold siblings; remove --cache';
@@ -85,65 +86,33 @@ async function startMetricsServer(address: Contact, proxy: ProxyServer) {
 }
 
 function proxyFlags(flags: Argv) {
-  const common = flags
-    .option('join', {
-      type: 'string',
-      array: true,
-      demandOption: true,
-      requiresArg: true,
-      describe:
-        'Comma-separated host:port addresses or host:first-last port ranges of nodes; the proxy learns the others from them',
-    } as const)
-    .option('port', {
-      type: 'string',
-      default: '7000',
-      requiresArg: true,
-      describe: 'TCP port for Redis clients',
-    } as const)
-    .option('host', {
-      type: 'string',
+  const common = flags.options({
+    join: textFlag(
+      'Comma-separated host:port addresses or host:first-last port ranges of nodes; the proxy learns the others from them',
+      { array: true, demandOption: true },
+    ),
+    port: textFlag('TCP port for Redis clients', { default: '7000' }),
+    host: textFlag('Address to listen on; a non-loopback address requires a password', {
       default: 'localhost',
-      requiresArg: true,
-      describe: 'Address to listen on; a non-loopback address requires a password',
-    } as const)
-    .option('password-file', {
-      type: 'string',
-      requiresArg: true,
-      describe:
-        "File containing the cluster's client password, which the proxy also requires from its clients; by default, the password is read from RINGSIM_PASSWORD",
-    } as const)
-    .option('tls-ca', {
-      type: 'string',
-      requiresArg: true,
-      describe:
-        'PEM file containing the CA certificate used to verify the nodes; enables TLS to the nodes',
-    } as const)
-    .option('tls-cert', {
-      type: 'string',
-      requiresArg: true,
-      describe: "PEM file containing the proxy's certificate; makes TLS mandatory for its clients",
-    } as const)
-    .option('tls-key', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'PEM file containing the private key for --tls-cert',
-    } as const)
-    .option('no-scripting', {
-      type: 'boolean',
-      default: false,
-      describe: 'Reject EVAL, EVALSHA and SCRIPT',
-    } as const)
-    .option('multi-key-transactions', {
-      type: 'boolean',
-      default: false,
-      describe: 'Allow transactions on several keys, which are atomic only for each key',
-    } as const)
-    .option('metrics-addr', {
-      type: 'string',
-      requiresArg: true,
-      describe:
-        'HTTP address for /healthz and /metrics, as host:port or a port on localhost; disabled by default',
-    } as const);
+    }),
+    'password-file': textFlag(
+      "File containing the cluster's client password, which the proxy also requires from its clients; by default, the password is read from RINGSIM_PASSWORD",
+    ),
+    'tls-ca': textFlag(
+      'PEM file containing the CA certificate used to verify the nodes; enables TLS to the nodes',
+    ),
+    'tls-cert': textFlag(
+      "PEM file containing the proxy's certificate; makes TLS mandatory for its clients",
+    ),
+    'tls-key': textFlag('PEM file containing the private key for --tls-cert'),
+    'no-scripting': switchFlag('Reject EVAL, EVALSHA and SCRIPT'),
+    'multi-key-transactions': switchFlag(
+      'Allow transactions on several keys, which are atomic only for each key',
+    ),
+    'metrics-addr': textFlag(
+      'HTTP address for /healthz and /metrics, as host:port or a port on localhost; disabled by default',
+    ),
+  });
   return cacheFlags(common)
     .example('$0 proxy --join localhost:7001,localhost:7002', 'Serve a local cluster on port 7000')
     .example('redis-cli -p 7000 set greeting hello', 'Write a key through the proxy');

@@ -28,6 +28,7 @@ import {
 import { readScenarios } from '../../files/scenario-file';
 import { printLine } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 const KEYS_MAX = 10_000_000;
 /** Maximum number of tokens that the HTML page can draw. */
@@ -72,34 +73,15 @@ function ringFlags(flags: Argv) {
       type: 'string',
       describe: 'Scenario file that defines the ring',
     } as const)
-    .option('join', {
-      type: 'string',
-      requiresArg: true,
-      describe:
+    .options({
+      join: textFlag(
         'Show how much data moves when this node joins (default: the next unused node, unless --leave is given)',
-    } as const)
-    .option('leave', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Show how much data moves when this node leaves',
-    } as const)
-    .option('keys', {
-      type: 'string',
-      default: '10000',
-      requiresArg: true,
-      describe: 'Number of sample keys used to estimate data movement',
-    } as const)
-    .option('page', {
-      type: 'string',
-      requiresArg: true,
-      alias: 'html',
-      describe: 'Also write a diagram of the ring to this HTML file',
-    } as const)
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the result as one JSON document',
-    } as const)
+      ),
+      leave: textFlag('Show how much data moves when this node leaves'),
+      keys: textFlag('Number of sample keys used to estimate data movement', { default: '10000' }),
+      page: textFlag('Also write a diagram of the ring to this HTML file', { alias: 'html' }),
+      json: switchFlag('Print the result as one JSON document'),
+    })
     .example('$0 ring testcases/create.conf', 'Show the ring of the default ten-node cluster')
     .example(
       '$0 ring testcases/minority.yaml --leave n2',

@@ -19,6 +19,7 @@ import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import type { FaultMode } from '../../../search/saved-search';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const run = command({
   name: 'run',
@@ -43,60 +44,42 @@ export const run = command({
 
 function runFlags(flags: Argv) {
   return withFaultFlags(withPluginFlags(withScenarioFlags(flags)))
-    .option('seed', {
-      type: 'string',
-      requiresArg: true,
-      conflicts: 'seeds',
-      describe: `Random seed (any string); the same seed reproduces the same run (default: the scenario's seed, or ${DEFAULT_SEED})`,
-    } as const)
-    .option('seeds', {
-      type: 'string',
-      requiresArg: true,
-      conflicts: ['faults', 'beyond'],
-      describe: 'Run every seed in a range, such as 1..200, and print totals; no logs are written',
-    } as const)
-    .option('out', {
-      type: 'string',
-      requiresArg: true,
-      conflicts: 'seeds',
-      describe: 'Directory for the log files (default: the current directory)',
-    } as const)
-    .option('save', {
-      type: 'string',
-      requiresArg: true,
-      conflicts: ['seeds', 'out'],
-      describe:
+    .options({
+      seed: textFlag(
+        `Random seed (any string); the same seed reproduces the same run (default: the scenario's seed, or ${DEFAULT_SEED})`,
+        { conflicts: 'seeds' },
+      ),
+      seeds: textFlag(
+        'Run every seed in a range, such as 1..200, and print totals; no logs are written',
+        { conflicts: ['faults', 'beyond'] },
+      ),
+      out: textFlag('Directory for the log files (default: the current directory)', {
+        conflicts: 'seeds',
+      }),
+      save: textFlag(
         'Save the run in this directory, for use with replay, explain, diff, shrink and view',
-    } as const)
-    .option('no-logs', {
-      type: 'boolean',
-      conflicts: ['out', 'save'],
-      describe: 'Do not write log files',
-    } as const)
-    .option('events', {
-      type: 'string',
-      requiresArg: true,
-      conflicts: 'seeds',
-      describe: 'Write the events to this file, one JSON object per line',
-    } as const)
-    .option('level', {
-      choices: LEVELS,
-      requiresArg: true,
-      describe: 'Level of detail for --events and --save (default: outcomes)',
-    } as const)
-    .option('max-log', {
-      type: 'string',
-      requiresArg: true,
-      alias: 'max-events',
-      describe: `Maximum number of events written by --events or --save (default: ${MAX_LOG})`,
-    } as const)
-    .option('page', {
-      type: 'string',
-      requiresArg: true,
-      alias: 'html',
-      describe: 'Write an interactive viewer of the run to this HTML file',
-    } as const)
-    .option('quiet', { type: 'boolean', default: false, describe: 'Print only the verdict' })
+        { conflicts: ['seeds', 'out'] },
+      ),
+      'no-logs': {
+        type: 'boolean',
+        conflicts: ['out', 'save'],
+        describe: 'Do not write log files',
+      } as const,
+      events: textFlag('Write the events to this file, one JSON object per line', {
+        conflicts: 'seeds',
+      }),
+      level: {
+        choices: LEVELS,
+        requiresArg: true,
+        describe: 'Level of detail for --events and --save (default: outcomes)',
+      } as const,
+      'max-log': textFlag(
+        `Maximum number of events written by --events or --save (default: ${MAX_LOG})`,
+        { alias: 'max-events' },
+      ),
+      page: textFlag('Write an interactive viewer of the run to this HTML file', { alias: 'html' }),
+      quiet: switchFlag('Print only the verdict'),
+    })
     .example('$0 testcases/create.conf', 'Run a scenario')
     .example('$0 run testcases/read.conf --seed 7', 'Run a scenario with a specific random seed')
     .example('$0 testcases/*.conf --seeds 1..200', 'Run several scenarios with 200 seeds each')

@@ -47,6 +47,7 @@ import { runTasks, chooseThreadCount } from '../../workers/worker-pool';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
+import { switchFlag, textFlag } from '../../flags/flag-types';
 
 export const search = command({
   name: 'search',
@@ -69,66 +70,45 @@ function searchFlags(flags: Argv) {
       array: true,
       describe: 'YAML scenario file to run, or result files to combine if --merge is given',
     } as const)
-    .option('seeds', {
-      type: 'string',
-      requiresArg: true,
-      describe: `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS})`,
-    } as const)
-    .option('jobs', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Number of runs to execute in parallel (default: one per CPU)',
-    } as const)
-    .option('faults', {
-      type: 'boolean',
-      describe: 'Inject random faults that the cluster is configured to tolerate',
-    } as const)
-    .option('fault-kinds', FAULT_KINDS_FLAG)
-    .option('beyond', {
-      type: 'boolean',
-      describe: "Like --faults, but also inject faults that exceed the cluster's fault tolerance",
-    } as const)
-    .option('fail-fast', {
-      type: 'boolean',
-      describe: 'Stop at the first seed that fails',
-    } as const)
-    .option('max-time', {
-      type: 'string',
-      requiresArg: true,
-      describe: 'Stop running seeds after this much real time, such as 30s or 5min',
-    } as const)
-    .option('no-shrink', {
-      type: 'boolean',
-      describe: 'Do not shrink and explain the first failure',
-    } as const)
-    .option('shard', {
-      type: 'string',
-      requiresArg: true,
-      describe:
+    .options({
+      seeds: textFlag(
+        `Seeds to run: a count such as 10000, or a range such as 1..10000 (default: ${SEEDS})`,
+      ),
+      jobs: textFlag('Number of runs to execute in parallel (default: one per CPU)'),
+      faults: {
+        type: 'boolean',
+        describe: 'Inject random faults that the cluster is configured to tolerate',
+      } as const,
+      'fault-kinds': FAULT_KINDS_FLAG,
+      beyond: {
+        type: 'boolean',
+        describe: "Like --faults, but also inject faults that exceed the cluster's fault tolerance",
+      } as const,
+      'fail-fast': {
+        type: 'boolean',
+        describe: 'Stop at the first seed that fails',
+      } as const,
+      'max-time': textFlag('Stop running seeds after this much real time, such as 30s or 5min'),
+      'no-shrink': {
+        type: 'boolean',
+        describe: 'Do not shrink and explain the first failure',
+      } as const,
+      shard: textFlag(
         'Run only one shard of the seed range; for example, 3/10 selects the third of ten shards',
-    } as const)
-    .option('out', {
-      type: 'string',
-      requiresArg: true,
-      describe:
+      ),
+      out: textFlag(
         'Output .json file or directory for the results; a directory also receives a minimal scenario for each failure',
-    } as const)
-    .option('resume', {
-      type: 'string',
-      requiresArg: true,
-      conflicts: [...STORED_FLAGS, 'shard', 'out', 'merge'],
-      describe: 'Resume an interrupted search from the file or directory written by --out',
-    } as const)
-    .option('merge', {
-      type: 'boolean',
-      conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs', 'fail-fast', 'max-time'],
-      describe: 'Combine the result files of several shards into one report',
-    } as const)
-    .option('json', {
-      type: 'boolean',
-      default: false,
-      describe: 'Print the results as one JSON document',
-    } as const)
+      ),
+      resume: textFlag('Resume an interrupted search from the file or directory written by --out', {
+        conflicts: [...STORED_FLAGS, 'shard', 'out', 'merge'],
+      }),
+      merge: {
+        type: 'boolean',
+        conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs', 'fail-fast', 'max-time'],
+        describe: 'Combine the result files of several shards into one report',
+      } as const,
+      json: switchFlag('Print the results as one JSON document'),
+    })
     .example('$0 search testcases/loss.yaml --seeds 10000', 'Search 10,000 seeds for failures')
     .example('$0 search x.yaml --shard 3/10 --out 3.json', 'Run shard 3 of 10 and save its results')
     .example('$0 search --merge *.json', 'Report the combined results of all shards');

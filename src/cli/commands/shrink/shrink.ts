@@ -28,6 +28,7 @@ import { describePlugins, type Plugins } from '../../../scenario/builder/plugins
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { pluralize } from '../../../common/pluralize';
+import { textFlag } from '../../flags/flag-types';
 
 const DEFAULT_OUT = 'shrunk';
 /**
@@ -45,18 +46,15 @@ export const shrink = command({
         type: 'string',
         describe: 'Directory written by "run --save", or a YAML scenario file',
       } as const)
-      .option('seed', {
-        type: 'string',
-        requiresArg: true,
-        describe: `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
-      } as const)
-      .option('out', {
-        type: 'string',
-        requiresArg: true,
-        default: DEFAULT_OUT,
-        describe:
+      .options({
+        seed: textFlag(
+          `Random seed to use when running a scenario file (default: the scenario's seed, or ${DEFAULT_SEED})`,
+        ),
+        out: textFlag(
           'Output directory for the minimal scenario, its explanation and a regression test',
-      } as const)
+          { default: DEFAULT_OUT },
+        ),
+      })
       .example('$0 shrink saved', 'Shrink a saved run')
       .example(
         '$0 shrink testcases/twins/minority.yaml --seed 7',
