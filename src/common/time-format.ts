@@ -1,5 +1,7 @@
 /** Formats simulated times and durations for display. */
 
+import { pluralize } from './pluralize';
+
 /** Number of significant digits printed for a time. Rounding hides floating-point error. */
 const DIGITS = 12;
 /** `formatRunLength` rounds up to whole seconds when a duration is at least this many seconds. */
@@ -11,7 +13,7 @@ const ROUND_UP_FROM_SECONDS = 10;
  * @param tickMicros tick length in microseconds, if the scenario has one
  */
 export function formatDuration(ticks: number, tickMicros: number | undefined): string {
-  if (tickMicros === undefined) return `${ticks} tick${ticks === 1 ? '' : 's'}`;
+  if (tickMicros === undefined) return pluralize(ticks, 'tick');
   const micros = ticks * tickMicros;
   if (micros >= 1_000_000) return `${rounded(micros / 1_000_000)} s`;
   return micros >= 1000 ? `${rounded(micros / 1000)} ms` : `${rounded(micros)} us`;

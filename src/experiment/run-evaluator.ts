@@ -5,7 +5,7 @@ import { Expectations } from '../analysis/checks/expectations';
 import { type ExpectationResult, isExplainable, type Verdict } from '../history/verdict';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
 import { escapeControlCharacters } from '../common/input-error';
-import type { CourseScenario, Scenario } from '../scenario/model/scenario';
+import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
 import type { EventSink } from '../node/base/events';
 import { CourseEvaluator } from './course-evaluator';
 import type { RunEvaluation, UnmetExpectation } from './run-evaluation';
@@ -44,10 +44,6 @@ export class RunEvaluator {
       ? evaluateExpectations(this.expectations.finish(run, now))
       : this.course.finish();
   }
-}
-
-function isCourseScenario(scenario: Scenario): scenario is CourseScenario {
-  return scenario.rubric !== undefined;
 }
 
 const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {

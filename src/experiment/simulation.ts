@@ -14,7 +14,7 @@ import {
 } from '../scenario/validate/operations';
 import { InputError } from '../common/input-error';
 import { rejectExtraArgument, requireKnownOptions } from '../common/options';
-import type { CourseScenario, Scenario } from '../scenario/model/scenario';
+import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { EventSink } from '../node/base/events';
 import type { NodeStatus } from '../node/node';
@@ -100,7 +100,7 @@ export class Simulation implements Observation {
     this.checks = new RunChecks(scenario);
     this.measuring = new MeasureCollector(scenario);
     const sinks: EventSink[] = [this.events, ...this.measuring.sinks, ...this.checks.sinks];
-    if (isOfCourse(scenario)) {
+    if (isCourseScenario(scenario)) {
       const grader = new Grader(scenario);
       this.grader = grader;
       sinks.push(
@@ -448,8 +448,4 @@ export class SimulatedNode {
     requireOperation(operation, step, cluster);
     return this.submit(step);
   }
-}
-
-function isOfCourse(scenario: Scenario): scenario is CourseScenario {
-  return scenario.rubric !== undefined;
 }

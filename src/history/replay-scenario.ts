@@ -5,6 +5,7 @@ import { isClient } from '../node/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
+import type { SeededScenario } from '../scenario/model/seeding';
 
 /**
  * Returns a scenario that lists the run's executed faults and operations as explicit steps.
@@ -28,4 +29,8 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
     workload: { announcements: plan.announcements, operations, ...clients },
     faults,
   };
+}
+
+export function seededReplay(run: Pick<RunRecord, 'scenario' | 'plan' | 'seed'>): SeededScenario {
+  return { scenario: replayScenario(run), seed: run.seed };
 }

@@ -31,6 +31,7 @@ import { NO_EXPLAINER } from './select-explainer';
 import { wrapLine } from './format/wrap-line';
 import type { Drawing } from './diagram/model';
 import { markOf } from './diagram/marks';
+import { pluralize } from '../../common/pluralize';
 
 const CHANGES_SHOWN = 5;
 /** Maximum number of causal chain events drawn in the diagram. */
@@ -183,9 +184,7 @@ export class Explanation {
       return `${describeFault(step, tickMicros)}, since ${timeOf(time, context)} (event ${id}, ${formatStepName(step)})`;
     });
     const more = all.length - shown.length;
-    return more > 0
-      ? [`... ${more} earlier fault${more === 1 ? '' : 's'} omitted`, ...shown]
-      : shown;
+    return more > 0 ? [`... ${pluralize(more, 'earlier fault')} omitted`, ...shown] : shown;
   }
 
   private drawingOf(

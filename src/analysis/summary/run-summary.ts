@@ -9,6 +9,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../node/membership/protocols';
+import { pluralize } from '../../common/pluralize';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle({ name, cluster }: Scenario): string {
@@ -19,7 +20,7 @@ export function formatTitle({ name, cluster }: Scenario): string {
       : `custom protocol ${membership.protocol}`;
   const storeName = customStore === undefined ? 'store' : `custom store ${customStore.name}`;
   const parts = store === undefined ? protocol : `${protocol} and ${storeName}`;
-  return `${name}: ${cluster.nodes} node${cluster.nodes === 1 ? '' : 's'}, ${parts}`;
+  return `${name}: ${pluralize(cluster.nodes, 'node')}, ${parts}`;
 }
 
 /** Returns one aligned `name value` line per statistic. */

@@ -16,6 +16,7 @@ import {
   describeRingChange,
   formatNodes,
 } from '../explain/format/describe-ring-change';
+import { pluralize } from '../../common/pluralize';
 
 type Row = [name: string, value: string];
 
@@ -49,9 +50,11 @@ function damageRows({ failedDisks, damagedFiles, tornTails, rebuilt }: Damage): 
 
 /** Returns text such as `2 logs and 1 snapshot`. */
 function formatFileCounts(damaged: readonly DamagedFile[]): string {
-  const counts = FILES.map((name) => [name, damaged.filter(({ file }) => file === name).length]);
+  const counts = FILES.map(
+    (name) => [name, damaged.filter(({ file }) => file === name).length] as const,
+  );
   const listed = counts.filter(([, count]) => count !== 0);
-  return listed.map(([name, count]) => `${count} ${name}${count === 1 ? '' : 's'}`).join(' and ');
+  return listed.map(([name, count]) => pluralize(count, name)).join(' and ');
 }
 
 /**

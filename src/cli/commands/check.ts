@@ -25,6 +25,7 @@ import { collectPositionals, command, requirePositionals } from './command';
 import { areRecordings, rejectFlags } from './recordings/arguments';
 import { checkRecordings } from './recordings/check-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';
+import { pluralize } from '../../common/pluralize';
 
 const FILE_MIB_MAX = 128;
 const BUDGET_MAX = 1e14;
@@ -164,7 +165,7 @@ function checkFile(file: string, options: HistoryOptions & LinearizabilityOption
     steps,
     ...(notes.length === 0 ? {} : { notes }),
   };
-  const size = `${operations.length} operation${operations.length === 1 ? '' : 's'}`;
+  const size = pluralize(operations.length, 'operation');
   const title = `${file}: ${RESULTS[verdict].label} (${modelName}, ${size})`;
   const head = [title, ...notes].map(escapeControlCharacters);
   if (result.verdict === 'pass') return { data, lines: head };

@@ -11,7 +11,7 @@ import { formatRunDiff, type DivergencePoint } from '../../analysis/explain/diff
 import { OutcomeDiff, type Side } from '../../analysis/explain/diff/outcome-diff';
 import { differingVerdicts } from '../../analysis/explain/diff/verdict-diff';
 import { FingerprintTrail } from '../../analysis/explain/diff/fingerprint-trail';
-import { replayScenario } from '../../history/replay-scenario';
+import { seededReplay } from '../../history/replay-scenario';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
@@ -23,7 +23,7 @@ import { formatCommand, formatPluginFlags } from '../files/scenario-file';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
-import { type PluginPaths, type Plugins } from '../../scenario/builder/plugins';
+import { type PluginPaths } from '../../scenario/builder/plugins';
 
 export const diff = command({
   name: 'diff',
@@ -55,15 +55,11 @@ export const diff = command({
   },
 });
 
-function loadSavedScenario(given: string, plugins: Plugins): SeededScenario {
-  const { saved } = readSavedRunFile(given, plugins);
-  return { scenario: replayScenario(saved), seed: saved.seed };
-}
-
 /** Compares two saved runs. The exit code is 0 whether or not they differ. */
 async function diffCommand(a: string, b: string, paths: PluginPaths): Promise<number> {
   const plugins = await loadPlugins(paths);
-  const scenarios = { a: loadSavedScenario(a, plugins), b: loadSavedScenario(b, plugins) };
+  const load = (given: string) => seededReplay(readSavedRunFile(given, plugins).saved);
+  const scenarios = { a: load(a), b: load(b) };
   const name = (given: string, { scenario, seed }: SeededScenario) =>
     `${given} (${formatTitle(scenario)}, seed ${seed})`;
   const title = `Comparing A = ${name(a, scenarios.a)} with B = ${name(b, scenarios.b)}`;

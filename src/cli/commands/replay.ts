@@ -9,7 +9,7 @@ import { canonicalJson } from '../../history/canonical-json';
 import { findCheckpointDivergence } from '../../history/checkpoints';
 import { readEventLine, readHeader } from '../../history/event-log';
 import { type EventLogEnd, EventLogComparer } from '../../history/event-log-comparer';
-import { replayScenario } from '../../history/replay-scenario';
+import { seededReplay } from '../../history/replay-scenario';
 import { differingSteps, detectEdits, type SavedRun } from '../../history/saved-run';
 import { describeEventWithTime } from '../../analysis/explain/format/describe-event';
 import type { EventLevel } from '../../history/history';
@@ -98,7 +98,7 @@ async function replayCommand(kept: SavedRunFile, paths: PluginPaths): Promise<nu
   );
   const color = await loadColors();
   const checks = new RunChecks(scenario);
-  const run = await driveRun({ scenario: replayScenario(saved), seed }, checks.sinks);
+  const run = await driveRun(seededReplay(saved), checks.sinks);
   const again = formatCommand('replay', directory) + formatPluginFlags(paths);
   if (run.fingerprint === saved.fingerprint) {
     printLine(`${run.counts.events} events, fingerprint ${run.fingerprint}`);
@@ -253,7 +253,7 @@ async function compareWithSavedEvents(file: string, saved: SavedRun): Promise<Ev
       const line = lines.next();
       return line === undefined ? undefined : { place: `${file}:${lines.line}`, line };
     });
-    const seeded = { scenario: replayScenario(saved), seed: saved.seed };
+    const seeded = seededReplay(saved);
     await driveRun(seeded, [recorded], () => recorded.isDone);
     recorded.finish();
     return { level: header.level, difference: recorded.difference, end: recorded.end };

@@ -3,7 +3,7 @@
 import { basename, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
-import { replayScenario } from '../../history/replay-scenario';
+import { seededReplay } from '../../history/replay-scenario';
 import { detectEdits, type SavedRun } from '../../history/saved-run';
 import type { ViewerRun } from '../../page/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
@@ -195,7 +195,7 @@ async function loadScenarioRun(
 function loadSavedRun(given: string, plugins: Plugins): GivenRun {
   const { file, directory, saved } = readSavedRunFile(given, plugins);
   const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
-  const run = { scenario: replayScenario(saved), seed: saved.seed, before };
+  const run = { ...seededReplay(saved), before };
   return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };
 }
 

@@ -2,6 +2,7 @@
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import type { RandomRoot, Stream } from '../../simulation/random';
+import { binarySearch } from '../../node/base/binary-search';
 
 /**
  * Returns a zero-based key index.
@@ -48,12 +49,5 @@ function cumulativeShares({ count, distribution }: ClientsOptions['keys']): Floa
  * if none does.
  */
 function firstAbove(rising: Float64Array, value: number): number {
-  let low = 0;
-  let high = rising.length - 1;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (rising[middle]! > value) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return binarySearch(0, rising.length - 1, (i) => rising[i]! > value);
 }

@@ -6,6 +6,7 @@ import { type EventView, type EventName, hasKind, eventKey } from '../../node/ba
 import type { History } from '../../history/history';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 import { endEventKind, startEventKind } from '../../history/operation-span';
+import { binarySearch } from '../../node/base/binary-search';
 
 /**
  * A run's events in columnar form. An event has the same index in every array, and its id is that
@@ -151,13 +152,7 @@ function spreadWithinTicks(at: Float64Array): void {
 
 /** Returns the index of the first event after the given time. */
 export function indexAfter(at: Float64Array, moment: number): number {
-  let [low, high] = [0, at.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (at[middle]! <= moment) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return binarySearch(0, at.length, (i) => at[i]! > moment);
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 
 import type { Clock } from './boots';
+import { binarySearch } from '../../node/base/binary-search';
 
 /** The largest assumed difference between the rates of two clocks. NTP corrects up to 0.05% each. */
 const DRIFT_MAX = 0.001;
@@ -77,13 +78,8 @@ export class ClockBounds {
   private delayAt(from: Clock, time: number, to: Clock): number | undefined {
     const samples = this.samples.get(from)?.get(to);
     if (samples === undefined) return undefined;
-    let [low, high] = [0, samples.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (samples[middle]!.sentAt <= time) low = middle + 1;
-      else high = middle;
-    }
-    return Math.min(delayFrom(samples[low - 1], time), delayFrom(samples[low], time));
+    const next = binarySearch(0, samples.length, (i) => samples[i]!.sentAt > time);
+    return Math.min(delayFrom(samples[next - 1], time), delayFrom(samples[next], time));
   }
 }
 

@@ -51,6 +51,7 @@ import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
 import { referenceTo } from '../../node/custom-store/attached-store';
 import { requireCustomStore } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
+import { TICKS_MAX } from '../parts/ticks';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -126,7 +127,6 @@ export interface ClusterOptions {
   readonly expectFailure?: readonly Expectation[];
 }
 
-const TICKS_MAX = 0x7fff_ffff;
 const DURATION_TICKS = 700;
 const IN_FLIGHT = 30_000;
 const IN_FLIGHT_PER_NODE = 4;

@@ -20,8 +20,8 @@ import { formatDuration } from '../../common/time-format';
 import { suggestName } from '../../common/nearest-word';
 import { requireNodes, requireInteger } from '../validate/assertions';
 import { parseTime } from '../parts/quantities';
+import { TICKS_MAX } from '../parts/ticks';
 
-const TICKS_MAX = 0x7fff_ffff;
 const DEFAULT_PROTOCOL = 'heartbeat';
 
 /**

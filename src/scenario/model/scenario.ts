@@ -148,3 +148,7 @@ export function clientMachines(scenario: Scenario): Address[] {
     ...appMachines(scenario).map(({ address }) => address),
   ];
 }
+
+export function isCourseScenario(scenario: Scenario): scenario is CourseScenario {
+  return scenario.rubric !== undefined;
+}

@@ -3,6 +3,8 @@
  * by changing the exponent in the text, because multiplication would add rounding errors.
  */
 
+import { pluralize } from '../../common/pluralize';
+
 /** A duration in simulated microseconds or in ticks. */
 export type Time = { readonly micros: number } | { readonly ticks: number };
 
@@ -97,7 +99,7 @@ export function formatDurationLiteral(ticks: number, tickMicros: number | undefi
   const micros = ticks * (tickMicros ?? NaN);
   // Write the duration in ticks if the tick length is undefined or the microsecond count is not a
   // safe integer.
-  if (!Number.isSafeInteger(micros)) return `${ticks} tick${ticks === 1 ? '' : 's'}`;
+  if (!Number.isSafeInteger(micros)) return pluralize(ticks, 'tick');
   if (micros === 0) return '0s';
   const units = [...TIMES].reverse();
   const [name, { factor, shift }] = units.find(

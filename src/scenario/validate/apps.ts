@@ -8,8 +8,7 @@ import type { Interrupt, StepName } from '../model/fault-plan';
 import { appMachines, type Scenario, workloadClientsOf } from '../model/scenario';
 import { APP_VARIABLES, expandVariables } from '../parts/apps';
 import { requireInteger } from './assertions';
-
-const TICKS_MAX = 0x7fff_ffff;
+import { TICKS_MAX } from '../parts/ticks';
 
 /** @throws InputError for the first invalid entry or step */
 export function requireApps(scenario: Scenario): void {

@@ -6,8 +6,8 @@ import { ATOMIC_OPERATIONS } from '../../node/messages/store-messages';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 import { clients as fields } from '../generated/validators';
+import { TICKS_MAX } from '../parts/ticks';
 
-const TICKS_MAX = 0x7fff_ffff;
 /** Rounding tolerance when checking that shares add up to 1. */
 const TOLERANCE = 1e-9;
 

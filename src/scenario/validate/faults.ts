@@ -38,6 +38,7 @@ import { requireDelay } from './network';
 import type { Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
 import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
+import { TICKS_MAX } from '../parts/ticks';
 
 interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
@@ -50,7 +51,6 @@ interface Limits extends Hosts {
   readonly storage: StorageOptions | undefined;
 }
 
-const TICKS_MAX = 0x7fff_ffff;
 /** Maximum number of times that one fault step may repeat. */
 const OCCURRENCES_MAX = 100_000;
 

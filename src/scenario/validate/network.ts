@@ -6,8 +6,7 @@ import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireBetween, requireFields, requireInteger } from './assertions';
 import { network as fields } from '../generated/validators';
-
-const TICKS_MAX = 0x7fff_ffff;
+import { TICKS_MAX } from '../parts/ticks';
 
 /**
  * Validates the network options.

@@ -12,8 +12,8 @@ import { InputError, truncateInput } from '../../common/input-error';
 import { NEEDS_STORE, requireNodes, requireInteger } from './assertions';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
+import { TICKS_MAX } from '../parts/ticks';
 
-const TICKS_MAX = 0x7fff_ffff;
 const OPERATIONS = fieldAt('workload', 'operations');
 
 /**

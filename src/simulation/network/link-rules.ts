@@ -10,6 +10,7 @@ import {
   type MessageFilter,
   matchesFilter,
 } from './message-filter';
+import { binarySearch } from '../../node/base/binary-search';
 
 interface ActiveRule {
   /** The order in which the rule was added. Later rules have higher numbers and take precedence. */
@@ -137,14 +138,7 @@ export class LinkRules {
 
 /** Binary search for the rule's index or insertion point. */
 function indexOf({ order }: ActiveRule, list: readonly ActiveRule[]): number {
-  let low = 0;
-  let high = list.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (list[middle]!.order < order) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return binarySearch(0, list.length, (i) => list[i]!.order >= order);
 }
 
 function fieldsOf(changes: Partial<LinkSettings>): string[] {

@@ -2,6 +2,7 @@
 
 import type { DetectionTracker } from '../../measures/detection';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { pluralize } from '../../../common/pluralize';
 
 const CHECK = 'falseSuspicions';
 
@@ -11,7 +12,7 @@ export function falseSuspicions(
 ): RawVerdict {
   if (!hadTwoLiveNodes)
     return nothingToCheck(CHECK, 'nodes to suspect: at most one node was ever up');
-  const reason = `a live node was suspected ${found} time${found === 1 ? '' : 's'}`;
+  const reason = `a live node was suspected ${pluralize(found, 'time')}`;
   if (found <= atMost) return pass(CHECK, reason);
   return reportProblems(CHECK, 'fail', [`${reason} (limit: ${atMost})`], []);
 }

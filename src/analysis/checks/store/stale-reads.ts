@@ -4,6 +4,7 @@ import {
   UNKNOWN_MAX,
 } from '../trackers/stale-read-detector';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { pluralize } from '../../../common/pluralize';
 
 /** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
 export function deletesStayDeleted(ledger: StaleReadDetector): RawVerdict {
@@ -57,7 +58,7 @@ function describeClockFaultReads(reads: number): string {
 }
 
 function formatReadCount(reads: number): string {
-  return `${reads} read${reads === 1 ? '' : 's'}`;
+  return pluralize(reads, 'read');
 }
 
 function describeStaleRead({ time, key, value, byDelete, supersededBy }: StaleRead): string {

@@ -4,6 +4,7 @@ import type { Address } from '../../../node/base/address';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { clockFaultOf } from './clock-fault';
+import { binarySearch } from '../../../node/base/binary-search';
 
 /** A clock that is `offset` ticks ahead at the tick `since`, and gains `drift` in every tick. */
 interface Clock {
@@ -69,13 +70,7 @@ export class ClockBounds implements EventSink {
 
   /** The first tick from `from` on at which some node can have reached the wall-clock `time`. */
   firstTickAt(time: number, from: number): number {
-    let [low, high] = [from, Math.max(from, time)];
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if (this.highest(from, middle) >= time) high = middle;
-      else low = middle + 1;
-    }
-    return low;
+    return binarySearch(from, Math.max(from, time), (tick) => this.highest(from, tick) >= time);
   }
 
   private offsetsAt(period: Period, tick: number): number[] {

@@ -3,6 +3,7 @@
 import { gridOf } from './grid';
 import { WIDTH } from '../format/wrap-line';
 import { type DiagramMark, type Drawing, abbreviate, SIGNS } from './model';
+import { pluralize } from '../../../common/pluralize';
 
 /** Maximum height of a diagram, including its header and legend. */
 const LINES_MAX = 25;
@@ -50,7 +51,7 @@ function legendOf(marks: readonly DiagramMark[], isTruncated: boolean, leftOut: 
   const parts = [
     ...used.flatMap(([, { symbol, legend }]) => (legend === undefined ? [] : symbol + legend)),
     ...(isTruncated ? ['.. more events'] : []),
-    ...(leftOut > 0 ? [`${leftOut} row${leftOut === 1 ? '' : 's'} omitted`] : []),
+    ...(leftOut > 0 ? [`${pluralize(leftOut, 'row')} omitted`] : []),
   ];
   const lines: string[] = [];
   for (const part of parts) {

@@ -9,6 +9,7 @@ import { joinWithAnd } from '../format/join-with-and';
 import { durationOf } from '../format/times';
 import { formatStepName } from '../../state/fault-steps';
 import type { ExplainContext } from '../types';
+import { pluralize } from '../../../common/pluralize';
 
 interface InFlight {
   /** The message's key or, for a reply, the key of its request. */
@@ -65,7 +66,7 @@ export class HeldMessages implements EventSink {
     for (const message of this.inFlight.values()) this.count(message, context.trace.now, true);
     return [...this.tallies].map(([step, { types, count, inFlight, longestTicks }]) => {
       const verb = 'link' in step && step.link.hold === true ? 'held' : 'delayed';
-      const what = `${count} message${count === 1 ? '' : 's'} (${joinWithAnd([...types])})`;
+      const what = `${pluralize(count, 'message')} (${joinWithAnd([...types])})`;
       const end =
         inFlight === 0
           ? ` for up to ${durationOf(longestTicks, context)}`

@@ -9,6 +9,7 @@ import { describeFault } from './describe-fault';
 import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../../state/fault-steps';
 import { durationOf, type TimedPlan, timeOf } from './times';
+import { pluralize } from '../../../common/pluralize';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
@@ -203,7 +204,7 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
     case 'promised':
       return `${actor} promised to reject older writes of ${quoteValue(event.key)}`;
     case 'proposed':
-      return `${actor} proposed ${event.changes} change${event.changes === 1 ? '' : 's'} of ${quoteValue(event.key)}`;
+      return `${actor} proposed ${pluralize(event.changes, 'change')} of ${quoteValue(event.key)}`;
     case 'roundEnded':
       return `${actor}'s round of consensus on ${quoteValue(event.key)} ${event.reason === '' ? 'succeeded' : `failed (${event.reason})`}`;
     case 'hinted':
@@ -239,7 +240,7 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
     case 'rebuilt':
       return `${actor} rebuilt its data from the other replicas`;
     case 'recovered':
-      return `${actor} recovered ${event.records} record${event.records === 1 ? '' : 's'}`;
+      return `${actor} recovered ${pluralize(event.records, 'record')}`;
     case 'recalled':
       return `${actor} recovered ${quoteValue(event.key)} from disk`;
     case 'removing':

@@ -13,6 +13,7 @@ import { durationOf, timeOf } from '../format/times';
 import { describeEventWithTime } from '../format/describe-event';
 import { describeDelay, marksOf } from '../network/message-fates';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
+import { pluralize } from '../../../common/pluralize';
 
 export class UndetectedFailureExplainer implements Explainer {
   private readonly liveness: LivenessTracker;
@@ -106,7 +107,7 @@ export class UndetectedFailureExplainer implements Explainer {
     const noun = this.traits.usesDirectHeartbeats ? 'heartbeat' : 'message';
     const { from, to, sentAt, fateAt } = last;
     return [
-      `${late.length} ${noun}${late.length === 1 ? '' : 's'} that ${from} had sent earlier arrived after it went down.`,
+      `${pluralize(late.length, noun)} that ${from} had sent earlier arrived after it went down.`,
       `The last was sent at ${timeOf(sentAt, context)} and reached ${to} at ${timeOf(fateAt, context)} (${describeDelay(last, context)}).`,
     ];
   }

@@ -29,6 +29,7 @@ import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
 import type { DiagramMark } from '../diagram/model';
 import { resultMark } from '../diagram/marks';
+import { pluralize } from '../../../common/pluralize';
 
 /** The fields by which a message or event refers to a key, or a reply to its request. */
 interface References {
@@ -170,7 +171,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     const repliers = this.nodesHeardFrom();
     if (2 * repliers.size <= replicas)
-      return `The history shows messages about the key from only ${repliers.size} node${repliers.size === 1 ? '' : 's'}, and the key has ${replicas} replicas.`;
+      return `The history shows messages about the key from only ${pluralize(repliers.size, 'node')}, and the key has ${replicas} replicas.`;
     return this.describeReplicaWork();
   }
 
@@ -201,7 +202,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     });
     const coordinators = joinWithAnd([...new Set(failed.map(({ node }) => node))].sort());
     const reasons = joinWithAnd([...new Set(failed.map(({ reason }) => reason))]);
-    const rounds = `${failed.length} round${failed.length === 1 ? '' : 's'} of consensus on the key`;
+    const rounds = `${pluralize(failed.length, 'round')} of consensus on the key`;
     const heard = this.nodesHeardFrom();
     const messages = [...this.messages.all.values()];
     const silent = [...new Set(messages.map(({ to }) => to))].filter((node) => {

@@ -18,6 +18,7 @@ import { describeNodeState, lifecycleOf } from '../format/node-state';
 import { eventTimeOf, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
 import { resultMark } from '../diagram/marks';
+import { pluralize } from '../../../common/pluralize';
 
 /** If an operation had many attempts, the report shows the first one and this many of the last. */
 const LAST_ATTEMPTS_SHOWN = 4;
@@ -95,7 +96,7 @@ export class ClientOutcomeExplainer implements Explainer {
         ? numbered
         : [
             numbered[0]!,
-            `... ${between} attempt${between === 1 ? '' : 's'} omitted`,
+            `... ${pluralize(between, 'attempt')} omitted`,
             ...numbered.slice(-LAST_ATTEMPTS_SHOWN),
           ];
     const began =

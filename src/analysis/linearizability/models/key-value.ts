@@ -2,6 +2,7 @@
 
 import type { Model } from '../model';
 import { formatValue, rejectInput } from './values';
+import { binarySearch } from '../../../node/base/binary-search';
 
 /** An operation on one key. The output of `get` is the value; null counts as the empty string. */
 export type KeyValueInput =
@@ -42,11 +43,5 @@ export function keyValueModel(initial = ''): Model<string, KeyValueInput, string
 }
 
 function firstAtLeast(sorted: readonly string[], value: string): string | undefined {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < value) low = middle + 1;
-    else high = middle;
-  }
-  return sorted[low];
+  return sorted[binarySearch(0, sorted.length, (i) => sorted[i]! >= value)];
 }

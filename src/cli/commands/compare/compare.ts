@@ -30,6 +30,7 @@ import { chooseThreadCount } from '../../workers/worker-pool';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { pluginPathsOf } from '../../../scenario/builder/plugins';
 import { textFlag } from '../../flags/flag-types';
+import { pluralize } from '../../../common/pluralize';
 
 export const compare = command({
   name: 'compare',
@@ -135,7 +136,7 @@ async function runComparison(
       runs: runs.slice(i * seeds.length, (i + 1) * seeds.length),
     })),
   );
-  const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}, ${seeds[0]} to ${seeds.at(-1)}`;
+  const span = `${pluralize(seeds.length, 'seed')}, ${seeds[0]} to ${seeds.at(-1)}`;
   const facts = `${combinations.length} settings, each with ${span}`;
   const title = scenarios[0]!.name;
   const verdict = summarizeRuns(runs, (index) => {

@@ -10,7 +10,7 @@ import {
 } from '../../../analysis/explain/explain-saved-event';
 import type { SimulationEvent } from '../../../history/event';
 import { readEventLine, readHeader } from '../../../history/event-log';
-import { replayScenario } from '../../../history/replay-scenario';
+import { seededReplay } from '../../../history/replay-scenario';
 import { detectEdits, type SavedRun } from '../../../history/saved-run';
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
@@ -26,7 +26,7 @@ import { formatVerdictLine } from '../../terminal/verdict-line';
 export async function isReproducible(saved: SavedRun): Promise<boolean> {
   const edits = detectEdits(saved);
   if (saved.ringsim === VERSION || edits.world || edits.plan) return true;
-  const run = await driveRun({ scenario: replayScenario(saved), seed: saved.seed }, []);
+  const run = await driveRun(seededReplay(saved), []);
   return run.fingerprint === saved.fingerprint;
 }
 

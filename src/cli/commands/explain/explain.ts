@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
-import { replayScenario } from '../../../history/replay-scenario';
+import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { command, requirePositionals, collectPositionals } from '../command';
@@ -113,7 +113,7 @@ export const explain = command({
     const seeded =
       kept === undefined
         ? await withGeneratedFaults(loadScenarioFile(file!, seed, plugins), faults)
-        : toSeededScenario(kept);
+        : seededReplay(kept.saved);
     const inputs = kept === undefined ? [file!] : [kept.file, join(kept.directory, EVENTS_FILE)];
     const picture = svg === undefined ? undefined : new SingleOutputFile('--svg', svg, inputs);
     const request: ExplainRequest = {
@@ -151,10 +151,6 @@ function loadScenarioFile(
   return { scenario: named!.scenarioFor(given), seed: given };
 }
 
-function toSeededScenario({ saved }: SavedRunFile): SeededScenario {
-  return { scenario: replayScenario(saved), seed: saved.seed };
-}
-
 /** Explains a saved run that this version cannot reproduce, using only its saved events. */
 function explainFromSavedEvents(
   kept: SavedRunFile,
@@ -165,7 +161,7 @@ function explainFromSavedEvents(
   const what = event === undefined ? check : `event ${event}`;
   if (what === undefined)
     throw new InputError(CLI_NAME, 'the explain command requires --event or --check');
-  printTitle(what, file, toSeededScenario(kept));
+  printTitle(what, file, seededReplay(kept.saved));
   const notice = `This run was saved by ringsim ${kept.saved.ringsim} and cannot be reproduced by version ${VERSION}, so the explanation uses only the saved events.`;
   printProse(escapeControlCharacters(notice));
   const lines =

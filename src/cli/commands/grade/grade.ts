@@ -25,6 +25,7 @@ import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { PLUGIN_KINDS, type PluginPaths } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { pluralize } from '../../../common/pluralize';
 
 export const grade = command({
   name: 'grade',
@@ -199,7 +200,7 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
     }),
   );
   const { seeds } = flags;
-  const count = `${scenarios.length} scenario${scenarios.length === 1 ? '' : 's'}`;
+  const count = pluralize(scenarios.length, 'scenario');
   if (!flags.json) printLine(`Grading ${count}, seeds ${seeds[0]} to ${seeds.at(-1)}`);
   const totals = new Map<string, TestTotals>();
   const lost: LostPoints[] = [];

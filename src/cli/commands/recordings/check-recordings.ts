@@ -11,6 +11,7 @@ import { formatCommand } from '../../files/scenario-file';
 import { formatJson } from '../../terminal/json';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { loadHistory, play, printHistory } from './load-history';
+import { pluralize } from '../../../common/pluralize';
 
 const JSON_VERSION = 1;
 const RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
@@ -43,7 +44,7 @@ export async function checkRecordings(
     );
   }
   const color = await loadColors();
-  const subject = `The history of ${operations} operation${operations === 1 ? '' : 's'}`;
+  const subject = `The history of ${pluralize(operations, 'operation')}`;
   if (verdict === 'pass') printLine(color.green(`${subject} is linearizable.`));
   else if (verdict === 'unknown')
     printProse(escapeControlCharacters(`${subject} is undecided: ${reason}.`));

@@ -12,12 +12,13 @@ import { VERSION } from '../../process/cli-name';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { readWithProgress } from './load-history';
 import { findEventAt } from './replay-until';
+import { pluralize } from '../../../common/pluralize';
 
 /** Returns whether all recordings match. */
 export async function replayRecordings(paths: readonly string[]): Promise<boolean> {
   const { recordings, unreadable } = openRecordings(paths);
   const count = recordings.length;
-  const all = `${count} recording${count === 1 ? '' : 's'}`;
+  const all = pluralize(count, 'recording');
   printProse(escapeControlCharacters(`Replaying ${all} in ${paths.join(' ')}`));
   for (const line of unreadable) printProse(escapeControlCharacters(line));
   let differing = 0;

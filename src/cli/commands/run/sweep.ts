@@ -16,6 +16,7 @@ import {
 import { SeedTally } from './seed-tally';
 import { loadColors, printLine } from '../../terminal/terminal';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
+import { pluralize } from '../../../common/pluralize';
 
 /** Maximum number of individual failures to list in a report. Further failures are only counted. */
 export const REPORTED_MAX = 10_000;
@@ -34,7 +35,7 @@ export async function sweep(
   flags: SweepFlags,
 ): Promise<number> {
   const color = await loadColors();
-  const span = `${seeds.length} seed${seeds.length === 1 ? '' : 's'}, ${seeds[0]} to ${seeds.at(-1)}`;
+  const span = `${pluralize(seeds.length, 'seed')}, ${seeds[0]} to ${seeds.at(-1)}`;
   const names = scenarios.map(({ name }) => name).join(', ');
   if (!flags.quiet && !flags.json) printLine(`${names}: ${span}; no logs are written`);
   const failing: object[] = [];

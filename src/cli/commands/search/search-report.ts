@@ -30,6 +30,7 @@ import {
 import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
+import { pluralize } from '../../../common/pluralize';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
@@ -137,7 +138,7 @@ export function formatSearchCommand(
 /** Formats a range such as `10 seeds, 1 to 10`. */
 export function formatSeedRange(range: SeedRange): string {
   const count = countOf(range);
-  return `${count} seed${count === 1 ? '' : 's'}, ${range.first} to ${range.last}`;
+  return `${pluralize(count, 'seed')}, ${range.first} to ${range.last}`;
 }
 
 function printGroup(title: string, group: FailureGroup, all: number): void {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { expectedOperationCount } from '../../../scenario/parts/clients';
-import { replayScenario } from '../../../history/replay-scenario';
+import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
@@ -95,7 +95,7 @@ function loadSavedInput(given: string, seed: string | undefined, plugins: Plugin
       'this flag cannot be used with a saved run, which has its own seed',
     );
   const { file, directory, saved } = readSavedRunFile(given, plugins);
-  const seeded = { scenario: replayScenario(saved), seed: saved.seed };
+  const seeded = seededReplay(saved);
   return { seeded, inputs: [file, join(directory, EVENTS_FILE)] };
 }
 

@@ -23,6 +23,7 @@ import type {
   Span,
 } from './messages';
 import { bytesOfResult, bytesOfRounds, lineageToSend, nameOf, resultLimiter } from './receipts';
+import { binarySearch } from '../../base/binary-search';
 
 /** How long facts are kept, in operation timeouts. It covers the retries of the client library. */
 export const RETRY_WINDOW_TIMEOUTS = 3;
@@ -306,13 +307,7 @@ export class KeyHistories implements RetryTable, WriteObserver {
 
 /** The span that shows whether the rounds built on a put with this stamp or passed over it. */
 function firstSpanAbove(spans: readonly Span[], stamp: Version): Span | undefined {
-  let low = 0;
-  for (let high = spans.length; low < high;) {
-    const middle = (low + high) >> 1;
-    if (covers(stamp, spans[middle]!.ballot)) low = middle + 1;
-    else high = middle;
-  }
-  return spans[low];
+  return spans[binarySearch(0, spans.length, (i) => !covers(stamp, spans[i]!.ballot))];
 }
 
 function bytesOf({ history, receipt }: Fact): number {

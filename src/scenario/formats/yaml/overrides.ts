@@ -7,6 +7,7 @@ import { network } from '../../schema/keys/network';
 import { workload } from '../../schema/keys/workload';
 import { isLeaf, type Path, type Tree } from '../../schema/core/tree';
 import { formatKeyPath } from '../../schema/core/value-resolver';
+import { pluralize } from '../../../common/pluralize';
 
 /** An override that sets the value at one key path of a scenario file. */
 export interface Override {
@@ -50,7 +51,7 @@ function withValue(tree: Tree, path: Path, depth: number, value: Tree): Tree {
   if (typeof key === 'number') {
     const items = Array.isArray(tree) ? (tree as readonly Tree[]) : [];
     if (key >= items.length) {
-      const count = `${items.length} item${items.length === 1 ? '' : 's'}`;
+      const count = pluralize(items.length, 'item');
       throw overrideError(
         path,
         `index out of range: ${formatKeyPath(path.slice(0, depth))} has ${count}, and indexes start at 0`,

@@ -20,8 +20,7 @@ import type { BuildContext } from './build-context';
 import type { Located, Ranged } from './value-resolver';
 import type { KeyOptions, TickFormatter, ValueKind, ScalarForm } from './value-kind';
 import { scalarKind } from './scalar';
-
-export const TICKS_MAX = 0x7fff_ffff;
+import { TICKS_MAX } from '../../parts/ticks';
 
 interface Limits extends KeyOptions {
   readonly min?: number;

@@ -11,8 +11,8 @@ import { count, duration, end, interval, mean, moment, share, word } from '../co
 import { withShorthand, map } from '../core/container-kinds';
 import { cache } from './cache';
 import { announcements, operations } from './operations';
+import { CLIENTS_MAX } from '../../../node/base/address';
 
-const CLIENTS_MAX = 1000;
 const KEYS = 20;
 const KEYS_MAX = 1_000_000;
 const RETRIES_MAX = 20;
