@@ -8,13 +8,13 @@ import type { StoreMeasures } from '../measures/store-measures';
 import { type Address, nodeName } from '../../node/base/address';
 import { FILES } from '../../node/storage/file-names';
 import { formatTime } from '../../common/time-format';
-import type { RingRejectionReason } from '../../node/ring/consensus/ring-events';
 import { ActiveFaults } from '../explain/trace/active-faults';
 import type { UnfinishedRingChange } from '../state/ring-progress';
 import {
   describeBlockers,
   describeRingChange,
   formatNodes,
+  describeRejection,
 } from '../explain/format/describe-ring-change';
 import { pluralize } from '../../common/pluralize';
 
@@ -66,28 +66,12 @@ function rowOf(name: string, value: string, where: readonly { readonly node: Add
   return [[name, `${value}: ${formatNodes(where.map(({ node }) => node))}`]];
 }
 
-/**
- * Readable labels for the reasons why a node rejects a ring change. The internal names are part of
- * the event format, so they cannot be reworded.
- */
-const REJECTION_LABELS: Partial<Record<RingRejectionReason, string>> = {
-  'a movement is under way': 'another ring change is in progress',
-  'it is on the ring': 'the node is already on the ring',
-  'it is not on the ring': 'the node is not on the ring',
-  'too few owners would be left': 'too few owners would remain',
-  'the ring would not fit a message': 'the ring would exceed the message size limit',
-  'it was down for too long': 'the node was down for too long',
-  'it is up': 'the node is still up',
-  'it is down and was not named': 'the node is down but was not listed in the command',
-  'it did not agree in time': 'the node did not agree before the timeout',
-};
-
 function rejectionRows(refused: readonly RefusedMove[], tickMicros: number | undefined): Row[] {
   const [first] = refused;
   if (first === undefined) return [];
   const count = `${refused.length} rejected${refused.length === 1 ? '' : ', the first'}`;
   const which = `for ${nodeName(first.member)} at ${formatTime(first.at, tickMicros)}`;
-  return [['ring changes', `${count} ${which}: ${REJECTION_LABELS[first.reason] ?? first.reason}`]];
+  return [['ring changes', `${count} ${which}: ${describeRejection(first.reason)}`]];
 }
 
 function pendingRows(moving: readonly Address[]): Row[] {

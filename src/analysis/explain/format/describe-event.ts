@@ -10,6 +10,7 @@ import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../../state/fault-steps';
 import { durationOf, type TimedPlan, timeOf } from './times';
 import { pluralize } from '../../../common/pluralize';
+import { describeRejection } from './describe-ring-change';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
@@ -114,23 +115,6 @@ const DROP_LABELS: Readonly<Partial<Record<DropReason, string>>> = {
   cut: 'link cut',
 };
 
-/** Readable labels for the reasons why a node rejects a ring change. */
-const RING_REJECTION_LABELS: Readonly<Record<string, string>> = {
-  'a movement is under way': 'another ring change is in progress',
-  'it is on the ring': 'already a ring owner',
-  'it is not on the ring': 'not a ring owner',
-  'too few owners would be left': 'too few owners would remain',
-  'the ring would not fit a message': 'the ring would exceed the message size limit',
-  'it was down for too long': 'the node was down for too long',
-  'it is up': 'the node is up',
-  'it is down and was not named': 'the node is down but was not listed in the command',
-  'it did not agree in time': 'timed out waiting for the node to agree',
-  'too many have come and gone': 'too many past ring changes',
-  'another version was newer': 'superseded by a newer ring version',
-  'its storage is not read back': 'storage recovery has not finished',
-  'its disk is full': 'disk full',
-};
-
 function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): string {
   switch (event.kind) {
     case 'joined':
@@ -167,7 +151,7 @@ function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): 
       return `${actor} switched to ring epoch ${event.epoch}${change}`;
     }
     case 'moveRefused':
-      return `${actor} rejected the ring change for ${event.member} (${RING_REJECTION_LABELS[event.reason] ?? event.reason})`;
+      return `${actor} rejected the ring change for ${event.member} (${describeRejection(event.reason)})`;
     case 'invoked':
       return `${actor} began coordinating the ${describeOperation(event)}`;
     case 'served':

@@ -1,4 +1,4 @@
-/** Describes an unfinished ring change and what blocks it, for summaries and explanations. */
+/** Describes rejected and unfinished ring changes, for summaries and explanations. */
 
 import { type Address, nodeName } from '../../../node/base/address';
 import { formatTime } from '../../../common/time-format';
@@ -9,6 +9,27 @@ import type { UnfinishedRingChange } from '../../state/ring-progress';
 
 /** Maximum number of nodes listed by name. The rest are only counted. */
 const LISTED_MAX = 3;
+
+/** The reasons are part of the event format, so they are reworded only for display. */
+const REJECTIONS: Readonly<Record<string, string>> = {
+  'a movement is under way': 'another ring change is in progress',
+  'it is on the ring': 'the node is already on the ring',
+  'it is not on the ring': 'the node is not on the ring',
+  'too few owners would be left': 'too few owners would remain',
+  'the ring would not fit a message': 'the ring would exceed the message size limit',
+  'it was down for too long': 'the node was down for too long',
+  'it is up': 'the node is still up',
+  'it is down and was not named': 'the node is down but was not listed in the command',
+  'it did not agree in time': 'the node did not agree before the timeout',
+  'too many have come and gone': 'too many past ring changes',
+  'another version was newer': 'superseded by a newer ring version',
+  'its storage is not read back': 'storage recovery has not finished',
+  'its disk is full': 'disk full',
+};
+
+export function describeRejection(reason: string): string {
+  return REJECTIONS[reason] ?? reason;
+}
 
 export function formatNodes(nodes: readonly Address[]): string {
   const names = [...new Set(nodes)].map(nodeName);
