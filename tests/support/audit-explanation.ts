@@ -10,7 +10,8 @@ import type { Scenario } from '../../src/scenario/model/scenario';
 
 /** The events that a statement about a node's state needs, as the node's latest lifecycle event. */
 const STATES: Readonly<Record<string, readonly (string | undefined)[]>> = {
-  down: ['crashed', 'stopped', 'started', undefined],
+  down: ['crashed', 'stopped', undefined],
+  'still starting': ['started', 'resumed'],
   paused: ['paused'],
 };
 const LIFECYCLE = ['started', 'crashed', 'stopped', 'paused', 'resumed'];
@@ -75,7 +76,7 @@ function wrongCitations(text: string, history: History, scenario: Scenario): str
 
 /** Finds statements such as `n4 is down` that the history contradicts. */
 function wrongStates(text: string, events: readonly SimulationEvent[]): string[] {
-  const claims = text.matchAll(/((?:n\d+(?:, | and )?)+) (?:is|are) (down|paused)/g);
+  const claims = text.matchAll(/((?:n\d+(?:, | and )?)+) (?:is|are) (down|paused|still starting)/g);
   return [...claims].flatMap(([claim, names, state]) => {
     const isRight = names!.match(/n\d+/g)!.every((name) => {
       const last = events.findLast(({ node, kind }) => node === name && LIFECYCLE.includes(kind));

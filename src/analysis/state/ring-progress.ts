@@ -51,6 +51,8 @@ export interface UnfinishedRingChange {
     readonly nodes: readonly Address[];
     /** Those of `nodes` that are paused rather than down. Absent if there are none. */
     readonly paused?: readonly Address[];
+    /** Those of `nodes` that run but have not passed their startup checks. Absent if there are none. */
+    readonly starting?: readonly Address[];
   }[];
 }
 
@@ -219,7 +221,12 @@ export class RingProgress implements EventSink {
           ? { cause: 'movementStuck', nodes: awaited }
           : { cause, nodes: all };
       const paused = problem.nodes.filter((node) => nodes.isPaused(node));
-      return paused.length === 0 ? problem : { ...problem, paused };
+      const starting = problem.nodes.filter((node) => nodes.isUp(node) && !facts.isUp(node));
+      return {
+        ...problem,
+        ...(paused.length > 0 && { paused }),
+        ...(starting.length > 0 && { starting }),
+      };
     });
   }
 

@@ -3,15 +3,17 @@ import { measureRows } from '../../../src/analysis/summary/measure-rows';
 import { runScenario } from '../../../src/experiment/application';
 import { scenarioOf } from '../../support/yaml-files';
 
+const SETTINGS = `membership: swim
+  replication: {}
+  ring: { hash: murmur3, tokens: 16, pending: slot, streamFrom: replaced }`;
+
 /** Returns the summary's rows about unfinished ring changes, with times in whole seconds. */
-function rows(faults: string, duration = '6s'): string[] {
+function rows(faults: string, duration = '6s', settings = SETTINGS): string[] {
   const scenario = scenarioOf(`duration: ${duration}
 cluster:
   nodes: 6
   later: [n6]
-  membership: swim
-  replication: {}
-  ring: { hash: murmur3, tokens: 16, pending: slot, streamFrom: replaced }
+  ${settings}
 faults: [{ at: 500ms, start: n6 }, ${faults}]`);
   const measures = new MeasureCollector(scenario);
   const { plan } = runScenario(scenario, '1', measures.sinks);
@@ -47,6 +49,12 @@ test.each([
     `stuck the removal of n4 from the ring, ${state} at 3 s`,
     `because ${blocker}`,
   ]);
+});
+
+test('does not call a node down while it waits to pass its startup checks', () => {
+  const faults = `{ at: 15s, crash: { nodes: n5, wipe: true, restartAfter: 100ms } },
+    { at: 15s, partition: { groups: [[n5], [n1, n2, n3, n4, n6]] } }, { at: 16s, removeOwner: n4 }`;
+  expect(rows(faults, '19s', 'preset: production').join()).toContain('n5 is still starting, so');
 });
 
 test('names a joining node that is down', () => {

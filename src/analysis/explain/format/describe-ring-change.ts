@@ -67,13 +67,18 @@ function describeBlocker({
   cause,
   nodes,
   paused = [],
+  starting = [],
 }: UnfinishedRingChange['blockers'][number]): string {
   const names = formatNodes(nodes);
   const has = nodes.length === 1 ? 'has' : 'have';
   const inState = (state: string, some: readonly Address[]) =>
     some.length === 0 ? [] : [`${formatNodes(some)} ${some.length === 1 ? 'is' : 'are'} ${state}`];
-  const down = nodes.filter((node) => !paused.includes(node));
-  const outage = [...inState('down', down), ...inState('paused', paused)].join(' and ');
+  const down = nodes.filter((node) => !paused.includes(node) && !starting.includes(node));
+  const outage = [
+    ...inState('down', down),
+    ...inState('paused', paused),
+    ...inState('still starting', starting),
+  ].join(' and ');
   switch (cause) {
     case 'noMajority':
       return `${outage}, so no majority of the owners can vote`;
