@@ -47,13 +47,22 @@ function endOf(id: string, d: string, refX: number): Markup {
 }
 
 /**
- * Draws a message as an arrow. An undelivered message is labeled with its destination and with
- * "lost", "blocked" or "dropped".
+ * Draws messages as arrows. Undelivered messages that leave a host together in the same direction
+ * share an arrow, because their labels would cover each other.
  */
-export function drawArrow(
-  { from, to, fate, sentAt, fateAt }: DiagramMessage,
-  layout: DiagramLayout,
-): Markup[] {
+export function drawArrows(messages: readonly DiagramMessage[], layout: DiagramLayout): Markup[] {
+  const groups = new Map<number | string, DiagramMessage[]>();
+  for (const message of messages) {
+    const { id, from, to, fate, sentAt } = message;
+    const hasLabel = fate !== 'arrived' && fate !== 'under way';
+    const key = hasLabel ? [from, sentAt, layout.x(to) > layout.x(from)].join() : id;
+    groups.set(key, [...(groups.get(key) ?? []), message]);
+  }
+  return [...groups.values()].flatMap((group) => drawArrow(group, layout));
+}
+
+function drawArrow(messages: readonly DiagramMessage[], layout: DiagramLayout): Markup[] {
+  const { from, to, fate, sentAt, fateAt } = messages[0]!;
   const start = { x1: layout.x(from), y1: layout.y(sentAt) };
   const way = layout.x(to) - start.x1;
   const side = Math.sign(way);
@@ -68,11 +77,20 @@ export function drawArrow(
   }
   const end = { x2: start.x1 + side * LOST.across, y2: start.y1 + LOST.down };
   const beside = { x: end.x2 + side * 8, y: end.y2 + 4, 'text-anchor': side > 0 ? 'start' : 'end' };
-  const why = fate === 'lost' ? 'lost' : fate === 'cut' ? 'blocked' : 'dropped';
   return [
     lineOf('lost', { ...start, ...end }),
-    element('text', { ...beside, class: 'label fault' }, `to ${to}: ${why}`),
+    element('text', { ...beside, class: 'label fault' }, describeLosses(messages)),
   ];
+}
+
+/** Returns text such as `to n2, n3: blocked; to n4: lost`. */
+function describeLosses(messages: readonly DiagramMessage[]): string {
+  const targets = new Map<string, Set<string>>();
+  for (const { to, fate } of messages) {
+    const why = fate === 'lost' ? 'lost' : fate === 'cut' ? 'blocked' : 'dropped';
+    targets.set(why, (targets.get(why) ?? new Set<string>()).add(to));
+  }
+  return [...targets].map(([why, hosts]) => `to ${[...hosts].join(', ')}: ${why}`).join('; ');
 }
 
 function lineOf(end: string, ends: Readonly<Record<string, number>>): Markup {

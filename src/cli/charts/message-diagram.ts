@@ -7,7 +7,7 @@ import { scaleBand, scaleLinear } from 'd3-scale';
 import { gridOf, type Row } from '../../analysis/explain/diagram/grid';
 import { escapeControlCharacters } from '../../common/input-error';
 import { element, type Markup } from './markup';
-import { ARROW_STYLE, drawArrow, type DiagramMessage, type DiagramLayout } from './message-arrows';
+import { ARROW_STYLE, drawArrows, type DiagramMessage, type DiagramLayout } from './message-arrows';
 import { truncateText } from './text-wrap';
 import {
   type DiagramMark,
@@ -65,7 +65,7 @@ export function messageDiagram(
   return {
     markup: [
       ...nodes.flatMap((node) => drawLifeline(node, ticks, drawing, layout)),
-      ...messages.flatMap((message) => drawArrow(message, layout)),
+      ...drawArrows(messages, layout),
       tickAt(frame.top - 8, unit),
       ...rows.flatMap((row) => [
         tickAt(layout.y(row.tick) + 4, row.time),

@@ -41,7 +41,7 @@ test('labels an undelivered message with its destination and the reason', () => 
       sign: 'lost',
       peer: 'n2',
       weight: 2,
-      message: { ...SENT, id: time, fate, fateAt: time },
+      message: { ...SENT, id: time, fate, sentAt: time, fateAt: time },
     };
   });
   const { texts, lost } = drawn(['n1', 'n2'], marks);
@@ -49,6 +49,19 @@ test('labels an undelivered message with its destination and the reason', () => 
   expect(texts).toEqual(
     expect.arrayContaining(['to n2: lost', 'to n2: blocked', 'to n2: dropped']),
   );
+});
+
+test('gives one label to the messages that are lost at the same place', () => {
+  const fates = { n1: 'lost', n3: 'cut', n4: 'cut', n5: 'lost' } as const;
+  const marks = (['n1', 'n3', 'n4', 'n5'] as const).map((to, id): DiagramMark => {
+    const message = { id, from: 'n2', to, fate: fates[to], sentAt: 1, fateAt: 1 } as const;
+    return { time: 1, node: 'n2', sign: 'lost', peer: to, weight: 2, message };
+  });
+  const { texts } = drawn(['n1', 'n2', 'n3', 'n4', 'n5'], marks);
+  expect(texts.filter((text) => text!.startsWith('to '))).toEqual([
+    'to n1: lost',
+    'to n3, n4: blocked; to n5: lost',
+  ]);
 });
 
 test('expands marks into words, and names nodes that have no lifeline', () => {
