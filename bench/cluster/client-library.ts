@@ -7,7 +7,9 @@ import { Processes } from './processes';
 import { HOST, startRingsim } from './systems';
 
 const VALUE = 'v'.repeat(100);
-const [KEYS, ROUND_MS, WARM_UP_MS] = IS_QUICK ? [100, 50, 50] : [10_000, 3_000, 5_000];
+const [KEYS, TURN_MS, WARM_UP_MS] = IS_QUICK ? [100, 50, 50] : [10_000, 500, 10_000];
+/** The machine's speed drifts within seconds, so the contenders take many turns in a round. */
+const TURNS = IS_QUICK ? 1 : 12;
 
 interface Contender {
   get(key: string): Promise<string | null | undefined>;
@@ -41,9 +43,10 @@ async function measure(contender: Contender, load: Load, ms: number): Promise<nu
 async function ratio(contenders: readonly Contender[], load: Load): Promise<string> {
   const ratios: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    const rates: number[] = [];
-    for (const i of round % 2 === 0 ? [0, 1] : [1, 0])
-      rates[i] = await measure(contenders[i]!, load, ROUND_MS);
+    const rates = [0, 0];
+    for (let turn = 0; turn < TURNS; turn++)
+      for (const i of turn % 2 === 0 ? [0, 1] : [1, 0])
+        rates[i]! += await measure(contenders[i]!, load, TURN_MS);
     ratios.push(rates[0]! / rates[1]!);
   }
   return withRanges(ratios.map((each) => each.toFixed(2)));
