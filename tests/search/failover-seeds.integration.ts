@@ -1,14 +1,21 @@
 /** Generated runs in which competing coordinators kept a healthy quorum from serving a key. */
 
 import { join } from 'node:path';
-import { loadScenario } from '../../src';
+import { loadScenario, runScenario } from '../../src';
 import { ROOT } from '../support/cli-program';
 import { runGenerated } from './run-generated';
 
-test.each([
-  ['a node that is no replica waits for the slow disks of the replicas', 'production', '3773'],
-  ['a distant coordinator hands over to the node that has overtaken it', 'scripts', '2734'],
-])('%s', (_, name, seed) => {
-  const { unmet } = runGenerated(loadScenario(join(ROOT, 'testcases', `${name}.yaml`)), seed);
+test('a node that is no replica waits for the slow disks of the replicas', () => {
+  const { unmet } = runGenerated(loadScenario(join(ROOT, 'testcases', 'production.yaml')), '3773');
   expect(unmet).toEqual([]);
+});
+
+// The scenario is saved, because a change to the generator gives a seed other faults.
+test.each([
+  ['after another node has overtaken it', '4'],
+  ['although it has just run a script', '85'],
+  ['instead of reporting an overload', '56'],
+])('a distant coordinator hands over %s', (_, seed) => {
+  const run = runScenario(loadScenario(join(__dirname, 'distant-coordinator.yaml')), { seed });
+  expect(run.check({ check: 'healthyQuorumServes' })).toMatchObject({ verdict: 'pass' });
 });

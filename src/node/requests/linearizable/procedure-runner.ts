@@ -24,6 +24,8 @@ export interface ProcedureEffect extends AppliedChange {
 export class ProcedureRunner {
   /** When the procedures so far will have had exactly their share, on the monotonic clock. */
   private evenAtMicros = -Infinity;
+  /** The end of the latest period in which procedures had to wait. */
+  private resumesAt = -Infinity;
   /** The results of procedures that exceeded a limit, so that a repeated round does not rerun them. */
   private readonly stopped = new WeakMap<ProcedureCommand, ChangeResult>();
 
@@ -31,7 +33,7 @@ export class ProcedureRunner {
 
   /** How long the next procedure must wait. If it is negative, none has had to wait for that long. */
   get waitTicks(): number {
-    return Math.floor(this.evenAtMicros / MICROS_PER_TICK) - BURST_TICKS - this.host.monotonicNow();
+    return this.resumesAt - this.host.monotonicNow();
   }
 
   /** Returns undefined if the procedure must wait. Its status is `applied` only if it wrote the key. */
@@ -53,6 +55,8 @@ export class ProcedureRunner {
       time,
     });
     this.evenAtMicros = Math.max(this.evenAtMicros, startedAt) + 2 * output.micros;
+    const resumesAt = Math.floor(this.evenAtMicros / MICROS_PER_TICK) - BURST_TICKS;
+    if (resumesAt * MICROS_PER_TICK > startedAt) this.resumesAt = resumesAt;
     const fits = byteLength(output.reply) <= VALUE_BYTES_MAX;
     const status = !fits ? 'too large' : output.status === 'written' ? 'applied' : 'unmet';
     const previous = fits ? output.reply : '';
