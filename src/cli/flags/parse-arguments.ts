@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import yargs from 'yargs';
-import { InputError } from '../../common/input-error';
+import { InputError, quoteInput } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
 import { COMMAND_NAMES, loadCommand, loadCommandGroups } from '../commands/registry';
 import { formatCommand } from '../files/scenario-file';
@@ -30,7 +30,7 @@ export async function parseArguments(args: string[]): Promise<number> {
   rejectMisplacedCommand(args);
   const declared = readDeclarations(command);
   let exitCode = 0;
-  const parser = yargs(args)
+  const parser = yargs(withBooleanValues(args, declared))
     .scriptName(CLI_NAME)
     .parserConfiguration({
       'parse-numbers': false,
@@ -89,6 +89,18 @@ function isHelpRequested(args: readonly string[]): boolean {
   const [first = '', second] = args;
   if ((COMMAND_NAMES.includes(first) ? second : first) === 'help') return true;
   return args.find((word) => word === '--help' || word === '--') === '--help';
+}
+
+/** yargs reads every value but `true` as false, so `--faults=1` would search without faults. */
+function withBooleanValues(args: readonly string[], declared: Declarations): string[] {
+  const end = args.includes('--') ? args.indexOf('--') : args.length;
+  return args.map((word, i) => {
+    const [, name = '', value = ''] = /^--([^=]+)=(.+)$/s.exec(word) ?? [];
+    if (i > end || findFlag(declared, name)?.takesValue !== false) return word;
+    if (/^(true|yes|on|1)$/i.test(value)) return `--${name}=true`;
+    if (/^(false|no|off|0)$/i.test(value)) return word;
+    throw new InputError(`--${name}`, `invalid value ${quoteInput(value)}: expected true or false`);
+  });
 }
 
 /** Positional arguments that yargs parses as arrays. */

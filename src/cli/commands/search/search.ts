@@ -48,6 +48,7 @@ import { parseIntegerFlag } from '../../flags/integer-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { FAULT_KINDS } from '../../../common/fault-kinds';
 
 export const search = command({
   name: 'search',
@@ -171,6 +172,8 @@ function createSearch(words: readonly string[], flags: ArgumentsCamelCase<Flags>
 function requireYamlScenario(words: readonly string[]): string {
   const example = `${CLI_NAME} search testcases/minority.yaml`;
   const [file = '', ...more] = requirePositionals(words, 'scenario', example);
+  if (FAULT_KINDS.some((kind) => more[0]?.split(',').includes(kind)))
+    throw new InputError(more[0]!, 'to select kinds of fault, use --fault-kinds');
   if (more.length > 0)
     throw new InputError(more[0]!, 'the search command accepts only one scenario file');
   if (isYaml(file)) return file;

@@ -160,6 +160,11 @@ test.each([
   [['flaky.yaml', '--jobs', '0'], '--jobs: must be an integer from 1 to 256, got "0"'],
   [['testcases/read.conf'], 'testcases/read.conf: the search command requires a .yaml scenario'],
   [['nothing'], 'nothing:1:1: cannot be read: no such file or directory'],
+  [
+    ['flaky.yaml', '--faults', 'crash,loss'],
+    'crash,loss: to select kinds of fault, use --fault-kinds',
+  ],
+  [['flaky.yaml', '--faults=crash'], '--faults: invalid value "crash": expected true or false'],
   [['flaky.yaml', 'other.yaml'], 'other.yaml: the search command accepts only one scenario file'],
   [['--merge', 'flaky.yaml'], 'flaky.yaml: invalid JSON'],
   [['--merge', 'none.json'], 'none.json:1:1: cannot be read: no such file'],
