@@ -39,7 +39,7 @@ const DRAWN_MAX = 40;
 /** Membership events. Their explanations omit the state of the ring and the store. */
 const MEMBERSHIP_KINDS = ['joined', 'returned', 'suspected', 'aliveAgain', 'removed', 'left'];
 
-/** Unless such an event names a key, its explanation lists the disruptions of every node. */
+/** Cluster-wide events. Unless one names a key, its explanation lists every node's disruptions. */
 const CLUSTER_KINDS = ['command', 'ringChanged', 'moveRefused', 'scanned'];
 
 /** What an explanation covers besides the event itself. */

@@ -26,7 +26,7 @@ const KEYLESS = ['COMMAND', 'CONFIG', 'ECHO', 'KEYS', 'PING', 'SCAN', 'SCRIPT'];
 interface Pending {
   readonly bytes: string;
   readonly words: readonly string[];
-  /** Undefined for housekeeping. */
+  /** The recorded call; undefined for connection commands such as AUTH. */
   readonly call: Call | undefined;
   readonly origin: CommandOrigin;
 }

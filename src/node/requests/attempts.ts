@@ -1,6 +1,6 @@
 /**
- * Makes a failure of a write definite: a duplicate of a message gets the same response instead of
- * being executed again. A sender that retries on purpose knows that it cannot rely on a failure.
+ * Remembers the results of writes, so that a duplicated message cannot apply a write that was
+ * reported as failed. A deliberate retry of a failed write runs again.
  */
 
 import type { Version } from '../data/record';
@@ -31,7 +31,7 @@ export class Attempts {
    * Calls `execute` unless the request is running or has a result that still holds. The result of a
    * read is not kept.
    * @param done may be called synchronously
-   * @param storedBytesMax a deferral holds only for the attempts whose limit it exceeds
+   * @param storedBytesMax a request that was deferred for its size runs again if it fits this limit
    */
   run(
     id: RequestId,

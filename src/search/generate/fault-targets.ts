@@ -32,7 +32,7 @@ const FIRST_WRITE_TICKS = 50;
 const KEYS_MAX = 20;
 /** The number of keys among which to look for one with a given primary replica. */
 const HOT_KEYS = 100;
-/** A failure detector tolerates delays of which this many fit into its detection time. */
+/** A failure detector's detection time, divided by this, is the longest delay that it tolerates. */
 const DELAYS_PER_DETECTION = 20;
 const NO_SCRIPT: Script = { announcements: [], operations: [] };
 
