@@ -2,10 +2,14 @@
 
 import type { Options } from 'yargs';
 
+const TEXT = { type: 'string', requiresArg: true } as const;
+
 /** A flag that needs a value. */
-export function textFlag<const More extends Options = object>(describe: string, more?: More) {
-  const flag = { type: 'string', requiresArg: true, describe } as const;
-  return { ...flag, ...more } as typeof flag & NoInfer<More>;
+export function textFlag<const More extends Options = object>(
+  describe: string,
+  more = {} as More,
+): typeof TEXT & NoInfer<More> {
+  return { ...TEXT, describe, ...more };
 }
 
 /** A flag without a value, which is false unless it is given. */

@@ -2,7 +2,7 @@
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import type { RandomRoot, Stream } from '../../simulation/random';
-import { binarySearch } from '../../node/base/binary-search';
+import { binarySearch } from '../../common/binary-search';
 
 /**
  * Returns a zero-based key index.

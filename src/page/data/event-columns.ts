@@ -6,7 +6,7 @@ import { type EventView, type EventName, hasKind, eventKey } from '../../node/ba
 import type { History } from '../../history/history';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 import { endEventKind, startEventKind } from '../../history/operation-span';
-import { binarySearch } from '../../node/base/binary-search';
+import { binarySearch } from '../../common/binary-search';
 
 /**
  * A run's events in columnar form. An event has the same index in every array, and its id is that

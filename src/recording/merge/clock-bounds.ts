@@ -4,7 +4,7 @@
  */
 
 import type { Clock } from './boots';
-import { binarySearch } from '../../node/base/binary-search';
+import { binarySearch } from '../../common/binary-search';
 
 /** The largest assumed difference between the rates of two clocks. NTP corrects up to 0.05% each. */
 const DRIFT_MAX = 0.001;

@@ -10,7 +10,7 @@ import {
   type MessageFilter,
   matchesFilter,
 } from './message-filter';
-import { binarySearch } from '../../node/base/binary-search';
+import { binarySearch } from '../../common/binary-search';
 
 interface ActiveRule {
   /** The order in which the rule was added. Later rules have higher numbers and take precedence. */

@@ -4,7 +4,7 @@ import type { Address } from '../../../node/base/address';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { clockFaultOf } from './clock-fault';
-import { binarySearch } from '../../../node/base/binary-search';
+import { binarySearch } from '../../../common/binary-search';
 
 /** A clock that is `offset` ticks ahead at the tick `since`, and gains `drift` in every tick. */
 interface Clock {

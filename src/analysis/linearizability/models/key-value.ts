@@ -2,7 +2,7 @@
 
 import type { Model } from '../model';
 import { formatValue, rejectInput } from './values';
-import { binarySearch } from '../../../node/base/binary-search';
+import { binarySearch } from '../../../common/binary-search';
 
 /** An operation on one key. The output of `get` is the value; null counts as the empty string. */
 export type KeyValueInput =

@@ -23,7 +23,7 @@ import type {
   Span,
 } from './messages';
 import { bytesOfResult, bytesOfRounds, lineageToSend, nameOf, resultLimiter } from './receipts';
-import { binarySearch } from '../../base/binary-search';
+import { binarySearch } from '../../../common/binary-search';
 
 /** How long facts are kept, in operation timeouts. It covers the retries of the client library. */
 export const RETRY_WINDOW_TIMEOUTS = 3;
