@@ -6,13 +6,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../../common/input-error';
 import { mapDefined } from '../../common/omit-undefined';
 import { readLimited } from '../../io/load-scenario';
-import type { Certificates, CertificateStatus } from '../../server/net/tls';
+import { type Certificates, type CertificateStatus, verifyChain } from '../../server/net/tls';
 
 const PEM_BYTES_MAX = 1_048_576;
 const POLL_MS = 10_000;
 const DAY_MS = 86_400_000;
 /** Warnings start this long before expiry, or in the last quarter of a shorter lifetime. */
 const WARNING_MS = 30 * DAY_MS;
+const UNKNOWN_ROOT = /SELF_SIGNED|UNABLE_TO_GET_ISSUER/;
 
 export interface TlsFlags {
   readonly tlsCert?: string | undefined;
@@ -37,6 +38,8 @@ export class TlsFiles implements CertificateStatus {
   readonly certificates: Certificates | undefined;
   /** The fields of `certificates`. A proxy can have a CA alone. */
   readonly pems: Pems;
+  /** The end of the latest poll. Polls run in turn, so that older files never replace newer ones. */
+  polled = Promise.resolve();
   private loaded: Loaded;
   private lastProblem: string | undefined;
   private readonly warnedDays = new Map<string, number>();
@@ -60,15 +63,15 @@ export class TlsFiles implements CertificateStatus {
 
   /** Until the process exits, loads renewed files periodically and on SIGHUP, and warns of expiry. */
   watch(log: Log): void {
-    const poll = () => {
-      const hasNews = this.reload(log);
-      this.warnOfExpiry(log);
-      return hasNews;
+    const poll = (isSignal = false) => {
+      this.polled = this.polled.then(async () => {
+        if (isSignal) this.lastProblem = undefined;
+        const hasNews = await this.reload(log);
+        this.warnOfExpiry(log);
+        if (isSignal && !hasNews) log('tlsUnchanged', 'received SIGHUP; no TLS file has changed');
+      });
     };
-    process.on('SIGHUP', () => {
-      this.lastProblem = undefined;
-      if (!poll()) log('tlsUnchanged', 'received SIGHUP; no TLS file has changed');
-    });
+    process.on('SIGHUP', poll.bind(this, true));
     setInterval(poll, POLL_MS).unref();
     this.warnOfExpiry(log);
   }
@@ -90,7 +93,7 @@ export class TlsFiles implements CertificateStatus {
   }
 
   /** Replaces all files or none. Returns whether they differ from those in use. */
-  private reload(log: Log): boolean {
+  private async reload(log: Log): Promise<boolean> {
     try {
       const pems = this.read();
       if (isDeepStrictEqual(pems, this.pems)) {
@@ -98,7 +101,7 @@ export class TlsFiles implements CertificateStatus {
         return false;
       }
       const renewed = parse(this.flags, pems);
-      this.checkRenewal(renewed);
+      await this.checkRenewal(renewed);
       this.loaded = renewed;
       Object.assign(this.pems, pems);
       this.lastProblem = undefined;
@@ -114,15 +117,36 @@ export class TlsFiles implements CertificateStatus {
   }
 
   /** Rejects well-formed files with which new connections would fail. */
-  private checkRenewal({ chain: [own], issuers }: Loaded): void {
+  private async checkRenewal(renewed: Loaded): Promise<void> {
+    const [own] = renewed.chain;
     if (own === undefined) return;
     const reject = (problem: string) => new InputError(this.flags.tlsCert!, problem);
     if (Date.now() < startOf(own))
       throw reject(`the certificate is not valid until ${formatTime(startOf(own))}`);
     if (Date.now() > endOf(own))
       throw reject(`the certificate expired at ${formatTime(endOf(own))}`);
-    if (this.role === 'node' && issuers.length === 0 && this.loaded.issuers.length > 0)
-      throw reject('the certificate is not signed by a CA in --tls-ca; add its CA to that file');
+    if (this.role === 'node' && renewed.issuers.length === 0 && this.loaded.issuers.length > 0)
+      throw reject('the certificate is not signed by a CA in --tls-ca; add its CA or intermediate');
+    const code = await this.chainError(renewed);
+    // If the files in use fail too, either they are useless or clients verify them differently.
+    if (code !== undefined && (await this.chainError(this.loaded)) === undefined)
+      throw reject(`OpenSSL rejects the chain (${code}); check its intermediates, CA and usages`);
+  }
+
+  private async chainError({ pems, chain, issuers }: Loaded): Promise<string | undefined> {
+    const ca = this.role === 'node' && issuers.length > 0 ? pems.ca : undefined;
+    const code = await verifyChain({ ...(pems as Certificates), ca });
+    if (code === undefined || ca !== undefined) return code;
+    // Only the clients know the root, and without it OpenSSL skips the last intermediate's dates.
+    const signers = chain.map((signed) => chain.filter((c) => signed.checkIssued(c)));
+    const hasOnly = (test: (c: X509Certificate) => boolean) =>
+      signers.some((list) => list.length > 0 && list.every(test));
+    if (hasOnly((c) => Date.now() > endOf(c))) return 'CERT_HAS_EXPIRED';
+    if (hasOnly((c) => Date.now() < startOf(c))) return 'CERT_NOT_YET_VALID';
+    // The root may have signed a lone certificate, unless an intermediate in use did.
+    const isIssuer = (c: X509Certificate) => c.subject !== c.issuer && chain[0]!.checkIssued(c);
+    const isDirect = chain.length === 1 && !this.loaded.chain.some(isIssuer);
+    return UNKNOWN_ROOT.test(code) || (isDirect && code.includes('LEAF')) ? undefined : code;
   }
 
   /** For each file, the certificate whose expiry ends its use. A bundle may hold retired CAs. */

@@ -1,6 +1,7 @@
 /** TLS for client and peer connections. */
 
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
+import { Duplex, PassThrough } from 'node:stream';
 import {
   checkServerIdentity,
   connect as connectTls,
@@ -105,6 +106,25 @@ export function findCertificateProblem(
   // Despite its declared type, `authorizationError` holds the code of the certificate error.
   const code = String(socket.authorizationError);
   return describeCertificateError({ code, message: code }, 'clientAuth');
+}
+
+/**
+ * Returns OpenSSL's error code for a chain, if any. Node.js verifies chains only in handshakes, so
+ * this runs one in memory. With a CA, it verifies both directions, as peers do.
+ */
+export function verifyChain(pems: Certificates): Promise<string | undefined> {
+  const [up, down] = [new PassThrough(), new PassThrough()];
+  const socket = Duplex.from({ readable: down, writable: up });
+  const options = { socket, rejectUnauthorized: false, checkServerIdentity: () => undefined };
+  const client = connectTls({ ...(pems as Record<keyof Certificates, Buffer>), ...options });
+  return new Promise<string | undefined>((resolve, reject) => {
+    client.on('error', reject);
+    createTlsServer(pems, (server) => {
+      server.on('error', reject);
+      const failed = (pems.ca ? [client, server] : [client]).find((end) => !end.authorized);
+      resolve(failed && String(failed.authorizationError));
+    }).emit('connection', Duplex.from({ readable: up, writable: down }));
+  }).finally(() => client.destroy());
 }
 
 const NOT_SIGNED = 'it is not signed by the CA in --tls-ca';
