@@ -4,7 +4,7 @@
  * - `INVALID_ARGUMENT`: an address, key, value or option is invalid.
  * - `UNAVAILABLE`: `connect` could not reach any node.
  * - `AUTHENTICATION`: the password given to `connect` is wrong or missing.
- * - `TIMEOUT`: no attempt succeeded within the time limit.
+ * - `TIMEOUT`: no attempt succeeded within the time limit, or another cluster replaced the client's.
  * - `OVERLOADED`: too many calls are waiting, so this one was not started. It had no effect.
  * - `NO_SPACE`: the key's replicas are out of memory or disk space.
  * - `TOO_MANY_SIBLINGS`: the write would exceed the limit on the number or size of a key's siblings.

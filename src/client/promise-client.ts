@@ -212,6 +212,9 @@ function rejectionOf(reason: CallResult['reason'], mayBeApplied: boolean): Clien
     return new ClientError('TOO_MANY_SIBLINGS', withAdvice(reason), mayBeApplied);
   if (reason === 'no vector clocks') return new ClientError('INVALID_ARGUMENT', withAdvice(reason));
   if (lacksAtomic(reason)) return new ClientError('UNSUPPORTED', withAdvice(reason), mayBeApplied);
+  // Programs that reconnect after a TIMEOUT depend on this code.
+  if (reason === 'wrong cluster')
+    return new ClientError('TIMEOUT', withAdvice(reason), mayBeApplied);
   if (reason === 'stale') {
     const message = 'the write was delayed for too long to be retried safely; read the key again';
     return new ClientError('TIMEOUT', message, mayBeApplied);

@@ -176,16 +176,20 @@ test('reports a full cluster, a stopped one, a replaced one and a closed client'
     const full = { code: 'NO_SPACE', mayBeApplied: false };
     await expect(client.put('k', new Uint8Array(1_000_000))).rejects.toMatchObject(full);
     await own.stop();
-    const pending = client.get('k').catch((error: unknown) => error);
     await expect(client.put('k', 'v', { timeoutMs: 100 })).rejects.toMatchObject({
       code: 'TIMEOUT',
       mayBeApplied: false,
       message: expect.stringContaining(`timed out after 100 ms: ${address}: connection `) as string,
     });
     await withNode({ port: own.ports[0]! }, async () => {
-      await expect(client.put('k', 'v', { timeoutMs: 1_000 })).rejects.toThrow(/different cluster/);
+      await expect(client.put('k', 'v')).rejects.toMatchObject({
+        code: 'TIMEOUT',
+        mayBeApplied: false,
+        message: expect.stringMatching(/^wrong cluster .*different cluster.*new client/) as string,
+      });
       expect(await call(own.ports[0]!, 'DBSIZE')).toBe(0);
     });
+    const pending = client.get('k').catch((error: unknown) => error);
     client.close();
     expect(await pending).toMatchObject({ code: 'CLOSED' });
     await expect(client.get('k')).rejects.toMatchObject({ code: 'CLOSED' });

@@ -26,19 +26,25 @@ const SCAN_COUNT = 1000;
 export type WithPort<T> = T & { readonly port: number };
 
 export class LibraryClient implements Reactor {
-  private readonly client: ClusterClient;
+  private client: ClusterClient;
+  private nextRequest: number;
   private readonly sessions: TransactionSessions;
 
   /** @param seeds returns the current addresses of the seed nodes, as a DNS name would */
   constructor(
     private readonly host: Host,
-    seeds: () => readonly Contact[],
+    private readonly seeds: () => readonly Contact[],
     private readonly isAtomic: boolean,
-    cache?: CacheOptions,
+    private readonly cache?: CacheOptions,
   ) {
     this.sessions = new TransactionSessions(host);
-    let nextRequest = firstCacheRequestOf(host.boot);
-    this.client = new ClusterClient(
+    this.nextRequest = firstCacheRequestOf(host.boot);
+    this.client = this.createClient();
+  }
+
+  private createClient(): ClusterClient {
+    const { host, seeds, cache } = this;
+    const client: ClusterClient = new ClusterClient(
       {
         monotonicNow: host.monotonicNow.bind(host),
         wallNow: host.wallNow.bind(host),
@@ -48,10 +54,10 @@ export class LibraryClient implements Reactor {
         send: (node, message) => {
           const { host: name, port } = parseContact(node);
           const packet: WithPort<ClientRequestMessage> = { ...message, port };
-          host.send(parseAddress(name)!, packet);
+          if (client === this.client) host.send(parseAddress(name)!, packet);
         },
         onRing: () => undefined,
-        nextRequest: () => nextRequest++,
+        nextRequest: () => this.nextRequest++,
         record: (event) => {
           if (!('from' in event)) host.record(event);
           else recordEvent(host, { ...event, from: parseAddress(parseContact(event.from).host)! });
@@ -60,6 +66,7 @@ export class LibraryClient implements Reactor {
       clientNumber(host.self),
       cache,
     );
+    return client;
   }
 
   start(): void {
@@ -76,11 +83,16 @@ export class LibraryClient implements Reactor {
       ? (command as Operation)
       : withoutCondition(command as Operation);
     this.host.record(askedEvent(operation));
+    const { client } = this;
     const submit = (sent: Command, ended: Done) => {
-      this.client.submit(operation.request, sent, CALL_TIMEOUT_TICKS, ended);
+      client.submit(operation.request, sent, CALL_TIMEOUT_TICKS, ended);
     };
     const done: Done = (result) => {
       this.host.record(answeredEvent(operation, responseTo(operation, result)));
+      if (result.reason !== 'wrong cluster' || client !== this.client) return;
+      // Follow the error's advice, so that the rest of the run tests the new cluster.
+      this.client = this.createClient();
+      this.start();
     };
     if (!this.sessions.begin(operation, submit, done)) submit(commandOfClient(operation), done);
   }

@@ -152,6 +152,8 @@ export class ClusterClient {
   private commitTicks = 0;
   /** Nodes that have not responded. They are probed, and avoided until they respond again. */
   private readonly silent = new Set<string>();
+  /** The connected nodes that belong to another cluster. They also count as silent. */
+  private readonly foreign = new Set<string>();
   private rounds = 0;
   /** Whether a reply with a newer epoch has already caused a ring request in this round. */
   private isRefreshing = false;
@@ -174,6 +176,9 @@ export class ClusterClient {
         return Math.min(attempt * first, ATTEMPT_TICKS_MAX);
       },
       send: (call, node) => {
+        // A call that began before the ring was known must not be retried in another cluster.
+        if (call.step!.cluster === 0 && this.ring !== undefined)
+          call.step = { ...call.step!, cluster: this.ring.message.cluster };
         const step = call.step!;
         const isRetry = step.kind === 'clientCommit' && call.commits.push(node) > 1;
         host.send(node, isRetry ? { ...step, isRetry } : step);
@@ -181,7 +186,9 @@ export class ClusterClient {
       onFailure: ({ call, contact, number }, reason) => {
         if (reason === '') this.silent.add(contact);
         else call.reason = reason;
-        return BACKOFF_TICKS << Math.min(number - 1, BACKOFF_DOUBLINGS_MAX);
+        if (!this.isReplaced()) return BACKOFF_TICKS << Math.min(number - 1, BACKOFF_DOUBLINGS_MAX);
+        this.end(call, failedStep('wrong cluster', call.commits.length > 0));
+        return undefined;
       },
     });
   }
@@ -233,6 +240,7 @@ export class ClusterClient {
 
   onMessage(from: string, message: NodeReplyMessage): void {
     this.silent.delete(from);
+    this.foreign.delete(from);
     if (message.kind === 'clientRing') this.onRing(from, message);
     else if (message.kind === 'clientReply') this.onReply(from, message);
     else if (message.kind === 'clientCacheable') this.onCacheable(from, message);
@@ -240,7 +248,9 @@ export class ClusterClient {
   }
 
   /** Called when the connection to a node fails. Retries its calls without waiting for timeouts. */
-  onDisconnected(node: string): void {
+  onDisconnected(node: string, isForeign = false): void {
+    if (isForeign) this.foreign.add(node);
+    else this.foreign.delete(node);
     this.silent.add(node);
     this.retries.skip(node);
     this.cache?.subscriptions.close(node);
@@ -446,9 +456,16 @@ export class ClusterClient {
   /** Adopts a ring even if its epoch is lower, which happens after a restore from backups. */
   private onRing(from: string, message: ClientRingMessage): void {
     const isForeign = (this.ring?.message.cluster ?? message.cluster) !== message.cluster;
-    if (isForeign) this.onDisconnected(from);
+    if (isForeign) this.onDisconnected(from, true);
     else this.ring = new ClientRing(message, this.ring);
     this.host.onRing(from, isForeign);
+  }
+
+  /** Requires a majority, so that calls still outlast a brief outage if there is a stray node. */
+  private isReplaced(): boolean {
+    const owners = this.owners();
+    const isMajority = 2 * owners.filter((node) => this.foreign.has(node)).length > owners.length;
+    return isMajority && [...owners, ...this.host.seeds()].every((node) => this.silent.has(node));
   }
 
   /** Probes the silent nodes, and from time to time refreshes the ring from the next node in turn. */

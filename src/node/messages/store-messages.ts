@@ -208,6 +208,7 @@ export interface SiblingSet {
  * - `not atomic`: the cluster's settings rule out atomic operations.
  * - `mismatch`: the value is not the one that a `compareAndSet` expects.
  * - `not an integer`: an `increment` involves a value or sum that is not a 64-bit integer.
+ * - `wrong cluster`: another cluster has replaced the one that a library client connected to.
  */
 export type Reason =
   | ''
@@ -229,7 +230,8 @@ export type Reason =
   | 'mismatch'
   | 'not an integer'
   | 'overloaded'
-  | 'canceled';
+  | 'canceled'
+  | 'wrong cluster';
 
 /** Whether a retry of the same request may succeed. */
 export function isTransient(reason: Reason): boolean {
@@ -433,6 +435,7 @@ export const REASONS: readonly Reason[] = [
   // Earlier releases cannot decode these, so a peer or a library client gets them only for a procedure.
   'overloaded',
   'canceled',
+  'wrong cluster', // Only clients report this; no node sends it.
 ];
 export const reasonField = oneOf(...REASONS);
 export const outcomeField = oneOf<Outcome>('ok', 'fail', 'unknown');

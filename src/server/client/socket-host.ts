@@ -72,10 +72,8 @@ export class SocketHost implements ClientHost {
   }
 
   onRing(node: string, isForeign: boolean): void {
-    this.options.onNodeStatus(
-      node,
-      isForeign ? 'the node belongs to a different cluster' : undefined,
-    );
+    const problem = 'the node belongs to a different cluster, which only a new client can use';
+    this.options.onNodeStatus(node, isForeign ? problem : undefined);
   }
 
   monotonicNow(): number {

@@ -69,7 +69,7 @@ class Fixture {
   private readonly clock = new FakeHost(1);
   private requests = 0;
 
-  constructor() {
+  constructor(knowsRing = true) {
     const { clock } = this;
     const send = (node: string, step: ClientRequestMessage) => {
       if (step.kind === 'clientRingRequest') this.ringRequests.push(node);
@@ -89,7 +89,7 @@ class Fixture {
       1,
     );
     this.client.start();
-    this.client.onMessage(this.ringRequests.pop()!, ringMessage(NODES));
+    if (knowsRing) this.client.onMessage(this.ringRequests.pop()!, ringMessage(NODES));
   }
 
   get nodes(): string[] {
@@ -228,6 +228,44 @@ test('keeps its ring and fails over if a node belongs to another cluster', () =>
   const a = new Fixture().submit(READ);
   a.client.onMessage(FIRST, ringMessage([6], 9, 8));
   expect(a.wait(10).steps).toMatchObject([{ node: FIRST }, { node: SECOND, step: { cluster: 7 } }]);
+});
+
+test('a call that began before the ring was known is retried only in that cluster', () => {
+  const a = new Fixture(false).submit(READ);
+  a.client.onMessage(SEED, ringMessage(NODES));
+  expect(a.disconnect().steps.map(({ step }) => step.cluster)).toEqual([0, 7]);
+});
+
+describe('if nodes belong to another cluster', () => {
+  const ALL = ['n1:1', 'n5:1', SEED, THIRD, SECOND, FIRST];
+  const OTHER = ringMessage(NODES, 0, 8);
+
+  test.each([
+    ['all nodes', ALL, [], ['wrong cluster']],
+    ['most owners, and the rest are down', ALL.slice(3), ALL, ['wrong cluster']],
+    ['a minority, and the rest are down', ALL.slice(4), ALL, []],
+    ['all but one owner', ALL.slice(1), [], []],
+    ['all but the seed', ALL.filter((node) => node !== SEED), [], []],
+  ])('%s', (_, foreign, down, reasons) => {
+    const a = new Fixture();
+    for (const node of down) a.client.onDisconnected(node);
+    a.submit(PUT);
+    for (const node of foreign) a.client.onMessage(node, OTHER);
+    expect(a.results).toMatchObject(reasons.map((reason) => ({ outcome: 'fail', reason })));
+  });
+
+  test('a commit that was sent has an unknown outcome', () => {
+    const a = new Fixture().submit(PUT).answer(prepared(1));
+    for (const node of ALL) a.client.onMessage(node, OTHER);
+    expect(a.results).toMatchObject([{ outcome: 'unknown', reason: 'wrong cluster' }]);
+  });
+
+  test('calls wait for the original cluster once the other one has stopped', () => {
+    const a = new Fixture();
+    for (const node of ALL) a.client.onMessage(node, OTHER);
+    for (const node of ALL) a.client.onDisconnected(node);
+    expect(a.submit(READ).disconnect().answer(OK).results).toMatchObject([{ outcome: 'ok' }]);
+  });
 });
 
 test.each([

@@ -48,13 +48,14 @@ export interface FailedRequest extends Request, Period {
 }
 
 export class HealthyQuorumServes implements EventSink {
-  readonly kinds = ['asked', 'answered', 'sent', 'completed', 'scanned'] as const;
+  readonly kinds = ['asked', 'answered', 'sent', 'completed', 'scanned', 'startup'] as const;
   /** The requests in progress, oldest first. */
   private readonly pending = new Map<string, Request>();
   /** The number of requests in progress for each key, and when one last began during another. */
   private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
   private readonly errors: FailedRequest[] = [];
   private answered = 0;
+  private clusters = 0;
   private overloadedAt = -1;
   private readonly libraryCount: number;
   /** The time after which a request without a response has failed. */
@@ -79,6 +80,7 @@ export class HealthyQuorumServes implements EventSink {
       const request = this.pending.get(nameOf(data, node));
       if (request !== undefined) request.event = id;
     } else if (kind === 'scanned') this.onScanned(event);
+    else if (kind === 'startup') this.clusters += Number(data.step === 'created');
     else if (data.client > this.libraryCount) return;
     else if (kind === 'asked') this.begin(event, data, undefined);
     else this.end(event, data, undefined);
@@ -104,6 +106,8 @@ export class HealthyQuorumServes implements EventSink {
     this.expire(now);
     const all = this.errors.length === 0 ? [] : health.impairments(run);
     return this.errors.filter((request) => {
+      // A replaced cluster has no quorum, but the history has to confirm the client's claim.
+      if (request.error === 'wrong cluster' && this.clusters > 1) return false;
       const { client, node = client, key, start, contention } = request;
       const isHealthy = health.healthyDespite(health.during(all, request, contention), start);
       return isHealthy(client) && isHealthy(node) && health.mustServe(key, request, isHealthy);

@@ -63,11 +63,12 @@ const MEANINGS: Readonly<Partial<Record<Reason, string>>> = {
   'out of memory': 'a replica was at its memory limit',
   'upgrade pending': 'not every node was known to support atomic operations yet',
 };
-/** The reasons that are results of the operation rather than failures to execute it. */
-const RESULTS: Readonly<Partial<Record<Reason, string>>> = {
+/** The reasons that explain an outcome by themselves, whatever happened to the messages. */
+export const RESULTS: Readonly<Partial<Record<Reason, string>>> = {
   'no such key': 'The store reported that the key had no value.',
   exists: 'The store reported that the key had a value.',
   'not an integer': 'The store reported that the value or the sum was not a 64-bit integer.',
+  'wrong cluster': 'The client found a new cluster, which only a new client can use.',
 };
 
 export class AtomicOutcomeExplainer implements Explainer {
@@ -81,6 +82,7 @@ export class AtomicOutcomeExplainer implements Explainer {
   private start: SimulationEvent | undefined;
   /** Whether a node has started to execute the operation. */
   private isInvoked = false;
+  private isTimeout = false;
   /** The value that a compare-and-set requires, quoted and preceded by a space. */
   private expected = '';
 
@@ -91,6 +93,7 @@ export class AtomicOutcomeExplainer implements Explainer {
     const data = (view.data ?? {}) as References;
     const isOwn = data.client === this.event.client && data.request === this.event.request;
     if (id > this.event.id) return;
+    if (id === this.event.cause) this.isTimeout = kind === 'timer' && isClient(view.node);
     if (isOwn && (kind === 'asked' || kind === 'invoked')) this.start ??= toSimulationEvent(view);
     const isOnKey = data.key === this.event.key;
     if (isOnKey && !isOwn) this.values.on(view, this.start !== undefined);
@@ -151,7 +154,7 @@ export class AtomicOutcomeExplainer implements Explainer {
 
   private details(context: ExplainContext): string[] {
     if (this.event.reason === 'no such key') return this.values.describe(this.event.time, context);
-    if (this.event.outcome === 'unknown' || this.event.reason in MEANINGS)
+    if (this.isTimeout || this.event.outcome === 'unknown' || this.event.reason in MEANINGS)
       return this.describeObstacles(context);
     const text = describeChange((this.event as AnsweredEvent).change ?? {});
     return text === '' ? [] : [`The operation ${text}.`];
@@ -166,7 +169,7 @@ export class AtomicOutcomeExplainer implements Explainer {
       const reported = `The reported reason was "${event.reason}"${meaning === undefined ? '' : `: ${meaning}`}.`;
       return RESULTS[event.reason] ?? reported;
     }
-    if (event.outcome === 'fail')
+    if (event.outcome === 'fail' && !this.isTimeout)
       return "The store reported that the key's value or expiry time did not allow the change.";
     if (event.outcome !== 'ok') return `The client timed out. ${this.progress()}`;
     const repliers = this.nodesHeardFrom();

@@ -8,6 +8,7 @@ import {
   describeReplicaExchange,
   explainAttemptOutcome,
 } from './describe-attempt';
+import { RESULTS } from './atomic-outcome';
 import { describeFate } from '../network/message-fates';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
@@ -59,6 +60,7 @@ export class ClientOutcomeExplainer implements Explainer {
   }
 
   private reason(last: Attempt | undefined, context: ExplainContext): string {
+    if (this.event.reason === 'wrong cluster') return RESULTS['wrong cluster']!;
     const { outcome } = this.event;
     const { operationTrace } = this;
     const exchange = operationTrace.clientExchanges.at(-1);

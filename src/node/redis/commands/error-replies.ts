@@ -27,6 +27,8 @@ const ADVICE: Readonly<Record<string, string>> = {
     'replication.atomic is off; it needs the default clock and ring settings, and r and w above half of n',
   [OUT_OF_MEMORY]:
     'a node is at its memory limit; deleted and expired keys count until tombstoneGrace has passed and all their replicas are up; delete keys, give the nodes more memory, or set storage.kind to lsm',
+  'wrong cluster':
+    'the nodes now belong to a different cluster; to use its data, create a new client or restart the proxy',
   overloaded: 'the command waited too long behind earlier commands; retry with backoff',
   canceled: 'the client closed its connection while the command was waiting',
   'clock skew':
