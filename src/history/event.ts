@@ -403,6 +403,13 @@ export interface RepairingEvent extends NodeEvent {
   readonly version: Version;
 }
 
+/** `node` stored a tombstone that it will purge. Kept from the level `protocol` on. */
+export interface TombstonedEvent extends NodeEvent {
+  readonly kind: 'tombstoned';
+  readonly key: string;
+  readonly version: Version;
+}
+
 /** `node` purged a tombstone whose grace period had ended. */
 export interface PurgedEvent extends NodeEvent {
   readonly kind: 'purged';
@@ -531,6 +538,8 @@ export interface RecalledEvent extends NodeEvent {
   readonly kind: 'recalled';
   readonly key: string;
   readonly version: Version;
+  /** True for a tombstone. */
+  readonly deleted?: boolean;
 }
 
 /** `node` began removing a key from its storage. From now on, the key may not survive a restart. */
@@ -709,6 +718,7 @@ export type SimulationEvent =
   | HintedEvent
   | HintEndedEvent
   | RepairingEvent
+  | TombstonedEvent
   | PurgedEvent
   | SyncedEvent
   | StartupEvent

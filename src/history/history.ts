@@ -50,10 +50,10 @@ const OUTCOMES: EventName[] = [
   ...(['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed', 'note'] as const),
   ...(['clientStarted', 'clientCrashed'] as const),
   // `diskFull` serves only the log of a real node.
-  ...eventNamesOf(clusterNodeEvents).filter((kind) => kind !== 'diskFull'),
+  ...eventNamesOf(clusterNodeEvents).filter((kind) => kind !== 'diskFull' && kind !== 'tombstoned'),
   ...APP_EVENT_KINDS,
 ];
-const PROTOCOL: EventName[] = [...OUTCOMES, 'command', 'timer', 'stored'];
+const PROTOCOL: EventName[] = [...OUTCOMES, 'command', 'timer', 'stored', 'tombstoned'];
 /** The event kinds kept at each level. `messages` includes all kinds. */
 export const EVENT_LEVELS: Readonly<Record<EventLevel, readonly EventName[]>> = {
   outcomes: OUTCOMES,

@@ -52,7 +52,7 @@ export interface NodeOptions extends Pick<
   | 'isConnected'
   | 'isCurrent'
   | 'hasOldPeer'
-  | 'lacksPurgeGuard'
+  | 'lacks'
   | 'isStopping'
   | 'isAtomicEnabled'
   | 'markUsed'
@@ -150,7 +150,7 @@ export class Node implements Reactor {
         isConnected: options.isConnected,
         isCurrent: options.isCurrent,
         hasOldPeer: options.hasOldPeer,
-        lacksPurgeGuard: options.lacksPurgeGuard,
+        lacks: options.lacks,
         isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,

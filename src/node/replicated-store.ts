@@ -184,8 +184,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
   dedupeRejected: onDedupeMessage,
 
   // Repair and streaming.
-  offer: ({ store: { repairs, guard } }, from, { entries }) =>
-    repairs.stabilizer.onOffer(from, guard.filterOwnedBy(entries, from)),
+  offer: ({ repairs }, from, { entries }) => repairs.onOffer(from, entries),
   want: ({ repairs }, from, { keys, generation }) =>
     repairs.exchange.sendCopies(from, keys, generation),
   copy: ({ store }, from, copy) => store.onCopy(from, copy),
@@ -195,11 +194,13 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
     repairs.hints?.onHeld(from, entries);
     repairs.tombstones.onHeld(from, entries);
   },
-  tombstones: ({ store: { repairs, recovery } }, from, { entries }) => {
-    if (recovery.acceptsCopies) repairs.tombstones.onTombstones(from, entries);
+  tombstones: ({ store: { repairs, recovery } }, from, { entries, scope }) => {
+    if (recovery.acceptsCopies) repairs.purges.onTombstones(from, entries, scope);
   },
+  tombstonesHeld: ({ repairs }, from, { entries, scope }) =>
+    repairs.tombstones.onHeld(from, entries, scope),
   forget: ({ store: { repairs, recovery } }, from, { entries }) => {
-    if (recovery.acceptsCopies) repairs.tombstones.onForget(from, entries);
+    if (recovery.acceptsCopies) repairs.purges.onForget(from, entries);
   },
   forgotten: ({ repairs }, from, { entries }) => repairs.tombstones.onForgotten(from, entries),
   syncDigests: ({ store: { repairs, guard } }, from, { ranges }) => {

@@ -65,6 +65,7 @@ export function recordOf(version: fc.Arbitrary<Version>): fc.Arbitrary<StoredRec
 }
 
 const record = recordOf(anyVersion);
+const scope = fc.record({ epoch: fc.nat(), pass: fc.nat(1) });
 const keyVersions: fc.Arbitrary<KeyVersion[]> = fc.array(
   fc.record({ key: anyText, version: anyVersion }),
 );
@@ -175,7 +176,11 @@ export const storeMessage: {
   offer: fc.record({ kind: fc.constant('offer'), entries: keyVersions }),
   want: fc.record({ kind: fc.constant('want'), keys: fc.array(anyText) }),
   copy: fc.record({ kind: fc.constant('copy'), key: anyText, record }),
-  tombstones: fc.record({ kind: fc.constant('tombstones'), entries: keyVersions }),
+  tombstones: fc.record(
+    { kind: fc.constant('tombstones'), entries: keyVersions, scope },
+    { requiredKeys: ['kind', 'entries'] },
+  ),
+  tombstonesHeld: fc.record({ kind: fc.constant('tombstonesHeld'), entries: keyVersions, scope }),
   forget: fc.record({ kind: fc.constant('forget'), entries: keyVersions }),
   forgotten: fc.record({ kind: fc.constant('forgotten'), entries: keyVersions }),
   held: fc.record({ kind: fc.constant('held'), entries: keyVersions }),

@@ -83,7 +83,7 @@ export class ActiveNode {
         each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
       isCurrent: (peer) => peers.isCurrent(peer),
       hasOldPeer: () => peers.hasOldPeer,
-      lacksPurgeGuard: (peer) => peers.lacksPurgeGuard(peer),
+      lacks: (peer, capability) => peers.lacks(peer, capability),
       isAtomicEnabled: () => identityStore.isAtomic,
       markUsed:
         identity.isNew === true

@@ -65,9 +65,9 @@ export class PeerTable {
     return (this.links.get(number)?.protocol ?? 0) >= REVISIONS.procedures;
   }
 
-  /** See `StoreDependencies.lacksPurgeGuard`. */
-  lacksPurgeGuard(number: Address): boolean {
-    return (this.links.get(number)?.protocol ?? Infinity) < REVISIONS.purgeGuard;
+  /** See `StoreDependencies.lacks`. */
+  lacks(number: Address, capability: keyof typeof REVISIONS): boolean {
+    return (this.links.get(number)?.protocol ?? Infinity) < REVISIONS[capability];
   }
 
   /** A peer that has been down since this node started does not count, because it may stay down. */

@@ -36,8 +36,6 @@ export interface ConflictResolution {
   expire(record: StoredRecord): StoredRecord;
   /** Returns the record, if any, that a key continues from after its tombstone has been purged. */
   afterPurge(purged: Version): StoredRecord | undefined;
-  /** Whether a replica that stores the version `held` lets the tombstone `deleted` be purged. */
-  allowsPurge(held: Version, deleted: Version): boolean;
   /** Returns the concurrent values that a read finds; undefined if a key never has several. */
   siblingsOf(record: StoredRecord | undefined, now: number): SiblingSet | undefined;
 }

@@ -4,11 +4,9 @@ import type { ReplicaRequest } from '../messages/store-messages';
 import {
   compareRecords,
   compareVersions,
-  covers,
   isAlive,
   type StoredRecord,
   tombstone,
-  type Version,
 } from '../data/record';
 import type { ConflictResolution, KeyState, WriteDecision } from './conflict-resolution';
 
@@ -46,10 +44,6 @@ export class LastWriteWins implements ConflictResolution {
 
   afterPurge(): undefined {
     return undefined;
-  }
-
-  allowsPurge(held: Version, deleted: Version): boolean {
-    return covers(held, deleted);
   }
 
   siblingsOf(): undefined {

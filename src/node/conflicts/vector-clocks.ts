@@ -9,7 +9,6 @@ import {
   compareVersions,
   covers,
   isExpired,
-  isSameVersion,
   laterVersion,
   NO_EXPIRY,
   NO_VERSION,
@@ -69,11 +68,6 @@ export class VectorClocks implements ConflictResolution {
   /** Without its history, a new record would take a delayed copy of a deleted value as a sibling. */
   afterPurge(purged: Version): StoredRecord {
     return tombstone(purged);
-  }
-
-  /** A newer record may have been copied while it still had siblings that the delete replaced. */
-  allowsPurge(held: Version, deleted: Version): boolean {
-    return isSameVersion(held, deleted);
   }
 
   siblingsOf(record: StoredRecord | undefined, now: number): SiblingSet {

@@ -156,6 +156,8 @@ export type StoreEvent =
   | { readonly kind: 'rebuilt' }
   /** The replica reached its memory limit, and has started to reject client writes or repairs. */
   | { readonly kind: 'memoryFull' }
+  /** A replica that purges tombstones has stored one, after a delete, an expiry or a repair. */
+  | { readonly kind: 'tombstoned'; readonly key: string; readonly version: Version }
   /** A tombstone was removed from storage after its grace period. */
   | { readonly kind: 'purged'; readonly key: string; readonly version: Version }
   /** Anti-entropy compared key lists with another replica and found `differing` mismatched keys. */
@@ -225,6 +227,7 @@ export const storeEvents = Catalog.of<StoreEvent>({
   repairing: { number: 73, fields: { key: keyField, to: address, version: versionField } },
   rebuilt: { number: 75, fields: {} },
   memoryFull: { number: 202, fields: {} },
+  tombstoned: { number: 205, fields: { key: keyField, version: versionField } },
   purged: { number: 74, fields: { key: keyField, version: versionField } },
   synced: { number: 79, fields: { with: address, differing: unsigned(0xffff_ffff) } },
 });

@@ -328,9 +328,26 @@ export type StabilizationMessage =
       readonly mayHavePromised?: boolean | undefined;
     };
 
+/** The ring epoch and the pass of phase 1 (0 or 1) for which an acknowledgment is valid. */
+export interface PurgeScope {
+  readonly epoch: number;
+  readonly pass: number;
+}
+
 export type TombstoneMessage =
   /** Phase 1 of tombstone GC: the recipient must store these tombstones and acknowledge them. */
-  | { readonly kind: 'tombstones'; readonly entries: readonly KeyVersion[] }
+  | {
+      readonly kind: 'tombstones';
+      readonly entries: readonly KeyVersion[];
+      /** Releases before 0.6 neither send nor decode it, and acknowledge with `held`. */
+      readonly scope?: PurgeScope | undefined;
+    }
+  /** Acknowledges that the sender stores exactly these tombstones, and a purge mark above them. */
+  | {
+      readonly kind: 'tombstonesHeld';
+      readonly entries: readonly KeyVersion[];
+      readonly scope: PurgeScope;
+    }
   /** Phase 2: all replicas have stored these tombstones, so the recipient must purge them. */
   | { readonly kind: 'forget'; readonly entries: readonly KeyVersion[] }
   /** Acknowledges that the sender has purged these tombstones. */
@@ -466,6 +483,7 @@ const requestOptionsField = optional(
 );
 
 const requestId = { client: clientField, request: counter };
+export const purgeScope = struct<PurgeScope>({ epoch: counter, pass: unsigned(1) });
 const keyVersions = listOf(struct<KeyVersion>({ key: keyField, version: versionField }), LIST_MAX);
 
 /** The header size of a message that carries a list of keys. */
@@ -579,7 +597,8 @@ export const storeMessages = Catalog.of<StoreMessage>({
     fields: { key: keyField, record: recordField, generation: optional(counter) },
   },
   held: { number: 22, fields: { entries: keyVersions, mayHavePromised: optional(flag) } },
-  tombstones: { number: 29, fields: { entries: keyVersions } },
+  tombstones: { number: 29, fields: { entries: keyVersions, scope: optional(purgeScope) } },
+  tombstonesHeld: { number: 204, fields: { entries: keyVersions, scope: purgeScope } },
   forget: { number: 30, fields: { entries: keyVersions } },
   forgotten: { number: 31, fields: { entries: keyVersions } },
   syncDigests: { number: 24, fields: { ranges: listOf(rangeParts, LIST_MAX) } },

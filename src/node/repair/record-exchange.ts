@@ -46,8 +46,8 @@ export class RecordExchange {
     private readonly replica: Replica,
     private readonly isAtomic: () => boolean = () => false,
     private readonly lacksPurgeGuard: (node: Address) => boolean = () => false,
-    /** Whether a stream may still bring a higher purge mark. */
-    private readonly awaitsPurgeMark: () => boolean = () => false,
+    /** See `Repairs.isSettled`. */
+    private readonly isSettled: (key: string) => boolean = () => true,
   ) {}
 
   sendOffer(to: Address, entries: readonly KeyVersion[]): void {
@@ -107,7 +107,7 @@ export class RecordExchange {
   mayResurrect(from: Address, { key, record, generation }: Copy): boolean {
     const { replica } = this;
     if (!this.isAtomic() || record.deleted) return false;
-    const mayBeBelowMark = this.awaitsPurgeMark() && replica.peek(key)?.deleted !== false;
+    const mayBeBelowMark = replica.peek(key)?.deleted !== false && !this.isSettled(key);
     if (!mayBeBelowMark && !replica.mayHavePurged(key, record.version)) return false;
     if (generation !== undefined) return !replica.purged.reachesBackTo(generation);
     return !(this.lacksPurgeGuard(from) && this.requestedAt.has(key));

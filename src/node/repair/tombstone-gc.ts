@@ -1,31 +1,43 @@
 /**
  * Tombstone garbage collection. A tombstone of any age is needed until every replica has stored it,
  * or repair would resurrect the deleted value. After the grace period, the key's primary replica
- * runs two phases. It sends the tombstone until all replicas acknowledge it, and waits one retry
- * interval for older copies in flight to arrive. It then tells the other replicas to purge the
- * tombstone. The primary purges its own last, so it can restart GC after a crash.
+ * runs two phases. It sends the tombstone until all replicas have acknowledged it under one ring
+ * epoch, and then tells them to purge it. It purges its own last, so it can restart GC after a crash.
+ *
+ * Phase 1 has two passes. During the first, a replica can acknowledge, lose its disk, and copy the
+ * value from one that has not acknowledged yet. During the second, no such source is left.
  */
 
 import type { Address } from '../base/address';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
-import { bytesOfEntry, type RecordExchange } from './record-exchange';
-import { coversTombstone, isSameVersion, type StoredRecord, tombstone } from '../data/record';
+import type { StoredRecord } from '../data/record';
 import type { Replica } from '../replica/replica';
-import type { KeyVersion, TombstoneMessage } from '../messages/store-messages';
+import type { KeyVersion, PurgeScope } from '../messages/store-messages';
+import { type PurgeParticipant, WINDOW_KEYS } from './purge-participant';
+
+interface TombstoneGcOptions {
+  readonly offerRetryTicks: number;
+  readonly operationTimeoutTicks: number;
+  readonly atomic?: boolean;
+}
 
 export interface TombstoneGcView {
   /** The key's current and pending replicas, with the primary first. */
   replicasOf(key: string): readonly Address[];
   /** Whether a tombstone must outlast its grace period, because an upgrade is in progress. */
   mustKeep(key: string): boolean;
+  /** Whether a node runs a release before 0.6, which acknowledges with `held`. */
+  lacksScope(node: Address): boolean;
   /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
 }
 
+const PASSES = ['store', 'confirm'] as const;
+
 /** A tombstone's current GC phase, and the replicas that have not acknowledged it. */
 interface GcPhase {
-  readonly kind: 'tombstones' | 'forget';
+  readonly kind: (typeof PASSES)[number] | 'forget';
   readonly left: Set<Address>;
 }
 
@@ -36,21 +48,12 @@ const KEYS_PER_BATCH = 1000;
  */
 const BATCH_TICKS = 100;
 
-/**
- * With a table, the number of tombstones in GC above which further ones wait on disk. It includes
- * those whose removal is in flight, which pile up if the disk is slow or full.
- */
-const WINDOW_KEYS = 10_000;
-
 export class TombstoneGc {
   /** The keys of all local tombstones, unless a table counts them. */
   private readonly all = new Set<string>();
   /** The keys of the tombstones whose grace period has ended. */
   private readonly eligible = new Set<string>();
-  /**
-   * The keys of tombstones whose grace period has just ended. They are collected here and sent to
-   * the other replicas in one batch.
-   */
+  /** The keys that must not wait for the next retry. They are sent in one batch. */
   private readonly unsent = new Set<string>();
   /**
    * The current GC phase of each tombstone that this node is collecting as the key's primary
@@ -58,8 +61,8 @@ export class TombstoneGc {
    */
   private readonly steps = new Map<string, GcPhase>();
   /**
-   * Tombstones that all replicas have stored and that are waiting to be purged. Maps each key to
-   * the monotonic time at which the wait began, oldest first.
+   * Tombstones that all replicas have stored and that are waiting for the second pass. Maps each
+   * key to the monotonic time at which the wait began, oldest first.
    */
   private readonly replicatedAt = new Map<string, number>();
   /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
@@ -71,15 +74,11 @@ export class TombstoneGc {
    */
   private progress = 0;
 
-  /**
-   * @param retryTicks the delay before unacknowledged messages are resent; should exceed the time
-   * that a replica needs to respond
-   */
   constructor(
     private readonly host: Host,
-    private readonly retryTicks: number,
+    private readonly options: TombstoneGcOptions,
     private readonly replica: Replica,
-    private readonly exchange: RecordExchange,
+    private readonly local: PurgeParticipant,
     private readonly view: TombstoneGcView,
   ) {}
 
@@ -87,9 +86,8 @@ export class TombstoneGc {
   onGraceEnded(key: string): void {
     if (this.eligible.has(key) || this.canWaitOnDisk(key)) return;
     this.eligible.add(key);
-    this.startPhase(key, 'tombstones');
-    if (this.unsent.size === 0) this.host.setTimer(0, this.sendDue);
-    this.unsent.add(key);
+    this.startPhase(key, 'store');
+    this.sendSoon(key);
   }
 
   /** The number of local tombstones. */
@@ -121,69 +119,59 @@ export class TombstoneGc {
     for (const key of this.eligible) {
       this.cancelPhase(key);
       if (this.canWaitOnDisk(key)) this.eligible.delete(key);
-      else this.startPhase(key, 'tombstones');
+      else this.startPhase(key, 'store');
     }
     this.sendBatches();
   }
 
-  /** Phase 1: stores and acknowledges the tombstones that a primary has sent. */
-  onTombstones(from: Address, entries: readonly KeyVersion[]): void {
-    const held: KeyVersion[] = [];
-    for (const { key, version } of entries) {
-      const stored = this.replica.get(key);
-      // Acknowledge at once if the tombstone or a newer record is already stored. Otherwise store
-      // the tombstone; it is acknowledged when the write completes.
-      if (stored !== undefined && coversTombstone(stored, version)) {
-        held.push({ key, version: stored.version });
-      } else this.replica.onCopy(from, key, tombstone(version));
-    }
-    this.exchange.sendHeld(from, held);
-  }
-
-  /** Phase 2: purges tombstones that all replicas have stored. */
-  onForget(from: Address, entries: readonly KeyVersion[]): void {
-    // The primary repeats a request that is not acknowledged.
-    if (this.replica.table !== undefined && this.replica.removalCount >= WINDOW_KEYS) return;
-    for (const { key, version } of entries) {
-      const stored = this.replica.get(key);
-      const isSameTombstone = stored?.deleted === true && isSameVersion(stored.version, version);
-      if (isSameTombstone) this.replica.purge(key);
-    }
-    this.send(from, 'forgotten', entries);
-  }
-
-  /** Handles a replica's acknowledgment that it has stored tombstones (phase 1). */
-  onHeld(from: Address, entries: readonly KeyVersion[]): void {
-    for (const { key, version } of entries) {
-      if (!this.steps.has(key)) continue;
-      const { version: localVersion } = this.replica.get(key)!;
-      if (this.replica.conflicts.allowsPurge(version, localVersion))
-        this.onAcknowledged(from, key, 'tombstones');
+  /**
+   * Handles a replica's acknowledgment that it has stored tombstones (phase 1).
+   * @param scope undefined for `held`, which may also refer to a value that has not expired there
+   */
+  onHeld(from: Address, entries: readonly KeyVersion[], scope?: PurgeScope): void {
+    if (scope?.epoch === this.local.view.epoch())
+      this.onAcknowledged(from, entries, [PASSES[scope.pass]!]);
+    else if (this.view.lacksScope(from)) this.onAcknowledged(from, entries, PASSES);
+    const keys = this.outstanding.get(from);
+    for (const entry of entries) {
+      if (scope !== undefined || keys?.has(entry.key) !== true) continue;
+      // The replica has just stored the tombstone, and will acknowledge a new request. If it has a
+      // newer record instead, this node may lack the memory for it, so other keys must go first.
+      if (this.local.holds(entry)) this.sendSoon(entry.key);
+      else if (keys.delete(entry.key)) keys.add(entry.key);
     }
   }
 
   onForgotten(from: Address, entries: readonly KeyVersion[]): void {
-    for (const { key } of entries) this.onAcknowledged(from, key, 'forget');
+    this.onAcknowledged(from, entries, ['forget']);
   }
 
-  /** Timer that sends the other replicas the tombstones whose grace period has just ended. */
   private readonly sendDue = new Timer('tellOfTombstones', () => {
-    this.sendBatches((keys) => [...this.unsent].filter((key) => keys.has(key)));
+    const unsent = [...this.unsent];
     this.unsent.clear();
+    this.sendBatches((keys) => unsent.filter((key) => keys.has(key)));
   });
 
   private readonly batchDue = new Timer('forget', () => {
     this.timer = undefined;
-    const due = this.host.monotonicNow() - this.retryTicks;
+    // Copies of the value may be in flight. Without promises, a read may also still repair with it.
+    const { offerRetryTicks, operationTimeoutTicks, atomic = false } = this.options;
+    const due =
+      this.host.monotonicNow() - Math.max(offerRetryTicks, atomic ? 0 : operationTimeoutTicks);
     let left = KEYS_PER_BATCH;
     for (const [key, at] of this.replicatedAt) {
       if (at > due || left-- === 0 || this.view.mustKeep(key)) break;
       this.progress++;
       this.replicatedAt.delete(key);
-      this.startPhase(key, 'forget');
+      this.startPhase(key, 'confirm');
     }
     this.sendBatches();
   });
+
+  private sendSoon(key: string): void {
+    if (this.unsent.size === 0) this.host.setTimer(0, this.sendDue);
+    this.unsent.add(key);
+  }
 
   /** Whether another node collects this tombstone, and a table lists it again if that changes. */
   private canWaitOnDisk(key: string): boolean {
@@ -192,11 +180,13 @@ export class TombstoneGc {
 
   /** Starts a phase of tombstone GC for a key, if this node is its primary replica. */
   private startPhase(key: string, kind: GcPhase['kind']): void {
-    const [first, ...others] = this.view.replicasOf(key);
-    if (first !== this.host.self) return;
-    this.steps.set(key, { kind, left: new Set(others) });
-    for (const node of others) this.outstanding.set(node, this.keysOf(node).add(key));
-    if (others.length === 0) this.finishPhase(key, kind);
+    const replicas = this.view.replicasOf(key);
+    if (replicas[0] !== this.host.self) return;
+    // In phase 1, the primary must meet the same conditions as the other replicas.
+    const awaited = kind === 'forget' ? replicas.slice(1) : replicas;
+    this.steps.set(key, { kind, left: new Set(awaited) });
+    for (const node of awaited) this.outstanding.set(node, this.keysOf(node).add(key));
+    if (awaited.length === 0) this.finishPhase(key, kind);
   }
 
   private cancelPhase(key: string): void {
@@ -205,19 +195,30 @@ export class TombstoneGc {
     this.replicatedAt.delete(key);
   }
 
-  private onAcknowledged(node: Address, key: string, kind: GcPhase['kind']): void {
-    const step = this.steps.get(key);
-    if (step?.kind !== kind || !step.left.delete(node)) return;
-    this.progress++;
-    this.keysOf(node).delete(key);
-    if (step.left.size === 0) this.finishPhase(key, kind);
+  private onAcknowledged(
+    node: Address,
+    entries: readonly KeyVersion[],
+    kinds: readonly GcPhase['kind'][],
+  ): void {
+    for (const entry of entries) {
+      const step = this.steps.get(entry.key);
+      if (step === undefined || !kinds.includes(step.kind) || !this.local.holds(entry)) continue;
+      if (!step.left.delete(node)) continue;
+      this.progress++;
+      this.keysOf(node).delete(entry.key);
+      if (step.left.size === 0) this.finishPhase(entry.key, step.kind);
+    }
   }
 
   private finishPhase(key: string, kind: GcPhase['kind']): void {
     this.steps.delete(key);
-    // If a write in flight prevents the local purge, the purge phase is repeated later.
+    // If a write in flight prevents the local purge, the second pass is repeated later.
     if (kind === 'forget' && this.replica.purge(key)) return;
-    this.replicatedAt.set(key, this.host.monotonicNow());
+    if (kind !== 'confirm') this.replicatedAt.set(key, this.host.monotonicNow());
+    else {
+      this.startPhase(key, 'forget');
+      this.sendSoon(key);
+    }
   }
 
   private keysOf(node: Address): Set<string> {
@@ -231,30 +232,28 @@ export class TombstoneGc {
   private sendBatches(chosen = (keys: ReadonlySet<string>): Iterable<string> => keys): void {
     for (const [node, keys] of this.outstanding) {
       if (keys.size === 0) this.outstanding.delete(node);
-      else if (this.view.isUp(node)) this.sendBatch(node, chosen(keys));
+      else if (node === this.host.self || this.view.isUp(node)) this.sendBatch(node, chosen(keys));
     }
     if (this.timer !== undefined || (this.outstanding.size === 0 && this.replicatedAt.size === 0))
       return;
     const pause = this.progress >= KEYS_PER_BATCH ? BATCH_TICKS : Infinity;
-    this.timer = this.host.setTimer(Math.min(pause, this.retryTicks), this.batchDue);
+    this.timer = this.host.setTimer(Math.min(pause, this.options.offerRetryTicks), this.batchDue);
     this.progress = 0;
   }
 
   private sendBatch(node: Address, keys: Iterable<string>): void {
-    const entries: Record<GcPhase['kind'], KeyVersion[]> = { tombstones: [], forget: [] };
+    const entries: Record<GcPhase['kind'], KeyVersion[]> = { store: [], confirm: [], forget: [] };
     let left = KEYS_PER_BATCH;
     for (const key of keys) {
       if (left-- === 0) break;
       entries[this.steps.get(key)!.kind].push({ key, version: this.replica.get(key)!.version });
     }
-    this.send(node, 'tombstones', entries.tombstones);
-    this.send(node, 'forget', entries.forget);
-  }
-
-  private send(to: Address, kind: TombstoneMessage['kind'], entries: readonly KeyVersion[]): void {
-    for (const part of this.exchange.splitIntoMessages(entries, bytesOfEntry)) {
-      const message: TombstoneMessage = { kind, entries: part };
-      this.host.send(to, message);
+    for (const [pass, kind] of PASSES.entries()) {
+      const scope = this.view.lacksScope(node)
+        ? undefined
+        : { epoch: this.local.view.epoch(), pass };
+      this.local.send(node, { kind: 'tombstones', entries: entries[kind], scope });
     }
+    this.local.send(node, { kind: 'forget', entries: entries.forget });
   }
 }

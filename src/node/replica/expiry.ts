@@ -28,7 +28,7 @@ export interface ExpiryListener {
   backlog(): number;
   /** Called when a value's TTL has elapsed. */
   expire(key: string, record: StoredRecord): void;
-  /** Called when the grace period of a tombstone or expired value has ended. */
+  /** Called when the grace period of a tombstone has ended. */
   graceEnded(key: string): void;
 }
 
@@ -108,12 +108,6 @@ export class ExpiryScheduler {
     this.sweepLater();
   }
 
-  /** Whether a record is a tombstone or an expired value whose grace period has ended. */
-  isPurgeable(record: StoredRecord): boolean {
-    const isGone = record.deleted || isExpired(record, this.clock.now());
-    return isGone && this.isOlderThanGrace(record.version);
-  }
-
   /** Whether a version is so old that a tombstone superseding it may already have been purged. */
   isOlderThanGrace(version: Version): boolean {
     return isPastGrace(version, this.options, this.clock.now());
@@ -154,10 +148,9 @@ export class ExpiryScheduler {
     this.onRemoved(key);
     const record = this.listener.get(key);
     if (record === undefined) return;
-    // An atomic store always replaces an expired value with a tombstone. Once the other replicas
-    // have purged theirs, a node with a slower clock could otherwise read the value again.
-    const needsTombstone = !record.deleted && this.options.atomic === true;
-    if (!needsTombstone && this.isPurgeable(record)) this.listener.graceEnded(key);
+    // An expired value always becomes a tombstone first. Once the other replicas have purged theirs,
+    // a node with a slower clock could otherwise read the value again.
+    if (record.deleted && this.isOlderThanGrace(record.version)) this.listener.graceEnded(key);
     else if (!record.deleted && isExpired(record, this.clock.now())) {
       this.listener.expire(key, record);
     } else this.onStored(key, record);

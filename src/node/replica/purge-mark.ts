@@ -12,6 +12,7 @@ import {
   type Version,
   versionAt,
 } from '../data/record';
+import type { KeyVersion } from '../messages/store-messages';
 import type { SystemRecords } from '../storage/system-records';
 import { LONG_GRACE_TICKS } from './default-grace';
 
@@ -19,8 +20,8 @@ const NAME = `${INTERNAL_KEY_PREFIX}purged`;
 
 export class PurgeMark {
   version = NO_VERSION;
-  /** False if the last write of the mark failed. */
-  private isStored = true;
+  /** The timestamp of the mark on disk. */
+  private stored = 0;
 
   constructor(
     private readonly systemRecords: SystemRecords,
@@ -37,31 +38,35 @@ export class PurgeMark {
     return this.version !== NO_VERSION && covers(this.version, version) && lead <= LONG_GRACE_TICKS;
   }
 
-  /** Called before a tombstone's removal is submitted, so that storage has the mark first. */
-  onPurging(purged: Version): void {
-    if (covers(this.version, purged) && this.isStored) return;
+  /** Calls `then` once storage has a mark above these versions, and never if the disk is full. */
+  raiseAbove(entries: readonly KeyVersion[], then: () => void): void {
+    const least = entries.reduce((most, { version }) => Math.max(most, version.timestamp + 1), 0);
     // Advancing by half of the grace period makes writes rare, and keeps the mark in the past.
-    this.raise(purged.timestamp + 1 + Math.floor(this.graceTicks / 2));
+    const lead = least > this.version.timestamp ? Math.floor(this.graceTicks / 2) : 0;
+    this.raise(least + lead, then);
   }
 
-  /** Stores a mark of at least this timestamp. */
-  raise(least: number): void {
-    if (least <= this.version.timestamp && this.isStored) return;
+  /** Like `raiseAbove`, for a mark of at least this timestamp. */
+  raise(least: number, then: () => void): void {
+    if (least <= this.stored) {
+      then();
+      return;
+    }
     const timestamp = Math.max(this.version.timestamp, least);
+    const record = { version: NO_VERSION, deleted: false, value: String(timestamp) };
     this.version = versionAt({ timestamp }, 0, 0);
-    this.isStored = true;
-    this.systemRecords.put(
-      NAME,
-      { version: NO_VERSION, deleted: false, value: String(timestamp) },
-      (ok) => {
-        this.isStored &&= ok;
-      },
-    );
+    this.systemRecords.put(NAME, record, (ok) => {
+      if (!ok) return;
+      this.stored = timestamp;
+      then();
+    });
   }
 
   /** Loads the mark during recovery. Returns false for any other record. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
-    if (name === NAME) this.version = versionAt({ timestamp: Number(value) }, 0, 0);
-    return name === NAME;
+    if (name !== NAME) return false;
+    this.stored = Number(value);
+    this.version = versionAt({ timestamp: this.stored }, 0, 0);
+    return true;
   }
 }

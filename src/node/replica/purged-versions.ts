@@ -13,7 +13,7 @@ import { covers, type Version } from '../data/record';
 const KEYS_PER_GENERATION = 16_384;
 
 export class PurgedVersions {
-  /** The number of maps that have been filled. */
+  /** Increases whenever this replica may lose track of purges. */
   generation = 0;
   private latest = new Map<string, Version>();
   private earlier: ReadonlyMap<string, Version> = new Map();
@@ -27,6 +27,11 @@ export class PurgedVersions {
     this.earlier = this.latest;
     this.latest = new Map();
     this.generation++;
+  }
+
+  /** Called when this node may gain keys, whose earlier purges it has not seen. */
+  onMovement(): void {
+    this.generation += 2;
   }
 
   /** Whether every key that has been purged since the start of a generation is still remembered. */

@@ -135,7 +135,7 @@ export interface ReplicaListener {
   writeEnded(): void;
   /** Recovery from storage has finished. */
   recovered(): void;
-  /** The grace period of the key's tombstone or expired value has ended. */
+  /** The grace period of the key's tombstone has ended. */
   graceEnded(key: string): void;
   /** Whether this replica has promised a round of consensus to reject the key's stored version. */
   isPromised?(key: string): boolean;
@@ -143,8 +143,6 @@ export interface ReplicaListener {
   isHidden?(version: Version): boolean;
   /** A record is being submitted to storage, in place of one with the version `before`. */
   writing?(key: string, before: Version, version: Version, isAccept: boolean): void;
-  /** A tombstone is about to be removed from storage. */
-  purging?(version: Version): void;
   /** See `PurgeMark.covers`. */
   isBelowPurgeMark?(version: Version): boolean;
   /** Returns the version of a promise or record that forbids a write, if there is one. */
@@ -470,7 +468,7 @@ export class Replica {
   private hasRoomForCopy(key: string, record: StoredRecord): boolean {
     // Accept a tombstone past its grace period even when memory is full, because no replica can
     // purge it and free memory until all have stored it.
-    const isBeingPurged = record.deleted && this.expiryScheduler.isPurgeable(record);
+    const isBeingPurged = record.deleted && this.expiryScheduler.isOlderThanGrace(record.version);
     return isBeingPurged || this.memory.admitsCopy(this.growth(key, record));
   }
 
@@ -616,6 +614,8 @@ export class Replica {
 
   private store(key: string, record: StoredRecord): void {
     this.setRecord(key, record);
+    if (record.deleted && this.options.graceTicks !== undefined)
+      recordEvent(this.host, { kind: 'tombstoned', key, version: record.version });
     if (this.removing.has(key)) return;
     this.deadlines.onStored(key, record);
     this.listener.changed(key, record);
@@ -641,7 +641,6 @@ export class Replica {
   private remove(removal: Removal): boolean {
     const { key } = removal;
     if (this.accepted.has(key)) return false;
-    if (removal.purged !== undefined) this.listener.purging?.(removal.purged);
     this.removing.set(key, removal);
     this.removals.set(this.storage.remove(key), removal);
     this.deadlines.onRemoved(key);

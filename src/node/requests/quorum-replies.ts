@@ -19,8 +19,8 @@ export function mergeFound(
 }
 
 /**
- * Returns the nodes whose reply contained no record, or one older than `record`. Excludes nodes
- * that have no record because they purged a tombstone at least as new as `record`.
+ * Returns the nodes whose reply contained no record, or one older than `record`. A node that
+ * has purged a tombstone agrees with that tombstone and older ones, but never with a value.
  */
 export function findStaleNodes(
   conflicts: ConflictResolution,
@@ -31,7 +31,7 @@ export function findStaleNodes(
     if (reason === 'wrong epoch' || reason === 'overloaded') return false;
     if (found[0] !== undefined) return conflicts.adds(record, found[0]);
     const forgotten = replaced?.[0];
-    return forgotten === undefined || !covers(forgotten.version, record.version);
+    return forgotten === undefined || !record.deleted || !covers(forgotten.version, record.version);
   });
   return stale.map(({ from }) => from);
 }

@@ -1,6 +1,6 @@
 /** Events that storage records in a run's history. */
 
-import { counter, oneOf, optional, text } from '../base/fields';
+import { counter, flag, oneOf, optional, text } from '../base/fields';
 import type { DiskOperation } from '../host/host';
 import { Catalog } from '../base/message';
 import { keyField, type Version, versionField } from '../data/record';
@@ -13,7 +13,12 @@ export type StorageEvent =
    */
   | { readonly kind: 'recovered'; readonly records: number }
   /** Recovery found this version of a key on disk. */
-  | { readonly kind: 'recalled'; readonly key: string; readonly version: Version }
+  | {
+      readonly kind: 'recalled';
+      readonly key: string;
+      readonly version: Version;
+      readonly deleted?: boolean | undefined;
+    }
   /** A key's removal was submitted to the WAL, so the key may be absent after a restart. */
   | { readonly kind: 'removing'; readonly key: string }
   /** Recovery truncated `bytes` bytes of an incomplete write at this offset of the WAL. */
@@ -75,7 +80,10 @@ const failedOperation = { operation: oneOf(...OPERATIONS), file: text(100) };
 
 export const storageEvents = Catalog.of<StorageEvent>({
   recovered: { number: 96, fields: { records: counter } },
-  recalled: { number: 97, fields: { key: keyField, version: versionField } },
+  recalled: {
+    number: 97,
+    fields: { key: keyField, version: versionField, deleted: optional(flag) },
+  },
   tornTail: { number: 98, fields: { offset: counter, bytes: counter } },
   storageDamaged: { number: 99, fields: { file: oneOf<LogFile>(...FILES), offset: counter } },
   snapshotBegun: { number: 100, fields: { records: counter } },

@@ -211,9 +211,9 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
       const next = this.unloaded!.next();
       if (next.done === true) break;
       const [key, record] = next.value;
-      const { version } = record;
+      const { version, deleted } = record;
       if (!key.startsWith(INTERNAL_KEY_PREFIX))
-        recordEvent(this.host, { kind: 'recalled', key, version });
+        recordEvent(this.host, { kind: 'recalled', key, version, deleted: deleted || undefined });
       part.push(next.value);
     }
     this.listener.loaded(part);

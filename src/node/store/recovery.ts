@@ -36,6 +36,8 @@ export class Recovery {
   private isLost = false;
   /** Whether the rebuild has finished streaming data. */
   private isRebuilt = false;
+  /** Whether operations that this node served before it lost its storage may be in progress. */
+  private isWaiting = false;
 
   constructor(
     private readonly host: Host,
@@ -63,6 +65,11 @@ export class Recovery {
     return !this.parts.replica.recovering && (!this.isRebuilding || this.identity.isLossRecorded);
   }
 
+  /** Whether a ring version or a promise that this node has lost with its disk may still matter. */
+  get mayHaveForgotten(): boolean {
+    return this.isWaiting || this.dependencies.hasVotes?.() === false;
+  }
+
   /** Whether the replica has all of its data for a key, so that it may answer requests for it. */
   isIntact(key: string): boolean {
     const { replica, index } = this.parts;
@@ -83,6 +90,7 @@ export class Recovery {
 
   /** Starts the rebuild after a loss of storage. */
   private readonly rebuildDue = new Timer('rebuild', () => {
+    this.isWaiting = false;
     this.rebuild.begin(this.dependencies.ring());
   });
 
@@ -131,6 +139,7 @@ export class Recovery {
   private beginRebuild(): void {
     const version = this.dependencies.ring();
     this.isLost = true;
+    this.isWaiting = true;
     this.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
     this.host.setTimer(2 * this.options.operationTimeoutTicks, this.rebuildDue);
     // This node may know only the initial ring, so ask the other owners for a newer version.

@@ -6,10 +6,11 @@
 import type { Address } from '../base/address';
 import type { Host } from '../host/host';
 import { RangeDigests } from '../index/range-digests';
-import type { KeyList } from '../messages/store-messages';
+import type { KeyList, KeyVersion } from '../messages/store-messages';
 import { AntiEntropy } from '../repair/anti-entropy';
 import { HintedHandoff } from '../repair/hinted-handoff';
 import { Offers } from '../repair/offers';
+import { PurgeParticipant } from '../repair/purge-participant';
 import { RecordExchange } from '../repair/record-exchange';
 import { Stabilizer } from '../repair/stabilizer';
 import { TombstoneGc } from '../repair/tombstone-gc';
@@ -46,6 +47,7 @@ export class Repairs {
   readonly offers: Offers;
   readonly stabilizer: Stabilizer;
   readonly tombstones: TombstoneGc;
+  readonly purges: PurgeParticipant;
   readonly digests: RangeDigests | undefined;
   readonly antiEntropy: AntiEntropy | undefined;
   readonly hints: HintedHandoff | undefined;
@@ -59,7 +61,7 @@ export class Repairs {
   private readonly syncsOnReturn: boolean;
 
   constructor(
-    host: Host,
+    private readonly host: Host,
     options: StoreOptions,
     dependencies: StoreDependencies,
     private readonly store: RepairedStore,
@@ -69,14 +71,14 @@ export class Repairs {
     const { policy, streamFrom = 'any' } = dependencies.rules ?? {};
     const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
     const ring = () => dependencies.ring();
-    const lacksPurgeGuard = (node: Address) => dependencies.lacksPurgeGuard?.(node) ?? false;
+    const lacksPurgeGuard = (node: Address) => dependencies.lacks?.(node, 'purgeGuard') ?? false;
     const exchange = new RecordExchange(
       host,
       options,
       replica,
       () => store.isAtomic,
       lacksPurgeGuard,
-      () => store.recovery.isRebuilding || this.streams.isReceiving,
+      this.isSettled.bind(this),
     );
     this.exchange = exchange;
     const listed = { replica, index, exchange };
@@ -93,7 +95,15 @@ export class Repairs {
       },
     );
     const hasShortDefault = hasShortDefaultGrace(options);
-    this.tombstones = new TombstoneGc(host, offerRetryTicks, replica, exchange, {
+    this.purges = new PurgeParticipant(host, replica, exchange, {
+      epoch: () => (policy === 'operator' ? ring().epoch : 0),
+      compareWith: (node) => dependencies.onRingMismatch?.(node),
+      purgeMark: () => (store.isAtomic ? store.purgeMark : undefined),
+      isQuiet: (key) =>
+        !store.recovery.mayHaveForgotten && store.promises?.openOf(key) === undefined,
+    });
+    this.tombstones = new TombstoneGc(host, options, replica, this.purges, {
+      lacksScope: (node) => dependencies.lacks?.(node, 'purgeScope') ?? false,
       replicasOf: (key) => guard.replicasOf(key),
       // The default of an older release is longer, and its replicas accept writes of that age.
       mustKeep: (key) =>
@@ -151,6 +161,25 @@ export class Repairs {
   onDown(node: Address): void {
     this.streaming.onDown(node);
     this.hints?.onDown(node);
+  }
+
+  /**
+   * Whether this node is a current replica with all of a key's data, and so knows of all its purges.
+   * Any other node takes values only from streams, whose sources prove that they share its ring.
+   */
+  isSettled(key: string): boolean {
+    const { guard, recovery } = this.store;
+    return (
+      !guard.isStreamed || (recovery.isIntact(key) && guard.isCurrentReplica(this.host.self, key))
+    );
+  }
+
+  onOffer(from: Address, entries: readonly KeyVersion[]): void {
+    const owned = this.store.guard.filterOwnedBy(entries, from);
+    this.stabilizer.onOffer(
+      from,
+      owned.filter(({ key }) => this.isSettled(key)),
+    );
   }
 
   onSyncKeys(from: Address, lists: readonly KeyList[]): void {

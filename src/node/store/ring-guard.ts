@@ -52,13 +52,14 @@ export class RingGuard {
    */
   filterOwnedBy(entries: readonly KeyVersion[], from: Address): readonly KeyVersion[] {
     if (!this.isStreamed) return entries;
-    const ring = this.dependencies.ring();
-    const { replicas } = this;
-    const isReplicaOf = (key: string) =>
-      ring.preferenceList(key, replicas).some(({ address }) => address === from);
-    const owned = entries.filter(({ key }) => isReplicaOf(key));
+    const owned = entries.filter(({ key }) => this.isCurrentReplica(from, key));
     if (owned.length < entries.length) this.dependencies.onRingMismatch?.(from);
     return owned;
+  }
+
+  isCurrentReplica(node: Address, key: string): boolean {
+    const owners = this.dependencies.ring().preferenceList(key, this.replicas);
+    return owners.some(({ address }) => address === node);
   }
 
   /** The current and pending replicas of a key, with the primary first. */

@@ -30,10 +30,12 @@ export interface StoreDependencies {
   /** See `RequestContext.hasOldPeer`; false by default. */
   readonly hasOldPeer?: (() => boolean) | undefined;
   /**
-   * Whether a node is known to run a release before 0.5, which accepts any copy of a purged key and
-   * cannot decode a `generation`. False by default.
+   * Whether a node is known to run a release without a capability; false by default. Without
+   * `purgeGuard` (0.5), it accepts any copy of a purged key and cannot decode a `generation`. Without
+   * `purgeScope` (0.6), it cannot decode a `PurgeScope`.
    */
-  readonly lacksPurgeGuard?: ((node: Address) => boolean) | undefined;
+  readonly lacks?:
+    ((node: Address, capability: 'purgeGuard' | 'purgeScope') => boolean) | undefined;
   /** Whether all nodes are known to support atomic operations; true by default. */
   readonly isAtomicEnabled?: (() => boolean) | undefined;
   /** The clock for timestamps and expiry. Default: the host's wall clock. */

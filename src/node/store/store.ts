@@ -100,6 +100,7 @@ export class Store {
   readonly repairs: Repairs;
   readonly recovery: Recovery;
   private readonly dots: DotIssuer | undefined;
+  private ringName = '';
 
   constructor(
     private readonly host: Host,
@@ -154,6 +155,9 @@ export class Store {
 
   onRing(version: RingVersion): void {
     const { repairs, recovery } = this;
+    if (version.next !== undefined && version.name !== this.ringName)
+      this.replica.purged.onMovement();
+    this.ringName = version.name;
     repairs.stabilizer.onRing(version);
     repairs.streaming.onRing(version);
     recovery.rebuild.onRing(version);
@@ -194,14 +198,16 @@ export class Store {
 
   onCopy(from: Address, copy: Copy): void {
     const { key, record } = copy;
+    const offer = [{ key, version: record.version }];
     this.clock.observe(record.version);
     if (!this.recovery.acceptsCopies) return;
     if (!this.repairs.exchange.mayResurrect(from, copy)) this.replica.onCopy(from, key, record);
+    // Let the sender discard a hint for a former replica. A pending one streams the key.
+    else if (!this.guard.isCurrentReplica(this.host.self, key))
+      this.repairs.exchange.sendHeld(from, offer);
     // Ask for the sender's current record. An older release's answer would look like its next hint.
-    else if (this.dependencies.lacksPurgeGuard?.(from) !== true) {
-      const offer = this.guard.filterOwnedBy([{ key, version: record.version }], from);
-      this.repairs.stabilizer.onOffer(from, offer);
-    }
+    else if (this.dependencies.lacks?.(from, 'purgeGuard') !== true)
+      this.repairs.onOffer(from, offer);
   }
 
   status(): Omit<StoreStatus, 'operations'> {
@@ -320,9 +326,6 @@ export class Store {
       isHidden: (version) => this.observer?.isHidden(version) === true,
       writing: (key, before, version, isAccept) =>
         this.observer?.onWrite(key, before, version, isAccept),
-      purging: (version) => {
-        if (this.isAtomic) this.purgeMark.onPurging(version);
-      },
       isBelowPurgeMark: (version) => this.purgeMark.covers(version),
       conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),
       dropped: (record) => this.dots?.onDropped(record),

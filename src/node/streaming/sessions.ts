@@ -53,6 +53,8 @@ export interface StreamSession {
   readonly onDone: (isSourceIntact: boolean) => void;
   /** Called when the session has made no progress for `STALL_PERIODS` retry periods. */
   readonly onStalled?: (() => void) | undefined;
+  /** Called when the source answers under the session's ring. Returns whether to use the answer. */
+  readonly onAnswer?: (() => boolean) | undefined;
   /** The token ranges that the source has not listed yet, sorted and disjoint. */
   remaining: readonly TokenRange[];
   /**
@@ -103,7 +105,10 @@ export interface StreamsView {
   purgeMarkFor?(peer: Address): PurgeMark | undefined;
 }
 
-type SessionOptions = Pick<StreamSession, 'source' | 'epoch' | 'partial' | 'onDone' | 'onStalled'>;
+type SessionOptions = Pick<
+  StreamSession,
+  'source' | 'epoch' | 'partial' | 'onDone' | 'onStalled' | 'onAnswer'
+>;
 
 export const STALL_PERIODS = 3;
 
@@ -150,10 +155,6 @@ export class StreamSessions {
     this.opened = (host.boot % STREAMS_PER_BOOT) * STREAMS_PER_BOOT;
   }
 
-  get isReceiving(): boolean {
-    return this.open.size > 0;
-  }
-
   /** Starts streaming ranges of ring positions from a source. */
   begin(asked: SessionOptions, ranges: readonly TokenRange[]): StreamSession {
     const stream: StreamSession = {
@@ -169,6 +170,11 @@ export class StreamSessions {
     this.open.set(++this.opened, stream);
     this.requestRanges(this.opened, stream);
     return stream;
+  }
+
+  requestAgain(streams: readonly StreamSession[]): void {
+    for (const [number, stream] of this.open)
+      if (streams.includes(stream)) this.requestRanges(number, stream);
   }
 
   /** Cancels sessions without calling their `onDone`. */
@@ -221,7 +227,8 @@ export class StreamSessions {
   }
 
   /** Handles a source's key lists, and requests the records that are missing or stale locally. */
-  onKeys(from: Address, { epoch, stream: number, whole, lists, purgeMark }: StreamKeys): void {
+  onKeys(from: Address, keys: StreamKeys): void {
+    const { epoch, stream: number, purgeMark = 0 } = keys;
     const stream = this.open.get(number);
     if (this.state.replica.recovering || stream?.source !== from) return;
     if (epoch > this.view.epoch()) {
@@ -230,9 +237,18 @@ export class StreamSessions {
       this.view.compareWith(from);
       return;
     }
+    if (stream.onAnswer?.() === false) return;
+    const take = this.takeKeys.bind(this, from, keys);
+    const mark = this.view.purgeMarkFor?.(from);
+    if (mark === undefined) take();
+    else mark.raise(purgeMark, take);
+  }
+
+  private takeKeys(from: Address, { stream: number, whole, lists }: StreamKeys): void {
+    const stream = this.open.get(number);
+    if (stream === undefined) return;
     stream.hasProgressed = true;
     stream.isSourceIntact &&= whole;
-    if (purgeMark !== undefined) this.view.purgeMarkFor?.(from)?.raise(purgeMark);
     for (const list of lists) {
       // The response to a repeated request must not cause a request of its own. Otherwise each
       // retry would make a slow source list every later page once more.

@@ -64,7 +64,18 @@ export function startStreamGroup(
     isDone = true;
     onDone();
   };
-  return sources.map((source) => {
-    return streams.begin({ source, epoch, partial, onDone: onSource, onStalled }, ranges);
+  // A rebuilding node may have lost the newest ring. Until enough sources have confirmed its ring,
+  // one of them may be a former replica that still has purged keys.
+  const heard = new Set<Address>();
+  const onAnswer = (from: Address) => {
+    if (!partial || heard.size >= needed) return true;
+    if (heard.add(from).size < needed) return false;
+    streams.requestAgain(sessions.filter(({ source }) => source !== from && heard.has(source)));
+    return true;
+  };
+  const sessions = sources.map((source): StreamSession => {
+    const handlers = { onDone: onSource, onStalled, onAnswer: () => onAnswer(source) };
+    return streams.begin({ source, epoch, partial, ...handlers }, ranges);
   });
+  return sessions;
 }

@@ -63,6 +63,7 @@ describe('store messages', () => {
         const fewer = [
           { ...message, options: undefined, replaced: undefined },
           { ...message, options: options && { ...options, seenLogical: undefined } },
+          message.kind === 'tombstones' ? { ...message, scope: undefined } : message,
           message.kind === 'copy' ? message : { ...message, record: undefined },
         ];
         expect(rest).toEqual(fewer.find((without) => cut === storeMessages.size(without)));

@@ -236,7 +236,9 @@ test('a ring change examines only the keys that move', () => {
 });
 
 test('a purged tombstone is no longer offered', () => {
-  const stores = new Stores('purged', { graceTicks: 20 }).start(1, 3).notifyRing();
+  const stores = new Stores('purged', { graceTicks: 20, operationTimeoutTicks: 5 })
+    .start(1, 3)
+    .notifyRing();
   stores.put(1, 'key 1', recordOf(5, true)).reload().run(50);
   expect(stores.holders('key 1').size).toBe(0);
   expect(stores.start(5).notifyRing().unacknowledged).toBe(0);

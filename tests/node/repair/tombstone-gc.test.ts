@@ -12,7 +12,12 @@ const RETRY = 5;
 const KEY = 'key 1';
 
 function stores(options: Partial<StoreOptions> = {}, seed?: string): Stores {
-  return new Stores(seed, { graceTicks: GRACE, offerRetryTicks: RETRY, ...options });
+  return new Stores(seed, {
+    graceTicks: GRACE,
+    offerRetryTicks: RETRY,
+    operationTimeoutTicks: RETRY,
+    ...options,
+  });
 }
 
 function holdersOf(world: Stores, key = KEY): (readonly [number, boolean])[] {
@@ -29,7 +34,7 @@ test('a tombstone that all replicas have is purged everywhere soon after its gra
   expect(world.run(100).sentSoFar).toBe(before);
 });
 
-test('each of many tombstones is replicated once and purged once', () => {
+test('each of many tombstones is sent once per pass and purged once', () => {
   const keys = Array.from({ length: 300 }, (_, i) => `key ${i}`);
   const world = stores().start(1, 3, 5).notifyRing().fill(keys, recordOf(1, true)).reload();
   world.run(GRACE + 4 * RETRY);
@@ -38,8 +43,8 @@ test('each of many tombstones is replicated once and purged once', () => {
     const sent = world.world.sentOf(kind).map(({ message }) => message as TombstoneMessage);
     return sent.reduce((sum, { entries }) => sum + entries.length, 0);
   };
-  // The primary sends each key to two other replicas.
-  expect([entriesOf('tombstones'), entriesOf('forget')]).toEqual([600, 600]);
+  // Both passes go to all three replicas, and `forget` to the other two.
+  expect([entriesOf('tombstones'), entriesOf('forget')]).toEqual([1800, 600]);
 });
 
 test('a tombstone is kept until a replica that missed it returns', () => {

@@ -72,12 +72,10 @@ test('the grace period of a tombstone starts at its timestamp, not at its arriva
   expect(runUntil(100)).toEqual(['60: k is over']);
 });
 
-test('the grace period of an expiring value also starts at its timestamp', () => {
+test('a value becomes a tombstone even if its grace period has ended', () => {
   const { put, runUntil } = setUp(50);
-  put('k', valueOf(10, 59));
-  put('l', valueOf(10, 90));
-  // k expires just before its grace period ends at 60. The grace period of l has already ended.
-  expect(runUntil(200)).toEqual(['59: k expires', '90: l is over']);
+  put('k', valueOf(10, 90));
+  expect(runUntil(200)).toEqual(['90: k expires']);
 });
 
 test('overwriting or removing a record cancels its expiry', () => {
@@ -102,19 +100,6 @@ test('setting the clock back delays expiry, but setting it forward does not adva
   forward.put('k', valueOf(1, 30));
   forward.host.wallAhead = 20;
   expect(forward.runUntil(200)).toEqual(['30: k expires']);
-});
-
-test.each([
-  ['a tombstone after its grace period', tombstoneOf(10), true],
-  ['a tombstone within its grace period', tombstoneOf(11), false],
-  ['an expired value after its grace period', valueOf(10, 20), true],
-  ['an expired value within its grace period', valueOf(11, 20), false],
-  ['a value that has not expired', valueOf(10, 61), false],
-])('isPurgeable() for %s', (_, record, isOver) => {
-  const { host, scheduler } = setUp(50);
-  host.now = 60;
-  expect(scheduler.isPurgeable(record)).toBe(isOver);
-  expect(setUp().scheduler.isPurgeable(record)).toBe(false);
 });
 
 test('mass expiry shares timers, runs in batches and waits for storage', () => {

@@ -88,7 +88,7 @@ test('a write that was delayed across a purge is rejected, although the clocks c
 test.each([false, true])('a restarted replica ignores an old hint (old release: %s)', (isOld) => {
   const { sim, record } = purgedEarly();
   sim.inject({ crash: { nodes: [1] }, restartAfter: 10 }).wait(4);
-  jest.spyOn(PeerTable.prototype, 'lacksPurgeGuard').mockReturnValue(isOld);
+  jest.spyOn(PeerTable.prototype, 'lacks').mockReturnValue(isOld);
   expect(deliver(sim, { kind: 'copy', key: 'k', record })).toBeUndefined();
 });
 
@@ -114,7 +114,7 @@ test('a requested copy is stored only while the replica remembers all purges sin
 test.each([false, true])(
   'a rebuild copies values below the purge mark (old release: %s)',
   (isOld) => {
-    jest.spyOn(PeerTable.prototype, 'lacksPurgeGuard').mockReturnValue(isOld);
+    jest.spyOn(PeerTable.prototype, 'lacks').mockReturnValue(isOld);
     const sim = start();
     sim.request(1, 'put', 'k', 'kept');
     step(sim, HOUR)
@@ -138,7 +138,7 @@ test.each([
 });
 
 test('a tombstone stays for four hours while a replica runs an older release', () => {
-  const isOld = jest.spyOn(PeerTable.prototype, 'lacksPurgeGuard').mockReturnValue(true);
+  const isOld = jest.spyOn(PeerTable.prototype, 'lacks').mockReturnValue(true);
   const sim = start();
   const remove = (key: string) => [sim.request(1, 'put', key, 'v'), sim.request(1, 'delete', key)];
   remove('first');

@@ -712,6 +712,8 @@ test('a value that outlives its grace period is purged as soon as it expires', (
   passUntil(19);
   expect(replica.get('k')).toEqual(expiring);
   passUntil(20);
+  expect(replica.get('k')?.deleted).toBe(true);
+  passUntil(20);
   expect(replica.get('k')).toBeUndefined();
 });
 

@@ -313,7 +313,10 @@ describe('read repair', () => {
 
 describe('a value with a TTL', () => {
   test('is readable until it expires, and its tombstone is purged after the grace period', () => {
-    const clients = new StoreClients({ nodes: 5, store: { graceTicks: 70 } });
+    const clients = new StoreClients({
+      nodes: 5,
+      store: { graceTicks: 70, operationTimeoutTicks: 5 },
+    });
     const { version } = clients.execute('put', 'k', 'v', { options: { ttlTicks: 30 } });
     expect(clients.execute('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
     clients.run(version.timestamp + 30 - clients.world.now);

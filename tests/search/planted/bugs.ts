@@ -35,10 +35,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'early tombstone ack',
     effect:
       'A replica acknowledges a tombstone before it is durable, and loses it in a power failure.',
-    file: 'repair/tombstone-gc.ts',
-    right: '      } else this.replica.onCopy(from, key, tombstone(version));',
-    wrong:
-      '      } else {\n        this.replica.onCopy(from, key, tombstone(version));\n        held.push({ key, version });\n      }',
+    file: 'repair/purge-participant.ts',
+    right: 'this.holds(entry) && view.isQuiet(entry.key)',
+    wrong: 'view.isQuiet(entry.key)',
   },
   {
     name: 'stale purge schedule',
@@ -51,7 +50,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'purge removes a value',
     effect: 'A late purge request removes a value that was written after the tombstone.',
-    file: 'repair/tombstone-gc.ts',
+    file: 'repair/purge-participant.ts',
     right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
     wrong: 'stored !== undefined && coversTombstone(stored, version);',
   },
@@ -79,7 +78,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'purge removes newer tombstone',
     effect: 'A late purge request removes a newer tombstone.',
-    file: 'repair/tombstone-gc.ts',
+    file: 'repair/purge-participant.ts',
     right: 'stored?.deleted === true && isSameVersion(stored.version, version);',
     wrong: 'stored?.deleted === true && coversTombstone(stored, version);',
   },
@@ -145,9 +144,9 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'early ack of repeat tombstone',
     effect: 'A replica acknowledges a repeated tombstone that it has not finished storing.',
-    file: 'repair/tombstone-gc.ts',
-    right: 'this.replica.get(key);\n      // Acknowledge',
-    wrong: "this.replica['latest'](key);\n      // Acknowledge",
+    file: 'repair/purge-participant.ts',
+    right: 'this.holds(entry) && view',
+    wrong: "(this.holds(entry) || replica['latest'](entry.key)?.deleted === true) && view",
   },
   {
     name: 'WAL size undercounted',

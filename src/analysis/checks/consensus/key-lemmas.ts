@@ -7,7 +7,7 @@ import type { Address } from '../../../node/base/address';
 import { covers, laterVersion, NO_VERSION, type Version } from '../../../node/data/record';
 import { isBallot } from '../../../node/requests/linearizable/ballot';
 
-export type Lemma = 'Base' | 'Read' | 'Order' | 'Adoption' | 'Once' | 'Witness';
+export type Lemma = 'Base' | 'Read' | 'Order' | 'Adoption' | 'Once' | 'Witness' | 'Purge';
 
 /** A command under its stamp, or a round under its ballot. Numbers are event IDs. */
 export interface Write {

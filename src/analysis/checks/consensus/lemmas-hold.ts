@@ -19,9 +19,10 @@ import type {
   AtomicMessage,
   KeyPromise,
 } from '../../../node/requests/linearizable/messages';
-import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { Violations } from '../violations';
 import { KeyLemmas, type Write } from './key-lemmas';
+import { PurgeLemma } from './purge-lemma';
 
 const CHECK = 'lemmasHold';
 /** The reasons with which a reply still reveals the key's record. */
@@ -50,6 +51,8 @@ export class LemmasHold implements EventSink {
     'started',
     'ringChanged',
   ] as const;
+  /** A listener of its own, whose violations count toward this check. */
+  readonly purge: PurgeLemma;
   private readonly replicaCount: number;
   private readonly violations = new Violations();
   private readonly keys = new Map<string, KeyLemmas>();
@@ -64,6 +67,15 @@ export class LemmasHold implements EventSink {
 
   constructor({ cluster }: Scenario) {
     this.replicaCount = Math.min(cluster.store?.replicas ?? 0, startingNodes(cluster).length);
+    this.purge = new PurgeLemma(
+      cluster.store?.replicas ?? 0,
+      ringPlan(cluster),
+      (version) => this.writes.get(requestIdOf(version))?.began ?? Infinity,
+      (event, key, problem, cause) => {
+        this.event = event;
+        this.keyOf(key).report('Purge', problem, cause);
+      },
+    );
   }
 
   on(event: ViewFor<LemmasHold>): void {

@@ -125,6 +125,7 @@ export function createStoreEvaluator(
     }
     case 'lemmasHold': {
       const lemmas = registry.add(new LemmasHold(scenario));
+      if (scenario.cluster.store?.atomic === true) registry.add(lemmas.purge);
       return (run) => lemmas.verdict(run);
     }
     case 'locksAreExclusive': {

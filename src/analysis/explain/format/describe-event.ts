@@ -199,6 +199,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} discarded the hint for ${quoteValue(event.key)} that it held for ${event.home}`;
     case 'repairing':
       return `${actor} sent a read repair for ${quoteValue(event.key)} to ${event.to}`;
+    case 'tombstoned':
+      return `${actor} stored a tombstone for ${quoteValue(event.key)}`;
     case 'purged':
       return `${actor} purged the tombstone for ${quoteValue(event.key)}`;
     case 'synced': {

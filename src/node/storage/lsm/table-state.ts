@@ -135,8 +135,8 @@ export class TableState implements WalState {
     recalled: readonly (readonly [string, StoredRecord])[],
     loaded: readonly (readonly [string, StoredRecord])[],
   ): Generator<readonly [string, StoredRecord], void> {
-    for (const [key, { version }] of recalled)
-      recordEvent(this.host, { kind: 'recalled', key, version });
+    for (const [key, { version, deleted }] of recalled)
+      recordEvent(this.host, { kind: 'recalled', key, version, deleted: deleted || undefined });
     yield* loaded;
   }
 
