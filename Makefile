@@ -247,7 +247,7 @@ search-coverage: $(GENERATED)
 	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=dist/search-coverage.js
 	node $(V8_FLAGS) dist/search-coverage.js
 
-# Checks the model of consensus with Spin. QUICK=1 checks only the small configurations.
+# Checks the models of consensus and purges with Spin. QUICK=1 checks only the small configurations.
 model:
 	tests/model/check.sh
 

@@ -410,6 +410,19 @@ export interface TombstonedEvent extends NodeEvent {
   readonly version: Version;
 }
 
+/** `node` keeps tombstones for only `ticks`, because `member` is short of memory. */
+export interface RetentionShortenedEvent extends NodeEvent {
+  readonly kind: 'retentionShortened';
+  readonly member: NodeName;
+  readonly ticks: number;
+}
+
+/** `node` cannot purge tombstones, because `member` does not acknowledge them. */
+export interface PurgeBlockedEvent extends NodeEvent {
+  readonly kind: 'purgeBlocked';
+  readonly member: NodeName;
+}
+
 /** `node` purged a tombstone whose grace period had ended. */
 export interface PurgedEvent extends NodeEvent {
   readonly kind: 'purged';
@@ -719,6 +732,8 @@ export type SimulationEvent =
   | HintEndedEvent
   | RepairingEvent
   | TombstonedEvent
+  | RetentionShortenedEvent
+  | PurgeBlockedEvent
   | PurgedEvent
   | SyncedEvent
   | StartupEvent

@@ -203,6 +203,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
     if (recovery.acceptsCopies) repairs.purges.onForget(from, entries);
   },
   forgotten: ({ repairs }, from, { entries }) => repairs.tombstones.onForgotten(from, entries),
+  purgeRequest: ({ repairs }, from, { until }) => repairs.retention.onRequest(from, until),
   syncDigests: ({ store: { repairs, guard } }, from, { ranges }) => {
     if (guard.acceptsSyncFrom(from)) repairs.antiEntropy?.onDigests(from, ranges);
   },

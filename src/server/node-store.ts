@@ -3,16 +3,16 @@
 import type { KeyValueStore } from '../node/redis/key-value-store';
 import type { Ending } from '../node/redis/commands/error-replies';
 import type { Result } from '../node/requests/command';
-import type { StoreStatus } from '../node/store/store';
+import { parseAddress } from '../node/base/address';
+import { withNodeIds } from './admin/node-ids';
+import { UNBLOCK_PURGE } from './admin/ring-advice';
 import type { ServingNode } from './serving-node';
 
 export function nodeStore(node: ServingNode): KeyValueStore {
   return {
     submit: (command, done) =>
       node.execute('submit', command, (result) => {
-        done(
-          result.reason === 'out of memory' ? withMemoryUse(result, node.status().store!) : result,
-        );
+        done(result.reason === 'out of memory' ? withMemoryUse(result, node) : result);
       }),
     scan: (from, count, done) => {
       node.execute('scan', { from, count }, done);
@@ -36,9 +36,16 @@ export function nodeStore(node: ServingNode): KeyValueStore {
 }
 
 /** The full replica may be another node, but the nodes of a cluster hold a similar mix of records. */
-function withMemoryUse(result: Result, status: StoreStatus): Result & Ending {
-  const { keys, tombstones, tombstoneBytes, memory } = status;
+function withMemoryUse(result: Result, node: ServingNode): Result & Ending {
+  const { store, ring } = node.status();
+  const { keys, tombstones, tombstoneBytes, memory, purgeBlockedBy = [] } = store!;
+  const down = ring!.owners.filter((name) => !node.isUp(parseAddress(name)!));
+  const missing = withNodeIds(node, [...new Set([...purgeBlockedBy, ...down])]).join(' and ');
+  const blocked =
+    missing === '' || tombstones === 0
+      ? ''
+      : `, which cannot be purged without ${missing}; ${UNBLOCK_PURGE}`;
   const size = (bytes: number) => `${(bytes / 1_048_576).toFixed(1)} MiB`;
-  const detail = `this node has ${keys} keys in ${size(memory.usedBytes - tombstoneBytes)} and ${tombstones} tombstones in ${size(tombstoneBytes)}`;
+  const detail = `this node has ${keys} keys in ${size(memory.usedBytes - tombstoneBytes)} and ${tombstones} tombstones in ${size(tombstoneBytes)}${blocked}`;
   return { ...result, detail };
 }

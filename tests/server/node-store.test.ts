@@ -14,8 +14,12 @@ const store = nodeStore({
       tombstones: 900,
       tombstoneBytes: 3 * MIB,
       memory: { usedBytes: 4 * MIB, maxBytes: 4 * MIB },
+      purgeBlockedBy: ['n2'],
     },
+    ring: { owners: ['n1', 'n2', 'n3'] },
   }),
+  isUp: (node: number) => node !== 3,
+  idOf: (node: number) => `node${node}`,
   execute: (_name: string, _command: unknown, done: (result: Result) => void) => {
     done(failure('fail', 'out of memory'));
   },
@@ -27,8 +31,9 @@ test('INFO shows the memory that tombstones use', () => {
   });
 });
 
-test('the OOM error shows what uses the memory', () => {
+test('the OOM error shows what uses the memory, and which nodes block purges', () => {
   let reply;
   store.submit(putCommand('k', 'v'), (result) => (reply = writeError(result)));
   expect(reply).toMatch(/^-OOM .* 5 keys in 1\.0 MiB and 900 tombstones in 3\.0 MiB/);
+  expect(reply).toContain('cannot be purged without node2 and node3; restart or replace');
 });

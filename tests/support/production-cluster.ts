@@ -5,6 +5,7 @@ import type { Address } from '../../src/node/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
 import type { EventSink } from '../../src/node/base/events';
+import type { Message } from '../../src/node/base/message';
 import type { OperationName } from '../../src/node/messages/store-messages';
 import type { StorageOptions } from '../../src/node/storage/storage-options';
 import type { Action } from '../../src/scenario/model/fault-plan';
@@ -24,10 +25,13 @@ export function commandOf(operation: OperationName, key: string, value = ''): Co
   return { operation, key, change };
 }
 
+const WATCHED = ['purged', 'purgeBlocked', 'retentionShortened'] as const;
+
 /** A simulated cluster with the production preset, driven step by step. */
 export class ProductionCluster {
   readonly log: (StartupEvent & { readonly node: Address })[] = [];
   readonly application: Application;
+  private readonly events: Message[] = [];
   private faults = 0;
 
   /** @param storage replaces the preset's storage, which a scenario cannot do */
@@ -43,7 +47,7 @@ export class ProductionCluster {
     this.application = new Application(
       { ...scenario, cluster: { ...scenario.cluster, ...(storage && { storage }) } },
       seed,
-      [sink],
+      [sink, { kinds: WATCHED, on: ({ data }) => this.events.push(data as Message) }],
       { hasFingerprint: false },
     );
     this.application.deployment!.discovery = discovery;
@@ -80,6 +84,10 @@ export class ProductionCluster {
   active(node: Address): ActiveNode | undefined {
     const { simulation, deployment } = this.application;
     return simulation.isUp(node) ? deployment!.server(node).reactor!.active : undefined;
+  }
+
+  eventsOf(kind: (typeof WATCHED)[number]): Message[] {
+    return this.events.filter((event) => event.kind === kind);
   }
 
   /** The nodes that reported a step, in order. */

@@ -181,6 +181,7 @@ export const storeMessage: {
     { requiredKeys: ['kind', 'entries'] },
   ),
   tombstonesHeld: fc.record({ kind: fc.constant('tombstonesHeld'), entries: keyVersions, scope }),
+  purgeRequest: fc.record({ kind: fc.constant('purgeRequest'), until: fc.nat() }),
   forget: fc.record({ kind: fc.constant('forget'), entries: keyVersions }),
   forgotten: fc.record({ kind: fc.constant('forgotten'), entries: keyVersions }),
   held: fc.record({ kind: fc.constant('held'), entries: keyVersions }),

@@ -160,6 +160,10 @@ export type StoreEvent =
   | { readonly kind: 'tombstoned'; readonly key: string; readonly version: Version }
   /** A tombstone was removed from storage after its grace period. */
   | { readonly kind: 'purged'; readonly key: string; readonly version: Version }
+  /** Tombstones are kept for only `ticks`, because `member` is short of memory. */
+  | { readonly kind: 'retentionShortened'; readonly member: number; readonly ticks: number }
+  /** Tombstones cannot be purged, because `member` does not acknowledge them. */
+  | { readonly kind: 'purgeBlocked'; readonly member: number }
   /** Anti-entropy compared key lists with another replica and found `differing` mismatched keys. */
   | { readonly kind: 'synced'; readonly with: number; readonly differing: number };
 
@@ -229,5 +233,7 @@ export const storeEvents = Catalog.of<StoreEvent>({
   memoryFull: { number: 202, fields: {} },
   tombstoned: { number: 205, fields: { key: keyField, version: versionField } },
   purged: { number: 74, fields: { key: keyField, version: versionField } },
+  retentionShortened: { number: 207, fields: { member: address, ticks: counter } },
+  purgeBlocked: { number: 208, fields: { member: address } },
   synced: { number: 79, fields: { with: address, differing: unsigned(0xffff_ffff) } },
 });

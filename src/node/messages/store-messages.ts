@@ -353,6 +353,12 @@ export type TombstoneMessage =
   /** Acknowledges that the sender has purged these tombstones. */
   | { readonly kind: 'forgotten'; readonly entries: readonly KeyVersion[] };
 
+/** The sender is short of memory, so the recipient should purge the tombstones up to a timestamp. */
+export interface PurgeRequest {
+  readonly kind: 'purgeRequest';
+  readonly until: number;
+}
+
 /** Messages with which two replicas compare the token ranges that they share. */
 export type AntiEntropyMessage =
   /**
@@ -420,6 +426,7 @@ export type StoreMessage =
   | PreparationReply
   | StabilizationMessage
   | TombstoneMessage
+  | PurgeRequest
   | AntiEntropyMessage
   | StreamRequest
   | StreamKeys;
@@ -599,6 +606,7 @@ export const storeMessages = Catalog.of<StoreMessage>({
   held: { number: 22, fields: { entries: keyVersions, mayHavePromised: optional(flag) } },
   tombstones: { number: 29, fields: { entries: keyVersions, scope: optional(purgeScope) } },
   tombstonesHeld: { number: 204, fields: { entries: keyVersions, scope: purgeScope } },
+  purgeRequest: { number: 206, fields: { until: counter } },
   forget: { number: 30, fields: { entries: keyVersions } },
   forgotten: { number: 31, fields: { entries: keyVersions } },
   syncDigests: { number: 24, fields: { ranges: listOf(rangeParts, LIST_MAX) } },

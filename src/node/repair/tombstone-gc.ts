@@ -9,6 +9,7 @@
  */
 
 import type { Address } from '../base/address';
+import { recordEvent } from '../base/events';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
 import type { StoredRecord } from '../data/record';
@@ -48,6 +49,9 @@ const KEYS_PER_BATCH = 1000;
  */
 const BATCH_TICKS = 100;
 
+/** The number of retry intervals after which a silent replica is reported. */
+const SILENT_INTERVALS = 5;
+
 export class TombstoneGc {
   /** The keys of all local tombstones, unless a table counts them. */
   private readonly all = new Set<string>();
@@ -67,6 +71,8 @@ export class TombstoneGc {
   private readonly replicatedAt = new Map<string, number>();
   /** For each replica, the keys that await its acknowledgment. Each key has an entry in `steps`. */
   private readonly outstanding = new Map<Address, Set<string>>();
+  /** For each replica in `outstanding`, the number of retry intervals without an acknowledgment. */
+  private readonly silences = new Map<Address, number>();
   private timer: TimerId | undefined;
   /**
    * The number of acknowledgments received and purges started since the last batch was scheduled. A
@@ -93,6 +99,13 @@ export class TombstoneGc {
   /** The number of local tombstones. */
   get count(): number {
     return this.replica.table?.status().tombstones ?? this.all.size;
+  }
+
+  /** The replicas that keep this node's purges from finishing. */
+  get blockedBy(): Address[] {
+    return [...this.silences]
+      .filter(([, count]) => count >= SILENT_INTERVALS)
+      .map(([node]) => node);
   }
 
   get hasRoom(): boolean {
@@ -152,8 +165,9 @@ export class TombstoneGc {
     this.sendBatches((keys) => unsent.filter((key) => keys.has(key)));
   });
 
-  private readonly batchDue = new Timer('forget', () => {
+  private readonly batchDue = new Timer('forget', (pause) => {
     this.timer = undefined;
+    this.countSilences(pause / this.options.offerRetryTicks);
     // Copies of the value may be in flight. Without promises, a read may also still repair with it.
     const { offerRetryTicks, operationTimeoutTicks, atomic = false } = this.options;
     const due =
@@ -167,6 +181,15 @@ export class TombstoneGc {
     }
     this.sendBatches();
   });
+
+  private countSilences(intervals: number): void {
+    for (const [member, { size }] of this.outstanding) {
+      const before = this.silences.get(member) ?? 0;
+      this.silences.set(member, before + intervals);
+      if (size > 0 && before < SILENT_INTERVALS && before + intervals >= SILENT_INTERVALS)
+        recordEvent(this.host, { kind: 'purgeBlocked', member });
+    }
+  }
 
   private sendSoon(key: string): void {
     if (this.unsent.size === 0) this.host.setTimer(0, this.sendDue);
@@ -205,6 +228,7 @@ export class TombstoneGc {
       if (step === undefined || !kinds.includes(step.kind) || !this.local.holds(entry)) continue;
       if (!step.left.delete(node)) continue;
       this.progress++;
+      this.silences.delete(node);
       this.keysOf(node).delete(entry.key);
       if (step.left.size === 0) this.finishPhase(entry.key, step.kind);
     }
@@ -231,13 +255,16 @@ export class TombstoneGc {
    */
   private sendBatches(chosen = (keys: ReadonlySet<string>): Iterable<string> => keys): void {
     for (const [node, keys] of this.outstanding) {
-      if (keys.size === 0) this.outstanding.delete(node);
+      if (keys.size === 0) for (const map of [this.outstanding, this.silences]) map.delete(node);
       else if (node === this.host.self || this.view.isUp(node)) this.sendBatch(node, chosen(keys));
     }
     if (this.timer !== undefined || (this.outstanding.size === 0 && this.replicatedAt.size === 0))
       return;
-    const pause = this.progress >= KEYS_PER_BATCH ? BATCH_TICKS : Infinity;
-    this.timer = this.host.setTimer(Math.min(pause, this.options.offerRetryTicks), this.batchDue);
+    const pause = Math.min(
+      this.progress >= KEYS_PER_BATCH ? BATCH_TICKS : Infinity,
+      this.options.offerRetryTicks,
+    );
+    this.timer = this.host.setTimer(pause, this.batchDue, pause);
     this.progress = 0;
   }
 

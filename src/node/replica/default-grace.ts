@@ -8,7 +8,7 @@ interface GraceOptions extends ClockOptions, TombstoneGraceOptions {
   readonly operationTimeoutTicks: number;
 }
 
-/** Four hours: the default before release 0.5, and still that of stores without a purge mark. */
+/** Four hours: the default retention, and the default grace period of stores without a purge mark. */
 export const LONG_GRACE_TICKS = 14_400_000;
 const SHORT_GRACE_TICKS = 90_000;
 

@@ -17,6 +17,8 @@ export interface TombstoneGraceOptions {
    * never purged.
    */
   readonly graceTicks?: number;
+  /** The number of ticks for which tombstones are kept while memory allows; `graceTicks` by default. */
+  readonly retentionTicks?: number;
   /** Whether every operation is linearizable, which atomic operations need; false by default. */
   readonly atomic?: boolean;
 }
@@ -204,4 +206,12 @@ export function isPastGrace(
   now: number,
 ): boolean {
   return timestamp + graceTicks <= now;
+}
+
+/** How long tombstones are kept while memory allows. */
+export function retentionOf({
+  graceTicks = Infinity,
+  retentionTicks = 0,
+}: TombstoneGraceOptions): number {
+  return Math.max(graceTicks, retentionTicks);
 }

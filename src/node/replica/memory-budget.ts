@@ -50,6 +50,7 @@ export class MemoryBudget {
    */
   private readonly repairLimit: number;
   private lastRejectedCopyBytes = 0;
+  private largestWriteBytes = 0;
   private isReported = false;
 
   constructor(
@@ -68,6 +69,11 @@ export class MemoryBudget {
     );
   }
 
+  /** The memory that would be left after another write like the largest so far. */
+  get spareBytes(): number {
+    return Math.max(0, this.writeLimit - this.usedBytes - this.largestWriteBytes);
+  }
+
   /** Adds to the memory in use. A negative number releases memory. */
   add(bytes: number): void {
     this.usedBytes += bytes;
@@ -75,6 +81,7 @@ export class MemoryBudget {
   }
 
   admitsWrite(growth: number): boolean {
+    this.largestWriteBytes = Math.max(this.largestWriteBytes, growth);
     return this.admits(growth, this.writeLimit);
   }
 

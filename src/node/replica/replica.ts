@@ -16,7 +16,7 @@ import type { DiskRecords, Storage, StorageToken } from '../storage/storage';
 import type { StorageRuntimeOptions } from '../storage/storage-options';
 import { TableExpiry, type TableExpiryListener } from './table-expiry';
 import { RequestMap } from '../messages/request-map';
-import { type TombstoneGraceOptions, ExpiryScheduler } from './expiry';
+import { type TombstoneGraceOptions, ExpiryScheduler, retentionOf } from './expiry';
 import { MemoryBudget, type MemoryLimitOptions } from './memory-budget';
 import { recordBytes } from '../data/record-size';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
@@ -151,6 +151,8 @@ export interface ReplicaListener {
   dropped?(record: StoredRecord): void;
   /** Whether tombstone GC can take more keys. Only a replica with a table asks. */
   canCollect?(): boolean;
+  /** See `Retention.horizon`. Only a replica with a table asks. */
+  purgeHorizon?(): number;
   /** The record that `get` returns for the key has changed; undefined if the key was removed. */
   changed(key: string, record: StoredRecord | undefined): void;
 }
@@ -213,6 +215,7 @@ export class Replica {
     );
     const onDeadline: TableExpiryListener = {
       canCollect: () => listener.canCollect?.() ?? true,
+      purgeHorizon: () => listener.purgeHorizon?.() ?? -Infinity,
       get: (key) => this.get(key),
       backlog: () => this.expiriesInFlight,
       expire: (key, record) => {
@@ -228,7 +231,7 @@ export class Replica {
     this.deadlines =
       this.table === undefined
         ? this.expiryScheduler
-        : new TableExpiry(host, options, clock, this.table, onDeadline);
+        : new TableExpiry(host, clock, this.table, onDeadline);
   }
 
   /** Whether recovery from storage is still in progress. Requests are ignored until it finishes. */
@@ -249,6 +252,11 @@ export class Replica {
   /** With a table, reports all tombstones past their grace period again. */
   rescanDeadlines(): void {
     if (this.deadlines instanceof TableExpiry) this.deadlines.restart();
+  }
+
+  onHorizonMoved(): void {
+    if (this.deadlines instanceof TableExpiry && !this.isRecovering)
+      this.deadlines.wake('tombstone', 0);
   }
 
   onClockTrusted(): void {
@@ -438,7 +446,7 @@ export class Replica {
       return;
     }
     const latest = this.latest(key);
-    const isLate = this.mayHavePurged(key, version);
+    const isLate = this.isLate(key, version);
     const decision = this.conflicts.decide(request, { latest, now, isLate });
     const conflict = this.listener.conflictOf?.(request);
     if (this.isTooFarAhead(version, latest)) this.reply(coordinators, request, 'clock ahead');
@@ -455,6 +463,20 @@ export class Replica {
       const made = recordOf(request);
       this.write(key, made, { kind: 'request', request, made, before: latest });
     }
+  }
+
+  /**
+   * Whether a write could bring back a purged key. One with an external timestamp cannot be repeated
+   * with a newer version, so an atomic store rejects it only on the evidence of a purge. A mark above
+   * a recent timestamp is no evidence, because it stems from clocks that were fast.
+   */
+  private isLate(key: string, version: Version): boolean {
+    if (!this.mayHavePurged(key, version)) return false;
+    if (version.storageId !== NO_VERSION.storageId || this.options.atomic !== true) return true;
+    const age = this.clock.now() - version.timestamp;
+    const isMarked =
+      2 * age >= this.options.graceTicks! && this.listener.isBelowPurgeMark?.(version) === true;
+    return isMarked || age >= retentionOf(this.options) || this.purged.supersedes(key, version);
   }
 
   private hasRoomFor(request: ReplicaRequest): boolean {

@@ -8,11 +8,13 @@ import { Timer } from '../host/timer';
 import type { DeadlineKind, DiskRecords } from '../storage/storage';
 import type { StoredRecord } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';
-import type { ExpiryListener, TombstoneGraceOptions } from './expiry';
+import type { ExpiryListener } from './expiry';
 
 export interface TableExpiryListener extends ExpiryListener {
   /** Whether tombstone GC can take more keys. */
   canCollect(): boolean;
+  /** See `Retention.horizon`. */
+  purgeHorizon(): number;
 }
 
 const KINDS = ['expiry', 'tombstone'] as const;
@@ -36,7 +38,6 @@ export class TableExpiry {
 
   constructor(
     private readonly host: Host,
-    private readonly options: TombstoneGraceOptions,
     private readonly clock: StoreClock,
     private readonly table: DiskRecords,
     private readonly listener: TableExpiryListener,
@@ -112,7 +113,7 @@ export class TableExpiry {
   }
 
   /** Makes sure that the next sweep starts within `delay` ticks. */
-  private wake(kind: DeadlineKind, delay: number): void {
+  wake(kind: DeadlineKind, delay: number): void {
     const sweep = this.sweeps[kind];
     const firesAt = this.host.monotonicNow() + delay;
     if (firesAt >= sweep.firesAt) return;
@@ -123,8 +124,7 @@ export class TableExpiry {
 
   /** The latest time of a deadline that is due now. */
   private horizonOf(kind: DeadlineKind): number {
-    const { graceTicks = Infinity } = this.options;
-    return this.clock.now() - (kind === 'expiry' ? 0 : graceTicks);
+    return kind === 'expiry' ? this.clock.now() : this.listener.purgeHorizon();
   }
 }
 

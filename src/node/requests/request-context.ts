@@ -17,7 +17,7 @@ export interface RequestContext extends ClusterView {
   readonly options: StoreOptions;
   readonly store: Pick<
     Store,
-    'isAtomic' | 'guard' | 'recovery' | 'promises' | 'purgeMark' | 'observer'
+    'isAtomic' | 'guard' | 'recovery' | 'repairs' | 'promises' | 'purgeMark' | 'observer'
   >;
   readonly replica: Replica;
   readonly clock: VersionClock;

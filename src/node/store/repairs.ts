@@ -6,7 +6,7 @@
 import type { Address } from '../base/address';
 import type { Host } from '../host/host';
 import { RangeDigests } from '../index/range-digests';
-import type { KeyList, KeyVersion } from '../messages/store-messages';
+import type { KeyList, KeyVersion, PurgeRequest } from '../messages/store-messages';
 import { AntiEntropy } from '../repair/anti-entropy';
 import { HintedHandoff } from '../repair/hinted-handoff';
 import { Offers } from '../repair/offers';
@@ -22,6 +22,7 @@ import { hasShortDefaultGrace, LONG_GRACE_TICKS } from '../replica/default-grace
 import type { Promises } from '../replica/promises';
 import type { PurgeMark } from '../replica/purge-mark';
 import type { Replica } from '../replica/replica';
+import { Retention } from '../replica/retention';
 import type { SystemRecords } from '../storage/system-records';
 import type { Recovery } from './recovery';
 import type { RingGuard } from './ring-guard';
@@ -48,6 +49,7 @@ export class Repairs {
   readonly stabilizer: Stabilizer;
   readonly tombstones: TombstoneGc;
   readonly purges: PurgeParticipant;
+  readonly retention: Retention;
   readonly digests: RangeDigests | undefined;
   readonly antiEntropy: AntiEntropy | undefined;
   readonly hints: HintedHandoff | undefined;
@@ -72,6 +74,7 @@ export class Repairs {
     const isUp = (node: Address) => dependencies.isUp?.(node) ?? true;
     const ring = () => dependencies.ring();
     const lacksPurgeGuard = (node: Address) => dependencies.lacks?.(node, 'purgeGuard') ?? false;
+    const lacksScope = (node: Address) => dependencies.lacks?.(node, 'purgeScope') ?? false;
     const exchange = new RecordExchange(
       host,
       options,
@@ -103,7 +106,7 @@ export class Repairs {
         !store.recovery.mayHaveForgotten && store.promises?.openOf(key) === undefined,
     });
     this.tombstones = new TombstoneGc(host, options, replica, this.purges, {
-      lacksScope: (node) => dependencies.lacks?.(node, 'purgeScope') ?? false,
+      lacksScope,
       replicasOf: (key) => guard.replicasOf(key),
       // The default of an older release is longer, and its replicas accept writes of that age.
       mustKeep: (key) =>
@@ -111,6 +114,14 @@ export class Repairs {
         (!store.isAtomic || guard.replicasOf(key).some(lacksPurgeGuard)) &&
         replica.get(key)!.version.timestamp + LONG_GRACE_TICKS > store.clock.wall.now(),
       isUp,
+    });
+    this.retention = new Retention(host, options, replica, store.clock.wall, {
+      release: this.tombstones.onGraceEnded.bind(this.tombstones),
+      request: (until) => {
+        const request: PurgeRequest = { kind: 'purgeRequest', until };
+        for (const { address } of ring().owners)
+          if (address !== host.self && !lacksScope(address)) host.send(address, request);
+      },
     });
     this.digests = isMerkle ? new RangeDigests(index) : undefined;
     const isWhole = () => !replica.recovering && !store.recovery.isRebuilding;

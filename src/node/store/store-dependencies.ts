@@ -32,7 +32,7 @@ export interface StoreDependencies {
   /**
    * Whether a node is known to run a release without a capability; false by default. Without
    * `purgeGuard` (0.5), it accepts any copy of a purged key and cannot decode a `generation`. Without
-   * `purgeScope` (0.6), it cannot decode a `PurgeScope`.
+   * `purgeScope` (0.6), it cannot decode a `PurgeScope` or a `PurgeRequest`.
    */
   readonly lacks?:
     ((node: Address, capability: 'purgeGuard' | 'purgeScope') => boolean) | undefined;

@@ -1,6 +1,6 @@
 /** The data on one node: connects its replica to storage, to the key index and to repair. */
 
-import type { Address } from '../base/address';
+import { type Address, nodeName } from '../base/address';
 import { VersionClock } from '../clock/hybrid-clock';
 import { isAlive, NO_VERSION, type StoredRecord, type Version } from '../data/record';
 import type { Host } from '../host/host';
@@ -15,6 +15,7 @@ import type {
 } from '../messages/store-messages';
 import type { Copy } from '../repair/record-exchange';
 import { DotIssuer } from '../replica/dot-issuer';
+import { retentionOf } from '../replica/expiry';
 import type { MemoryStatus } from '../replica/memory-budget';
 import { promisedKeyOf, Promises } from '../replica/promises';
 import { Replica, type ReplicaListener, type ReplicaRuntimeOptions } from '../replica/replica';
@@ -44,6 +45,10 @@ export interface StoreStatus {
   readonly tombstones: number;
   /** The part of `memory.usedBytes` that they take. */
   readonly tombstoneBytes: number;
+  /** The age up to which this node has purged no tombstone; undefined if it never purges. */
+  readonly retentionTicks?: number | undefined;
+  /** The replicas that have not acknowledged a purge for some time. */
+  readonly purgeBlockedBy?: readonly string[];
   readonly memory: MemoryStatus;
   /** Present only with `lsm` storage. */
   readonly table?: TableStatus;
@@ -218,11 +223,23 @@ export class Store {
       expiring: replica.expiring,
       tombstones: repairs.tombstones.count,
       tombstoneBytes: replica.tombstoneBytes,
+      retentionTicks: this.retentionTicks(),
+      purgeBlockedBy: repairs.tombstones.blockedBy.map(nodeName),
       memory: replica.memory.status(),
       ...(replica.table && { table: replica.table.status() }),
       droppedHints: repairs.hints?.dropped ?? 0,
       isRebuilding: this.recovery.isRebuilding,
     };
+  }
+
+  /** Uses the purge mark, which survives a restart. It leads the purges by less than `graceTicks`. */
+  private retentionTicks(): number | undefined {
+    const { graceTicks } = this.options;
+    if (graceTicks === undefined) return undefined;
+    const { version } = this.purgeMark;
+    const age = version === NO_VERSION ? Infinity : this.host.wallNow() - version.timestamp;
+    const full = retentionOf(this.options);
+    return age >= full - graceTicks ? full : Math.max(age, graceTicks);
   }
 
   /** Lists local keys from a token onward. A page may contain somewhat more than `count` keys. */
@@ -320,7 +337,7 @@ export class Store {
         this.repairs.onRecovered();
       },
       graceEnded: (key) => {
-        this.repairs.tombstones.onGraceEnded(key);
+        this.repairs.retention.onGraceEnded(key);
       },
       isPromised: (key) => this.promises?.openOf(key) !== undefined,
       isHidden: (version) => this.observer?.isHidden(version) === true,
@@ -330,6 +347,7 @@ export class Store {
       conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),
       dropped: (record) => this.dots?.onDropped(record),
       canCollect: () => this.repairs.tombstones.hasRoom,
+      purgeHorizon: () => this.repairs.retention.horizon,
       changed: this.onChanged.bind(this),
     };
   }
@@ -337,6 +355,7 @@ export class Store {
   private onChanged(key: string, record: StoredRecord | undefined): void {
     const { repairs, index } = this;
     repairs.tombstones.onChanged(key, record);
+    repairs.retention.onChanged(key);
     this.dependencies.changed?.(key, record?.version);
     if (record !== undefined) {
       index.add?.(key);

@@ -3,7 +3,7 @@
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import type { RingSettings } from '../../node/ring/placement/ring-settings';
-import { defaultGraceTicks } from '../../node/replica/default-grace';
+import { defaultGraceTicks, LONG_GRACE_TICKS } from '../../node/replica/default-grace';
 import { missingForAtomic } from '../../node/requests/linearizable/requirements';
 import type { StoreOptions } from '../../node/store/store-options';
 import { assumesPlainWrites } from '../model/expectation';
@@ -14,11 +14,16 @@ const ATOMIC = fieldAt('store', 'atomic');
 
 /**
  * Applies the defaults of `serve` and the production preset that depend on other settings: atomic
- * operations if those allow them, and the tombstone grace period.
+ * operations if those allow them, and the times for which tombstones are kept.
  */
 export function withDerivedDefaults(store: StoreOptions, ring: RingSettings): StoreOptions {
   const options = { ...store, atomic: store.atomic ?? missingForAtomic(store, ring) === undefined };
-  return { ...options, graceTicks: store.graceTicks ?? defaultGraceTicks(options) };
+  if (store.graceTicks !== undefined) return options;
+  return {
+    ...options,
+    graceTicks: defaultGraceTicks(options),
+    retentionTicks: store.retentionTicks ?? LONG_GRACE_TICKS,
+  };
 }
 
 /** @throws InputError if the store is atomic, but another setting rules that out */

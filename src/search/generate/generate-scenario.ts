@@ -22,7 +22,7 @@ import { type GeneratedFaults, generateFaults, mainFaultsOf } from './fault-sche
 import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './fault-targets';
 import { withEpisodes } from './episodes';
 import { maxClockSkew } from './clock-skew';
-import { withMemoryLimit } from './memory-pressure';
+import { fillsMemory, withMemoryLimit, withoutRetention } from './memory-pressure';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
 import {
@@ -90,10 +90,11 @@ export function generate(
     tolerance,
   });
   const has = (kind: string) => (kinds.get(kind)?.length ?? 0) > 0;
-  const filled = has('memory pressure') ? withMemoryLimit(limited, steps) : limited;
+  const isFilled = steps.some(fillsMemory);
+  const filled = withoutRetention(isFilled ? withMemoryLimit(limited, steps) : limited, random);
   // Frequent snapshots of large values would take minutes to simulate.
   const stored =
-    has('large values') || has('memory pressure')
+    has('large values') || isFilled
       ? { ...filled, cluster: { ...filled.cluster, storage: scenario.cluster.storage } }
       : filled;
   const joined = has('late join') ? withNewcomer(stored) : stored;

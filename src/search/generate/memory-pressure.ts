@@ -3,6 +3,7 @@
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Script } from '../../scenario/parts/workload';
+import type { RandomRoot } from '../../simulation/random';
 import type { FaultKind } from './fault-kind';
 import { someOf } from './random-choice';
 
@@ -28,6 +29,23 @@ export const memoryPressure: FaultKind = {
     return [{ id, at, burst, keys, operations, valueBytes: VALUE_BYTES, overTicks: lastTick - at }];
   },
 };
+
+export function fillsMemory(step: FaultStep): boolean {
+  return 'burst' in step && step.keys?.[0]?.startsWith('full1-') === true;
+}
+
+/**
+ * A run is too short for the retention period, so only a lack of memory could start a purge. Most
+ * runs with a memory limit test that, and all others purge at the end of the grace period.
+ */
+export function withoutRetention(scenario: Scenario, random: RandomRoot): Scenario {
+  const { cluster } = scenario;
+  if (cluster.store?.retentionTicks === undefined) return scenario;
+  const { retentionTicks: _, ...store } = cluster.store;
+  const isKept =
+    store.maxMemoryBytes !== undefined && random.stream('search: retention').below(4) > 0;
+  return isKept ? scenario : { ...scenario, cluster: { ...cluster, store } };
+}
 
 /** Sets the limit that `memoryPressure` reaches, unless the scenario has more data. */
 export function withMemoryLimit(scenario: Scenario, generated: readonly FaultStep[]): Scenario {

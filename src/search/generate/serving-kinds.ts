@@ -87,7 +87,9 @@ const earlyPurge: FaultKind = {
   timing: 'once',
   conflicts: () => ['clock jump', 'clock step on most nodes'],
   appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
-  steps: (draw, { id }, { nodes, clients, keyOn, firstTick, lastTick }) => {
+  steps: (draw, span, targets) => {
+    const { id } = span;
+    const { nodes, clients, keyOn, firstTick, lastTick, mayLimitMemory } = targets;
     const at = (percent: number) =>
       firstTick + Math.floor((percent * (lastTick - firstTick)) / 100);
     const stepTicks = logUniform(draw, PURGE_STEP_TICKS_MIN, CLOCK_STEP_TICKS.max);
@@ -110,6 +112,13 @@ const earlyPurge: FaultKind = {
       { id, at: at(25), clock: { nodes }, stepTicks },
       { id: `${id} ends`, at: at(70), clock: { nodes }, stepTicks: -stepTicks },
       { id: `${id} reads`, at: at(90), ...burst, operations: ['read'] },
+      ...(mayLimitMemory
+        ? memoryPressure.steps(
+            draw,
+            { ...span, id: `${id} fill`, at: at(16) },
+            { ...targets, lastTick: at(70) },
+          )
+        : []),
     ];
   },
 };

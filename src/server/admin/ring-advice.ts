@@ -33,9 +33,11 @@ const REJECTION_TEXTS: Readonly<Record<string, string>> = {
   'it is on the ring': 'the node is already on the ring',
   'it is not on the ring': 'the node is not on the ring',
   'too few owners would be left':
-    'fewer nodes than the replication factor would remain; add another node first',
+    'fewer nodes than the replication factor would remain; add another node first, or start one with --spare and run owners replace',
   'the ring would not fit a message': 'the ring state would exceed the maximum message size',
 };
+
+export const UNBLOCK_PURGE = 'restart or replace that node; the owners command shows how';
 
 export function describeRingRejection(reason: string): string {
   return REJECTION_TEXTS[reason] ?? reason.replace(/^it /, 'the node ');
@@ -95,7 +97,7 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       ];
     case 'ownerDown':
       return [
-        `These nodes are down: ${ids}. Every key still has a quorum.`,
+        `These nodes are down: ${ids}. Every key still has a quorum, but deleted and expired keys cannot be purged.`,
         `Restart ${ids}. If that is impossible, start a new node with --spare, then run the following command, replacing NEW with its ID:`,
         `owners replace ${first} NEW`,
       ];

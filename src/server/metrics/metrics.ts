@@ -155,6 +155,16 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
     store?.tombstoneBytes,
   );
   gauge(
+    'ringsim_tombstone_retention_seconds',
+    'Age up to which no tombstone has been purged.',
+    store?.retentionTicks && store.retentionTicks / 1000,
+  );
+  gauge(
+    'ringsim_purge_blocking_nodes',
+    'Replicas that keep tombstones from being purged.',
+    store?.purgeBlockedBy?.length,
+  );
+  gauge(
     'ringsim_memory_max_bytes',
     'Memory limit for stored records; writes are rejected above it.',
     maxBytes,

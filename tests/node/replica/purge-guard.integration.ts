@@ -1,4 +1,5 @@
 import { PeerTable } from '../../../src/node/cluster/peer-table';
+import { PurgeParticipant } from '../../../src/node/repair/purge-participant';
 import { putCommand } from '../../../src/node/requests/command';
 import { withTimestamp } from '../../../src/node/requests/eventual/planned-writes';
 import { readSettings } from '../../../src/server/config/settings';
@@ -10,7 +11,8 @@ const NO_KEY = 'no such key';
 
 afterEach(() => jest.restoreAllMocks());
 
-const start = (options = {}) => new ProductionCluster({ nodes: 3, ...options }).wait(3);
+const start = (options = {}) =>
+  new ProductionCluster({ nodes: 3, replication: { tombstoneGrace: '90s' }, ...options }).wait(3);
 const step = (sim: ProductionCluster, stepTicks: number) =>
   sim.inject({ clock: ALL, stepTicks }).wait(7);
 const statusOf = (sim: ProductionCluster, node = 1) => sim.active(node)!.status().store!;
@@ -49,15 +51,18 @@ test.each([
   expect(readSettings('config.yaml', config).store!.graceTicks).toBe(ticks);
 });
 
-test.each(['log', 'lsm'])('%s storage frees a deleted key after 90 s by default', (kind) => {
-  const sim = start({ storage: { kind } });
-  sim.request(1, 'put', 'k', 'v');
-  sim.request(1, 'delete', 'k');
-  const tombstoneBytes = kind === 'log' ? 603 : 0;
-  expect(statusOf(sim.wait(85))).toMatchObject({ tombstones: 1, tombstoneBytes });
-  const empty = { tombstones: 0, tombstoneBytes: 0, memory: { usedBytes: 0 } };
-  expect(statusOf(sim.wait(10))).toMatchObject(empty);
-});
+test.each(['log', 'lsm'])(
+  '%s storage frees a deleted key after an explicit grace period',
+  (kind) => {
+    const sim = start({ storage: { kind } });
+    sim.request(1, 'put', 'k', 'v');
+    sim.request(1, 'delete', 'k');
+    const tombstoneBytes = kind === 'log' ? 603 : 0;
+    expect(statusOf(sim.wait(85))).toMatchObject({ tombstones: 1, tombstoneBytes });
+    const empty = { tombstones: 0, tombstoneBytes: 0, memory: { usedBytes: 0 } };
+    expect(statusOf(sim.wait(10))).toMatchObject(empty);
+  },
+);
 
 test('a tombstone outlasts a partition of any length', () => {
   const sim = start();
@@ -162,4 +167,77 @@ test('an old external timestamp updates a key that exists, but does not restore 
   expect(write('kept').outcome).toBe('ok');
   expect(write('k')).toMatchObject({ outcome: 'fail', reason: 'stale' });
   expect(['kept', 'k'].map((key) => sim.request(2, 'read', key))).toEqual(['old', NO_KEY]);
+});
+
+test('no replica purges until all have stored their purge marks', () => {
+  const sim = start();
+  sim.request(1, 'put', 'k', 'old');
+  sim.request(1, 'delete', 'k');
+  step(sim.wait(1).inject({ disk: { nodes: [3] }, full: true }), HOUR);
+  expect(sim.eventsOf('purged')).toEqual([]);
+  expect(
+    sim
+      .inject({ disk: { nodes: [3] }, full: false })
+      .wait(7)
+      .eventsOf('purged'),
+  ).toHaveLength(3);
+});
+
+test('a replica that has lost its disk allows no purge until it has regained its vote', () => {
+  const sim = start();
+  sim.request(1, 'put', 'k', 'old');
+  sim.request(1, 'delete', 'k');
+  sim.inject(
+    { link: { cut: true }, messages: ['ringPrepare'], for: 110_000 },
+    { crash: { nodes: [3] }, wipe: true, restartAfter: 10 },
+  );
+  expect(statusOf(sim.wait(105), 3)).toMatchObject({ isRebuilding: false, tombstones: 1 });
+  expect(sim.wait(60).eventsOf('purged')).toHaveLength(3);
+});
+
+test('a joining node takes a value only from its current stream', () => {
+  const sim = start({ nodes: 4, later: ['n4'], faults: [{ at: '59min', addOwner: 'n4' }] })
+    .inject({ start: { nodes: [4] } })
+    .wait(3);
+  sim.request(1, 'put', 'k', 'old');
+  const record = storeOf(sim.wait(0.1), 1).replica.get('k')!;
+  const joiner = storeOf(sim, 4);
+  const { generation } = joiner.replica.purged;
+  sim
+    .inject({ link: { cut: true }, messages: ['streamKeys'], for: 3_000 }, { addOwner: 4 })
+    .wait(1);
+  sim.await((done) => {
+    joiner.repairs.onOffer(1, [{ key: 'k', version: record.version }]);
+    joiner.onCopy(1, { kind: 'copy', key: 'k', record, generation });
+    done(undefined);
+  });
+  expect(statusOf(sim.wait(1), 4).keys).toBe(0);
+  expect(statusOf(sim.wait(5), 4).keys).toBe(1);
+});
+
+test('purges finish with replicas of release 0.5', () => {
+  jest.spyOn(PeerTable.prototype, 'lacks').mockImplementation((_, name) => name === 'purgeScope');
+  const send = jest.spyOn(PurgeParticipant.prototype, 'send');
+  purgedEarly();
+  expect(send.mock.calls.filter(([, message]) => 'scope' in message && message.scope)).toEqual([]);
+});
+
+describe('a put that timed out after one replica had stored it', () => {
+  test.each([
+    ['can take effect minutes later, even after a delete that found no key', ['delete'], 'late'],
+    ['never overwrites a later put', ['put'], 'new'],
+    ['is canceled by a put and a delete, even across the purge', ['put', 'delete'], NO_KEY],
+  ] as const)('%s', (_, operations, expected) => {
+    // n2 coordinates the key, and its clock is nearly as fast as the guard allows.
+    const sim = start()
+      .inject({ clock: { nodes: [2] }, stepTicks: 9_000 })
+      .wait(3);
+    sim.inject({ partition: [{ nodes: [2] }, { nodes: [1, 3] }], for: 150_000 });
+    expect(sim.execute(2, putCommand('k', 'late')).outcome).toBe('unknown');
+    sim.wait(30);
+    for (const operation of operations)
+      sim.request(1, operation, 'k', operation === 'put' ? 'new' : '');
+    expect(sim.wait(170).request(1, 'read', 'k')).toBe(expected);
+    expect(statusOf(sim).tombstones).toBe(0);
+  });
 });

@@ -315,7 +315,7 @@ describe('a value with a TTL', () => {
   test('is readable until it expires, and its tombstone is purged after the grace period', () => {
     const clients = new StoreClients({
       nodes: 5,
-      store: { graceTicks: 70, operationTimeoutTicks: 5 },
+      store: { graceTicks: 70 },
     });
     const { version } = clients.execute('put', 'k', 'v', { options: { ttlTicks: 30 } });
     expect(clients.execute('read', 'k')).toMatchObject({ outcome: 'ok', value: 'v' });
@@ -325,7 +325,8 @@ describe('a value with a TTL', () => {
     expect([...clients.stored('k').values()].map(({ deleted }) => deleted)).toEqual(
       Array(3).fill(true),
     );
-    clients.run(50);
+    // The rest of the grace period, then the purge, which pauses for one timeout between its passes.
+    clients.run(50 + 20);
     expect([...clients.stored('k')]).toEqual([]);
     expect(clients.recorded('purged')).toHaveLength(3);
   });

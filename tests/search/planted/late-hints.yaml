@@ -5,7 +5,7 @@ duration: 8s
 cluster:
   nodes: 3
   preset: production
-  replication: { timeout: 300ms, offerRetry: 100ms }
+  replication: { timeout: 300ms, offerRetry: 100ms, tombstoneGrace: 90s }
 faults:
   - { at: 500ms, link: { to: [n3], messages: [replicaRequest, copy], cut: true, for: 2s } }
   - { at: 600ms, burst: { clients: [c1], keys: [a, b, c, d, e, f], operations: [put] } }

@@ -37,6 +37,7 @@ test('metrics keep their names, types, labels and buckets over repeated scrapes'
     ...['ringsim_info', 'ringsim_members', 'ringsim_owners', 'ringsim_ring_epoch', 'ringsim_moves'],
     ...['ringsim_keys', 'ringsim_rebuilding', 'ringsim_memory_used_bytes'],
     ...['ringsim_tombstones', 'ringsim_memory_tombstone_bytes'],
+    ...['ringsim_tombstone_retention_seconds', 'ringsim_purge_blocking_nodes'],
     ...['ringsim_memory_max_bytes', 'ringsim_clock_trusted', 'ringsim_clock_offset_seconds'],
     ...['ringsim_disk_wait_seconds', 'ringsim_blocked_keys', 'ringsim_ring_change_stalled'],
     'ringsim_foreign_nodes',

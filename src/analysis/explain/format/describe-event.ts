@@ -201,6 +201,10 @@ function describeStorageEvent(event: SimulationEvent, actor: string): string {
       return `${actor} sent a read repair for ${quoteValue(event.key)} to ${event.to}`;
     case 'tombstoned':
       return `${actor} stored a tombstone for ${quoteValue(event.key)}`;
+    case 'retentionShortened':
+      return `${actor} began to purge tombstones early, because ${event.member} was short of memory`;
+    case 'purgeBlocked':
+      return `${actor} could not purge tombstones without ${event.member}`;
     case 'purged':
       return `${actor} purged the tombstone for ${quoteValue(event.key)}`;
     case 'synced': {

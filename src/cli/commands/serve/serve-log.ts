@@ -8,7 +8,7 @@ import { STALL_TICKS } from '../../../node/cluster/disk-monitor';
 import type { RingStatus } from '../../../node/ring/ring-status';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { WithIds } from '../../../server/admin/node-ids';
-import { describeRingRejection } from '../../../server/admin/ring-advice';
+import { describeRingRejection, UNBLOCK_PURGE } from '../../../server/admin/ring-advice';
 import type { ServerCredentials } from '../../flags/credentials';
 import { print, printLine } from '../../terminal/terminal';
 
@@ -101,6 +101,10 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     clockRecovered: () => 'clock is back in sync with the cluster; accepting writes again',
     memoryFull: () =>
       'memory limit reached: rejecting writes; delete keys or raise the limit; INFO shows what uses the memory',
+    retentionShortened: ({ member, ticks }) =>
+      `${String(member)} is short of memory, so tombstones are kept for only ${Math.floor(Number(ticks) / 1000)} s; copies of the data directories must be less than that apart`,
+    purgeBlocked: ({ member }) =>
+      `tombstones cannot be purged without ${String(member)}, and will fill the memory; ${UNBLOCK_PURGE}`,
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,

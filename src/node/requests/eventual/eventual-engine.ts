@@ -20,7 +20,7 @@ import type {
   Reason,
 } from '../../messages/store-messages';
 import { hasShortDefaultGrace, LONG_GRACE_TICKS } from '../../replica/default-grace';
-import { isPastGrace } from '../../replica/expiry';
+import { isPastGrace, retentionOf } from '../../replica/expiry';
 import {
   type Command,
   type Done,
@@ -111,9 +111,8 @@ export class EventualEngine implements Engine {
     // An old write could resurrect a key whose tombstone was purged. Half of the grace period is
     // left as a margin for clock skew and message delay. With the short default, the replicas decide,
     // because only they know which keys they may have purged.
-    const graceTicks = hasShortDefaultGrace(options)
-      ? LONG_GRACE_TICKS
-      : (options.graceTicks ?? Infinity);
+    const kept = options.atomic === true ? retentionOf(options) : (options.graceTicks ?? Infinity);
+    const graceTicks = Math.max(kept, hasShortDefaultGrace(options) ? LONG_GRACE_TICKS : 0);
     return isPastGrace(command.stamp!, { graceTicks: graceTicks / 2 }, now) ? 'stale' : undefined;
   }
 

@@ -392,7 +392,7 @@ export class KeyQueue {
       state,
       now,
       time: isPlausible ? ballot.timestamp : now,
-      horizon: versionAt({ timestamp: purgeHorizon(now, options.graceTicks) }, 0, 0),
+      horizon: versionAt({ timestamp: purgeHorizon(this.context, this.key, now) }, 0, 0),
       oldestStamp: this.oldestStamp,
       procedures,
       unchangedSince: idleRounds.since(this.key, state.record?.version ?? NO_VERSION),

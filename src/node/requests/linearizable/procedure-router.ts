@@ -51,7 +51,7 @@ export class ProcedureRouter {
       const expiresAt = storedExpiry(found.expiresAt);
       // The key may have expired since it was read.
       const now = Math.min(context.clock.wall.now(), (expiresAt ?? Infinity) - 1);
-      const horizon = purgeHorizon(now, context.options.graceTicks);
+      const horizon = purgeHorizon(context, command.key, now);
       const evaluate = () => {
         const effect = runner.run(command, existed ? { value, expiresAt } : undefined, now);
         if (effect?.needsRound === true) this.forward(command, endsAt, done);

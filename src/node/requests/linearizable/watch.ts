@@ -61,7 +61,14 @@ export class IdleRounds {
   }
 }
 
-/** Half of the tombstone grace period is left as a margin for clock skew. */
-export function purgeHorizon(now: number, graceTicks = Infinity): number {
-  return Math.max(0, now - Math.ceil(graceTicks / 2));
+/**
+ * See `WatchedKey.horizon`. Half of the grace period is left as a margin for clock skew. A replica
+ * of the key knows more, because no purge begins before its own mark has passed the tombstone. Its
+ * margin also covers a write that was stamped a whole grace period before it was stored.
+ */
+export function purgeHorizon({ options, store }: RequestContext, key: string, now: number): number {
+  const { graceTicks = Infinity } = options;
+  const mark = store.repairs.isSettled(key) ? store.purgeMark.version.timestamp : Infinity;
+  const marked = mark === 0 ? 0 : mark + 2 * graceTicks;
+  return Math.max(0, Math.min(marked, now - Math.ceil(graceTicks / 2)));
 }

@@ -41,6 +41,7 @@ const FILE_KEYS: Readonly<Record<string, string>> = {
   writeQuorum: 'w',
   operationTimeoutTicks: 'timeout',
   graceTicks: 'tombstoneGrace',
+  retentionTicks: 'tombstoneRetention',
   maxMessageBytes: 'maxMessageSize',
   delay: 'latency',
   batchTicks: 'batchTime',

@@ -194,7 +194,7 @@ export const CHECKS = {
   ),
   lemmasHold: check(
     'store',
-    'With `replication.atomic`, every step of per-key consensus meets the lemmas of its safety argument, even if no client observes the result.',
+    'With `replication.atomic`, every step of per-key consensus and every purge meets the lemmas of its safety argument, even if no client observes the result.',
   ),
   locksAreExclusive: check(
     'store',

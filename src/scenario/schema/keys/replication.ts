@@ -137,6 +137,10 @@ const settings = map(
       'Minimum time to keep tombstones and expired values, from when they were written. In production, the default is normally 90s.',
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
+    tombstoneRetention: duration(
+      'Time to keep tombstones while memory allows, if it exceeds `tombstoneGrace`. In production, the default is 240min unless `tombstoneGrace` is set.',
+      { implicitDefault: 'tombstoneGrace', field: 'retentionTicks' },
+    ),
     maxMemory: {
       ...size(
         "Estimated size of a node's records at which writes fail with `out of memory`. `serve` derives its default from the heap limit.",

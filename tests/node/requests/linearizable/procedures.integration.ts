@@ -284,7 +284,10 @@ describe('a watched transaction', () => {
       'unmet',
     ],
   ])('that outlasts the grace period %s', (_, early, late, status) => {
-    const cluster = new Cluster({ nodes: 1, replication: { n: 1, r: 1, w: 1 } });
+    const cluster = new Cluster({
+      nodes: 1,
+      replication: { n: 1, r: 1, w: 1, tombstoneGrace: '90s' },
+    });
     cluster.request(1, 'put', 'k', 'a');
     const watch = cluster.watch();
     cluster.execute(1, early);

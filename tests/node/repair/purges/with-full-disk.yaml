@@ -1,0 +1,23 @@
+# A primary that cannot store a new ring must not purge on the old replicas, because the joining
+# node has streamed the value. k is on n2 (primary), n1 and n3; n4 takes the place of n3.
+name: a primary with a full disk purges by the old ring
+duration: 200s
+cluster: { nodes: 4, later: [n4], preset: production, replication: { tombstoneGrace: 90s } }
+workload:
+  operations:
+    - { at: 3s, operation: put, key: k, value: old, coordinator: n1 }
+    - { at: 5s, operation: delete, key: k, coordinator: n1 }
+    - { at: 110s, operation: read, key: k, coordinator: n1 }
+    - { at: 180s, operation: read, key: k, coordinator: n4 }
+    - { at: 190s, operation: read, key: k, coordinator: n1 }
+faults:
+  - { at: 1s, start: n4 }
+  # n3 misses the delete.
+  - { at: 4900ms, partition: { groups: [[n3], [n1, n2]], for: 300ms } }
+  # n2 cannot store the new ring.
+  - { at: 5500ms, disk: { nodes: n2, full: true } }
+  - { at: 6s, addOwner: n4 }
+  # The join outlasts the tombstone's 90 s.
+  - { at: 7s, crash: { nodes: n4, restartAfter: 115s } }
+  - { at: 105s, disk: { nodes: n2, full: false } }
+expect: [linearizable, lemmasHold]
