@@ -1,4 +1,4 @@
-/** A `serve` child process whose storage engine a test can change between starts. */
+/** A `serve` child process whose release and storage engine a test can change between starts. */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,7 +16,11 @@ const TIMEOUT_MS = 300_000;
 const WINDOW = 64;
 
 export interface StartOptions {
+  /** The path of the launcher; by default, that of this checkout. */
+  readonly application?: string;
   readonly storage?: string;
+  /** Further entries of `cluster.replication`, in YAML flow style. */
+  readonly replication?: string;
   /** The operation timeout. A rebuild waits for twice this time. */
   readonly timeout?: string;
   readonly join?: ServeProcess;
@@ -35,10 +39,15 @@ export class ServeProcess {
   child: ChildProcess | undefined;
   private metricsPort = 0;
 
-  constructor(readonly id = 'n1') {}
+  constructor(
+    readonly id = 'n1',
+    private readonly pollMs = POLL_MS,
+  ) {}
 
   async spawn({
+    application = APPLICATION,
     storage = 'kind: lsm',
+    replication = '',
     timeout = '30s',
     join: seed,
     nodeFlags = [],
@@ -50,16 +59,17 @@ export class ServeProcess {
     const config = join(this.folder, 'config.yaml');
     writeFileSync(
       config,
-      `cluster: { replication: { timeout: ${timeout} }, storage: { ${storage} } }`,
+      `cluster: { replication: { timeout: ${timeout}, ${replication} }, storage: { ${storage} } }`,
     );
     const flags = [
       ...['--node-id', this.id, '--data-dir', this.directory, '--config', config],
-      ...['--host', HOST, '--port', this.port, '--metrics-addr', `${HOST}:${this.metricsPort}`],
+      // Version 0.2 knows `--metrics-addr` only as `--watch`.
+      ...['--host', HOST, '--port', this.port, '--watch', `${HOST}:${this.metricsPort}`],
       ...serveFlags,
       ...(seed === undefined ? [] : ['--join', `${HOST}:${seed.port}`]),
     ];
     this.log = '';
-    const [program, ...words] = [...wrapper, process.execPath, ...nodeFlags, APPLICATION, 'serve'];
+    const [program, ...words] = [...wrapper, process.execPath, ...nodeFlags, application, 'serve'];
     this.child = spawn(program, [...words, ...flags.map(String)]);
     for (const output of [this.child.stdout!, this.child.stderr!])
       output.on('data', (text: Buffer) => (this.log += text.toString()));
@@ -68,6 +78,10 @@ export class ServeProcess {
   /** Resolves once the node is healthy. */
   async start(options: StartOptions = {}): Promise<void> {
     await this.spawn(options);
+    await this.untilHealthy();
+  }
+
+  async untilHealthy(): Promise<void> {
     await this.until(async () => (await this.fetch('healthz')).trim() === 'ok');
   }
 
@@ -122,7 +136,7 @@ export class ServeProcess {
       const hasExited = (this.child!.exitCode ?? this.child!.signalCode) !== null;
       if (hasExited || performance.now() > deadline)
         throw new Error(`${this.id} did not reach the expected state:\n${this.log}`);
-      await new Promise((resolve) => setTimeout(resolve, POLL_MS));
+      await new Promise((resolve) => setTimeout(resolve, this.pollMs));
     }
   }
 
