@@ -40,10 +40,11 @@ test.each(searched)('a search tests "%s" as the table says', (_, checks, scenari
   }
 });
 
-test.each(unsearched)('"%s" has no check, and names its unit test', (_, __, tests) => {
-  expect(namesIn(tests).map((file) => file.endsWith('.test.ts') && existsSync(file))).toEqual([
-    true,
-  ]);
+test.each(unsearched)('"%s" has no check, and names its tests', (_, __, tests) => {
+  const found = namesIn(tests).map(
+    (file) => /\.(test|integration)\.ts$/.test(file) && existsSync(file),
+  );
+  expect(new Set(found)).toEqual(new Set([true]));
 });
 
 test('the table has a row for each guarantee', () => {

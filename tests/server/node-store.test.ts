@@ -35,5 +35,5 @@ test('the OOM error shows what uses the memory, and which nodes block purges', (
   let reply;
   store.submit(putCommand('k', 'v'), (result) => (reply = writeError(result)));
   expect(reply).toMatch(/^-OOM .* 5 keys in 1\.0 MiB and 900 tombstones in 3\.0 MiB/);
-  expect(reply).toContain('cannot be purged without node2 and node3; restart or replace');
+  expect(reply).toContain('cannot be purged without node2 and node3; if that node is down');
 });

@@ -81,7 +81,8 @@ export class MemoryBudget {
   }
 
   admitsWrite(growth: number): boolean {
-    this.largestWriteBytes = Math.max(this.largestWriteBytes, growth);
+    if (growth <= this.writeLimit)
+      this.largestWriteBytes = Math.max(this.largestWriteBytes, growth);
     return this.admits(growth, this.writeLimit);
   }
 

@@ -11,6 +11,7 @@ import type { Scenario } from '../model/scenario';
 import { storeBehind } from '../../node/custom-store/attached-store';
 
 const ATOMIC = fieldAt('store', 'atomic');
+const RETENTION = fieldAt('store', 'retentionTicks');
 
 /**
  * Applies the defaults of `serve` and the production preset that depend on other settings: atomic
@@ -19,19 +20,28 @@ const ATOMIC = fieldAt('store', 'atomic');
 export function withDerivedDefaults(store: StoreOptions, ring: RingSettings): StoreOptions {
   const options = { ...store, atomic: store.atomic ?? missingForAtomic(store, ring) === undefined };
   if (store.graceTicks !== undefined) return options;
+  const graceTicks = defaultGraceTicks(options);
   return {
+    ...(graceTicks < LONG_GRACE_TICKS && { retentionTicks: LONG_GRACE_TICKS }),
     ...options,
-    graceTicks: defaultGraceTicks(options),
-    retentionTicks: store.retentionTicks ?? LONG_GRACE_TICKS,
+    graceTicks,
   };
 }
 
-/** @throws InputError if the store is atomic, but another setting rules that out */
+/** @throws InputError if a setting rules out an atomic store, or needs one */
 export function requireAtomicSettings({
   store,
   ring,
   coordinator = 'node',
 }: Pick<Scenario['cluster'], 'store' | 'ring' | 'coordinator'>): void {
+  const { atomic, graceTicks = Infinity, retentionTicks = graceTicks } = store ?? {};
+  if (retentionTicks < graceTicks)
+    throw new InputError(
+      RETENTION,
+      'needs a `tombstoneGrace` that is not longer, which is the minimum time',
+    );
+  if (retentionTicks > graceTicks && atomic !== true)
+    throw new InputError(RETENTION, 'needs atomic operations; set only `tombstoneGrace` instead');
   if (store?.atomic !== true) return;
   const missing = coordinator === 'node' ? missingForAtomic(store, ring) : '`coordinator: node`';
   if (missing !== undefined) throw new InputError(ATOMIC, `needs ${missing}`);

@@ -264,7 +264,11 @@ function withLongerGrace(
   const estimateTicks = small.length < faults.length ? (store.maxClockOffsetTicks ?? 0) : 0;
   const graceTicks =
     store.graceTicks + estimateTicks + Math.ceil(maxClockSkew(small, durationTicks));
-  return { ...cluster, store: { ...store, graceTicks } };
+  const isOvertaken = (store.retentionTicks ?? Infinity) < graceTicks;
+  return {
+    ...cluster,
+    store: { ...store, graceTicks, ...(isOvertaken && { retentionTicks: graceTicks }) },
+  };
 }
 
 /**

@@ -43,7 +43,9 @@ export function withoutRetention(scenario: Scenario, random: RandomRoot): Scenar
   if (cluster.store?.retentionTicks === undefined) return scenario;
   const { retentionTicks: _, ...store } = cluster.store;
   const isKept =
-    store.maxMemoryBytes !== undefined && random.stream('search: retention').below(4) > 0;
+    store.atomic === true &&
+    store.maxMemoryBytes !== undefined &&
+    random.stream('search: retention').below(4) > 0;
   return isKept ? scenario : { ...scenario, cluster: { ...cluster, store } };
 }
 

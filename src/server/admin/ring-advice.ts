@@ -37,7 +37,8 @@ const REJECTION_TEXTS: Readonly<Record<string, string>> = {
   'the ring would not fit a message': 'the ring state would exceed the maximum message size',
 };
 
-export const UNBLOCK_PURGE = 'restart or replace that node; the owners command shows how';
+export const UNBLOCK_PURGE =
+  'if that node is down, restart or replace it; the owners command shows the cause and the fix';
 
 export function describeRingRejection(reason: string): string {
   return REJECTION_TEXTS[reason] ?? reason.replace(/^it /, 'the node ');

@@ -244,13 +244,8 @@ const BENDS: readonly Bend[] = [
       workload: clients({ mix: { ...MOSTLY_READ, put: 0.15, delete: 0.05 } }),
     },
     bend: () => {
-      patchMethod(
-        ExpiryScheduler,
-        'isPurgeable',
-        () =>
-          ({ deleted }: StoredRecord) =>
-            deleted,
-      );
+      patchMethod(ExpiryScheduler, 'isOlderThanGrace', () => () => true);
+      patchMethod(Replica, 'mayHavePurged', () => () => false);
       patchMethod(
         ExpiryScheduler,
         'deadlineOf',

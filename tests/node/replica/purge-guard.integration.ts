@@ -215,6 +215,32 @@ test('a joining node takes a value only from its current stream', () => {
   expect(statusOf(sim.wait(5), 4).keys).toBe(1);
 });
 
+test.each([
+  ['both passes', 3, { epoch: 1, passes: [0, 1], age: 0 }],
+  ['the first pass twice', 0, { epoch: 1, passes: [0, 0], age: 0 }],
+  ['another epoch', 0, { epoch: 0, passes: [0, 1], age: 0 }],
+  ['an older tombstone', 0, { epoch: 1, passes: [0, 1], age: 1 }],
+])('after acknowledgments of %s, %d replicas purge', (_, purges, { epoch, passes, age }) => {
+  const sim = start().inject({
+    link: { cut: true },
+    from: { nodes: [3] },
+    messages: ['tombstonesHeld'],
+  });
+  sim.request(1, 'put', 'k', 'old');
+  sim.request(1, 'delete', 'k');
+  const primary = storeOf(step(sim, HOUR), 2);
+  const { version } = primary.replica.get('k')!;
+  const entries = [{ key: 'k', version: { ...version, timestamp: version.timestamp - age } }];
+  for (const pass of passes) {
+    sim.await((done) => {
+      primary.repairs.tombstones.onHeld(3, entries, { epoch, pass });
+      done(undefined);
+    });
+    sim.wait(5);
+  }
+  expect(sim.eventsOf('purged')).toHaveLength(purges);
+});
+
 test('purges finish with replicas of release 0.5', () => {
   jest.spyOn(PeerTable.prototype, 'lacks').mockImplementation((_, name) => name === 'purgeScope');
   const send = jest.spyOn(PurgeParticipant.prototype, 'send');

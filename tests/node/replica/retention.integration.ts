@@ -3,6 +3,8 @@ import { procedureChange, WATCH } from '../../../src/node/data/procedure';
 import { encodeTransaction } from '../../../src/node/redis/procedures/procedure-encoding';
 import { MemoryBudget } from '../../../src/node/replica/memory-budget';
 import { withTimestamp } from '../../../src/node/requests/eventual/planned-writes';
+import { PeerTable } from '../../../src/node/cluster/peer-table';
+import { purgeHorizon } from '../../../src/node/requests/linearizable/watch';
 import { ProductionCluster } from '../../support/production-cluster';
 
 const MINUTE = 60_000;
@@ -158,6 +160,29 @@ test.each([{}, { tombstoneGrace: '90s' }])(
     expect(sim.request(2, 'read', 'new')).toBe('old');
   },
 );
+
+test.each([
+  [{ tombstoneRetention: '30s' }, 'needs a `tombstoneGrace` that is not longer'],
+  [{ atomic: false, tombstoneGrace: '1s', tombstoneRetention: '2s' }, 'needs atomic operations'],
+])('the settings %j are rejected', (replication, problem) => {
+  expect(() => new Cluster(replication)).toThrow(problem);
+});
+
+test('a node of release 0.5 is not asked to purge', () => {
+  jest
+    .spyOn(PeerTable.prototype, 'lacks')
+    .mockImplementation((node, name) => node === 2 && name === 'purgeScope');
+  const sim = new Cluster().squeeze(3).bury('k').skip(HOUR);
+  expect(sim.eventsOf('retentionShortened')).toHaveLength(2);
+});
+
+test('a node that is no replica does not judge a WATCH by its own purge mark', () => {
+  const sim = new Cluster({}, { nodes: 4 });
+  const horizons = [1, 2, 3, 4].map((node) =>
+    purgeHorizon(sim.active(node)!.store.context, 'k', 100_000),
+  );
+  expect(horizons).toEqual([0, 0, 55_000, 0]);
+});
 
 describe.each([1, 2, 3, 4])('the WATCH of a missing key on n%d', (node) => {
   const start = () => new Cluster({}, { nodes: 4 });

@@ -83,8 +83,8 @@ class TestNode {
         const keys = this.listed.get(kind) ?? new Set();
         for (const { key } of entries) keys.add(key);
         this.listed.set(kind, keys);
-        const reply = { kind: replies[kind] ?? '', entries };
-        store.onMessage(to, reply);
+        const reply = { ...message, kind: replies[kind] ?? '' };
+        store.onMessage(to, to === host.self ? message : reply);
       }
     }
   }
@@ -95,6 +95,8 @@ class TestNode {
     for (let left = ticks; left > 0; left -= STEP_TICKS) {
       host.now += STEP_TICKS;
       for (const { kind, data } of host.dueTimers('store')) fireTimer(kind, data);
+      for (const { to, message } of host.take())
+        if (to === host.self) this.store.onMessage(to, message);
     }
   }
 
@@ -127,7 +129,7 @@ test('after a restart, all values expire, and their tombstones are purged in win
   node.run(7_000);
   expect(node.store.status()).toMatchObject({ keys: 0, expiring: 0 });
   expect(node.keysListedIn('tombstones')).toBeLessThan(10_500);
-  node.run(15_000, { tombstones: 'held', forget: 'forgotten' });
+  node.run(15_000, { tombstones: 'tombstonesHeld', forget: 'forgotten' });
   // Node 2 is the primary of the few keys that remain.
   expect(node.store.status().table!.tombstones).toBeLessThan(100);
 });

@@ -85,7 +85,7 @@ test('the faults of a production cluster change only together with the generator
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(4);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
-    6,
-    '6928bab16a9a8d98',
+    7,
+    'e75709e69a3c46d6',
   ]);
 });

@@ -85,7 +85,8 @@ test('a rejection by the ring is reported with its reason', () => {
   expect(outcomes).toEqual([
     {
       outcome: 'refused',
-      reason: 'fewer nodes than the replication factor would remain; add another node first',
+      reason:
+        'fewer nodes than the replication factor would remain; add another node first, or start one with --spare and run owners replace',
     },
   ]);
 });

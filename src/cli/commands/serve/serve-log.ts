@@ -102,9 +102,9 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
     memoryFull: () =>
       'memory limit reached: rejecting writes; delete keys or raise the limit; INFO shows what uses the memory',
     retentionShortened: ({ member, ticks }) =>
-      `${String(member)} is short of memory, so tombstones are kept for only ${Math.floor(Number(ticks) / 1000)} s; copies of the data directories must be less than that apart`,
+      `${String(member)} is short of memory, so tombstones are kept for at most ${Math.floor(Number(ticks) / 1000)} s; check ringsim_tombstone_retention_seconds when you copy the data directories`,
     purgeBlocked: ({ member }) =>
-      `tombstones cannot be purged without ${String(member)}, and will fill the memory; ${UNBLOCK_PURGE}`,
+      `tombstones cannot be purged without ${String(member)}, so they pile up in memory; ${UNBLOCK_PURGE}`,
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,

@@ -111,8 +111,10 @@ export class EventualEngine implements Engine {
     // An old write could resurrect a key whose tombstone was purged. Half of the grace period is
     // left as a margin for clock skew and message delay. With the short default, the replicas decide,
     // because only they know which keys they may have purged.
-    const kept = options.atomic === true ? retentionOf(options) : (options.graceTicks ?? Infinity);
-    const graceTicks = Math.max(kept, hasShortDefaultGrace(options) ? LONG_GRACE_TICKS : 0);
+    const graceTicks = Math.max(
+      retentionOf(options),
+      hasShortDefaultGrace(options) ? LONG_GRACE_TICKS : 0,
+    );
     return isPastGrace(command.stamp!, { graceTicks: graceTicks / 2 }, now) ? 'stale' : undefined;
   }
 

@@ -138,7 +138,7 @@ const settings = map(
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     tombstoneRetention: duration(
-      'Time to keep tombstones while memory allows, if it exceeds `tombstoneGrace`. In production, the default is 240min unless `tombstoneGrace` is set.',
+      'With `atomic`, a longer time for which to keep tombstones while memory allows. In production, the default is 240min unless `tombstoneGrace` is set.',
       { implicitDefault: 'tombstoneGrace', field: 'retentionTicks' },
     ),
     maxMemory: {
