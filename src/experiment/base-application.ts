@@ -37,7 +37,7 @@ import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
-import { describePlugins } from '../scenario/builder/plugins';
+import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
 import { storeBehind } from '../node/custom-store/attached-store';
 import type { CustomStoreNode } from '../node/custom-store/custom-store-node';
 import type { InvariantMonitor } from '../node/custom-store/invariant-monitor';
@@ -83,6 +83,7 @@ export class BaseApplication {
   readonly deployment: Deployment | undefined;
   readonly apps: Apps | undefined;
   private readonly messages: Catalog;
+  private readonly warnings: readonly Error[][];
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
   private readonly faults: FaultInjector;
@@ -94,7 +95,7 @@ export class BaseApplication {
     sinks: readonly EventSink[] = [],
     private readonly options: ApplicationOptions = {},
   ) {
-    const { cluster, network, disk } = scenario;
+    const { cluster, network, disk } = withFreshModules(scenario);
     const plan = ringPlan(cluster);
     const initial = ringOf(plan.space, plan.owners ?? []);
     const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
@@ -103,6 +104,7 @@ export class BaseApplication {
     const store = storeBehind(cluster.customStore);
     const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
     const protocol = customProtocolOf(cluster.membership);
+    this.warnings = [protocol?.warnings ?? [], store?.messages.warnings ?? []];
     this.messages = [
       scenario.apps && this.extensions.tcpMessages,
       protocol?.messages,
@@ -219,9 +221,7 @@ export class BaseApplication {
 
   /** Returns the warnings about the plug-ins' code that no earlier call has returned. */
   takeWarnings(): Error[] {
-    const { membership, customStore } = this.scenario.cluster;
-    const plugins = [customProtocolOf(membership), storeBehind(customStore)?.messages];
-    return plugins.flatMap((plugin) => plugin?.warnings?.splice(0) ?? []);
+    return this.warnings.flatMap((ofPlugin) => ofPlugin.splice(0));
   }
 
   /** Returns the fault steps that have had no effect so far. */

@@ -23,6 +23,7 @@ import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';
 import { validateScenario } from '../scenario/builder/cluster';
+import { pluginPathsOf } from '../scenario/builder/plugins';
 import type { Action } from '../scenario/model/fault-plan';
 import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 
@@ -144,8 +145,7 @@ export class Simulation implements Observation {
       throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}`);
     }
     this.application.advanceTo(tick);
-    // eslint-disable-next-line no-restricted-globals -- The run is paused, so output cannot affect it.
-    for (const warning of this.application.takeWarnings()) console.warn(warning);
+    for (const warning of this.application.takeWarnings()) warnOnce(this.scenario, warning);
     if (tick > this.tick) this.nextStates.clear();
     this.tick = tick;
     return this;
@@ -448,4 +448,16 @@ export class SimulatedNode {
     requireOperation(operation, step, cluster);
     return this.submit(step);
   }
+}
+
+const warnedSubjects = new Set<string>();
+
+/** Each run has its own instance of a module, which would repeat the warnings of the first. */
+function warnOnce(scenario: Scenario, warning: Error): void {
+  const paths = Object.values(pluginPathsOf(scenario)).join('');
+  const subject = `${paths} ${warning.message.split(/[ []/)[0]!}`;
+  if (paths !== '' && warnedSubjects.has(subject)) return;
+  warnedSubjects.add(subject);
+  // eslint-disable-next-line no-restricted-globals -- The run is paused, so output cannot affect it.
+  console.warn(warning);
 }

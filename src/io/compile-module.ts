@@ -1,41 +1,62 @@
 /** Compiles a user's TypeScript or JavaScript module, with its imports, into one script. */
 
 import { dirname, resolve } from 'node:path';
+import { unescape } from 'node:querystring';
 import { pathToFileURL } from 'node:url';
-import type { BuildFailure, BuildOptions, Message } from 'esbuild';
+import type { BuildFailure, Message } from 'esbuild';
 import { InputErrors } from '../common/input-error';
+import type { CompiledModule } from '../page/compiled-module';
+
+export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
 
 /** Maximum number of compiler errors to report. */
 const ERRORS_MAX = 10;
 
+interface Bundle extends CompiledModule {
+  /** Whether it has only the user's own ES modules, none of which uses `import.meta`. */
+  readonly isExact: boolean;
+}
+
 /**
- * Compiles a module without checking its types. The result is the source of a function expression
- * that takes `module`, `exports` and `require`, as a CommonJS module does. For Node.js, it ends with
- * a source map.
+ * Compiles a module without checking its types.
  * @throws InputErrors with one `file:line:column: problem` line for each error
  */
-export function compileModule(path: string, platform: 'node' | 'browser'): string {
+export function compileModule(path: string, platform: 'node' | 'browser'): Bundle {
   const file = resolve(path);
-  const { buildSync } = loadEsbuild();
-  const forNode: BuildOptions = { sourcemap: 'inline', sourcesContent: false };
+  const { TraceMap, decodedMappings } =
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+    require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
   try {
-    const { outputFiles } = buildSync({
+    const { outputFiles, metafile } = loadEsbuild().buildSync({
       entryPoints: [file],
       absWorkingDir: process.cwd(),
-      // Nothing is written. The source map's paths are relative to this directory.
-      outdir: dirname(file),
+      // Nothing is written. The source map's paths are relative to this file.
+      outfile: `${file}.js`,
       write: false,
       bundle: true,
       external: ['ringsim'],
       format: 'cjs',
       platform,
       target: 'node20',
-      banner: { js: '(function (module, exports, require) { "use strict";' },
-      footer: { js: `})\n//# sourceURL=${pathToFileURL(file).href}.js` },
+      banner: { js: '"use strict";' },
+      // Debuggers read the inline copy.
+      sourcemap: platform === 'node' ? 'both' : 'external',
+      sourcesContent: false,
+      metafile: true,
       logLevel: 'silent',
-      ...(platform === 'node' ? forNode : {}),
     });
-    return outputFiles![0]!.text;
+    const map = new TraceMap(outputFiles[0]!.text);
+    const code = outputFiles[1]!.text;
+    const inputs = Object.entries(metafile.inputs);
+    return {
+      url: `${pathToFileURL(file).href}?compiled`,
+      code,
+      sources: map.sources.map((source) => resolve(dirname(file), unescape(source!))),
+      mappings: decodedMappings(map),
+      isExact:
+        !code.includes('import_meta') &&
+        inputs.every(([name, { format }]) => format === 'esm' && !PACKAGE_FILE.test(name)),
+    };
   } catch (error) {
     const purpose = platform === 'browser' ? ' for the viewer, which runs in a browser' : '';
     throw compilerErrors(error, path, purpose);

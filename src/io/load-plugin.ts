@@ -1,22 +1,115 @@
-/** Loads a plug-in's module synchronously, as `loadScenario` requires. */
+/** Compiles a plug-in's module once, into a function that creates a fresh instance for each run. */
 
-import { existsSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { isAbsolute, join, resolve } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
+import { createRequire, isBuiltin } from 'node:module';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { InputError } from '../common/input-error';
-import { evaluateModule } from '../page/compiled-module';
-import { definitionIn, type PluginModule } from '../scenario/builder/plugins';
-import { compileModule } from './compile-module';
+import { evaluateModule, type ModuleFactory, type ModuleObject } from '../page/compiled-module';
+import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugins';
+import { compileModule, PACKAGE_FILE } from './compile-module';
+import { describeSystemError } from './system-error';
 
-/** @throws InputError if the module is missing, cannot be compiled or throws */
-export function loadPlugin(directory: string, given: string): PluginModule {
-  const path = isAbsolute(given) ? given : join(directory, given);
-  if (!existsSync(path) || !statSync(path).isFile())
-    throw new InputError(path, 'no such file; give the path of a module, relative to the scenario');
-  const code = compileModule(path, 'node');
+const TYPESCRIPT = /\.[cm]?tsx?$/i;
+
+/**
+ * The paths of the loaded JavaScript modules that may behave differently from their bundles, for
+ * example because they use `import.meta`.
+ */
+export const inexactBundles = new Set<string>();
+
+export function loadPlugin(directory: string, path: string): PluginModule {
+  return loadModule(isAbsolute(path) ? path : join(directory, path));
+}
+
+/**
+ * @param guard wraps the first execution of the module
+ * @throws InputError if the module is missing, cannot be compiled or throws
+ */
+export function loadModule(path: string, guard = (work: () => unknown) => work()): PluginModule {
+  const file = resolveModule(path);
+  const start = (instantiate: () => unknown): PluginModule => {
+    const create = () => definitionIn(instantiate());
+    const unused = [loading(path, () => guard(create))];
+    return { path, definition: () => unused.pop() ?? loading(path, create) };
+  };
+  inexactBundles.delete(path);
+  const require = createRequire(file);
+  const isTypeScript = TYPESCRIPT.test(file);
   try {
-    return { path, definition: definitionIn(evaluateModule(code, createRequire(resolve(path)))()) };
+    // CommonJS needs no compiler, which takes longer to start than most runs take.
+    if (!isTypeScript && !file.endsWith('.mjs')) return start(commonJsFactory(file));
   } catch (error) {
-    throw new InputError(path, `cannot be loaded: ${String(error)}`);
+    if (!needsCompiler((error as Error).cause)) throw error;
+  }
+  if (!isTypeScript) inexactBundles.add(path);
+  const compiled = compileModule(path, 'node');
+  if (compiled.isExact) inexactBundles.delete(path);
+  const factory = evaluateModule(compiled);
+  return start(() =>
+    factory((name) =>
+      name !== 'ringsim' ? require(name) : isTypeScript ? PLUGIN_API : ringsimFor(require),
+    ),
+  );
+}
+
+/** @throws InputError if there is no such module */
+export function resolveModule(path: string): string {
+  try {
+    return createRequire(resolve(path)).resolve(resolve(path));
+  } catch {
+    const problem = existsSync(path)
+      ? 'is a directory, not a module'
+      : describeSystemError({ code: 'ENOENT', path });
+    throw new InputError(path, `cannot be loaded: ${problem}`);
+  }
+}
+
+function loading(path: string, work: () => unknown): unknown {
+  try {
+    return work();
+  } catch (cause) {
+    throw Object.assign(new InputError(path, `cannot be loaded: ${String(cause)}`), { cause });
+  }
+}
+
+/** Whether a module may have failed only because it, or one of its imports, is not CommonJS. */
+function needsCompiler(thrown: unknown): boolean {
+  const { name, code = '' } = Object(thrown) as NodeJS.ErrnoException;
+  return name === 'SyntaxError' || /^(MODULE_NOT_FOUND|ERR_REQUIRE_)/.test(code);
+}
+
+/** An instance has its own copy of each local file. Some npm packages cannot be loaded twice. */
+function commonJsFactory(entry: string): () => unknown {
+  const factories = new Map<string, ModuleFactory>();
+  const load = (file: string, instances: Map<string, ModuleObject>): unknown => {
+    if (instances.has(file)) return instances.get(file)!.exports;
+    if (!factories.has(file)) factories.set(file, evaluateFile(file));
+    const shared = createRequire(file);
+    const require = Object.assign((name: string): unknown => {
+      if (name === 'ringsim') return ringsimFor(shared);
+      const found = shared.resolve(name);
+      const isShared = isBuiltin(name) || PACKAGE_FILE.test(found) || found.endsWith('.node');
+      return isShared ? shared(name) : load(found, instances);
+    }, shared);
+    const module = { exports: {}, id: file, filename: file, path: dirname(file), require };
+    instances.set(file, module);
+    return factories.get(file)!(require, module);
+  };
+  return () => load(entry, new Map());
+}
+
+function evaluateFile(file: string): ModuleFactory {
+  const text = readFileSync(file, 'utf8');
+  const code = file.endsWith('.json') ? `module.exports = ${text}` : text;
+  return evaluateModule({ url: pathToFileURL(file).href, code, sources: [file] });
+}
+
+/** Returns the whole library if it is installed next to the module. */
+function ringsimFor(require: NodeJS.Require): unknown {
+  try {
+    return require('ringsim');
+  } catch {
+    return PLUGIN_API;
   }
 }

@@ -38,7 +38,12 @@ import type {
   ViewerRun,
   WorkerRequest,
 } from './worker/protocol';
-import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
+import {
+  attachPlugins,
+  createPlugins,
+  definitionIn,
+  PLUGIN_API,
+} from '../scenario/builder/plugins';
 import { attachPrograms } from '../scenario/builder/programs';
 import { evaluateModule } from './compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
@@ -95,21 +100,23 @@ page.onmessage = ({ data }) => {
   }
 };
 
-/** Returns the scenario with fresh instances of its plug-ins, so that no state leaks between runs. */
-function instantiate({ scenario, modules = {}, programs = [] }: ViewerRun): Scenario {
-  const exports = Object.entries(modules).map(
-    ([kind, code]) => [kind, evaluateModule(code!)()] as const,
-  );
-  return attachPlugins(
-    attachPrograms(scenario, programs),
-    createPlugins(Object.fromEntries(exports)),
-  );
+/** Attaches the code that JSON cannot hold. */
+function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenario {
+  const definitions: Record<string, unknown> = {};
+  const paths: Record<string, string> = {};
+  for (const [kind, compiled] of Object.entries(modules)) {
+    const factory = evaluateModule(compiled!);
+    definitions[kind] = () =>
+      definitionIn(factory((name) => (name === 'ringsim' ? PLUGIN_API : undefined)));
+    paths[kind] = compiled!.sources.at(-1)!;
+  }
+  return attachPlugins(attachPrograms(scenario, programs), createPlugins(definitions, paths));
 }
 
 function runOnce(given: ViewerRun): void {
   const { seed } = given;
-  const scenario = instantiate(given);
-  states = new NodeInspector(() => new Application(instantiate(given), seed));
+  const scenario = withCode(given);
+  states = new NodeInspector(() => new Application(scenario, seed));
   const evaluator = new RunEvaluator(scenario);
   const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
     expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],

@@ -72,6 +72,10 @@ export class ExecutionContext {
     const where = `node n${this.node}, tick ${this.log.time}, event ${this.log.cause}`;
     this.log.cause = 0;
     this.node = 0;
-    return new ReactorError(`${where}: ${what}`, { cause: error });
+    const wrapped = new ReactorError(`${where}: ${what}`, { cause: error });
+    // Test runners show the source line of the first frame, and group errors by their frames.
+    const frames = error instanceof Error && /\n +at .*/s.exec(error.stack ?? '');
+    if (frames) wrapped.stack = String(wrapped) + frames[0];
+    return wrapped;
   }
 }

@@ -1,46 +1,32 @@
-/** Loads plug-ins from their modules. */
+/** Loads plug-ins for a command, with a time limit. */
 
-import { existsSync, statSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { resolve } from 'node:path';
+import { existsSync } from 'node:fs';
 import { InputError } from '../../common/input-error';
-import { compileModule } from '../../io/compile-module';
-import { describeSystemError } from '../../io/system-error';
+import { inexactBundles, loadModule, resolveModule } from '../../io/load-plugin';
 import { PROTOCOLS } from '../../node/membership/protocols';
-import { evaluateModule } from '../../page/compiled-module';
 import {
+  attachPlugins,
   createPlugins,
   definitionIn,
   PLUGIN_KINDS,
   type PluginKind,
   type PluginPaths,
+  pluginPathsOf,
   type Plugins,
+  pluginSourcesOf,
 } from '../../scenario/builder/plugins';
+import type { Scenario } from '../../scenario/model/scenario';
 import { flushSignals, withTimeLimit } from '../workers/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../workers/user-code-error';
-import { reloadModule } from './reload-module';
+import { importModule } from './import-module';
 
-const TYPESCRIPT = /\.[cm]?ts$/i;
-
-/** For each TypeScript module that was compiled, a function that creates a fresh instance of it. */
-const compiled = new Map<string, () => unknown>();
-
-/**
- * Loads plug-ins from the current contents of their files.
- * @throws InputError if a module cannot be loaded or does not export a valid plug-in
- */
-export function loadPlugins(paths: PluginPaths): Promise<Plugins> {
-  compiled.clear();
-  return reloadPlugins(paths);
-}
-
-/** Like `loadPlugins`, but does not compile a TypeScript module again, which is slow. */
-export async function reloadPlugins(paths: PluginPaths): Promise<Plugins> {
+/** @throws InputError if a module cannot be loaded or does not export a valid plug-in */
+export async function loadPlugins(paths: PluginPaths, load = loadDefinition): Promise<Plugins> {
   const definitions: Partial<Record<PluginKind, unknown>> = {};
   for (const kind of PLUGIN_KINDS) {
     const path = paths[kind];
     // An undefined definition would mean that no plug-in was asked for.
-    if (path !== undefined) definitions[kind] = (await loadDefinition(kind, path)) ?? null;
+    if (path !== undefined) definitions[kind] = (await load(path, kind)) ?? null;
   }
   const plugins = createPlugins(definitions, paths);
   const { protocols, protocol = '', store } = plugins;
@@ -49,30 +35,50 @@ export async function reloadPlugins(paths: PluginPaths): Promise<Plugins> {
   return plugins;
 }
 
-async function loadDefinition(kind: PluginKind, path: string): Promise<unknown> {
-  const instantiate = TYPESCRIPT.test(path) ? compileOnce(path) : undefined;
+/** A run creates its own instance of a compiled module, but cannot wait for an import. */
+export async function reimportPlugins(scenario: Scenario): Promise<Scenario> {
+  const paths = pluginPathsOf(scenario);
+  if (!Object.values(paths).some((path) => inexactBundles.has(path!))) return scenario;
+  const [definitions] = pluginSourcesOf(scenario)[0]!.inputs!;
+  const plugins = await loadPlugins(paths, async (path, kind) =>
+    inexactBundles.has(path) ? await importDefinition(path) : definitions[kind],
+  );
+  return attachPlugins(scenario, plugins);
+}
+
+async function loadDefinition(path: string, kind: PluginKind): Promise<unknown> {
+  await flushSignals();
   try {
-    const exports = instantiate === undefined ? await reloadModule(resolve(path)) : undefined;
-    await flushSignals();
-    return withTimeLimit(() => definitionIn(instantiate?.() ?? exports));
+    // A module that will be imported must not be executed here as well.
+    const { definition } = loadModule(
+      path,
+      (work) => inexactBundles.has(path) || withTimeLimit(work),
+    );
+    if (!inexactBundles.has(path)) return definition;
   } catch (error) {
-    if (isModuleMissing(error, resolve(path))) {
-      const isBuiltIn = kind === 'protocol' && PROTOCOLS.has(path);
-      throw isBuiltIn ? builtInProtocol(path) : notAModule(path);
-    }
-    throw new UserCodeError(path, `cannot be loaded: ${formatThrown(error)}`, error);
+    if (inexactBundles.has(path)) return importDefinition(path, error as Error);
+    const { cause } = error as Error;
+    if (cause !== undefined) throw loadError(path, cause);
+    const isBuiltIn = kind === 'protocol' && PROTOCOLS.has(path) && !existsSync(path);
+    throw isBuiltIn ? builtInProtocol(path) : error;
+  }
+  return importDefinition(path);
+}
+
+/** @param compilerError has the position of a syntax error, which Node.js does not give */
+async function importDefinition(path: string, compilerError?: Error): Promise<unknown> {
+  try {
+    const exports = await importModule(resolveModule(path));
+    await flushSignals();
+    return withTimeLimit(() => definitionIn(exports));
+  } catch (error) {
+    const isInvalid = error instanceof SyntaxError && compilerError !== undefined;
+    throw isInvalid ? compilerError : loadError(path, error);
   }
 }
 
-function compileOnce(path: string): () => unknown {
-  const known = compiled.get(path);
-  if (known !== undefined) return known;
-  if (!existsSync(path) || statSync(path).isDirectory()) throw notAModule(path);
-  // Makes stack traces refer to the TypeScript source.
-  process.setSourceMapsEnabled(true);
-  const instantiate = evaluateModule(compileModule(path, 'node'), createRequire(resolve(path)));
-  compiled.set(path, instantiate);
-  return instantiate;
+function loadError(path: string, thrown: unknown): InputError {
+  return new UserCodeError(path, `cannot be loaded: ${formatThrown(thrown)}`, thrown);
 }
 
 function builtInProtocol(name: string): InputError {
@@ -80,17 +86,4 @@ function builtInProtocol(name: string): InputError {
     '--protocol',
     `takes the path of a module, but ${name} is a built-in protocol; to run it, set \`cluster: { membership: ${name} }\` in a YAML scenario, or use \`conformance ${name}\` to test it`,
   );
-}
-
-function notAModule(path: string): InputError {
-  const what = existsSync(path)
-    ? 'is a directory, not a module'
-    : describeSystemError({ code: 'ENOENT', path });
-  return new InputError(path, `cannot be loaded: ${what}`);
-}
-
-/** True if `file` itself is missing, rather than one of its dependencies. */
-function isModuleMissing(error: unknown, file: string): boolean {
-  const { code, message = '' } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
-  return code === 'MODULE_NOT_FOUND' && message.startsWith(`Cannot find module '${file}'`);
 }

@@ -1,9 +1,9 @@
-/** Starts a run. Plug-in modules are reloaded first, so that no state leaks between runs. */
+/** Starts a run for a command. */
 
 import { Application, type ApplicationOptions } from '../../experiment/application';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/base/events';
-import { attachPlugins, pluginPathsOf, pluginSourcesOf } from '../../scenario/builder/plugins';
+import { pluginSourcesOf } from '../../scenario/builder/plugins';
 
 /**
  * Creates the simulation for a scenario and a seed.
@@ -17,7 +17,6 @@ export async function startRun(
 ): Promise<Application> {
   if (pluginSourcesOf(scenario).length === 0)
     return new Application(scenario, seed, sinks, options);
-  const { reloadPlugins } = await import('../files/plugin-modules.js');
-  const plugins = await reloadPlugins(pluginPathsOf(scenario));
-  return new Application(attachPlugins(scenario, plugins), seed, sinks, options);
+  const { reimportPlugins } = await import('../files/plugin-modules.js');
+  return new Application(await reimportPlugins(scenario), seed, sinks, options);
 }

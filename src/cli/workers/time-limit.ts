@@ -93,7 +93,8 @@ function callInScript<T>(work: () => T, options: RunningScriptOptions): T {
   scope.call = () => {
     result = { value: work() };
   };
-  CALL.runInContext((context ??= createContext(scope)), options);
+  // By default, Node.js would prefix an error's stack with a line of compiled code.
+  CALL.runInContext((context ??= createContext(scope)), { ...options, displayErrors: false });
   return result!.value;
 }
 

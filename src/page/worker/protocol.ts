@@ -1,5 +1,6 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
+import type { CompiledModule } from '../compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
 import type { Section } from '../../analysis/explain/types';
 import type { CompiledProgram } from '../../apps/process-types';
@@ -17,7 +18,7 @@ export interface ViewerRun {
   /** For a real cluster, its events in base64, which replace the simulation, and notes to show. */
   readonly recorded?: { readonly events: string; readonly notes: readonly string[] };
   /** The compiled modules of the scenario's plug-ins. */
-  readonly modules?: ByPlugin<string>;
+  readonly modules?: ByPlugin<CompiledModule>;
   /** The compiled programs of the scenario's `apps`. */
   readonly programs?: readonly CompiledProgram[];
   /** The file or directory named on the command line. It labels the run in a comparison. */

@@ -46,15 +46,17 @@ export interface Plugins {
   /** Loads a module that a scenario file names. Without it, such a file cannot run. */
   readonly loadModule?: (path: string) => PluginModule;
   /** The arguments that `createPlugins` received. */
-  readonly inputs?: readonly [PluginDefinitions, PluginPaths];
+  readonly inputs?: PluginInputs;
 }
 
+type PluginInputs = readonly [PluginDefinitions, PluginPaths];
 type PluginDefinitions = ByPlugin<unknown> & { readonly protocols?: readonly unknown[] };
 
 export interface PluginModule {
   /** The path from the working directory. */
   readonly path: string;
-  readonly definition: unknown;
+  /** Returns the definition in a fresh instance of the module. */
+  readonly definition: () => unknown;
 }
 
 export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
@@ -89,35 +91,34 @@ export function definitionIn(exports: unknown): unknown {
  * @throws InputError if a plug-in is invalid or its name is taken
  */
 export function createPlugins(given: PluginDefinitions, paths: PluginPaths = {}): Plugins {
+  const inputs = [given, paths] as const;
   const custom = new Map<string, AnyProtocol>();
   const add = (exports: unknown, path?: string): string => {
     const [name, protocol] = adaptProtocol(definitionIn(exports), path);
     if (custom.has(name))
       throw new InputError('protocol.name', `a protocol named ${name} already exists`);
-    custom.set(name, protocol);
+    custom.set(name, Object.assign(protocol, { inputs }));
     return name;
   };
   for (const each of given.protocols ?? []) add(each);
+  const protocol = given.protocol === undefined ? undefined : add(given.protocol, paths.protocol);
+  const catalogs = [...custom.values()].map(({ messages }) => messages);
   return {
-    protocol: given.protocol === undefined ? undefined : add(given.protocol, paths.protocol),
+    protocol,
     store:
       given.store === undefined
         ? undefined
-        : adaptStore(
-            definitionIn(given.store),
-            paths.store,
-            [...custom.values()].map(({ messages }) => messages),
-          ),
+        : Object.assign(adaptStore(definitionIn(given.store), paths.store, catalogs), { inputs }),
     // Sharing `PROTOCOLS` lets the YAML reader reuse its schema.
     protocols: custom.size === 0 ? PROTOCOLS : new Map([...PROTOCOLS, ...custom]),
-    inputs: [given, paths],
+    inputs,
   };
 }
 
 /** Adds a plug-in. All are validated again, because a store's messages depend on the protocol's. */
 export function withPlugin(plugins: Plugins, kind: PluginKind, module: PluginModule): Plugins {
   const [given, paths] = plugins.inputs ?? [];
-  const definitions = { ...given, [kind]: module.definition ?? null };
+  const definitions = { ...given, [kind]: module.definition };
   return { ...plugins, ...createPlugins(definitions, { ...paths, [kind]: module.path }) };
 }
 
@@ -141,9 +142,11 @@ export function pluginsOf(scenario: Scenario): Plugins {
 export interface PluginSource {
   readonly kind: PluginKind;
   /** The path of its module; undefined if it was passed to the library as an object. */
-  readonly path: string | undefined;
+  readonly path?: string | undefined;
   /** Has the stack trace of the call that defined it, if that is known. */
-  readonly definedAt: Error | undefined;
+  readonly definedAt?: Error | undefined;
+  /** The arguments of the `createPlugins` call that validated it. */
+  readonly inputs?: PluginInputs;
 }
 
 /** Lists the plug-ins that a scenario runs. */
@@ -154,7 +157,7 @@ export function pluginSourcesOf({ cluster }: Scenario): PluginSource[] {
   };
   return PLUGIN_KINDS.flatMap((kind) => {
     const plugin = used[kind];
-    return plugin === undefined ? [] : [{ kind, path: plugin.path, definedAt: plugin.definedAt }];
+    return plugin === undefined ? [] : [{ ...plugin, kind }];
   });
 }
 
@@ -175,6 +178,12 @@ export function attachPlugins(scenario: Scenario, { protocols, store }: Plugins)
   const isNamed = store !== undefined && store.name === cluster.customStore?.name;
   const attached = isNamed ? { customStore: referenceTo(store) } : {};
   return { ...scenario, cluster: { ...cluster, membership, ...attached } };
+}
+
+/** Creates fresh instances of the scenario's modules, so that no state leaks between runs. */
+export function withFreshModules(scenario: Scenario): Scenario {
+  const inputs = pluginSourcesOf(scenario).find(({ path }) => path !== undefined)?.inputs;
+  return inputs === undefined ? scenario : attachPlugins(scenario, createPlugins(...inputs));
 }
 
 /** @throws InputError if the scenario would ignore a plug-in that the user asked for */

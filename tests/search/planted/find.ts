@@ -12,8 +12,7 @@ import {
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../support/audit-explanation';
 import { runGenerated } from '../run-generated';
-import { compileModule } from '../../../src/io/compile-module';
-import { evaluateModule } from '../../../src/page/compiled-module';
+import { loadModule } from '../../../src/io/load-plugin';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 
 const SEARCHES = Number(process.env['SEARCHES'] ?? 1);
@@ -39,7 +38,7 @@ interface Search {
 }
 
 const [file = '', storeFile] = process.argv.slice(2);
-const store = storeFile && evaluateModule(compileModule(storeFile, 'node'))();
+const store = storeFile && loadModule(storeFile).definition;
 const { scenarioFor } = readYaml(file, readFileSync(file), [], createPlugins({ store }));
 
 function failureWith(seed: string): FailureSignature | undefined {
