@@ -6,6 +6,8 @@ export interface SourceSite {
   readonly file: string;
   /** Starts at 1. */
   readonly line: number;
+  /** The calls that led here, innermost first. */
+  readonly callers?: readonly SourceSite[];
 }
 
 /** Formats a site as `file:line`, or as an empty string if it is unknown. */

@@ -26,7 +26,7 @@ export interface Runtime {
 
 /**
  * The functions that the compiler inserts calls of. A program sees them as the variable `$sim`.
- * A site is an index into `CompiledProgram.sites`, or -1.
+ * A site is an index into `CompiledProgram.sites` plus the frame of its function, or -1.
  */
 export interface Probes {
   /** Sets the current site, counts a step and returns `value`. */
@@ -36,6 +36,8 @@ export interface Probes {
   /** Returns the current site, which `leave` restores when a user's function returns. */
   readonly enter: () => number;
   readonly leave: (site: number) => void;
+  /** Returns the number that a function adds to its sites to record its callers. */
+  readonly frameOf: (caller: number) => number;
   /** Notes where an error came from, and returns it. */
   readonly thrown: (error: unknown) => unknown;
   /** A Redis client has created a command, which it may send much later, or more than once. */

@@ -34,7 +34,8 @@ function evaluateGrade(grade: Grade): RunEvaluation {
     const reason = `${row.points} of ${row.of} points: ${expected}; found ${found}`;
     const verb = 'lost points';
     const line = `${name}: ${reason}`;
-    return [{ name, verb, reason, line, isUndecided: false, isExplainable: true, index }];
+    const problems = [{ code: 'lostPoints' }];
+    return [{ name, verb, reason, problems, line, isUndecided: false, isExplainable: true, index }];
   });
   return {
     grade,

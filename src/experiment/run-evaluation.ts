@@ -1,7 +1,7 @@
 /** The result of grading a run or evaluating its expectations. */
 
 import type { Grade } from '../course/grade/grade';
-import type { ExpectationResult } from '../history/verdict';
+import type { ExpectationResult, Problem } from '../history/verdict';
 
 /** A course test that lost points, or a check that did not have the expected result. */
 export interface UnmetExpectation {
@@ -9,6 +9,8 @@ export interface UnmetExpectation {
   /** The words printed after the name of the check or test, such as `failed` or `lost points`. */
   readonly verb: string;
   readonly reason: string;
+  /** The first one is the problem that the reason starts with and that `explain` explains. */
+  readonly problems: readonly Omit<Problem, 'description'>[];
   /** The full message to print when only one seed was run. */
   readonly line: string;
   /** True if the check is undecided: the run was too short, or there was nothing to check. */

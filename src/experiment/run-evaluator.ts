@@ -1,7 +1,7 @@
 /** Evaluates a run against the course rubric, or against its scenario's expectations. */
 
 import type { RunRecord } from '../history/run';
-import { Expectations } from '../analysis/checks/expectations';
+import { type EvaluatedCheck, Expectations } from '../analysis/checks/expectations';
 import { type ExpectationResult, isExplainable, type Verdict } from '../history/verdict';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
 import { escapeControlCharacters } from '../common/input-error';
@@ -11,6 +11,9 @@ import { CourseEvaluator } from './course-evaluator';
 import type { RunEvaluation, UnmetExpectation } from './run-evaluation';
 
 export * from './run-evaluation';
+
+/** The code of a check that passed although it is listed under `expectFailure`. */
+export const UNEXPECTED_PASS = 'unexpectedPass';
 
 export class RunEvaluator {
   /** The event listeners to attach to the run. */
@@ -41,7 +44,7 @@ export class RunEvaluator {
    */
   finish(run: RunRecord, now?: number): RunEvaluation {
     return this.course === undefined
-      ? evaluateExpectations(this.expectations.finish(run, now))
+      ? evaluateExpectations(this.expectations.evaluate(run, now))
       : this.course.finish();
   }
 }
@@ -52,20 +55,23 @@ const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {
   unknown: 'undecided',
 };
 
-function evaluateExpectations(expected: readonly ExpectationResult[]): RunEvaluation {
-  const unmet = expected.flatMap(({ verdict, isToFail, result }, index): UnmetExpectation[] => {
-    if (result === 'pass') return [];
-    const { check: name, reason } = verdict;
-    const suggestion = isToFail ? ' (expected to fail)' : '';
-    const line = escapeControlCharacters(
-      `${name}: ${VERDICT_LABELS[verdict.verdict]}${suggestion}: ${reason}`,
-    );
-    const isUndecided = result === 'unknown';
-    const verb = isUndecided ? 'is undecided' : isToFail ? 'passed unexpectedly' : 'failed';
-    return [
-      { name, verb, reason, line, isUndecided, isExplainable: isExplainable(verdict), index },
-    ];
-  });
+function evaluateExpectations(checks: readonly EvaluatedCheck[]): RunEvaluation {
+  const expected = checks.map(([result]) => result);
+  const unmet = checks.flatMap(
+    ([{ verdict, isToFail, result }, found], index): UnmetExpectation[] => {
+      if (result === 'pass') return [];
+      const { check: name, reason } = verdict;
+      const suggestion = isToFail ? ' (expected to fail)' : '';
+      const line = escapeControlCharacters(
+        `${name}: ${VERDICT_LABELS[verdict.verdict]}${suggestion}: ${reason}`,
+      );
+      const isUndecided = result === 'unknown';
+      const verb = isUndecided ? 'is undecided' : isToFail ? 'passed unexpectedly' : 'failed';
+      const problems = verdict.verdict === 'pass' ? [{ code: UNEXPECTED_PASS }] : found;
+      const text = { name, verb, reason, line };
+      return [{ ...text, problems, isUndecided, isExplainable: isExplainable(verdict), index }];
+    },
+  );
   const failed = unmet.filter(({ isUndecided }) => !isUndecided).length;
   const open = unmet.length - failed;
   return {

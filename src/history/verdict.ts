@@ -22,11 +22,27 @@ export interface Verdict {
 }
 
 /**
+ * One thing that a check found. Its code and site identify it, so they must not vary with the seed
+ * or the machine. Saved searches contain them.
+ */
+export interface Problem {
+  /** Distinguishes the ways in which one check can fail. */
+  readonly code: string;
+  /** The name of the invariant, or the source location. */
+  readonly site?: string | undefined;
+  /** The affected key, which shrinking tries first. */
+  readonly key?: string | undefined;
+  readonly description: string;
+}
+
+/**
  * A verdict whose reason still gives times in ticks, as in `tick 150` or `700 ticks`. {@link
  * finalizeVerdict} converts them to the scenario's unit. Keys and values in the reason must be
  * quoted as JSON, so that they are not mistaken for times.
  */
 export interface RawVerdict extends Verdict {
+  /** The problems that decide the verdict, in the order of its reason. */
+  readonly problems: readonly Problem[];
   /** For an undecided check, the run length in ticks that would decide it. */
   readonly neededTicks?: number;
   /** True if the run contained nothing for this check to examine. */
@@ -57,8 +73,8 @@ export const EVIDENCE_MAX = 10;
 /** Maximum number of problems that a verdict describes. It reports any others as "and N more". */
 export const PROBLEMS_MAX = 3;
 
-export function pass(check: string, reason: string): Verdict {
-  return { check, verdict: 'pass', reason, evidence: [] };
+export function pass(check: string, reason: string): RawVerdict {
+  return { check, verdict: 'pass', reason, evidence: [], problems: [] };
 }
 
 /**
@@ -66,7 +82,17 @@ export function pass(check: string, reason: string): Verdict {
  * @param what completes the reason "no ...", such as `reads to check`
  */
 export function nothingToCheck(check: string, what: string): RawVerdict {
-  return { check, verdict: 'unknown', reason: `no ${what}`, evidence: [], isEmpty: true };
+  return { ...reportProblem(check, 'unknown', 'nothingToCheck', `no ${what}`), isEmpty: true };
+}
+
+export function reportProblem(
+  check: string,
+  verdict: 'fail' | 'unknown',
+  code: string,
+  description: string,
+  evidence: readonly number[] = [],
+): RawVerdict {
+  return reportProblems(check, verdict, [{ code, description }], evidence);
 }
 
 /**
@@ -76,19 +102,18 @@ export function nothingToCheck(check: string, what: string): RawVerdict {
 export function reportProblems(
   check: string,
   verdict: 'fail' | 'unknown',
-  problems: readonly string[],
+  problems: readonly Problem[],
   evidence: readonly number[],
   count = problems.length,
-): Verdict {
-  const named = problems.slice(0, PROBLEMS_MAX).join('; ');
+): RawVerdict {
+  const named = problems.slice(0, PROBLEMS_MAX).map(({ description }) => description);
   const more = count - PROBLEMS_MAX;
-  const reason = more > 0 ? `${named}; and ${more} more` : named;
-  return { check, verdict, reason, evidence: evidence.slice(0, EVIDENCE_MAX) };
+  const reason = named.join('; ') + (more > 0 ? `; and ${more} more` : '');
+  return { check, verdict, reason, evidence: evidence.slice(0, EVIDENCE_MAX), problems };
 }
 
 /** A problem that the cluster may still resolve, given enough time. */
-export interface PendingProblem {
-  readonly description: string;
+export interface PendingProblem extends Problem {
   /** ID of the event that shows the problem, or 0 if there is none. */
   readonly event: number;
   /** The run length in ticks at which the problem becomes a failure; Infinity if it never does. */
@@ -106,9 +131,10 @@ export function reportPendingProblems(
 ): RawVerdict {
   const decided = found.filter(({ decidedAt }) => decidedAt <= now);
   const open = found.filter(({ decidedAt }) => decidedAt > now);
-  const problems = [...decided, ...open].map(({ description }) => description);
-  const evidence = [...decided, ...open].flatMap(({ event }) => (event === 0 ? [] : event));
-  if (decided.length > 0) return reportProblems(check, 'fail', problems, evidence);
+  const problems = [...decided, ...open];
+  const evidence = problems.flatMap(({ event }) => (event === 0 ? [] : event));
+  if (decided.length > 0)
+    return { ...reportProblems(check, 'fail', problems, evidence), problems: decided };
   const known = open.map(({ decidedAt }) => decidedAt).filter(Number.isFinite);
   const neededTicks = known.reduce((most, ticks) => Math.max(most, ticks), 0);
   const verdict = reportProblems(check, 'unknown', problems, evidence);
@@ -120,7 +146,7 @@ export function reportPendingProblems(
  * decide the check, appends the run length that is needed.
  */
 export function finalizeVerdict(
-  { neededTicks, isEmpty: _, ...verdict }: RawVerdict,
+  { neededTicks, isEmpty: _isEmpty, problems: _problems, ...verdict }: RawVerdict,
   tickMicros?: number,
 ): Verdict {
   const reason = convertTicks(verdict.reason, tickMicros);

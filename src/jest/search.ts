@@ -3,7 +3,7 @@
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
 import { limitAppTime } from '../io/app-time-limit';
-import type { Expectation } from '../scenario/model/expectation';
+import { UNEXPECTED_PASS } from '../experiment/run-evaluator';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
@@ -103,11 +103,9 @@ function failureLines(
   { testPath }: RunningTest,
 ): string[] {
   const failure = result.failure!;
-  const { check, example } = failure;
-  const isNamed = (each: Expectation) => each.check === check;
-  const hasPassed = scenario.expectFailure.some(isNamed) && !scenario.expect.some(isNamed);
-  const verdict = hasPassed ? 'passed (expected to fail)' : 'failed';
-  const title = `${scenario.name}, seed ${seed}: ${check}: ${verdict}: ${example}`;
+  const { check, code, reason } = failure;
+  const verdict = code === UNEXPECTED_PASS ? 'passed (expected to fail)' : 'failed';
+  const title = `${scenario.name}, seed ${seed}: ${check}: ${verdict}: ${reason}`;
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
   const load = () => require('./shrink-failure') as typeof import('./shrink-failure');
   const report = shrinks ? load().shrinkFailure({ scenario, seed }, failure, testPath) : [];
@@ -125,8 +123,8 @@ function problemLines(
   const ifMissed = seeds.length === 1 ? 'good' : found.runs < seeds.length ? 'unknown' : 'short';
   const { result, goalLines, problems, faults } = verdictOf(found, ifMissed);
   if (result === 'good') return [];
-  const undecided = found.undecided.flatMap(({ check, example = '', seed }) => [
-    `${name}, seed ${seeds[seed]!}: ${check}: undecided: ${example}`,
+  const undecided = found.undecided.flatMap(({ check, reason, seed }) => [
+    `${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`,
     `Replay: ${replayCommand(seeds[seed]!, running)}`,
   ]);
   const lines = [...undecided, ...goalLines, ...wrapLine([...problems, ...faults].join(' '))];

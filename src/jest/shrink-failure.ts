@@ -14,13 +14,13 @@ import {
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { causeOf } from '../search/cause';
-import type { FailureSignature } from '../search/failure-signature';
+import type { FailureIdentity } from '../search/failure-signature';
 import { SEARCH_EFFORT, shrink } from '../search/shrink/shrink';
 
 /** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
 export function shrinkFailure(
   { scenario, seed }: SeededScenario,
-  failure: FailureSignature,
+  failure: FailureIdentity,
   testPath: string | undefined,
 ): readonly string[] {
   const trials = shrink(scenario, seed, failure, SEARCH_EFFORT);

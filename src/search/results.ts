@@ -3,13 +3,13 @@
  * how the seeds were divided among workers or shards.
  */
 
-import { isUnreached } from '../analysis/checks/apps-pass';
+import { UNREACHED } from '../analysis/checks/apps-pass';
 import type { RunEvaluation } from '../experiment/run-evaluator';
 import type { Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import type { Coverage, KindCount } from './coverage';
-import { type FailureSignature, type Finding, findingOf } from './failure-signature';
+import { type Failure, failureOf, identityKey } from './failure-signature';
 
 /**
  * An event that the scenario expects in at least one run (a `sometimes` check), and the number of
@@ -38,19 +38,19 @@ export interface Crash {
 
 export interface SeedResult {
   /** The run's first failure, if any. */
-  readonly failure?: (Finding & { readonly crash?: Crash }) | undefined;
+  readonly failure?: (Failure & { readonly crash?: Crash }) | undefined;
   /** The first undecided check, if no check failed. */
-  readonly undecided?: Finding | undefined;
+  readonly undecided?: Failure | undefined;
   readonly goals: readonly Goal[];
   readonly coverage?: Coverage | undefined;
 }
 
-/** Runs that failed the same check, or left it undecided, for the same reason. */
-export interface FailureGroup extends FailureSignature {
+/** Runs that failed the same check, or left it undecided, with the same code and site. */
+export interface FailureGroup extends Failure {
   readonly runs: number;
   /** The lowest seed in the group. */
   readonly seed: number;
-  /** The full message for that seed. Result files of format version 1 lack it. */
+  /** Equals `reason`, except that format version 2 abridged `reason`, and version 1 lacks this. */
   readonly example?: string | undefined;
   readonly crash?: Crash | undefined;
 }
@@ -86,10 +86,13 @@ export function seedResultOf({
     return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
   });
   const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
+  if (first === undefined) return { goals };
+  const failure = failureOf(first);
+  if (!first.isUndecided) return { failure, goals };
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
-  if (first === undefined || (unmet.length === 1 && isUnreached(first.reason))) return { goals };
-  const finding = findingOf(first.name, first.reason);
-  return first.isUndecided ? { undecided: finding, goals } : { failure: finding, goals };
+  return unmet.length === 1 && failure.code === UNREACHED
+    ? { goals }
+    : { undecided: failure, goals };
 }
 
 function appGoals({ sometimes = [], assertions = [], milestones = [] }: Verdict): Goal[] {
@@ -134,7 +137,8 @@ export class ResultAccumulator {
     seed: number,
     { failure, undecided, goals, coverage = NO_RESULTS.coverage }: SeedResult,
   ): void {
-    const groups = (finding?: Finding) => (finding ? [{ ...finding, runs: 1, seed }] : []);
+    const groups = (finding?: Failure) =>
+      finding ? [{ ...finding, example: finding.reason, runs: 1, seed }] : [];
     this.addAll({
       runs: 1,
       unknown: undecided === undefined ? 0 : 1,
@@ -147,11 +151,10 @@ export class ResultAccumulator {
 
   /** Merges in the results of a range of seeds that follows all the seeds added so far. */
   addAll({ runs, unknown, failures, undecided, goals, coverage }: SearchResults): void {
-    const signatureKey = ({ check, reason }: FailureGroup) => JSON.stringify([check, reason]);
     this.runs += runs;
     this.unknown += unknown;
-    addRuns(this.failures, failures, signatureKey);
-    addRuns(this.undecided, undecided, signatureKey);
+    addRuns(this.failures, failures, identityKey);
+    addRuns(this.undecided, undecided, identityKey);
     addRuns(this.goals, goals, ({ goal }) => goal);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.events, coverage.events, ({ kind }) => kind);

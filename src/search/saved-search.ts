@@ -26,7 +26,9 @@ import {
 } from './results';
 
 const FORMAT = 'ringsim search';
-const VERSION = 2;
+const VERSION = 3;
+/** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
+export const UNCLASSIFIED = 'unclassified';
 
 /** A range of seeds, including both bounds. */
 export interface SeedRange {
@@ -82,6 +84,8 @@ const seeds: ValidatorOf<SeedRange> = object<SeedRange>({ first: count, last: co
 const groups = list(
   object<FailureGroup>({
     check: text,
+    code: text,
+    site: optional(text),
     reason: text,
     runs: count,
     seed: count,
@@ -140,16 +144,27 @@ export function readSearch(place: string, json: string): SavedSearch {
 interface UnvalidatedFile {
   readonly version: number;
   readonly search?: Partial<Search> | null;
-  readonly found?: object | null;
+  readonly found?: Partial<SearchResults> | null;
 }
 
-/** Adds the fields that format version 1 lacks. Its faults all came from the first generator. */
+/** Adds the fields that earlier formats lack. The faults of version 1 came from the first generator. */
 function upgraded(file: UnvalidatedFile): object {
   if (file.version === VERSION) return file;
-  const { undecided, coverage } = NO_RESULTS;
-  const generator = file.search?.faults === 'none' ? {} : { generator: 1 };
-  const search = { ...file.search, ...generator };
-  return { ...file, version: VERSION, search, found: { undecided, coverage, ...file.found } };
+  const generator = file.version > 1 || file.search?.faults === 'none' ? {} : { generator: 1 };
+  const { failures, undecided = [], coverage = NO_RESULTS.coverage } = file.found ?? {};
+  const identify = (group: FailureGroup | null) => ({
+    ...group,
+    code: UNCLASSIFIED,
+    site: group?.reason,
+  });
+  const upgrade = (all: unknown) => (Array.isArray(all) ? all.map(identify) : all);
+  const found = {
+    ...file.found,
+    failures: upgrade(failures),
+    undecided: upgrade(undecided),
+    coverage,
+  };
+  return { ...file, version: VERSION, search: { ...file.search, ...generator }, found };
 }
 
 /** Whether this version of ringsim would generate different faults for the seeds of a search. */

@@ -9,7 +9,7 @@ import type { EventSink } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { UnsupportedError } from '../simulation/execution-context';
-import { CRASH, describeCrash, findingOf, NONDETERMINISM } from './failure-signature';
+import { crashOf, NONDETERMINISM } from './failure-signature';
 import { GeneratedRun } from './generated-run';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
@@ -56,7 +56,8 @@ export function* seedSteps(seeded: SeededScenario, mode: FaultMode, isHang: IsHa
   if ((yield* runOnce(seeded, mode, isHang)).fingerprint === first.fingerprint) return first;
   const reason =
     'two runs of this seed differ: a program probably keeps state on a built-in object';
-  return { ...first, result: { ...first.result, failure: findingOf(NONDETERMINISM, reason) } };
+  const failure = { check: NONDETERMINISM, code: 'fingerprintsDiffer', reason };
+  return { ...first, result: { ...first.result, failure } };
 }
 
 /** An exception becomes the run's failure. */
@@ -80,7 +81,7 @@ function* runOnce({ scenario, seed }: SeededScenario, mode: FaultMode, isHang: I
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;
     const crash = { event: application?.trackHandlers().event ?? 0, isHang: isHang(error) };
-    const failure = { ...findingOf(CRASH, describeCrash(error)), crash };
+    const failure = { ...crashOf(error, crash.isHang), crash };
     return { scenario: run.scenario, result: { failure, goals: [] }, crashTick: application?.now };
   }
 }

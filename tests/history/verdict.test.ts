@@ -1,8 +1,18 @@
-import { finalizeVerdict, pass, reportProblems } from '../../src/history/verdict';
-import { failureSignature } from '../../src/search/failure-signature';
+import {
+  finalizeVerdict,
+  pass,
+  reportPendingProblems,
+  reportProblem,
+  reportProblems,
+} from '../../src/history/verdict';
 
 test('a passed check has no evidence', () => {
-  expect(pass('c', 'why')).toEqual({ check: 'c', verdict: 'pass', reason: 'why', evidence: [] });
+  expect(finalizeVerdict(pass('c', 'why'))).toEqual({
+    check: 'c',
+    verdict: 'pass',
+    reason: 'why',
+    evidence: [],
+  });
 });
 
 test.each([
@@ -14,25 +24,20 @@ test.each([
   'with %i problems, a verdict describes at most three and cites at most ten events',
   (count, reason) => {
     const ids = Array.from({ length: count }, (_, i) => i + 1);
-    const problems = ids.map((id) => `p${id}`);
+    const problems = ids.map((id) => ({ code: 'c', description: `p${id}` }));
     expect(reportProblems('c', 'fail', problems, ids)).toEqual({
       check: 'c',
       verdict: 'fail',
       reason,
       evidence: ids.slice(0, 10),
+      problems,
     });
     expect(reportProblems('c', 'unknown', problems, ids).verdict).toBe('unknown');
   },
 );
 
 function printed(reason: string, tickMicros?: number): string {
-  return finalizeVerdict(reportProblems('check', 'fail', [reason], []), tickMicros).reason;
-}
-
-function generalized(reason: string): string | undefined {
-  const shortfall = { name: 'check', verb: 'failed', reason, line: '', index: 0 };
-  return failureSignature({ unmet: [{ ...shortfall, isUndecided: false, isExplainable: true }] })
-    ?.reason;
+  return finalizeVerdict(reportProblem('check', 'fail', 'code', reason), tickMicros).reason;
 }
 
 test.each([
@@ -48,9 +53,11 @@ test('keys and values that look like times are not converted', () => {
   expect(printed(`${read} at tick 9`, 1000)).toBe(`${read} at 9 ms`);
 });
 
-test.each([undefined, 1, 1000])('with tickMicros %s failures group across units', (tickMicros) => {
-  for (const ticks of [0, 1, 900, 1200]) {
-    const reason = printed(`n1 failed at tick ${ticks} and stayed for ${ticks} ticks`, tickMicros);
-    expect(generalized(reason)).toBe('… failed at … and stayed for …');
-  }
+test('a problem that may still be resolved is not one of the problems of a failure', () => {
+  const open = { code: 'open', description: 'a', event: 0, decidedAt: 11 };
+  const late = { code: 'late', description: 'b', event: 0, decidedAt: 10 };
+  expect(reportPendingProblems('c', 10, [open, late])).toMatchObject({
+    reason: 'b; a',
+    problems: [late],
+  });
 });

@@ -1,63 +1,67 @@
-import type { UnmetExpectation } from '../../src/experiment/run-evaluator';
-import { crashSignature, failureSignature } from '../../src/search/failure-signature';
+import { Violations } from '../../src/analysis/checks/violations';
+import { siteOfStack } from '../../src/common/failure-site';
+import { invariant } from '../../src/node/base/invariant';
+import { crashOf, identityKey } from '../../src/search/failure-signature';
 import { ReactorError } from '../../src/simulation/execution-context';
 
-function shortfall(name: string, reason: string, isUndecided = false): UnmetExpectation {
-  return { name, verb: 'failed', reason, line: '', isUndecided, isExplainable: true, index: 0 };
+function crashIn(work: () => unknown) {
+  try {
+    work();
+  } catch (cause) {
+    return crashOf(new ReactorError('node n3, tick 8, event 90', { cause }));
+  }
+  throw new Error('nothing was thrown');
 }
 
-function reasonOf(reason: string): string | undefined {
-  return failureSignature({ unmet: [shortfall('check', reason)] })?.reason;
+function fail(message: string): never {
+  throw new RangeError(message);
 }
 
-test('the signature is the first failed check, ignoring undecided checks', () => {
-  const unmet = [
-    shortfall('viewsAgree', 'too early', true),
-    shortfall('replicated', 'why'),
-    shortfall('outcome', 'another'),
-  ];
-  expect(failureSignature({ unmet })).toEqual({ check: 'replicated', reason: 'why' });
-  expect(failureSignature({ unmet: unmet.slice(0, 1) })).toBeUndefined();
+test('a crash is identified by its class and callers, and not by its message', () => {
+  const [one, reworded] = ['no entry', 'lost'].map((text) => crashIn(() => fail(text)));
+  expect(one).toMatchObject({ check: 'crash', code: 'RangeError', reason: 'RangeError: no entry' });
+  expect(identityKey(reworded!)).toBe(identityKey(one!));
+  expect(identityKey(crashIn(() => fail('no entry')))).not.toBe(identityKey(one!));
 });
 
-test.each([
-  [
-    'a read of "cart" returned "v0" at tick 10072, though a newer write had been acknowledged',
-    'a read of "a; \\"b" returned "v17; n3" at tick 9, though a newer write had been acknowledged',
-    'a read of … returned … at …, though a newer write had been acknowledged',
-  ],
-  [
-    'n3 lacks "k1", which n1, n2 have; n3 lacks "k2", which n1 has',
-    'n1, n2, n4 and 2 more lack "k", which n3 has; and 7 more',
-    '… lack …, which … have',
-  ],
-  [
-    'a live node was suspected 1 time, more than 0',
-    'a live node was suspected 12 times, more than 0',
-    'a live node was suspected … times, more than …',
-  ],
-  [
-    'no order of the operations on "k" explains: update "b" at tick 4, read returned "a" at tick 6',
-    'no order of the operations on "j" explains: delete at 1.2 s, read returned nothing at 2 s, and 3 earlier',
-    'no order of the operations on … explains: …',
-  ],
-  ['41.5 messages per node', '7 messages per node', '… messages per node'],
-  ['n2 removed n1 at 950 ms', 'n4 removed n3 at 10.072 s', '… removed … at …'],
-])('%s has the same signature as %s', (one, other, inGeneral) => {
-  expect(reasonOf(one)).toBe(inGeneral);
-  expect(reasonOf(other)).toBe(inGeneral);
+test('an invariant is identified by its name', () => {
+  const crash = crashIn(() => {
+    invariant(false, 'epochs increase');
+  });
+  expect(crash).toMatchObject({ code: 'invariant', site: 'epochs increase' });
 });
 
-test('reasons that differ in more than names and numbers have different signatures', () => {
-  const stale = reasonOf('a read of "k" returned "v" at tick 7, which was never written');
-  expect(stale).not.toBe(reasonOf('a read of "k" returned nothing at tick 7'));
+test('a hang, a stack overflow and a thrown string have no site', () => {
+  const recurse = (): number => recurse() + 1;
+  const crashes = [crashOf(new Error(), true), crashIn(recurse), crashOf('no entry')];
+  expect(crashes.map(({ code, site }) => site ?? code)).toEqual([
+    'hang',
+    'stackOverflow',
+    'thrown',
+  ]);
 });
 
-test("a crash signature is the node's error, without the node, tick or event", () => {
-  const cause = new TypeError('no entry 17');
-  const thrown = new ReactorError('node n3, tick 8, event 90: TypeError: no entry 17', { cause });
-  const failure = { check: 'crash', reason: 'TypeError: no entry …' };
-  expect(crashSignature(thrown)).toEqual(failure);
-  expect(crashSignature(new TypeError('no entry 4'))).toEqual(failure);
-  expect(crashSignature('no entry 4')).toEqual({ check: 'crash', reason: 'no entry …' });
+test.each(['/home/a/', 'file:///ci/my%20job/', 'C:\\Program Files (x86)\\'])(
+  'a site omits the directory %s, Node.js, packages and ringsim',
+  (directory) => {
+    const frames = [
+      'innerOk (node:internal/assert:10:3)',
+      `equal (${directory}node_modules/chai/chai.js:700:1)`,
+      `send (${require.resolve('../../src/simulation/kernel')}:5:1)`,
+      `Store.check [as verify] (${directory}store.js:3:9)`,
+      'Array.map (<anonymous>)',
+      `${directory}store.js:12:5`,
+    ];
+    const siteOf = (list: string[]) => siteOfStack(['Error: x', ...list].join('\n    at '));
+    expect(siteOf(frames)).toBe('store.js:3 < store.js:12');
+    expect(siteOf(frames.slice(0, 3))).toBe('chai.js:700:1 < kernel.ts:5:1');
+  },
+);
+
+test('many violations with one code do not hide another code', () => {
+  const violations = new Violations();
+  for (const code of 'aaaaabb') violations.add({ code, description: code });
+  const { reason, problems } = violations.verdict('check', '', '');
+  expect(reason).toBe('a; a; a; and 4 more');
+  expect(problems.map(({ code }) => code).join('')).toBe('aaab');
 });

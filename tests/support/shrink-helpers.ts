@@ -2,7 +2,7 @@
 
 import { allNodes, type Scenario } from '../../src/scenario/model/scenario';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
-import type { FailureSignature } from '../../src/search/failure-signature';
+import type { FailureIdentity } from '../../src/search/failure-signature';
 import { shrink } from '../../src/search/shrink/shrink';
 import { failureIn, Trials } from '../../src/search/shrink/trials';
 import { withNodes } from '../../src/search/shrink/remove-nodes';
@@ -19,7 +19,7 @@ export function withGeneratedFaults(scenario: Scenario, seed: string): Scenario 
   return scenario;
 }
 
-/** Shrinks a failing scenario and returns the result with the failure's signature. */
+/** Shrinks a failing scenario and returns the result with the failure. */
 export function shrinkFailure(scenario: Scenario, seed: string) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
@@ -32,7 +32,7 @@ export function shrinkFailure(scenario: Scenario, seed: string) {
 export function removableParts(
   smallest: Scenario,
   seed: string,
-  failure: FailureSignature,
+  failure: FailureIdentity,
 ): string[] {
   const { faults, cluster, workload, expectFailure } = smallest;
   const whole = { ...smallest, expect: expectFailure, expectFailure: [] };

@@ -1,6 +1,6 @@
 /** Decides which checks can judge a custom store, whose replicas and versions are not visible. */
 
-import type { Verdict } from '../../history/verdict';
+import { type RawVerdict, reportProblem } from '../../history/verdict';
 import { assumesPlainWrites, type Expectation, needsStore } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ATOMIC_OPERATIONS, isAtomicOperation } from '../../node/messages/store-messages';
@@ -22,17 +22,12 @@ const CLIENT_VISIBLE: readonly string[] = [
 export function notApplicable(
   check: Expectation['check'],
   { cluster, workload }: Scenario,
-): Verdict | undefined {
+): RawVerdict | undefined {
   const { customStore, preset } = cluster;
+  const undecided = (reason: string) => reportProblem(check, 'unknown', 'notApplicable', reason);
   if (check === 'healthyQuorumServes' && preset === undefined && customStore === undefined)
-    return { check, verdict: 'unknown', reason: 'needs `preset: production`', evidence: [] };
+    return undecided('needs `preset: production`');
   if (customStore === undefined || !needsStore(check)) return undefined;
-  const undecided = (reason: string): Verdict => ({
-    check,
-    verdict: 'unknown',
-    reason,
-    evidence: [],
-  });
   if (!CLIENT_VISIBLE.includes(check))
     return undecided(
       `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`,

@@ -1,12 +1,14 @@
 /** Checks that no program failed, violated an assertion or was still running when it had to finish. */
 
 import { formatSite } from '../../apps/process-types';
+import { siteOf } from '../../common/failure-site';
 import {
-  EVIDENCE_MAX,
   nothingToCheck,
   pass,
   type RawVerdict,
   reportProblems,
+  type Problem,
+  reportProblem,
 } from '../../history/verdict';
 import { type Address, nodeName } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
@@ -14,6 +16,7 @@ import { programsOf } from '../../scenario/builder/programs';
 import {
   type AppAsserted,
   type AppCalled,
+  errorClassOf,
   loggedBug,
   SIGTERM_EXIT_CODE,
 } from '../../scenario/model/app-events';
@@ -24,17 +27,12 @@ import { RedisDifferences } from './apps/redis-differences';
 const CHECK = 'appsPass';
 /** The number of calls that the verdict names for a program that did not finish. */
 const LAST_CALLS = 3;
-/** Starts the reason of a run that reached none of the assertions in its programs. */
-const NO_ASSERTION = 'no assertion was reached';
-const NOT_TESTED = 'not tested: ';
-
-/** Whether a run is undecided only because it missed something that another run may reach. */
-export function isUnreached(reason: string): boolean {
-  return reason.startsWith(NO_ASSERTION) || reason.startsWith(NOT_TESTED);
-}
+/** The code of a run that is undecided because it missed something that another run may reach. */
+export const UNREACHED = 'unreached';
 
 /** A program with `mustFinish` that has not exited. */
 interface Unfinished {
+  readonly run: string;
   /** Its latest event, or 0 if it never started. */
   event: number;
   readonly calls: (AppCalled & { isAnswered?: true })[];
@@ -55,10 +53,11 @@ export class AppsPass implements EventSink {
     'asked',
     'invoked',
   ] as const;
-  private readonly problems: string[] = [];
+  /** The first failure with each code and site. */
+  private readonly failures = new Map<string, Problem>();
   private readonly evidence: number[] = [];
-  /** The kinds of failure so far. Only the first failure of each kind is reported. */
-  private readonly failures = new Set<string>();
+  /** When and where each process last wrote to stderr. */
+  private readonly lastErrors = new Map<Address, { time: number; site: string }>();
   private readonly activity: ProgramActivity;
   private readonly differences = new RedisDifferences();
   /** Describes the first long wait at each line. */
@@ -78,7 +77,8 @@ export class AppsPass implements EventSink {
   constructor(private readonly scenario: Scenario) {
     this.activity = new ProgramActivity(scenario);
     for (const { address, app } of appMachines(scenario))
-      if (app.mustFinish === true) this.unfinished.set(address, { event: 0, calls: [] });
+      if (app.mustFinish === true)
+        this.unfinished.set(address, { run: app.run, event: 0, calls: [] });
     for (const site of programsOf(scenario).flatMap(({ assertions }) => assertions))
       this.sources.set(formatSite(site), false);
   }
@@ -107,23 +107,22 @@ export class AppsPass implements EventSink {
       if (event.isError) this.errorReply = event.reply;
       else this.hasSucceeded = true;
     } else if (event.kind === 'appLogged') {
-      if (event.stream === 'stderr') this.errorOutput = event.text.split('\n')[0];
+      if (event.stream === 'stderr') {
+        this.errorOutput = event.text.split('\n')[0];
+        this.lastErrors.set(node, { time, site: locate(event) });
+      }
       const bug = loggedBug(event);
       if (bug === undefined) return;
-      const what = `logged ${JSON.stringify(bug)}`;
-      this.fail(
-        id,
-        what,
-        `${nodeName(node)} ${what} at tick ${time}${inParentheses(event.source)}`,
-      );
+      const what = `${nodeName(node)} logged ${JSON.stringify(bug)} at tick ${time}`;
+      this.fail(id, 'logged', locate(event), what + inParentheses(event.source));
     } else if (event.kind === 'appDropped' && event.command === '') {
       const what = `never settles the promise around a call${inParentheses(event.source)}`;
       const why = `no reply or timer is left at tick ${time}; resolve or reject it on every path`;
-      this.fail(id, 'stuck', `${nodeName(node)} ${what}: ${why}`);
+      this.fail(id, 'stuck', locate(event), `${nodeName(node)} ${what}: ${why}`);
     } else if (event.kind === 'appDropped') {
       const what = `waits forever for ${event.command}${inParentheses(event.source)}`;
-      const why = `ioredis reconnected at tick ${time} without resending or rejecting it`;
-      this.fail(id, 'dropped', `${nodeName(node)} ${what}: ${why}; set its commandTimeout`);
+      const why = `ioredis reconnected at tick ${time} without resending or rejecting it; set its commandTimeout`;
+      this.fail(id, 'dropped', locate(event), `${nodeName(node)} ${what}: ${why}`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source } = event;
@@ -131,11 +130,11 @@ export class AppsPass implements EventSink {
       if (!isFailure) return;
       const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
-      this.fail(
-        id,
-        what,
-        `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}${fix}`,
-      );
+      const description = `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}${fix}`;
+      // One handler often prints every error and exits, so the printed error identifies the failure.
+      const printed = this.lastErrors.get(node);
+      const site = error === '' && printed?.time === time ? printed.site : locate(event);
+      this.fail(id, error === '' ? `exit ${code}` : errorClassOf(event), site, description);
     }
   }
 
@@ -156,11 +155,10 @@ export class AppsPass implements EventSink {
   private judge(now: number): RawVerdict {
     const { durationTicks } = this.scenario;
     const waiting = now < durationTicks ? [] : [...this.unfinished];
-    const count = this.failures.size + waiting.length;
-    if (count > 0) {
-      const problems = [...this.problems, ...waiting.map(describeUnfinished)];
+    if (this.failures.size + waiting.length > 0) {
+      const problems = [...this.failures.values(), ...waiting.map(describeUnfinished)];
       const evidence = [...this.evidence, ...waiting.flatMap(([, { event }]) => event || [])];
-      const failed = reportProblems(CHECK, 'fail', problems, evidence, count);
+      const failed = reportProblems(CHECK, 'fail', problems, evidence);
       return { ...failed, reason: failed.reason + this.differences.describe() };
     }
     if (this.unfinished.size > 0) {
@@ -172,13 +170,21 @@ export class AppsPass implements EventSink {
     if (untested !== undefined) return untested;
     const instant = [...this.sections].flatMap(([name, { source, open, ticks }]) =>
       open === 0 && ticks === 0
-        ? `exclusively(${name}) took no time${inParentheses(source)}, so nothing could overlap it; await the work inside`
+        ? {
+            code: 'instantSection',
+            description: `exclusively(${name}) took no time${inParentheses(source)}, so nothing could overlap it; await the work inside`,
+          }
         : [],
     );
     if (instant.length > 0) return reportProblems(CHECK, 'unknown', instant, []);
     const unreached = this.activity.milestones().find(({ wasReached }) => !wasReached);
     if (unreached !== undefined)
-      return reportProblems(CHECK, 'unknown', [NOT_TESTED + unreached.problem + this.hint()], []);
+      return reportProblem(
+        CHECK,
+        'unknown',
+        UNREACHED,
+        `not tested: ${unreached.problem}${this.hint()}`,
+      );
     const missed = [...this.reached].flatMap(([name, hasHeld]) => (hasHeld ? [] : name));
     const note = missed.length === 0 ? '' : `; never held: sometimes ${missed.join(', ')}`;
     return pass(CHECK, this.activity.describe() + note);
@@ -193,7 +199,7 @@ export class AppsPass implements EventSink {
       return nothingToCheck(CHECK, `call succeeded${hint}`);
     const [first] = this.sources.keys();
     if (first === undefined) return undefined;
-    return reportProblems(CHECK, 'unknown', [`${NO_ASSERTION} (${first})${hint}`], []);
+    return reportProblem(CHECK, 'unknown', UNREACHED, `no assertion was reached (${first})${hint}`);
   }
 
   private hint(): string {
@@ -215,30 +221,33 @@ export class AppsPass implements EventSink {
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
       const what = `${nodeName(node)} violated ${assertion}(${name}) at tick ${time}`;
-      this.fail(
-        id,
-        `${assertion} ${name}`,
-        `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`,
-      );
+      const description = `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`;
+      // The other assertions name a resource, such as the lock of one key, which varies by seed.
+      this.fail(id, assertion, assertion === 'always' ? name : locate(event), description);
     }
   }
 
-  private fail(event: number, kind: string, problem: string): void {
-    if (this.failures.has(kind)) return;
-    if (this.failures.add(kind).size > EVIDENCE_MAX) return;
-    this.problems.push(problem);
+  private fail(event: number, code: string, site: string, description: string): void {
+    const identity = `${code} ${site}`;
+    if (this.failures.has(identity)) return;
+    this.failures.set(identity, { code, site, description });
     this.evidence.push(event);
   }
 }
 
-function describeUnfinished([node, { event, calls }]: [Address, Unfinished]): string {
-  if (event === 0) return `${nodeName(node)} did not finish: it never started`;
+function locate({ source, callers = [] }: Pick<AppAsserted, 'source' | 'callers'>): string {
+  return siteOf([source, ...callers]);
+}
+
+function describeUnfinished([node, { run, event, calls }]: [Address, Unfinished]): Problem {
+  const [site, what] = [siteOf([run]), `${nodeName(node)} did not finish`];
+  if (event === 0) return { code: 'notStarted', site, description: `${what}: it never started` };
   const last = calls.map(
     ({ command, key, source, isAnswered }) =>
       `${command} ${JSON.stringify(key)}${inParentheses(source)}${isAnswered ? '' : ' without a reply'}`,
   );
   const detail = last.length === 0 ? 'it made no call' : `its last calls were ${last.join(', ')}`;
-  return `${nodeName(node)} did not finish; ${detail}`;
+  return { code: 'unfinished', site, description: `${what}; ${detail}` };
 }
 
 function inParentheses(source: string): string {

@@ -20,13 +20,15 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from './settle-time';
-import { finalizeVerdict, type ExpectationResult } from '../../history/verdict';
+import { finalizeVerdict, type ExpectationResult, type Problem } from '../../history/verdict';
 import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
 import { viewsAgree } from './membership/views-agree';
 import { notApplicable } from './applicability';
 import { AppsPass } from './apps-pass';
 import { Invariants } from './invariants';
+
+export type EvaluatedCheck = readonly [ExpectationResult, readonly Problem[]];
 
 interface RegisteredCheck {
   readonly expectation: Expectation;
@@ -64,12 +66,19 @@ export class Expectations {
    * Returns the result of every check, with `expect` entries before `expectFailure` entries.
    * @param now the tick at which the run ended (exclusive)
    */
-  finish(run: RunRecord, now = this.scenario.durationTicks): ExpectationResult[] {
+  finish(run: RunRecord, now?: number): ExpectationResult[] {
+    return this.evaluate(run, now).map(([result]) => result);
+  }
+
+  /** Like `finish`, with the problems behind each verdict. */
+  evaluate(run: RunRecord, now = this.scenario.durationTicks): EvaluatedCheck[] {
     return this.all.map(({ expectation, isToFail, evaluate }) => {
-      const verdict = finalizeVerdict(evaluate(run, now), this.scenario.tickMicros);
+      const raw = evaluate(run, now);
+      const verdict = finalizeVerdict(raw, this.scenario.tickMicros);
       const opposite = verdict.verdict === 'pass' ? 'fail' : 'pass';
       const isOpen = !isToFail || verdict.verdict === 'unknown';
-      return { expectation, isToFail, verdict, result: isOpen ? verdict.verdict : opposite };
+      const result = isOpen ? verdict.verdict : opposite;
+      return [{ expectation, isToFail, verdict, result }, raw.problems];
     });
   }
 }

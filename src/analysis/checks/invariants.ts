@@ -1,6 +1,12 @@
 /** Checks that the invariants of a custom store held throughout a run. */
 
-import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../history/verdict';
+import {
+  nothingToCheck,
+  pass,
+  type RawVerdict,
+  reportProblems,
+  type Problem,
+} from '../../history/verdict';
 import { nodeName } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
 import { storeBehind } from '../../node/custom-store/attached-store';
@@ -10,7 +16,7 @@ const CHECK = 'invariants';
 
 export class Invariants implements EventSink {
   readonly kinds = ['invariantViolated'] as const;
-  private readonly problems: string[] = [];
+  private readonly problems: Problem[] = [];
   private readonly evidence: number[] = [];
 
   constructor(private readonly scenario: Scenario) {}
@@ -18,7 +24,8 @@ export class Invariants implements EventSink {
   on({ id, time, node, data }: ViewFor<Invariants>): void {
     const { name, detail } = data;
     const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
-    this.problems.push(`${nodeName(node)} violated ${name} at tick ${time}${suffix}`);
+    const description = `${nodeName(node)} violated ${name} at tick ${time}${suffix}`;
+    this.problems.push({ code: 'violated', site: name, description });
     this.evidence.push(id);
   }
 

@@ -1,4 +1,4 @@
-/** Collects the violations that a check finds. Keeps the first few and counts the rest. */
+/** Collects the violations that a check finds. Keeps the first few and the first of each code. */
 
 import {
   reportProblems,
@@ -7,23 +7,24 @@ import {
   PROBLEMS_MAX,
   nothingToCheck,
   pass,
+  type Problem,
 } from '../../history/verdict';
 
 export class Violations {
   /** Whether the check has had anything to verify. If it has not, the verdict is undecided. */
   hasChecked = false;
-  private readonly problems: string[] = [];
+  private readonly problems: Problem[] = [];
   private readonly evidence: number[] = [];
   private count = 0;
 
   /**
    * Records one violation.
-   * @param problem a description of the violation
    * @param events IDs of the events that show it, most relevant first
    */
-  add(problem: string, ...events: readonly number[]): void {
+  add(problem: Problem, ...events: readonly number[]): void {
     this.count++;
-    if (this.problems.length < PROBLEMS_MAX) this.problems.push(problem);
+    const isNew = !this.problems.some(({ code }) => code === problem.code);
+    if (isNew || this.problems.length < PROBLEMS_MAX) this.problems.push(problem);
     if (this.evidence.length < EVIDENCE_MAX) this.evidence.push(...events);
   }
 

@@ -3,7 +3,7 @@
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
 import { host } from './current-realm';
-import { callHost, currentSite, execution, originOf } from './execution';
+import { callHost, siteWithCallers, execution, originOf } from './execution';
 import { ticks } from './jobs';
 import { format, util } from './util';
 
@@ -11,7 +11,7 @@ function outputStream(name: 'stdout' | 'stderr', fd: number) {
   const write = (chunk: string | Uint8Array, ...rest: unknown[]) => {
     const text = typeof chunk === 'string' ? chunk : Buffer.from(chunk).toString();
     callHost(() => {
-      host.print(name, text, currentSite());
+      host.print(name, text, siteWithCallers());
     });
     const callback = rest.at(-1);
     if (typeof callback === 'function') ticks.add(callback as () => void);

@@ -3,8 +3,8 @@
 import { EventEmitter } from 'events';
 import { captureAdvice } from './advice';
 import { applyBuiltInChanges, undoBuiltInChanges } from './built-in-changes';
-import { host, program } from './current-realm';
-import { currentSite, execution, markStopped, originOf, resetSteps, stop } from './execution';
+import { host } from './current-realm';
+import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
 import { VirtualFunction } from './function';
 import { microtasks, ticks } from './jobs';
 import { unhandledRejections } from './promise';
@@ -70,7 +70,7 @@ function reportStop(): void {
   else if (/call stack size|too much recursion/.test(String(reason.error))) {
     // The program filled the stack, which happened to overflow during a call to the simulator.
     const message = captureAdvice()('endless recursion; the call stack overflowed');
-    host.ended({ kind: 'unsupported', message, site: program.sites[reason.site] });
+    host.ended({ kind: 'unsupported', message, site: siteWithCallers(reason.site) });
   } else throw reason.error;
 }
 
@@ -92,7 +92,7 @@ export function awaitMain(main: PromiseLike<unknown>): void {
 }
 
 export function exit(code: unknown = processEvents.exitCode): never {
-  const site = currentSite();
+  const site = siteWithCallers();
   emitExit(code);
   stop({ kind: 'exit', code: Number(processEvents.exitCode ?? 0) & 0xff, site });
 }
@@ -105,7 +105,8 @@ function emitExit(code: unknown): void {
 }
 
 export function raise(signal: string): void {
-  if (!processEvents.emit(signal, signal)) stop({ kind: 'signal', signal, site: currentSite() });
+  if (!processEvents.emit(signal, signal))
+    stop({ kind: 'signal', signal, site: siteWithCallers() });
 }
 
 function finishTurn(): void {
@@ -138,7 +139,7 @@ function isAlive(): boolean {
 function exitWhenIdle(): void {
   if (!isAwaitingMain) exit();
   const message = 'a top-level await can never finish, because no timer or socket is left';
-  stop({ kind: 'uncaught', message, site: currentSite() });
+  stop({ kind: 'uncaught', message, site: siteWithCallers() });
 }
 
 /** Runs a callback and then all jobs. It throws only if the process has stopped. */
@@ -184,5 +185,5 @@ function handleUncaught(error: unknown, site: number, origin = 'uncaughtExceptio
     // Neither an error nor `process.exit` in a listener may hide the uncaught error.
     if (execution.stop?.kind === 'exit') execution.stop = undefined;
   }
-  stop({ kind: 'uncaught', message, site: program.sites[site] });
+  stop({ kind: 'uncaught', message, site: siteWithCallers(site) });
 }

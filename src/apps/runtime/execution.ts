@@ -26,8 +26,26 @@ export const execution = {
 /** Unwinds the stack of a stopped process. A `catch` gains nothing, because every step rethrows it. */
 const STOPPED = new Error('the process has stopped');
 
+/**
+ * A site has up to three digits in this base: its line, and those of the last two calls plus one.
+ * Whatever inherits a site thus inherits its callers, without an allocation.
+ */
+const BASE = program.sites.length + 1;
+const CALLERS_LIMIT = Number.isSafeInteger(BASE * BASE * BASE) ? BASE * BASE : BASE;
+
+export function frameOf(caller: number): number {
+  return ((caller + 1) % CALLERS_LIMIT) * BASE;
+}
+
+/** Returns the same object for the same line. */
 export function currentSite(): SourceSite | undefined {
-  return program.sites[execution.site];
+  return program.sites[execution.site % BASE];
+}
+
+export function siteWithCallers(site = execution.site): SourceSite | undefined {
+  const line = program.sites[site % BASE];
+  const callerAt = (unit: number) => program.sites[(Math.floor(site / unit) % BASE) - 1] ?? [];
+  return line && { ...line, callers: [BASE, BASE * BASE].flatMap(callerAt) };
 }
 
 export function resetSteps(): void {

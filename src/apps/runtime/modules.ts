@@ -7,7 +7,7 @@ import { nodeCrypto } from './crypto';
 import { host, program } from './current-realm';
 import { handles, turn } from './event-loop';
 import { events } from './events';
-import { callHost, currentSite, execution, unsupported } from './execution';
+import { callHost, siteWithCallers, execution, unsupported } from './execution';
 import { DIRECTORY, performance, virtualPath, virtualProcess } from './process';
 import { timerPromises } from './timer-promises';
 import { timerFunctions } from './timers';
@@ -18,7 +18,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 
 const link: ProcessLink = {
   services: host.services,
-  site: currentSite,
+  site: siteWithCallers,
   callHost,
   unsupported,
   asTurn(callback) {

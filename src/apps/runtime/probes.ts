@@ -6,7 +6,7 @@ import { asyncHelpers, AsyncLoop, tagAsync } from './async-iteration';
 import { changing } from './built-in-changes';
 import { commandCreated, commandEncoded } from './command-sites';
 import { commandSent } from './dropped-commands';
-import { execution, isObject, originOf, spend } from './execution';
+import { execution, frameOf, isObject, originOf, spend } from './execution';
 import { externals, importModule, moduleFields, requireModule } from './modules';
 import { virtualPath } from './process';
 import { watchPromise } from './stuck-promises';
@@ -24,6 +24,7 @@ export const probes: Probes = {
     spend(1);
   },
   enter: () => execution.site,
+  frameOf,
   leave(site) {
     execution.site = site;
   },

@@ -23,6 +23,7 @@ export class UserCodeError extends InputError {
     readonly isTimeout = false,
   ) {
     super(origin, problem);
+    this.cause = thrown;
     const frames = thrown instanceof Error ? userFrames(thrown) : [];
     this.frame = frames[0];
     if (frames.length < 2) return;

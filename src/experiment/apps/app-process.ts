@@ -241,7 +241,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
           kind: 'appLogged',
           stream,
           text: text.replace(/\n$/, '').slice(0, OUTPUT_MAX),
-          source: formatSite(site),
+          ...sourceFields(site),
         });
       },
       ended: this.onEnded.bind(this),
@@ -254,7 +254,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       assert: (asserted, site) => {
         const { assertion, name } = asserted;
         const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
-        this.record({ kind: 'appAsserted', assertion, name, ...outcome, source: formatSite(site) });
+        this.record({ kind: 'appAsserted', assertion, name, ...outcome, ...sourceFields(site) });
       },
       called: (request, description, site) => {
         const call = this.onCall(description, site);
@@ -283,7 +283,6 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   private onEnded(end: ProcessEnd): void {
-    const source = formatSite(end.site);
     if (end.kind === 'unsupported') this.unsupported(end.message, end.site);
     const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
     const isClean = code === 0 || (code === SIGTERM_EXIT_CODE && this.isTerminating);
@@ -292,8 +291,13 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const error = end.kind === 'uncaught' ? end.message : '';
     this.whenRunning(() => {
       if (isClean && !this.isReplaced) this.restartAfter = undefined;
-      this.record({ kind: 'appExited', code, isFailure, error, source });
+      this.record({ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) });
       this.context.kernel.exit(this.address);
     });
   }
+}
+
+function sourceFields(site: SourceSite | undefined) {
+  const callers = site?.callers?.map(formatSite) ?? [];
+  return { source: formatSite(site), ...(callers.length > 0 && { callers }) };
 }

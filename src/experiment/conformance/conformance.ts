@@ -137,7 +137,10 @@ export class CaseChecker {
       result: results.includes('fail') ? 'fail' : (results.find((r) => r !== 'pass') ?? 'pass'),
       unmet: [
         ...unmet,
-        ...failing.map((each) => ({ ...each, reason: `${each.reason}. ${FIXES[each.check]!}` })),
+        ...failing.map(({ problems: _, ...each }) => ({
+          ...each,
+          reason: `${each.reason}. ${FIXES[each.check]!}`,
+        })),
       ],
     };
   }

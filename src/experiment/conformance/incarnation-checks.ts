@@ -1,6 +1,12 @@
 /** Membership checks that only the conformance suite uses. */
 
-import { reportProblems, pass, type Verdict } from '../../history/verdict';
+import {
+  reportProblems,
+  pass,
+  type Problem,
+  type RawVerdict,
+  reportProblem,
+} from '../../history/verdict';
 import type { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { nodeName } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
@@ -13,7 +19,7 @@ export class NewerIncarnations implements EventSink {
   readonly kinds = ['started', 'joined', 'returned'] as const;
   /** The latest incarnation number that each node knows for each member, keyed in that order. */
   private readonly known = new Map<number, Map<number, number>>();
-  private readonly problems: string[] = [];
+  private readonly problems: Problem[] = [];
   private readonly evidence: number[] = [];
 
   on({ kind, id, node, data }: ViewFor<NewerIncarnations>): void {
@@ -27,11 +33,11 @@ export class NewerIncarnations implements EventSink {
     known.set(member, incarnation);
     if (before === undefined || incarnation > before) return;
     const what = `${nodeName(member)} again at incarnation ${incarnation}, although it had already seen incarnation ${before}`;
-    this.problems.push(`${nodeName(node)} added ${what}`);
+    this.problems.push({ code: 'oldIncarnation', description: `${nodeName(node)} added ${what}` });
     this.evidence.push(id);
   }
 
-  verdict(): Verdict {
+  verdict(): RawVerdict {
     if (this.problems.length > 0) {
       return reportProblems('newerIncarnations', 'fail', this.problems, this.evidence);
     }
@@ -50,26 +56,34 @@ export class Unsuspected implements EventSink {
     if (data.member === this.subject) this.evidence.push(id);
   }
 
-  verdict(): Verdict {
+  verdict(): RawVerdict {
     const who = nodeName(this.subject);
     const count = this.evidence.length;
     if (count === 0) return pass('unsuspected', `no node suspected ${who}`);
     const often = count === 1 ? 'once' : `${count} times`;
-    return reportProblems('unsuspected', 'fail', [`${who} was suspected ${often}`], this.evidence);
+    return reportProblem(
+      'unsuspected',
+      'fail',
+      'suspected',
+      `${who} was suspected ${often}`,
+      this.evidence,
+    );
   }
 }
 
 /** Checks that every live node is in its own view. */
-export function checkSelfJoined(views: ViewTracker): Verdict {
+export function checkSelfJoined(views: ViewTracker): RawVerdict {
   const node = views.up().find((each) => !views.boots.get(each)!.view.has(each));
   if (node === undefined) return pass('selfJoined', 'every node is in its own view');
   const problem = `${nodeName(node)} is missing from its own view`;
-  return reportProblems('selfJoined', 'fail', [problem], [views.boots.get(node)!.changedBy]);
+  return reportProblem('selfJoined', 'fail', 'missingSelf', problem, [
+    views.boots.get(node)!.changedBy,
+  ]);
 }
 
 /** Checks that every live node eventually learns of the latest restart of each member. */
-export function checkRestartsKnown(views: ViewTracker): Verdict {
-  const problems: string[] = [];
+export function checkRestartsKnown(views: ViewTracker): RawVerdict {
+  const problems: Problem[] = [];
   const evidence: number[] = [];
   for (const observer of views.up()) {
     const { view, startedAt } = views.boots.get(observer)!;
@@ -77,7 +91,8 @@ export function checkRestartsKnown(views: ViewTracker): Verdict {
       const life = views.boots.get(member);
       if (life === undefined || life.failedAt !== undefined) continue;
       if (since >= life.startedAt || startedAt >= life.startedAt) continue;
-      problems.push(`${nodeName(observer)} never learned that ${nodeName(member)} restarted`);
+      const description = `${nodeName(observer)} never learned that ${nodeName(member)} restarted`;
+      problems.push({ code: 'missedRestart', description });
       evidence.push(life.changedBy);
     }
   }

@@ -36,7 +36,8 @@ type Locate = (line: number, column: number) => Origin | undefined;
 export const REQUIRE_MAIN = '$requireMain';
 
 /** The variables that inserted code refers to, which the program must not declare. */
-export const RESERVED_NAMES = '$at, $caller, $changing, $error, $loop, $sim, $step, Promise';
+export const RESERVED_NAMES =
+  '$at, $caller, $changing, $error, $frame, $loop, $sim, $step, Promise';
 
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
 const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
@@ -58,7 +59,7 @@ const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
 ]);
 
 /** The globals that are used most become local variables, which are faster to read. */
-const PROLOGUE = `const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, ${REQUIRE_MAIN} = require.main;
+const PROLOGUE = `const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, $frame = 0, ${REQUIRE_MAIN} = require.main;
 const { Promise, Buffer } = globalThis;`;
 
 /**
@@ -136,7 +137,7 @@ class Rewriter implements Editor {
     const isInList = type === 'Program' || type === 'BlockStatement' || type === 'SwitchCase';
     if (!isInList || !/Statement$|^(Variable|Class)Declaration$/.test(node.type)) return;
     const site = this.siteOf(node);
-    if (site !== undefined) this.insert(node.start, `$at(${site});`);
+    if (site !== undefined) this.insert(node.start, `$at($frame + ${site});`);
   }
 
   /** Makes the edits that precede a node's children, and returns those that follow them. */
@@ -158,9 +159,9 @@ class Rewriter implements Editor {
           this.assertions.push(site);
         const last = node.arguments.at(-1);
         if (last === undefined)
-          return this.wrap(node.end - 1, node.end - 1, '', `...$at(${site}, [])`);
+          return this.wrap(node.end - 1, node.end - 1, '', `...$at($frame + ${site}, [])`);
         const { start, end } = last.type === 'SpreadElement' ? last.argument : last;
-        return this.wrap(start, end, `$at(${site}, (`, '))');
+        return this.wrap(start, end, `$at($frame + ${site}, (`, '))');
       }
       case 'VariableDeclaration':
         // The bundler declares all top-level variables with `var`, which can be read too early.
@@ -173,7 +174,7 @@ class Rewriter implements Editor {
         if (site === undefined) return undefined;
         // The caller continues while this function waits, so it gets its site back.
         const caller = this.functions.length === 0 ? site : '$caller';
-        this.insert(node.start, `$at(${site}, `);
+        this.insert(node.start, `$at($frame + ${site}, `);
         return this.wrap(node.start + 'await'.length, node.end, ` $at(${caller}, `, '))');
       }
       case 'ForOfStatement':
@@ -185,7 +186,7 @@ class Rewriter implements Editor {
           this.hasTopLevelAwait = true;
         const site = this.siteOf(node);
         const owner = JSON.stringify(this.originOf(node)?.packageName ?? '');
-        const step = site === undefined ? `$step(${owner})` : `$at(${site})`;
+        const step = site === undefined ? `$step(${owner})` : `$at($frame + ${site})`;
         return this.wrap(node.body.start, node.body.end, `{${step};`, '}');
       }
       case 'FunctionDeclaration':
@@ -219,13 +220,13 @@ class Rewriter implements Editor {
     const site = this.siteOf(body);
     if (site !== undefined) {
       // A library that calls the user back continues to work for its original caller.
-      const enter = 'const $caller = $sim.enter(); try {';
+      const enter = 'const $caller = $sim.enter(), $frame = $sim.frameOf($caller); try {';
       const leave =
         '} catch ($error) { throw $sim.thrown($error) } finally { $sim.leave($caller) }';
       if (body.type === 'BlockStatement')
         return this.wrap(body.start + 1, body.end - 1, enter + this.hoistRedeclared(body), leave);
       const start = this.code.lastIndexOf('=>', body.start) + '=>'.length;
-      return this.wrap(start, node.end, `{${enter} $at(${site}); return (`, `) ${leave}}`);
+      return this.wrap(start, node.end, `{${enter} $at($frame + ${site}); return (`, `) ${leave}}`);
     }
     const name = parent?.type === 'MethodDefinition' ? parent.key : node.id;
     const [file, probe] = CLIENT_PROBES.get(name?.type === 'Identifier' ? name.name : '') ?? [];

@@ -1,7 +1,16 @@
 /** The events of users' programs, as the simulator records them. Their node is the app's machine. */
 
 import type { Address } from '../../node/base/address';
-import { address, counter, type Field, flag, listOf, oneOf, text } from '../../node/base/fields';
+import {
+  address,
+  counter,
+  type Field,
+  flag,
+  listOf,
+  oneOf,
+  optional,
+  text,
+} from '../../node/base/fields';
 import type { ByKind } from '../../node/base/events';
 import { Catalog } from '../../node/base/message';
 
@@ -14,8 +23,13 @@ export interface AppStarted {
 
 export const SIGTERM_EXIT_CODE = 143;
 
+interface CallerFields {
+  /** The last one or two calls that led to `source`, as `file:line`, innermost first. */
+  readonly callers?: readonly string[];
+}
+
 /** A process ended by itself or on SIGTERM. `clientCrashed` marks a crash instead. */
-export interface AppExited {
+export interface AppExited extends CallerFields {
   readonly kind: 'appExited';
   /** The exit code; 143 if SIGTERM ended a process that does not handle it. */
   readonly code: number;
@@ -25,6 +39,11 @@ export interface AppExited {
   readonly error: string;
   /** Where the error was thrown, as `file:line`; empty if unknown. */
   readonly source: string;
+}
+
+/** Returns the name of an uncaught error, or `thrown` for a value that is not an error. */
+export function errorClassOf({ error }: AppExited): string {
+  return /^\w+(?=: )/.exec(error)?.[0] ?? 'thrown';
 }
 
 /** Identifies a Redis command or a call of `ringsim/client`. */
@@ -113,7 +132,7 @@ export interface AppInterrupted extends CallFields {
 }
 
 /** A process wrote to the console. */
-export interface AppLogged {
+export interface AppLogged extends CallerFields {
   readonly kind: 'appLogged';
   readonly stream: 'stdout' | 'stderr';
   readonly text: string;
@@ -129,7 +148,7 @@ export function loggedBug({ text }: AppLogged): string | undefined {
 }
 
 /** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
-export interface AppAsserted {
+export interface AppAsserted extends CallerFields {
   readonly kind: 'appAsserted';
   readonly assertion: 'always' | 'sometimes' | 'increasing' | 'exclusively' | 'release';
   readonly name: string;
@@ -159,6 +178,7 @@ export type RecordedAppEvent =
 const string = text(0xffff);
 /** Text that varies with the working directory or the engine, so the fingerprint omits it. */
 const unhashed: Field<string> = { ...string, digest: () => undefined };
+const callers = { ...optional(listOf(string, 2)), digest: () => undefined };
 const call = { call: counter, command: string, key: string };
 const reply = { ...call, reply: string, isError: flag };
 
@@ -171,7 +191,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   appStarted: { number: 184, fields: { run: unhashed } },
   appExited: {
     number: 185,
-    fields: { code: counter, isFailure: flag, error: unhashed, source: unhashed },
+    fields: { code: counter, isFailure: flag, error: unhashed, source: unhashed, callers },
   },
   appCalled: {
     number: 186,
@@ -200,7 +220,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   },
   appLogged: {
     number: 192,
-    fields: { stream: oneOf('stdout', 'stderr'), text: unhashed, source: unhashed },
+    fields: { stream: oneOf('stdout', 'stderr'), text: unhashed, source: unhashed, callers },
   },
   appAsserted: {
     number: 193,
@@ -211,6 +231,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       detail: string,
       conflict: counter,
       source: unhashed,
+      callers,
     },
   },
   appDropped: { number: 194, fields: { command: string, source: unhashed } },

@@ -10,7 +10,7 @@ import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
-import type { FailureSignature } from '../failure-signature';
+import type { FailureIdentity } from '../failure-signature';
 import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf, withDefaultMembership } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
@@ -34,23 +34,32 @@ const MANY_KEYS = 20;
 export function* shrink(
   scenario: Scenario,
   seed: string,
-  failure: FailureSignature,
+  failure: FailureIdentity,
   effortMax = Infinity,
 ): Generator<Scenario, boolean> {
-  const trials = isolateFailingCheck(scenario, failure)
-    .map((alone) => new Trials(alone, seed, failure, effortMax))
-    .find(({ isReproduced }) => isReproduced);
+  let trials = isolateFailingCheck(scenario, failure)
+    .map((alone) => new Trials(alone, seed, failure, effortMax, false))
+    .find(({ isFirst }) => isFirst);
   if (trials === undefined) return true;
-  for (const smaller of runPasses(trials)) {
-    // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
-    const expectFailure = smaller.expect.filter(({ check }) => check === failure.check);
-    yield { ...smaller, expect: [], expectFailure };
+  // A candidate may have other problems too. But every command explains the first problem of a
+  // scenario, so only a candidate that starts with this failure can be the result.
+  let best = trials.smallest;
+  for (;;) {
+    for (const smaller of runPasses(trials)) {
+      if (trials.isFirst) best = smaller;
+      // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
+      const expectFailure = best.expect.filter(({ check }) => check === failure.check);
+      yield { ...best, expect: [], expectFailure };
+    }
+    if (trials.isFirst) return !trials.isExhausted;
+    trials = new Trials(best, seed, failure, effortMax, true);
+    // A plug-in that keeps state between runs may not fail again.
+    if (!trials.isFirst) return false;
   }
-  return !trials.isExhausted;
 }
 
 /** Returns a scenario for each check that may be the failing one, without the other checks. */
-function isolateFailingCheck(scenario: Scenario, { check }: FailureSignature): Scenario[] {
+function isolateFailingCheck(scenario: Scenario, { check }: FailureIdentity): Scenario[] {
   const named = [...scenario.expect, ...scenario.expectFailure].filter(
     (each) => each.check === check,
   );
@@ -69,7 +78,7 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield* withoutAudits(trials);
   yield* oneEpisode(trials);
   yield* shorter(trials);
-  const { run } = trials;
+  const { run } = trials.result;
   if (run !== undefined) yield* trials.attempt(() => materialize(run));
   yield* cheaperRuns(trials);
   yield* fewerSteps(trials);
@@ -118,14 +127,14 @@ function* oneEpisode(trials: Trials): ShrinkStep<void> {
     const operations = workload.operations.filter(({ key }) => kept.includes(key));
     return { ...whole, workload: { ...workload, operations } };
   };
-  const named = keys.filter((key) => trials.hints?.reason.includes(JSON.stringify(key)));
+  const named = keys.filter((key) => trials.result.keys?.includes(key));
   const isEnough = yield* trials.attempt(() => withKeys(named));
   if (isEnough) yield* trials.search(minimize(named), withKeys);
   yield* shorter(trials);
   const { clients: _clients, ...script } = trials.smallest.workload as Script;
   yield* trials.attempt(() => ({ ...trials.smallest, workload: script }));
   if (!isEnough) yield* fewerOperations(trials);
-  const faults = trials.smallest.faults.filter(({ id }) => trials.hints?.idle.has(id) !== true);
+  const faults = trials.smallest.faults.filter(({ id }) => trials.result.idle?.has(id) !== true);
   yield* trials.attempt(() => ({ ...trials.smallest, faults }));
   yield* trials.attempt(() => withDefaultMembership(trials.smallest));
 }
@@ -140,7 +149,7 @@ function* shorter(trials: Trials): ShrinkStep<void> {
   const cutAt = (grains: number) => endingAt(whole, Math.min(grains * grain, durationTicks));
   let [tooShort, enough] = [0, Math.ceil(durationTicks / grain)];
   // The run can usually end at the violation, which two trials confirm.
-  const likely = Math.floor((trials.violationTick ?? Infinity) / grain) + 1;
+  const likely = Math.floor((trials.result.tick ?? Infinity) / grain) + 1;
   for (const grains of [likely, likely - 1]) {
     if (grains <= tooShort || grains >= enough) continue;
     if (yield* trials.attempt(() => cutAt(grains))) enough = grains;

@@ -5,11 +5,18 @@ import { Application } from '../../experiment/application';
 import { digestOf } from '../../history/canonical-json';
 import type { EventSink } from '../../node/base/events';
 import type { RunRecord } from '../../history/run';
+import { PROBLEMS_MAX } from '../../history/verdict';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';
 import { requireStepReferences } from '../../scenario/validate/faults';
 import type { Scenario } from '../../scenario/model/scenario';
-import { crashSignature, type FailureSignature, failureSignature } from '../failure-signature';
+import {
+  crashOf,
+  type Failure,
+  type FailureIdentity,
+  failureOf,
+  identityKey,
+} from '../failure-signature';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 
@@ -23,44 +30,45 @@ const PRESET_COST = 3;
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type ShrinkStep<T> = Generator<Scenario, T, void>;
 
-interface Hints {
-  /** The message of the failed check. */
-  readonly reason: string;
+interface Trial {
+  /** Undefined if the run threw an exception. */
+  readonly run?: RunRecord;
+  readonly events: number;
+  /** When the run threw, or when the last operation that its check cites ended. */
+  readonly tick?: number | undefined;
+  /** The problems of the first failed check, or the exception. */
+  readonly failures: readonly Failure[];
+  /** The keys that the first problems affect. */
+  readonly keys?: readonly (string | undefined)[];
   /** The IDs of the fault steps that had no effect. */
-  readonly idle: ReadonlySet<string>;
+  readonly idle?: ReadonlySet<string>;
 }
 
 export class Trials {
-  /** Whether the initial scenario reproduces the failure. */
-  readonly isReproduced: boolean;
   smallest: Scenario;
-  /**
-   * The result of running the smallest failing scenario found so far; undefined if that run threw
-   * an exception.
-   */
-  run: RunRecord | undefined;
-  /** When that run threw, or when the last operation that its check cites ended. */
-  violationTick: number | undefined;
-  /** What that run suggests about the parts that the failure needs. */
-  hints: Hints | undefined;
+  /** The result of running `smallest`. */
+  result: Trial;
   private runs = 0;
   /** The work of the runs so far, in events. */
   private effort = 0;
   /** Digests of candidates that did not reproduce the failure. */
   private readonly rejected = new Set<string>();
 
+  /** @param isStrict whether to reject a candidate in which another problem precedes the failure */
   constructor(
     scenario: Scenario,
     readonly seed: string,
-    private readonly failure: FailureSignature,
+    private readonly failure: FailureIdentity,
     private readonly effortMax = Infinity,
+    private readonly isStrict = true,
   ) {
     this.smallest = scenario;
-    const first = runAndCheck(scenario, seed);
-    this.run = first.run;
-    this.violationTick = first.tick;
-    this.hints = first.hints;
-    this.isReproduced = isSame(first.failure, failure);
+    this.result = runAndCheck(scenario, seed);
+  }
+
+  /** Whether the failure is the first problem of `smallest`. */
+  get isFirst(): boolean {
+    return this.indexIn(this.result) === 0;
   }
 
   /** Whether a limit has been reached, so that no more candidates run. */
@@ -80,13 +88,14 @@ export class Trials {
     if (this.rejected.has(digest)) return false;
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
-    const { run, failure, events, tick, hints } = runCandidate(scenario, this.seed);
+    const trial = runCandidate(scenario, this.seed);
     this.effort +=
-      (events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
+      (trial.events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
+    const index = this.indexIn(trial);
     const reproduces =
-      isSame(failure, this.failure) && this.trivialCauses(run) <= this.trivialCauses(this.run);
-    if (reproduces)
-      [this.smallest, this.run, this.violationTick, this.hints] = [scenario, run, tick, hints];
+      (this.isStrict ? index === 0 : index >= 0) &&
+      this.trivialCauses(trial) <= this.trivialCauses(this.result);
+    if (reproduces) [this.smallest, this.result] = [scenario, trial];
     else this.rejected.add(digest);
     yield this.smallest;
     return reproduces;
@@ -104,7 +113,11 @@ export class Trials {
     }
   }
 
-  private trivialCauses(run: RunRecord | undefined): number {
+  private indexIn({ failures }: Trial): number {
+    return failures.map(identityKey).indexOf(identityKey(this.failure));
+  }
+
+  private trivialCauses({ run }: Trial): number {
     return run === undefined ? 0 : trivialCauses(this.failure.check, run.plan);
   }
 }
@@ -114,13 +127,7 @@ export function runAndCheck(
   scenario: Scenario,
   seed: string,
   sinks: readonly EventSink[] = [],
-): {
-  readonly run?: RunRecord;
-  readonly hints?: Hints;
-  readonly events: number;
-  readonly tick?: number | undefined;
-  readonly failure: FailureSignature | undefined;
-} {
+): Trial {
   const evaluator = new RunEvaluator(scenario);
   const times = new Map<number, number>();
   const ends: EventSink = {
@@ -136,32 +143,34 @@ export function runAndCheck(
     const evaluation = evaluator.finish(run);
     const tick = times.get(Math.max(...(evaluation.expected?.[0]?.verdict.evidence ?? [])));
     const idle = new Set(application.idleSteps().map(({ id }) => id));
-    const hints = { reason: evaluation.unmet[0]?.reason ?? '', idle };
-    return { run, hints, events: run.counts.events, tick, failure: failureSignature(evaluation) };
+    const failed = evaluation.unmet.find(({ isUndecided }) => !isUndecided);
+    const failures = failed?.problems.map((problem) => failureOf(failed, problem)) ?? [];
+    const keys = failed?.problems.slice(0, PROBLEMS_MAX).map(({ key }) => key) ?? [];
+    return { run, events: run.counts.events, tick, failures, keys, idle };
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;
     const events = application?.simulation.log.count ?? 0;
-    return { events, tick: application?.now, failure: crashSignature(error) };
+    return { events, tick: application?.now, failures: [crashOf(error)] };
   }
 }
 
 /**
- * Runs the scenario and returns the signature of the first check that fails, even if it is listed
+ * Runs the scenario and returns the failure of the first check that fails, even if it is listed
  * under `expectFailure`. Ignores the course rubric.
  */
-export function failureIn(scenario: Scenario, seed: string): FailureSignature | undefined {
+export function failureIn(scenario: Scenario, seed: string): Failure | undefined {
   const { expect, expectFailure } = scenario;
   const all = [...expect, ...expectFailure];
   return runAndCheck({ ...scenario, rubric: undefined, expect: all, expectFailure: [] }, seed)
-    .failure;
+    .failures[0];
 }
 
 /** A candidate in which a program cannot be simulated does not reproduce the failure. */
-function runCandidate(scenario: Scenario, seed: string): ReturnType<typeof runAndCheck> {
+function runCandidate(scenario: Scenario, seed: string): Trial {
   try {
     return runAndCheck(scenario, seed);
   } catch (error) {
-    if (error instanceof UnsupportedError) return { events: 0, failure: undefined };
+    if (error instanceof UnsupportedError) return { events: 0, failures: [] };
     throw error;
   }
 }
@@ -176,8 +185,4 @@ function validated(make: () => Scenario): Scenario | undefined {
     if (error instanceof InputError) return undefined;
     throw error;
   }
-}
-
-function isSame(one: FailureSignature | undefined, other: FailureSignature): boolean {
-  return one?.check === other.check && one.reason === other.reason;
 }

@@ -2,15 +2,16 @@
 
 import { readFileSync } from 'node:fs';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
-import { crashSignature, failureSignature } from '../../../src/search/failure-signature';
+import { crashOf } from '../../../src/search/failure-signature';
+import { seedResultOf } from '../../../src/search/results';
 import { runGenerated } from '../run-generated';
 
 /** Runs one seed of `search FILE --faults`, and returns the check that failed, if any. */
 export function searchSeed(file: string, seed: string): string | undefined {
   const scenario = readYaml(file, readFileSync(file), []).scenarioFor(seed);
   try {
-    return failureSignature(runGenerated(scenario, seed))?.check;
+    return seedResultOf(runGenerated(scenario, seed)).failure?.check;
   } catch (error) {
-    return crashSignature(error).check;
+    return crashOf(error).check;
   }
 }

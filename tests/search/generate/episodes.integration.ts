@@ -5,7 +5,7 @@ import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { Script } from '../../../src/scenario/parts/workload';
-import { failureSignature } from '../../../src/search/failure-signature';
+import { seedResultOf } from '../../../src/search/results';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { SEARCH_EFFORT, shrink } from '../../../src/search/shrink/shrink';
 import { scenarioOf } from '../../support/yaml-files';
@@ -100,7 +100,9 @@ test('a custom store with one client gets no concurrent operations', () => {
 
 test("a custom store's failure shrinks to one episode and one of its own messages", () => {
   const run = runGenerated(withStore(2), '6');
-  const smallest = [...shrink(run.scenario, '6', failureSignature(run)!, SEARCH_EFFORT)].at(-1)!;
+  const smallest = [...shrink(run.scenario, '6', seedResultOf(run).failure!, SEARCH_EFFORT)].at(
+    -1,
+  )!;
   expect(operationsOf(smallest).map(({ operation }) => operation)).toEqual(['put', 'read']);
   expect(messagesOf(smallest)).toEqual(['spread']);
 });

@@ -1,6 +1,6 @@
 import { runScenario } from '../../../src/experiment/application';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
-import { failureSignature } from '../../../src/search/failure-signature';
+import { seedResultOf } from '../../../src/search/results';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { trialSeeds } from '../../support/trials';
 import { scenarioOf, SHIPPED_CURES, SHIPPED_YAML } from '../../support/yaml-files';
@@ -37,7 +37,7 @@ test('the safe scenario passes under every kind of fault that its settings toler
 
 test.each(SHIPPED_CURES)('%s raises no false alarm under generated faults', (_, text) => {
   for (const seed of ['1', '2', '3'])
-    expect([seed, failureSignature(runGenerated(scenarioOf(text, seed), seed))]).toEqual([
+    expect([seed, seedResultOf(runGenerated(scenarioOf(text, seed), seed)).failure]).toEqual([
       seed,
       undefined,
     ]);

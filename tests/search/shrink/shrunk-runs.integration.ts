@@ -50,7 +50,7 @@ test('shrinks a run in which a node throws', () => {
     { protocols: [fragile] },
   );
   const { smallest, failure } = shrinkFailure(scenario, '1');
-  expect(failure).toEqual({ check: 'crash', reason: 'Error: no hello is expected' });
+  expect(failure).toMatchObject({ check: 'crash', reason: 'Error: no hello is expected' });
   expect(smallest).toMatchObject({ cluster: { nodes: 3 }, faults: [], durationTicks: 10 });
 });
 

@@ -5,7 +5,7 @@
 
 import { isInternalClient } from '../../../history/internal-client';
 import type { RunRecord } from '../../../history/run';
-import type { RawVerdict } from '../../../history/verdict';
+import { type RawVerdict, reportProblem } from '../../../history/verdict';
 import { type Address, nodeName } from '../../../node/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { covers, isSameVersion, laterVersion, type Version } from '../../../node/data/record';
@@ -88,7 +88,7 @@ export class LemmasHold implements EventSink {
   verdict({ seed }: RunRecord): RawVerdict {
     if (seed === '') {
       const reason = 'needs a simulation, because a recording can lack messages';
-      return { check: CHECK, verdict: 'unknown', reason, evidence: [] };
+      return reportProblem(CHECK, 'unknown', 'notApplicable', reason);
     }
     const passed = 'every step of per-key consensus met its lemmas';
     return this.violations.verdict(
@@ -261,7 +261,8 @@ export class LemmasHold implements EventSink {
         const { id, node, time } = this.event;
         const where = `the ${lemma} lemma fails for ${JSON.stringify(name)} at tick ${time}`;
         const evidence = new Set([id, ...events.filter((each) => each !== undefined)]);
-        this.violations.add(`${where}: ${nodeName(node)} ${problem}`, ...evidence);
+        const description = `${where}: ${nodeName(node)} ${problem}`;
+        this.violations.add({ code: lemma, key: name, description }, ...evidence);
       });
     });
   }

@@ -19,6 +19,7 @@ type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
 interface Deadline {
   readonly failure: MeasuredFailure;
   readonly what: string;
+  readonly code: 'first' | 'all';
   readonly atMost: number;
   /**
    * The tick from which the time limit is measured; undefined if that tick has not been reached.
@@ -47,8 +48,20 @@ function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime):
     const { first, all } = of === 'removal' ? failure.removed : failure.suspected;
     const common = { failure, since: failure.at };
     return [
-      { ...common, what: `the first ${of}`, atMost: firstTicks ?? Infinity, took: first },
-      { ...common, what: `${of} by all nodes`, atMost: allTicks ?? Infinity, took: all },
+      {
+        ...common,
+        code: 'first',
+        what: `the first ${of}`,
+        atMost: firstTicks ?? Infinity,
+        took: first,
+      },
+      {
+        ...common,
+        code: 'all',
+        what: `${of} by all nodes`,
+        atMost: allTicks ?? Infinity,
+        took: all,
+      },
     ];
   });
   return deadlines.filter(({ atMost }) => atMost < Infinity);
@@ -71,7 +84,7 @@ function disseminationDeadlines(detection: DetectionTracker, atMost: number): De
     const { first } = failure.removed;
     const since = first === undefined ? undefined : failure.at + first;
     const what = 'dissemination of the removal';
-    return { failure, what, atMost, since, took: disseminationTicks(failure) };
+    return { failure, code: 'all', what, atMost, since, took: disseminationTicks(failure) };
   });
 }
 
@@ -98,9 +111,9 @@ function checkDeadlines(check: string, deadlines: readonly Deadline[], now: numb
     (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
   );
   const late = observable.filter((each) => isLate(each, now));
-  if (late.length > 0) return reportProblems(check, 'fail', late.map(describeDeadline), []);
+  if (late.length > 0) return reportProblems(check, 'fail', late.map(toProblem), []);
   const open = observable.filter(({ took }) => took === undefined);
-  if (open.length > 0) return reportPendingProblems(check, now, open.map(toPendingProblem));
+  if (open.length > 0) return reportPendingProblems(check, now, open.map(toProblem));
   if (observable.length === 0) return nothingToCheck(check, 'failures to check');
   const [{ what, took }] = [...observable].sort((a, b) => b.took! - a.took!) as [Deadline];
   return pass(check, `${what} took at most ${took} ticks`);
@@ -114,12 +127,12 @@ function isLate({ failure, atMost, since, took }: Deadline, now: number): boolea
   return since !== undefined && (failure.returnedAt ?? now) - since > atMost;
 }
 
-function toPendingProblem(wanted: Deadline): PendingProblem {
-  const { since = Infinity, atMost } = wanted;
-  return { description: describeDeadline(wanted), event: 0, decidedAt: since + atMost + 1 };
-}
-
-function describeDeadline({ failure: { node, at }, what, atMost, took }: Deadline): string {
+function toProblem({ failure, code, what, atMost, since, took }: Deadline): PendingProblem {
   const soFar = took === undefined ? 'did not finish' : `took ${took} ticks`;
-  return `${nodeName(node)} failed at tick ${at}: ${what} ${soFar} (limit: ${atMost} ticks)`;
+  return {
+    code: code + (took === undefined ? 'Unfinished' : 'Late'),
+    description: `${nodeName(failure.node)} failed at tick ${failure.at}: ${what} ${soFar} (limit: ${atMost} ticks)`,
+    event: 0,
+    decidedAt: (since ?? Infinity) + atMost + 1,
+  };
 }

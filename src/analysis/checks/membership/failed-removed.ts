@@ -33,6 +33,7 @@ export function failedRemoved(views: ViewTracker, now: number, settleTicks: numb
       ...observers.map((observer) => views.boots.get(observer)!.resumedAt),
     );
     problems.push({
+      code: 'notRemoved',
       description: `${who} have not removed ${nodeName(node)}, which failed at tick ${failedAt}`,
       event: changedBy,
       decidedAt: Math.max(failedAt, Math.min(resumedAt, now)) + settleTicks + 1,
@@ -41,7 +42,8 @@ export function failedRemoved(views: ViewTracker, now: number, settleTicks: numb
   for (const [node, { event, observer, failedAt, ticks }] of views.slowestRemovals) {
     if (ticks <= settleTicks) continue;
     const what = `${nodeName(node)} in its view for ${ticks} ticks after the failure at tick ${failedAt}`;
-    problems.push({ description: `${nodeName(observer)} kept ${what}`, event, decidedAt: 0 });
+    const description = `${nodeName(observer)} kept ${what}`;
+    problems.push({ code: 'removedLate', description, event, decidedAt: 0 });
   }
   if (problems.length === 0) return pass(CHECK, 'every failed node was removed from every view');
   return reportPendingProblems(CHECK, now, problems);

@@ -1,7 +1,7 @@
 /** Accuracy check: limits how often a live node is suspected. */
 
 import type { DetectionTracker } from '../../measures/detection';
-import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 import { pluralize } from '../../../common/pluralize';
 
 const CHECK = 'falseSuspicions';
@@ -14,5 +14,5 @@ export function falseSuspicions(
     return nothingToCheck(CHECK, 'nodes to suspect: at most one node was ever up');
   const reason = `a live node was suspected ${pluralize(found, 'time')}`;
   if (found <= atMost) return pass(CHECK, reason);
-  return reportProblems(CHECK, 'fail', [`${reason} (limit: ${atMost})`], []);
+  return reportProblem(CHECK, 'fail', 'overLimit', `${reason} (limit: ${atMost})`);
 }

@@ -1,7 +1,7 @@
 /** Checks the average number of messages that each node sends. */
 
 import type { RunRecord } from '../../../history/run';
-import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 
 const CHECK = 'messageLoad';
 
@@ -20,5 +20,5 @@ export function messageLoad(
   const load = (1000 * counts.network.sent) / (nodes * Math.max(1, now));
   const reason = `${load.toFixed(1)} messages per node every 1000 ticks`;
   if (load <= atMost) return pass(CHECK, reason);
-  return reportProblems(CHECK, 'fail', [`${reason} (limit: ${atMost})`], []);
+  return reportProblem(CHECK, 'fail', 'overLimit', `${reason} (limit: ${atMost})`);
 }

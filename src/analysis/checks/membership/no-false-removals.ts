@@ -27,10 +27,10 @@ export function noFalseRemovals(
     const but = except.length === 0 ? '' : `, not counting ${formatNodeList(except)}`;
     return pass(CHECK, `${summary}${but}`);
   }
-  const problems = earliest.map(
-    ({ time, observer, member }) =>
-      `${nodeName(observer)} removed the live node ${nodeName(member)} at tick ${time}`,
-  );
+  const problems = earliest.map(({ time, observer, member }) => ({
+    code: 'falseRemoval',
+    description: `${nodeName(observer)} removed the live node ${nodeName(member)} at tick ${time}`,
+  }));
   const events = earliest.map(({ event }) => event);
   return reportProblems(CHECK, 'fail', problems, events, count);
 }

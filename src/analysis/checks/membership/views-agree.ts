@@ -39,6 +39,7 @@ export function viewsAgree(
     const has = extra.length === 0 ? [] : [`still includes ${formatNodeList(extra)}`];
     const [lacked] = missing;
     problems.push({
+      code: lacked === undefined ? 'extraMember' : 'missingMember',
       description: `${nodeName(observer)}'s view ${[...lacks, ...has].join(' and ')}`,
       event:
         lacked === undefined

@@ -24,8 +24,8 @@ export class OneRingPerEpoch implements EventSink {
     if (first === undefined) this.firstAdoptions.set(ring.epoch, { node, event: id, ring });
     else if (!isSameProposal(first.ring, ring)) {
       const other = `${nodeName(first.node)} had adopted a different one`;
-      const problem = `${nodeName(node)} adopted a ring for epoch ${ring.epoch} at tick ${time}, but ${other}`;
-      this.violations.add(problem, id, first.event);
+      const description = `${nodeName(node)} adopted a ring for epoch ${ring.epoch} at tick ${time}, but ${other}`;
+      this.violations.add({ code: 'twoRings', description }, id, first.event);
     }
   }
 

@@ -31,7 +31,7 @@ interface PendingCommand {
   readonly event: number;
 }
 
-type Problem = Omit<PendingProblem, 'decidedAt'>;
+type RingProblem = Omit<PendingProblem, 'decidedAt'>;
 
 /** Limits the check to the healthy nodes, and to what they can do without the others. */
 interface Scope {
@@ -102,7 +102,7 @@ export class RingChangesFinish implements EventSink {
     return pass(CHECK, 'every ring change finished, and all live nodes have the newest ring');
   }
 
-  private problems(scope: Scope | undefined): Problem[] {
+  private problems(scope: Scope | undefined): RingProblem[] {
     const { newestEvent: event } = this;
     const isHealthy = (node: Address) => scope?.isHealthy(node) ?? true;
     const rings = [...this.rings].filter(([node]) => isHealthy(node));
@@ -113,15 +113,16 @@ export class RingChangesFinish implements EventSink {
         : rings.reduce((most, [, ring]) => (ring.epoch > most.epoch ? ring : most), INITIAL_RING);
     const canDecide = scope?.canDecide(newest.epoch) ?? true;
     const pending = this.pending.filter(({ node }) => canDecide && isHealthy(node));
-    const problems = pending.map(({ command, node, event: received }): Problem => {
+    const problems = pending.map(({ command, node, event: received }): RingProblem => {
       const what = `${COMMANDS[command.kind]!} ${nodeName(command.member)}`;
       const description = `${nodeName(node)} has neither started nor rejected the command to ${what}`;
-      return { description, event: received };
+      return { code: 'commandIgnored', description, event: received };
     });
     const behind = rings.filter(([, ring]) => !hasSameContent(ring, newest));
     if (behind.length > 0) {
       const nodes = formatNodeList(behind.map(([node]) => node).sort((a, b) => a - b));
       problems.unshift({
+        code: 'ringBehind',
         description: `the ring of epoch ${newest.epoch} has not reached ${nodes}`,
         event,
       });
@@ -130,6 +131,7 @@ export class RingChangesFinish implements EventSink {
     if (member !== undefined && canDecide && (scope?.canStream(newest.epoch) ?? true)) {
       const verb = this.isOwner(newest, member) ? 'leaving' : 'joining';
       problems.unshift({
+        code: verb,
         description: `${nodeName(member)} has not finished ${verb} the ring`,
         event,
       });

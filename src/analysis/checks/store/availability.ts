@@ -13,7 +13,7 @@ import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { Reason } from '../../../node/messages/store-messages';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 
 const CHECK = 'availability';
@@ -80,7 +80,7 @@ export class AvailabilityCheck implements EventSink {
     const reason = `${answered} of ${ended} ${which} were answered`;
     if (ended === 0) return nothingToCheck(CHECK, 'operations finished');
     if (answered >= options.atLeast * ended) return pass(CHECK, reason);
-    return reportProblems(CHECK, 'fail', [reason], []);
+    return reportProblem(CHECK, 'fail', 'belowLimit', reason);
   }
 
   private isInWindow(time: number): boolean {

@@ -12,6 +12,8 @@ import { type MeasuredRead, StalenessTracker } from '../trackers/staleness-track
 import { Violations } from '../violations';
 
 const CHECK = 'cacheCoherent';
+
+type Incoherence = readonly [code: string, problem: string, event: number];
 const MILLION = 1_000_000;
 
 export class CacheCoherent implements EventSink {
@@ -23,7 +25,7 @@ export class CacheCoherent implements EventSink {
   /** The rate of the slowest clock. A client measures TTLs and leases on its own clock. */
   private readonly clockRate: number;
   /** Why the read that is about to end should not have been a hit, and the event that shows it. */
-  private missedInvalidation: readonly [problem: string, event: number] | undefined;
+  private missedInvalidation: Incoherence | undefined;
 
   constructor(scenario: Scenario) {
     const { workload, faults } = scenario;
@@ -56,30 +58,33 @@ export class CacheCoherent implements EventSink {
     if (!isInvalidated && time - outdated.time <= this.onSlowestClock(LEASE_TICKS)) return;
     const since = `${nodeName(from)} ${outdated.cause} at tick ${outdated.time}`;
     const why = isInvalidated ? 'invalidated the key' : 'the lease had ended';
-    this.missedInvalidation = [`from the cache, though ${since} and ${why}`, outdated.event];
+    const code = isInvalidated ? 'invalidated' : 'leaseEnded';
+    this.missedInvalidation = [code, `from the cache, though ${since} and ${why}`, outdated.event];
   }
 
   private onRead(read: MeasuredRead): void {
     const { event, begunAt, client, key, value } = read;
-    const [problem, evidence] = this.missedInvalidation ?? this.problemOf(read) ?? [];
+    const [code, problem, evidence] = this.missedInvalidation ?? this.problemOf(read) ?? [];
     this.missedInvalidation = undefined;
     this.violations.hasChecked = true;
-    if (problem === undefined) return;
+    if (code === undefined) return;
     const reader = client === 0 ? 'a' : `${nodeName(clientAddress(client))}'s`;
     const result = value === undefined ? 'nothing' : JSON.stringify(value);
     const what = `${reader} read of ${JSON.stringify(key)} at tick ${begunAt} returned ${result}`;
-    this.violations.add(`${what} ${problem}`, event, ...(evidence === 0 ? [] : [evidence!]));
+    const description = `${what} ${problem}`;
+    this.violations.add({ code, key, description }, event, ...(evidence === 0 ? [] : [evidence!]));
   }
 
-  private problemOf(read: MeasuredRead): readonly [problem: string, event: number] | undefined {
+  private problemOf(read: MeasuredRead): Incoherence | undefined {
     const { client, begunAt, staleTicks, supersededBy, missedOwnWrite, isExpired } = read;
     const { policy = 'validate', ttlTicks = 0 } = cacheOf(this.clients, client) ?? {};
     if (staleTicks > (policy === 'validate' ? 0 : this.onSlowestClock(ttlTicks))) {
-      if (supersededBy === 0) return ['although no write stored it', 0];
-      return [`although it was superseded at tick ${begunAt - staleTicks}`, supersededBy];
+      if (supersededBy === 0) return ['neverWritten', 'although no write stored it', 0];
+      return ['stale', `although it was superseded at tick ${begunAt - staleTicks}`, supersededBy];
     }
-    if (missedOwnWrite !== 0) return ["instead of the client's own write", missedOwnWrite];
-    return isExpired ? ['after its expiry', 0] : undefined;
+    if (missedOwnWrite !== 0)
+      return ['missedOwnWrite', "instead of the client's own write", missedOwnWrite];
+    return isExpired ? ['expired', 'after its expiry', 0] : undefined;
   }
 
   private onSlowestClock(ticks: number): number {

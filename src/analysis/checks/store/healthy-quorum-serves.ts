@@ -6,7 +6,14 @@
 
 import { requestKey } from '../../../history/request-key';
 import type { RunRecord } from '../../../history/run';
-import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../../history/verdict';
+import {
+  nothingToCheck,
+  pass,
+  type RawVerdict,
+  reportProblems,
+  type Problem,
+  reportProblem,
+} from '../../../history/verdict';
 import { type Address, clientAddress, isClient, nodeName } from '../../../node/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
@@ -93,7 +100,12 @@ export class HealthyQuorumServes implements EventSink {
     if (violations.length > 0)
       return reportProblems(CHECK, 'fail', violations.map(describe), evidence);
     if (errors.length === ERRORS_MAX)
-      return reportProblems(CHECK, 'unknown', [`more than ${ERRORS_MAX} requests failed`], []);
+      return reportProblem(
+        CHECK,
+        'unknown',
+        'truncated',
+        `more than ${ERRORS_MAX} requests failed`,
+      );
     if (answered === 0) return nothingToCheck(CHECK, 'requests were answered');
     const failed =
       errors.length === 0 ? 'none failed' : `${errors.length} failed without a healthy quorum`;
@@ -195,8 +207,9 @@ function nameOf(request: RequestId, node: Address | undefined): string {
   return `${requestKey(request)} ${node}`;
 }
 
-function describe({ client, node, what, key, until, error }: FailedRequest): string {
+function describe({ client, node, what, key, until, error }: FailedRequest): Problem {
   const subject = `${nodeName(client)}'s ${what}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
   const place = node === undefined ? 'in the client library' : `on ${nodeName(node)}`;
-  return `${subject} failed ${place} at tick ${until} (${error}), though a quorum was healthy`;
+  const description = `${subject} failed ${place} at tick ${until} (${error}), though a quorum was healthy`;
+  return { code: `${node === undefined ? 'client' : 'node'} ${what}: ${error}`, key, description };
 }

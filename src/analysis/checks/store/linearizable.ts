@@ -7,6 +7,7 @@ import {
   PROBLEMS_MAX,
   type RawVerdict,
   reportProblems,
+  reportProblem,
 } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -31,6 +32,12 @@ import { describeRecorded } from './describe-recorded';
 import { expiringHistory, type ExpiryRules, plainHistory } from './expiry-histories';
 
 const CHECK = 'linearizable';
+const CAUSES = {
+  noOrder: '',
+  expiredLate: 'a key outlived its TTL: ',
+  expiredEarly: 'a key was gone before its TTL ended: ',
+};
+type Cause = keyof typeof CAUSES;
 
 type Result = LinearizabilityResult<RecordedOperation>;
 
@@ -85,11 +92,11 @@ export class LinearizableCheck {
       return failure(result.conflict, this.diagnose(operations, result.conflict));
     if (result.verdict === 'unknown') {
       const reason = `the search of ${JSON.stringify(result.keys[0])} ran out of its budget after ${result.steps} steps; raise \`budget\`, or spread the operations over more keys`;
-      return reportProblems(CHECK, 'unknown', [reason], []);
+      return reportProblem(CHECK, 'unknown', 'outOfBudget', reason);
     }
     if (this.history.isTruncated) {
       const reason = `only the first ${OPERATIONS_MAX} operations were checked; shorten the run`;
-      return reportProblems(CHECK, 'unknown', [reason], []);
+      return reportProblem(CHECK, 'unknown', 'truncated', reason);
     }
     const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
     const isObservation = ({ input }: RecordedOperation) =>
@@ -153,20 +160,20 @@ export class LinearizableCheck {
     return { ...result, conflict: { ...conflict, operations: own, context } };
   }
 
-  /** Returns the start of a failure's reason if the only problem is when the key expired. */
+  /** Finds out whether the only problem is when the key expired. */
   private diagnose(
     all: readonly RecordedOperation[],
     conflict: Conflict<RecordedOperation>,
-  ): string {
+  ): Cause {
     const end = conflict.operations.at(-1)!.completedAt!;
     const operations = all
       .filter(({ key, invokedAt }) => key === conflict.key && invokedAt <= end)
       .map((each) => (each.completedAt! <= end ? each : withUnknownOutcome(each)));
     const passesWith = (slack: Partial<ExpiryRules>) =>
       this.check(operations, { ...this.rules, ...slack }, DIAGNOSIS_BUDGET).verdict === 'pass';
-    if (!operations.some(({ command, ttlTicks }) => command ?? ttlTicks)) return '';
-    if (passesWith({ lateTicks: Infinity })) return 'a key outlived its TTL: ';
-    return passesWith({ earlyTicks: Infinity }) ? 'a key was gone before its TTL ended: ' : '';
+    if (!operations.some(({ command, ttlTicks }) => command ?? ttlTicks)) return 'noOrder';
+    if (passesWith({ lateTicks: Infinity })) return 'expiredLate';
+    return passesWith({ earlyTicks: Infinity }) ? 'expiredEarly' : 'noOrder';
   }
 }
 
@@ -174,11 +181,12 @@ function withUnknownOutcome(operation: RecordedOperation): RecordedOperation {
   return { ...operation, output: undefined, result: undefined, completedAt: undefined };
 }
 
-function failure({ key, operations }: Conflict<RecordedOperation>, cause: string): RawVerdict {
+function failure({ key, operations }: Conflict<RecordedOperation>, code: Cause): RawVerdict {
   const results = operations
     .slice(-PROBLEMS_MAX)
     .map((each) => `${describeRecorded(each)} at tick ${Math.floor(each.completedAt!)}`);
   const more = operations.length - results.length;
-  const reason = `${cause}no order of the operations on ${JSON.stringify(key)} explains: ${results.join(', ')}${more > 0 ? `, and ${more} earlier` : ''}`;
-  return reportProblems(CHECK, 'fail', [reason], operations.map(({ event }) => event).reverse());
+  const description = `${CAUSES[code]}no order of the operations on ${JSON.stringify(key)} explains: ${results.join(', ')}${more > 0 ? `, and ${more} earlier` : ''}`;
+  const evidence = operations.map(({ event }) => event).reverse();
+  return reportProblems(CHECK, 'fail', [{ code, key, description }], evidence);
 }

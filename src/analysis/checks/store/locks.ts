@@ -77,11 +77,8 @@ export class LockChecks implements EventSink {
       if (until <= answeredAt) continue;
       if (held !== undefined && held.grant.owner !== owner && answeredAt < held.until) {
         const other = `client ${held.grant.client} held it from tick ${held.grant.answeredAt} to tick ${held.until}`;
-        violations.add(
-          `client ${client} got the lock at tick ${answeredAt}, but ${other}`,
-          event,
-          held.grant.event,
-        );
+        const description = `client ${client} got the lock at tick ${answeredAt}, but ${other}`;
+        violations.add({ code: 'twoHolders', description }, event, held.grant.event);
       }
       if (until > (held?.until ?? 0)) held = { grant, until };
     }
@@ -99,8 +96,8 @@ export class LockChecks implements EventSink {
     const other = earlier !== undefined && earlier.token > token ? earlier : this.tokens.get(token);
     this.tokenViolations.hasChecked = true;
     if (other !== undefined) {
-      const problem = `client ${client} got the fencing token ${token} at tick ${time}, after client ${other.client} had got ${other.token}`;
-      this.tokenViolations.add(problem, event, other.event);
+      const description = `client ${client} got the fencing token ${token} at tick ${time}, after client ${other.client} had got ${other.token}`;
+      this.tokenViolations.add({ code: 'staleToken', description }, event, other.event);
     }
     this.tokens.set(token, own);
     if (token > (this.highest?.token ?? 0n)) this.highest = own;

@@ -11,7 +11,7 @@ import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import { UncontendedWrites } from '../trackers/uncontended-writes';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { RawVerdict } from '../../../history/verdict';
+import type { RawVerdict, Problem } from '../../../history/verdict';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';
 
 const CHECK = 'oneVersionPerRequest';
@@ -63,15 +63,8 @@ export class OneVersionPerRequest implements EventSink {
     const first = this.writes.get(name);
     if (first === undefined) this.writes.set(name, answer);
     else {
-      const difference = describeConflict(
-        first.payload,
-        answer.payload,
-        this.uncontended.has(name),
-      );
-      if (difference === undefined) return;
-      const { request, client, operation } = answer.payload;
-      const what = `request ${request} of client ${client} (${operation})`;
-      this.violations.add(`${what} ${difference}`, answer.event, first.event);
+      const conflict = findConflict(first.payload, answer.payload, this.uncontended.has(name));
+      if (conflict !== undefined) this.violations.add(conflict, answer.event, first.event);
     }
   }
 
@@ -92,13 +85,16 @@ export class OneVersionPerRequest implements EventSink {
 }
 
 /** Describes how two responses to the same request conflict, or returns undefined if they agree. */
-function describeConflict(
+function findConflict(
   a: StoreCompletedEvent,
   b: StoreCompletedEvent,
   isUncontended: boolean,
-): string | undefined {
-  if (compareVersions(a.version, b.version) !== 0) return 'was applied as two separate writes';
+): Problem | undefined {
+  const what = `request ${b.request} of client ${b.client} (${b.operation})`;
+  if (compareVersions(a.version, b.version) !== 0)
+    return { code: 'appliedTwice', description: `${what} was applied as two separate writes` };
   if (!isUncontended || a.replaced === undefined || b.replaced === undefined) return undefined;
   const [before, after] = [a, b].map(({ replaced }) => JSON.stringify(replaced));
-  return before === after ? undefined : `reported replacing ${before}, then ${after}`;
+  const description = `${what} reported replacing ${before}, then ${after}`;
+  return before === after ? undefined : { code: 'differentResults', description };
 }

@@ -4,7 +4,7 @@ import type { RunRecord } from '../../../history/run';
 import type { Outcome } from '../../../node/messages/store-events';
 import type { Expectation } from '../../../scenario/model/expectation';
 import type { EventSink, ViewFor } from '../../../node/base/events';
-import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 
 interface ScriptedResult {
   readonly event: number;
@@ -39,6 +39,7 @@ export class ScriptedOutcomes implements EventSink {
     const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
     const isRight = outcome === is && (value === undefined || end?.value === value);
     if (isRight) return pass(CHECK, found);
-    return reportProblems(CHECK, 'fail', [found], end === undefined ? [] : [end.event]);
+    const code = end === undefined ? 'noResult' : end.reason || outcome;
+    return reportProblem(CHECK, 'fail', code, found, end === undefined ? [] : [end.event]);
   }
 }

@@ -101,13 +101,17 @@ export class QuorumsKeepAcknowledged implements EventSink {
     if (state === undefined || state.writtenBy === 0 || this.reported.has(key)) return;
     this.violations.hasChecked = true;
     if (state.isWritten && state.expiresAt === Infinity) this.values.set(key, state.acknowledged);
-    const problem = this.findViolation(key, state);
-    if (problem === undefined) return;
+    const [code, problem] = this.findViolation(key, state) ?? [];
+    if (code === undefined) return;
     this.reported.add(key);
-    this.violations.add(`${problem} at tick ${this.time}`, state.writtenBy);
+    const description = `${problem} at tick ${this.time}`;
+    this.violations.add({ code, key, description }, state.writtenBy);
   }
 
-  private findViolation(key: string, { held, acknowledged }: KeyReplication): string | undefined {
+  private findViolation(
+    key: string,
+    { held, acknowledged }: KeyReplication,
+  ): [code: string, problem: string] | undefined {
     const without = this.copies.replicasLacking(key).filter((node) => !this.lost.has(node));
     if (without.length === 0) return undefined;
     const name = JSON.stringify(key);
@@ -118,10 +122,16 @@ export class QuorumsKeepAcknowledged implements EventSink {
       value !== undefined && compareVersions(value, this.purges.newestPurged(key)) < 0;
     const having = without.filter((node) => isSuperseded && isSame(held.get(node), value));
     if (having.length > 0)
-      return `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`;
+      return [
+        'purgedEarly',
+        `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`,
+      ];
     if (without.length < this.readQuorum) return undefined;
     if (this.purges.mayBePurged(key, acknowledged, this.time)) return undefined;
-    return `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`;
+    return [
+      'missedWrite',
+      `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`,
+    ];
   }
 }
 

@@ -70,7 +70,7 @@ export class QuorumsMeet implements EventSink {
     if (compareVersions(version, floor.version) >= 0) return;
     if (this.purges.mayBePurged(key, floor.version, time)) return;
     const what = `a read of ${JSON.stringify(key)} at tick ${time}`;
-    const problem = `${what} reached no replica with the latest acknowledged write`;
-    this.violations.add(problem, event, floor.event);
+    const description = `${what} reached no replica with the latest acknowledged write`;
+    this.violations.add({ code: 'missedWrite', key, description }, event, floor.event);
   }
 }

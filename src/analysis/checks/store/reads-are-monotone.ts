@@ -84,11 +84,9 @@ export class ReadsAreMonotone implements EventSink {
     this.onRegression?.(event, floor);
     const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
     const where = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
-    this.violations.add(
-      `${where}, which is older than the result of an earlier read`,
-      event,
-      floor.event,
-    );
+    const code = outcome === 'ok' ? 'olderValue' : 'missingValue';
+    const description = `${where}, which is older than the result of an earlier read`;
+    this.violations.add({ code, key, description }, event, floor.event);
   }
 
   private end(name: RequestKey, key: string, { result }: Read): void {

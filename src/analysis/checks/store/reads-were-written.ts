@@ -30,7 +30,8 @@ export class ReadsWereWritten implements EventSink {
     const invented = (data.siblings ?? [value]).find((each) => !this.written.has(key, each));
     if (invented === undefined) return;
     const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(invented)}`;
-    this.violations.add(`${what} at tick ${time}, which was never written`, id);
+    const description = `${what} at tick ${time}, which was never written`;
+    this.violations.add({ code: 'neverWritten', key, description }, id);
   }
 
   verdict(): RawVerdict {

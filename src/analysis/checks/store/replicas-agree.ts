@@ -14,6 +14,7 @@ import {
   nothingToCheck,
   type PendingProblem,
   pass,
+  type Problem,
 } from '../../../history/verdict';
 
 const CHECK = 'replicasAgree';
@@ -36,8 +37,8 @@ export function replicasAgree(
   const lastMove = Math.max(copies.lastRecoveryAt, copies.lastFailureAt);
   for (const [key, state] of copies.keys) {
     const decidedAt = Math.max(state.changedAt, lastMove) + openTicks + 1;
-    for (const [i, description] of findDisagreements(copies, purges, key, state).entries()) {
-      problems.push({ description, event: i === 0 ? state.writtenBy : 0, decidedAt });
+    for (const [i, problem] of findDisagreements(copies, purges, key, state).entries()) {
+      problems.push({ ...problem, event: i === 0 ? state.writtenBy : 0, decidedAt });
     }
   }
   if (copies.keys.size === 0) return nothingToCheck(CHECK, 'keys to check: no key was written');
@@ -58,7 +59,7 @@ function findDisagreements(
   purges: PurgeTracker,
   key: string,
   { held }: KeyReplication,
-): string[] {
+): Problem[] {
   const replicas = copies.liveReplicas(key);
   const name = JSON.stringify(key);
   const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
@@ -71,17 +72,12 @@ function findDisagreements(
   // Do not report replicas that lack the key if the others hold only a tombstone that is being
   // purged. Replicas purge at different times.
   const isPurged = compareVersions(versionOf(first), purges.newestPurged(key)) === 0;
+  const problem = (code: string, nodes: readonly Address[], what: string) =>
+    nodes.length === 0 ? [] : [{ code, key, description: `${formatNodeList(nodes)} ${what}` }];
+  const than = first === undefined ? '' : formatNodeList([first]);
   return [
-    ...(strays.length > 0
-      ? [`${formatNodeList(strays)} stored ${name} despite not owning it`]
-      : []),
-    ...(missing.length > 0 && !isPurged
-      ? [`${formatNodeList(missing)} had no copy of ${name}`]
-      : []),
-    ...(different.length > 0
-      ? [
-          `${formatNodeList(different)} had a different version of ${name} than ${formatNodeList([first!])}`,
-        ]
-      : []),
+    ...problem('strayCopy', strays, `stored ${name} despite not owning it`),
+    ...problem('missingCopy', isPurged ? [] : missing, `had no copy of ${name}`),
+    ...problem('differentVersion', different, `had a different version of ${name} than ${than}`),
   ];
 }

@@ -11,6 +11,7 @@ import {
   nothingToCheck,
   type PendingProblem,
   pass,
+  type Problem,
 } from '../../../history/verdict';
 
 const CHECK = 'replicated';
@@ -40,19 +41,20 @@ export function replicated(
     // Restart the time limit whenever a node comes back, because the node needs time to catch up.
     const since = Math.max(underReplicatedSince, copies.lastRecoveryAt);
     const decidedAt = isInDoubt ? Infinity : since + openTicks + 1;
-    problems.push({ description: describeMissingCopies(copies, key), event: writtenBy, decidedAt });
+    problems.push({ ...describeMissingCopies(copies, key), event: writtenBy, decidedAt });
   }
   if (keys === 0) return nothingToCheck(CHECK, 'keys to check: no key has an acknowledged value');
   if (problems.length === 0) return pass(CHECK, `every key is fully replicated (${keys} checked)`);
   return reportPendingProblems(CHECK, now, problems);
 }
 
-/** Returns text such as `n3 lacks "k", which n1, n2 have`. */
-function describeMissingCopies(copies: ReplicaTracker, key: string): string {
+/** Returns a problem such as `n3 lacks "k", which n1, n2 have`. */
+function describeMissingCopies(copies: ReplicaTracker, key: string): Problem {
   const lacking = copies.liveReplicasLacking(key);
   const holders = copies.holders(key);
   const who = holders.length === 0 ? 'no live node' : formatNodeList(holders);
   const have = holders.length > 1 ? 'have' : 'has';
   const lack = lacking.length > 1 ? 'lack' : 'lacks';
-  return `${formatNodeList(lacking)} ${lack} ${JSON.stringify(key)}, which ${who} ${have}`;
+  const description = `${formatNodeList(lacking)} ${lack} ${JSON.stringify(key)}, which ${who} ${have}`;
+  return { code: holders.length === 0 ? 'lost' : 'underReplicated', key, description };
 }

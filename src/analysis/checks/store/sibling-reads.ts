@@ -1,6 +1,12 @@
 /** The verdicts of the checks that compare reads with what each write had seen. */
 
-import { nothingToCheck, pass, type RawVerdict, reportProblems } from '../../../history/verdict';
+import {
+  nothingToCheck,
+  pass,
+  type RawVerdict,
+  reportProblems,
+  type Problem,
+} from '../../../history/verdict';
 import type { SiblingTracker, WrongRead } from '../trackers/sibling-tracker';
 
 const CHECKS = {
@@ -30,9 +36,11 @@ export function siblingReads(check: keyof typeof CHECKS, tracker: SiblingTracker
   return nothingToCheck(check, `reads to check: no read followed an acknowledged ${write}`);
 }
 
-function describe({ kind, key, value, time }: WrongRead): string {
+function describe({ kind, key, value, time }: WrongRead): Problem {
   const read = `a read of ${JSON.stringify(key)} at tick ${time}`;
-  return kind === 'lost'
-    ? `${read} lacked the acknowledged value ${JSON.stringify(value)}, which no write had seen`
-    : `${read} returned ${JSON.stringify(value)}, which had been ${kind}`;
+  const description =
+    kind === 'lost'
+      ? `${read} lacked the acknowledged value ${JSON.stringify(value)}, which no write had seen`
+      : `${read} returned ${JSON.stringify(value)}, which had been ${kind}`;
+  return { code: kind, key, description };
 }

@@ -3,7 +3,14 @@ import {
   type StaleRead,
   UNKNOWN_MAX,
 } from '../trackers/stale-read-detector';
-import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import {
+  reportProblems,
+  type RawVerdict,
+  nothingToCheck,
+  pass,
+  type Problem,
+  reportProblem,
+} from '../../../history/verdict';
 import { pluralize } from '../../../common/pluralize';
 
 /** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
@@ -28,9 +35,14 @@ function noStaleReads(check: string, ledger: StaleReadDetector, byDelete: boolea
   const stale = staleReads.filter((read) => read.byDelete === byDelete);
   const open = undecidedCounts[byDelete ? 'byDelete' : 'byWrite'];
   if (stale.length === 0 && open > 0)
-    return reportProblems(check, 'unknown', [describeUndecidedReads(open)], []);
+    return reportProblem(check, 'unknown', 'unknownWrites', describeUndecidedReads(open));
   if (stale.length === 0 && !byDelete && undecidedByClockFaults > 0) {
-    return reportProblems(check, 'unknown', [describeClockFaultReads(undecidedByClockFaults)], []);
+    return reportProblem(
+      check,
+      'unknown',
+      'clockFault',
+      describeClockFaultReads(undecidedByClockFaults),
+    );
   }
   if (stale.length === 0 && !ledger.hasChecked[byDelete ? 'byDelete' : 'byWrite']) {
     const write = byDelete ? 'delete' : 'write';
@@ -61,11 +73,11 @@ function formatReadCount(reads: number): string {
   return pluralize(reads, 'read');
 }
 
-function describeStaleRead({ time, key, value, byDelete, supersededBy }: StaleRead): string {
+function describeStaleRead({ time, key, value, byDelete, supersededBy }: StaleRead): Problem {
   const what = value === undefined ? 'nothing' : JSON.stringify(value);
-  if (supersededBy === 0 && value !== undefined) {
-    return `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}, which was never written`;
-  }
-  const why = byDelete ? 'a delete' : 'a newer write';
-  return `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}, though ${why} had been acknowledged`;
+  const read = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
+  if (supersededBy === 0 && value !== undefined)
+    return { code: 'neverWritten', key, description: `${read}, which was never written` };
+  const description = `${read}, though ${byDelete ? 'a delete' : 'a newer write'} had been acknowledged`;
+  return { code: value === undefined ? 'missingValue' : 'olderValue', key, description };
 }

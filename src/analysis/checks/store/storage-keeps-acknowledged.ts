@@ -143,7 +143,8 @@ export class StorageKeepsAcknowledged implements EventSink {
       const now = stored.get(key);
       if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
       const what = `${nodeName(node)} rejoined from a backup that lacked the acknowledged write of ${JSON.stringify(key)}`;
-      this.violations.add(`${what} at tick ${time}`, id, event);
+      const description = `${what} at tick ${time}`;
+      this.violations.add({ code: 'rolledBack', key, description }, id, event);
     }
     this.rolledBack.delete(node);
   }
@@ -180,7 +181,8 @@ export class StorageKeepsAcknowledged implements EventSink {
     if (remaining > 0) return;
     for (const [key, { event }] of missing) {
       const what = `${nodeName(node)} did not recover the acknowledged write of ${JSON.stringify(key)}`;
-      this.violations.add(`${what} when it restarted at tick ${time}`, recoveryEvent, event);
+      const description = `${what} when it restarted at tick ${time}`;
+      this.violations.add({ code: 'notRecovered', key, description }, recoveryEvent, event);
     }
     missing.clear();
   }

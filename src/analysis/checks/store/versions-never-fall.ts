@@ -53,7 +53,8 @@ export class VersionsNeverFall implements EventSink {
     if (before !== undefined) this.violations.hasChecked = true;
     if (before !== undefined && compareVersions(version, before.version) < 0) {
       const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;
-      this.violations.add(`${whose} decreased at tick ${time}`, id, before.event);
+      const description = `${whose} decreased at tick ${time}`;
+      this.violations.add({ code: 'versionFell', key, description }, id, before.event);
     }
     held.set(key, { version, event: id });
   }

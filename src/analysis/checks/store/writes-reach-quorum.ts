@@ -65,10 +65,8 @@ export class WritesReachQuorum implements EventSink {
     const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
     if (having.length >= quorum) return;
     const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;
-    this.violations.add(
-      `${what}, but only ${having.length} of the required ${quorum} nodes had stored it`,
-      event,
-    );
+    const description = `${what}, but only ${having.length} of the required ${quorum} nodes had stored it`;
+    this.violations.add({ code: 'belowQuorum', key, description }, event);
   }
 }
 

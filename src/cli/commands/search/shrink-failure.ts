@@ -3,7 +3,8 @@
 import { InputError } from '../../../common/input-error';
 import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
 import { causeOf } from '../../../search/cause';
-import { CRASH, type FailureSignature } from '../../../search/failure-signature';
+import type { FailureIdentity } from '../../../search/failure-signature';
+import { UNCLASSIFIED } from '../../../search/saved-search';
 import { SEARCH_EFFORT } from '../../../search/shrink/shrink';
 import { formatCommand } from '../../files/scenario-file';
 import { warn } from '../../terminal/terminal';
@@ -17,14 +18,12 @@ import { ShrinkDirectory } from '../shrink/shrink-directory';
  */
 export async function shrinkFailure(
   seeded: SeededScenario,
-  found: FailureSignature,
+  found: FailureIdentity,
   signal: AbortSignal,
   out: string | undefined,
 ): Promise<Reproducer | undefined> {
   try {
-    // The search adds the current event to the message of a plug-in's exception. The shrinker needs
-    // the original message to recognize the same failure.
-    const failure = found.check === CRASH ? await findFailure(seeded) : found;
+    const failure = found.code === UNCLASSIFIED ? await findFailure(seeded) : found;
     if (failure?.check !== found.check) return undefined;
     const effortMax = out === undefined ? SEARCH_EFFORT : Infinity;
     const smallest = await findSmallest(seeded, failure, signal, effortMax);

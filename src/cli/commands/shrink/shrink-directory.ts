@@ -7,7 +7,7 @@ import { explainCheck } from '../../../analysis/explain/explain-check';
 import { wrapLine } from '../../../analysis/explain/format/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
-import type { FailureSignature } from '../../../search/failure-signature';
+import type { FailureIdentity } from '../../../search/failure-signature';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { OutputFiles } from '../../files/output-files';
 import { readViewerAsset, renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
@@ -44,7 +44,7 @@ export class ShrinkDirectory {
    * @param text the scenario as YAML
    * @returns the path of the scenario file, and the command that runs it
    */
-  async write(seeded: SeededScenario, failure: FailureSignature, text: string) {
+  async write(seeded: SeededScenario, failure: FailureIdentity, text: string) {
     const texts = new Map([
       [SCENARIO, text],
       [TEST, generateTest(seeded)],
@@ -79,11 +79,13 @@ function renderPage(seeded: SeededScenario): (readonly [name: string, content: s
 /** Explains the failure as text and, if a diagram is available, as SVG. */
 async function explainFailure(
   seeded: SeededScenario,
-  { check, reason }: FailureSignature,
+  { check }: FailureIdentity,
 ): Promise<(readonly [name: string, content: string])[]> {
   const title = escapeControlCharacters(`${formatTitle(seeded.scenario)}, seed ${seeded.seed}`);
-  if (check === 'crash')
-    return [[EXPLANATION, wrapText([title, '', `The run crashed: ${reason}`])]];
+  if (check === 'crash') {
+    const { causeOf } = await import('../../../search/cause.js');
+    return [[EXPLANATION, wrapText([title, '', ...causeOf(seeded)])]];
+  }
   const found = await runPasses(seeded, explainCheck(seeded.scenario, check));
   if ('names' in found) return [];
   const told = found.flatMap(({ verdict, lines }) => {

@@ -8,7 +8,7 @@ import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
-import type { FailureSignature } from '../../../search/failure-signature';
+import type { FailureIdentity } from '../../../search/failure-signature';
 import { command, requirePositionals, collectPositionals } from '../command';
 import type { SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
@@ -129,7 +129,7 @@ async function shrinkAndReport(
 export async function findFailure({
   scenario,
   seed,
-}: SeededScenario): Promise<FailureSignature | undefined> {
+}: SeededScenario): Promise<FailureIdentity | undefined> {
   const { failureIn } = await import('../../../search/shrink/trials.js');
   return withPluginTimeLimit(scenario, () => failureIn(scenario, seed));
 }
@@ -159,7 +159,7 @@ async function withPluginTimeLimit<T>(scenario: Scenario, work: () => T): Promis
  */
 export async function findSmallest(
   { scenario, seed }: SeededScenario,
-  failure: FailureSignature,
+  failure: FailureIdentity,
   signal: AbortSignal,
   effortMax = Infinity,
 ): Promise<ShrunkFailure | undefined> {

@@ -37,7 +37,7 @@ test.each([
 });
 
 test('is undecided until the deadline passes', () => {
-  expect(detected(failing(), 120, { firstTicks: 20 })).toEqual({
+  expect(detected(failing(), 120, { firstTicks: 20 })).toMatchObject({
     check: 'detectionTime',
     verdict: 'unknown',
     evidence: [],

@@ -29,9 +29,10 @@ test('reports the failed node, the failure time and the nodes that have not remo
   const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
   const failure = story.id;
   story.at(120).removes(1, 2);
-  expect(verdictOf(story, 700)).toEqual({
+  expect(verdictOf(story, 700)).toMatchObject({
     check: 'failedRemoved',
     verdict: 'fail',
+    problems: [{ code: 'notRemoved' }],
     evidence: [failure],
     reason: '1 of 2 live nodes, including n3, have not removed n2, which failed at tick 100',
   });

@@ -9,7 +9,7 @@ test('passes if only failed nodes were removed', () => {
     .crashes(2)
     .at(60)
     .removes(1, 2);
-  expect(noFalseRemovals(story.sink)).toEqual({
+  expect(noFalseRemovals(story.sink)).toMatchObject({
     check: 'noFalseRemovals',
     verdict: 'pass',
     evidence: [],
@@ -20,7 +20,7 @@ test('passes if only failed nodes were removed', () => {
 test('fails even if the removed node rejoins', () => {
   const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2).at(40).removes(1, 2);
   const removal = story.id;
-  expect(noFalseRemovals(story.at(45).joins(1, 2).sink)).toEqual({
+  expect(noFalseRemovals(story.at(45).joins(1, 2).sink)).toMatchObject({
     check: 'noFalseRemovals',
     verdict: 'fail',
     evidence: [removal],
@@ -82,7 +82,7 @@ describe('with more than 1,000 false removals', () => {
       story.joins(1, member);
       return id;
     });
-    expect(noFalseRemovals(story.sink, { except: [2] })).toEqual({
+    expect(noFalseRemovals(story.sink, { except: [2] })).toMatchObject({
       check: 'noFalseRemovals',
       verdict: 'fail',
       evidence,

@@ -12,7 +12,7 @@ function verdictOf(story: HistoryBuilder<ViewTracker>, now: number): Verdict {
 test('passes if every view contains exactly the live nodes', () => {
   const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3);
   story.at(40).crashes(3).at(60).removedBy(3, 1, 2);
-  expect(verdictOf(story, 61)).toEqual({
+  expect(verdictOf(story, 61)).toMatchObject({
     check: 'viewsAgree',
     verdict: 'pass',
     reason: 'the views of all 2 live nodes agree',

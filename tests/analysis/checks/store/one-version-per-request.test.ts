@@ -17,7 +17,7 @@ test('passes if all successful attempts return the same result', () => {
   trace.completes(2, put, { version: 3, replaced: ['a'] });
   trace.answers(put).completes(3, put, { version: 3, replaced: ['a'] });
   trace.completes(3, put, { outcome: 'fail', version: 0 });
-  expect(trace.sink.verdict()).toEqual({
+  expect(trace.sink.verdict()).toMatchObject({
     check: 'oneVersionPerRequest',
     verdict: 'pass',
     evidence: [],
@@ -35,7 +35,7 @@ test.each([
   trace.asks(put).completes(1, put, { version: 3, replaced: [''] });
   const first = trace.id;
   trace.answers(put).completes(2, put, other);
-  expect(trace.sink.verdict()).toEqual({
+  expect(trace.sink.verdict()).toMatchObject({
     check: 'oneVersionPerRequest',
     verdict: 'fail',
     evidence: [trace.id, first],

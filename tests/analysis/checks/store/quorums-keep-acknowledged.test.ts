@@ -30,9 +30,10 @@ function ringOf(epoch: number, moving: readonly number[]): object {
 test('fails once a read quorum lacks the write, even without a read', () => {
   const trace = written().at(20).emit('handedOff', 1, { key: 'k' });
   expect(verdictOf(trace)).toBe('pass');
-  expect(trace.at(21).emit('handedOff', 3, { key: 'k' }).sink.verdict()).toEqual({
+  expect(trace.at(21).emit('handedOff', 3, { key: 'k' }).sink.verdict()).toMatchObject({
     check: 'quorumsKeepAcknowledged',
     verdict: 'fail',
+    problems: [{ code: 'missedWrite' }],
     evidence: [9],
     reason: 'a read quorum (n1, n3) lacked the latest acknowledged write of "k" at tick 21',
   });

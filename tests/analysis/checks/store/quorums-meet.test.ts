@@ -16,7 +16,7 @@ function verdictOf({ sink }: StoreHistory<QuorumsMeet>): string {
 
 test('passes if reads see the acknowledged version or a newer one', () => {
   const trace = story().does('put', 'k', 3).does('read', 'k', 3).does('read', 'k', 8);
-  expect(trace.does('read', 'other', 0, '').sink.verdict()).toEqual({
+  expect(trace.does('read', 'other', 0, '').sink.verdict()).toMatchObject({
     check: 'quorumsMeet',
     verdict: 'pass',
     evidence: [],
@@ -27,9 +27,10 @@ test('passes if reads see the acknowledged version or a newer one', () => {
 test('a failure cites the read and the acknowledgment', () => {
   const trace = story().does('put', 'k', 2).does('put', 'k', 3);
   const acknowledged = trace.id;
-  expect(trace.at(9).does('read', 'k', 2).sink.verdict()).toEqual({
+  expect(trace.at(9).does('read', 'k', 2).sink.verdict()).toMatchObject({
     check: 'quorumsMeet',
     verdict: 'fail',
+    problems: [{ code: 'missedWrite' }],
     evidence: [trace.id, acknowledged],
     reason: 'a read of "k" at tick 9 reached no replica with the latest acknowledged write',
   });

@@ -15,7 +15,7 @@ function verdictOf({ sink }: StoreHistory<ReadsAreMonotone>): string {
 
 test('passes if each read of a key returns the same version or a newer one', () => {
   const trace = story().does('read', 'k', 0, '').does('read', 'k', 3).does('read', 'k', 3);
-  expect(trace.does('read', 'k', 4).does('read', 'other', 1).sink.verdict()).toEqual({
+  expect(trace.does('read', 'k', 4).does('read', 'other', 1).sink.verdict()).toMatchObject({
     check: 'readsAreMonotone',
     verdict: 'pass',
     evidence: [],
@@ -29,7 +29,7 @@ test.each([
 ])('reading version %d after version 3 fails and cites both reads', (version, value, what) => {
   const trace = story().does('read', 'k', 3);
   const before = trace.id;
-  expect(trace.at(9).does('read', 'k', version, value).sink.verdict()).toEqual({
+  expect(trace.at(9).does('read', 'k', version, value).sink.verdict()).toMatchObject({
     check: 'readsAreMonotone',
     verdict: 'fail',
     evidence: [trace.id, before],

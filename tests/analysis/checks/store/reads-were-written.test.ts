@@ -16,7 +16,7 @@ const PASSED = {
 test('passes if reads return no value or any value ever written', () => {
   const trace = story().does('create', 'k', 1, 'a').does('put', 'k', 2, 'b').does('delete', 'k', 3);
   trace.does('read', 'k', 1, 'a').does('read', 'k', 2, 'b').does('read', 'other', 0, '');
-  expect(trace.sink.verdict()).toEqual(PASSED);
+  expect(trace.sink.verdict()).toMatchObject(PASSED);
 });
 
 test('a write counts once a coordinator receives it, whatever its outcome', () => {
@@ -24,7 +24,7 @@ test('a write counts once a coordinator receives it, whatever its outcome', () =
   const write = trace.createRequest(1, 'update', 'k', 'a');
   trace.asks(write).invokes(2, write).completes(2, write, { outcome: 'unknown' });
   trace.does('read', 'k', 1, 'a');
-  expect(trace.sink.verdict()).toEqual(PASSED);
+  expect(trace.sink.verdict()).toMatchObject(PASSED);
   const never = story();
   never.asks(never.createRequest(1, 'update', 'k', 'a')).does('read', 'k', 1, 'a');
   expect(never.sink.verdict().verdict).toBe('fail');
@@ -33,9 +33,10 @@ test('a write counts once a coordinator receives it, whatever its outcome', () =
 test('a fabricated value fails and cites the read', () => {
   const trace = story().does('create', 'k', 1, 'a').does('update', 'k', 2, 'b');
   trace.at(7).does('read', 'k', 3, 'invented');
-  expect(trace.sink.verdict()).toEqual({
+  expect(trace.sink.verdict()).toMatchObject({
     check: 'readsWereWritten',
     verdict: 'fail',
+    problems: [{ code: 'neverWritten' }],
     evidence: [trace.id],
     reason: 'a read of "k" returned "invented" at tick 7, which was never written',
   });

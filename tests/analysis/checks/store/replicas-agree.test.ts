@@ -40,7 +40,7 @@ const REPLICAS = [3, 4, 1];
 test('passes if all replicas have the same version, including tombstones and absent keys', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', REPLICAS);
   story.operates(2, 'delete', 'k', REPLICAS).operates(2, 'read', 'other', REPLICAS);
-  expect(verdictOf(story)).toEqual({
+  expect(verdictOf(story)).toMatchObject({
     check: 'replicasAgree',
     verdict: 'pass',
     evidence: [],
@@ -51,9 +51,10 @@ test('passes if all replicas have the same version, including tombstones and abs
 test('reports replicas with different versions and cites the acknowledged write', () => {
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'k', REPLICAS);
   story.operates(2, 'update', 'k', [3, 4]);
-  expect(verdictOf(story)).toEqual({
+  expect(verdictOf(story)).toMatchObject({
     check: 'replicasAgree',
     verdict: 'fail',
+    problems: [{ code: 'differentVersion' }],
     evidence: [story.id],
     reason: 'n3, n4 had a different version of "k" than n1',
   });

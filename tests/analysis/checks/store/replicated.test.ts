@@ -34,9 +34,10 @@ test('reports the key and the nodes that lack and hold it, and cites the write',
   const story = nodes(1, 2, 3, 4).operates(2, 'create', 'other', [3, 4, 1]);
   story.operates(2, 'create', 'k', [1, 3]);
   const write = story.id;
-  expect(verdictOf(story, 700)).toEqual({
+  expect(verdictOf(story, 700)).toMatchObject({
     check: 'replicated',
     verdict: 'fail',
+    problems: [{ code: 'underReplicated' }],
     reason: 'n4 lacks "k", which n1, n3 have',
     evidence: [write],
   });

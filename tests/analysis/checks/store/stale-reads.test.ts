@@ -14,11 +14,11 @@ test('both checks pass if no read is stale', () => {
   const trace = story().writes(1, 2, 'k', 'a').reads(3, 4, 'k', 'a').deletes(5, 6, 'k');
   const { sink } = trace.reads(7, 8, 'k', undefined);
   const passed = { verdict: 'pass', reason: 'no read was stale', evidence: [] };
-  expect(acknowledgedWritesSurvive(sink)).toEqual({
+  expect(acknowledgedWritesSurvive(sink)).toMatchObject({
     check: 'acknowledgedWritesSurvive',
     ...passed,
   });
-  expect(deletesStayDeleted(sink)).toEqual({ check: 'deletesStayDeleted', ...passed });
+  expect(deletesStayDeleted(sink)).toMatchObject({ check: 'deletesStayDeleted', ...passed });
 });
 
 test('each check is undecided until a read follows an acknowledged write or delete of its key', () => {
@@ -40,7 +40,7 @@ test('an outdated value fails acknowledgedWritesSurvive and cites the read and t
   const trace = story().writes(1, 2, 'k "1"', 'a').writes(3, 4, 'k "1"', 'b');
   const newer = trace.id;
   trace.reads(5, 6, 'k "1"', 'a');
-  expect(acknowledgedWritesSurvive(trace.sink)).toEqual({
+  expect(acknowledgedWritesSurvive(trace.sink)).toMatchObject({
     check: 'acknowledgedWritesSurvive',
     verdict: 'fail',
     reason:
@@ -62,7 +62,7 @@ test('a deleted value fails deletesStayDeleted', () => {
   const trace = story().writes(1, 2, 'k', 'a').deletes(3, 4, 'k');
   const deleted = trace.id;
   trace.reads(5, 6, 'k', 'a');
-  expect(deletesStayDeleted(trace.sink)).toEqual({
+  expect(deletesStayDeleted(trace.sink)).toMatchObject({
     check: 'deletesStayDeleted',
     verdict: 'fail',
     reason: 'a read of "k" returned "a" at tick 6, though a delete had been acknowledged',

@@ -21,7 +21,7 @@ test('passes if every restart recovers the acknowledged versions or newer ones',
     .replaysWal(1, ALL)
     .starts([1])
     .replaysWal(1, { k: 6, l: 3, m: 1 });
-  expect(trace.sink.verdict()).toEqual({
+  expect(trace.sink.verdict()).toMatchObject({
     check: 'storageKeepsAcknowledged',
     verdict: 'pass',
     evidence: [],
@@ -45,9 +45,10 @@ test.each([
   const acknowledged = trace.id - 1;
   trace.at(9).starts([1]).replaysWal(1, found);
   const readBack = trace.id - Object.keys(found).length;
-  expect(trace.sink.verdict()).toEqual({
+  expect(trace.sink.verdict()).toMatchObject({
     check: 'storageKeepsAcknowledged',
     verdict: 'fail',
+    problems: [{ code: 'notRecovered' }],
     evidence: [readBack, acknowledged],
     reason: 'n1 did not recover the acknowledged write of "k" when it restarted at tick 9',
   });

@@ -14,7 +14,7 @@ function verdictOf({ sink }: StoreHistory<VersionsNeverFall>): string {
 
 test("passes if each replica's version of each key stays the same or increases", () => {
   const trace = story().copies(1, 'k', 5).copies(1, 'k', 7).copies(2, 'k', 3).copies(1, 'l', 3);
-  expect(trace.sink.verdict()).toEqual({
+  expect(trace.sink.verdict()).toMatchObject({
     check: 'versionsNeverFall',
     verdict: 'pass',
     evidence: [],
@@ -25,9 +25,10 @@ test("passes if each replica's version of each key stays the same or increases",
 test('a decrease fails and cites both versions', () => {
   const trace = story();
   const before = trace.id;
-  expect(trace.at(9).copies(1, 'k', 4).sink.verdict()).toEqual({
+  expect(trace.at(9).copies(1, 'k', 4).sink.verdict()).toMatchObject({
     check: 'versionsNeverFall',
     verdict: 'fail',
+    problems: [{ code: 'versionFell' }],
     evidence: [trace.id, before],
     reason: 'n1\'s version of "k" decreased at tick 9',
   });

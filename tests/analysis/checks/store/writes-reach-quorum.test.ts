@@ -15,7 +15,7 @@ test('passes if W nodes store the write or a newer version', () => {
   const trace = story();
   const write = trace.createRequest(0, 'put', 'k', 'v');
   trace.invokes(1, write).serves([2], write, { version: 5 }).serves([3], write, { version: 9 });
-  expect(trace.completes(1, write, { version: 5 }).sink.verdict()).toEqual({
+  expect(trace.completes(1, write, { version: 5 }).sink.verdict()).toMatchObject({
     check: 'writesReachQuorum',
     verdict: 'pass',
     evidence: [],
@@ -28,9 +28,10 @@ test('fails if fewer than W nodes store the write, and cites the acknowledgment'
   const write = trace.createRequest(0, 'put', 'k', 'v');
   trace.invokes(1, write).serves([2, 2], write, { version: 5 });
   trace.serves([3], write, { outcome: 'fail', version: 5 });
-  expect(trace.at(7).completes(1, write, { version: 5 }).sink.verdict()).toEqual({
+  expect(trace.at(7).completes(1, write, { version: 5 }).sink.verdict()).toMatchObject({
     check: 'writesReachQuorum',
     verdict: 'fail',
+    problems: [{ code: 'belowQuorum' }],
     evidence: [trace.id],
     reason:
       'the put of "k" was acknowledged at tick 7, but only 1 of the required 2 nodes had stored it',

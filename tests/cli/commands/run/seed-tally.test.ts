@@ -19,7 +19,16 @@ function runOf(
     const verb = isUndecided ? 'is undecided' : 'failed';
     const reason = `seen with ${seed}`;
     const index = name.charCodeAt(0);
-    return { name, verb, reason, line: '', isUndecided, isExplainable: !isUndecided, index };
+    return {
+      name,
+      verb,
+      reason,
+      line: '',
+      isUndecided,
+      problems: [],
+      isExplainable: !isUndecided,
+      index,
+    };
   });
   return {
     file,

@@ -1,0 +1,32 @@
+/** Source locations that identify a failure on any machine and in any working directory. */
+
+/** Callers distinguish the assertions that share a helper. More would split a bug into many. */
+const FRAMES_MAX = 3;
+
+/** Formats locations, innermost first, as in `assert.js:3 < audit.js:12`. */
+export function siteOf(locations: readonly string[]): string {
+  const innermost = locations.slice(0, FRAMES_MAX);
+  return innermost.map((location) => location.replace(/.*[/\\]/, '')).join(' < ');
+}
+
+/**
+ * Returns the site in the user's files at which an error was thrown. If the stack has none, the
+ * site is in ringsim or a package, and has columns because that code may be minified.
+ */
+export function siteOfStack(stack: string): string {
+  // The frames that are still active belong to whatever started the run.
+  const active = locationsIn(new Error().stack ?? '');
+  const frames = locationsIn(stack).filter((frame) => !active.includes(frame));
+  const ownDirectory = active[0]?.replace(/(common[/\\])?[^/\\]*$/, '') ?? '';
+  const users = frames.filter(
+    (frame) => !frame.startsWith(ownDirectory) && !frame.includes('node_modules'),
+  );
+  return siteOf(users.length > 0 ? users.map((frame) => frame.replace(/:\d+$/, '')) : frames);
+}
+
+/** Returns the `file:line:column` of each frame outside Node.js. */
+function locationsIn(stack: string): string[] {
+  const frames = stack.matchAll(/^ +at (?:.*? \((.+:\d+:\d+)\)|(.+:\d+:\d+))$/gm);
+  const locations = Array.from(frames, ([, named, anonymous]) => named ?? anonymous!);
+  return locations.filter((location) => !/^(node:|evalmachine)/.test(location));
+}

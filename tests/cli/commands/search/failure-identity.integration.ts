@@ -1,0 +1,118 @@
+import type { Reproducer } from '../../../../src/io/reproducer';
+import type { FailureGroup } from '../../../../src/search/results';
+import type { SavedSearch } from '../../../../src/search/saved-search';
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { runCli } from '../../../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+async function search(...args: string[]) {
+  const { stdout, stderr } = await runCli(a.here, 'search', '--json', ...args);
+  expect(stderr).toBe('');
+  return (JSON.parse(stdout) as { failures: (FailureGroup & { reproducer: Reproducer })[] })
+    .failures;
+}
+
+function writeApp(lines: readonly string[], rest = 'apps: [{ run: ./app.mjs, at: 1s }]'): void {
+  a.here.write('app.mjs', lines.join('\n'));
+  a.here.write(
+    'app.yaml',
+    `duration: 4s\ncluster: { nodes: 3, preset: production }\nexpect: [appsPass]\n${rest}`,
+  );
+}
+
+/** Has other words in every run. */
+const MESSAGE = 'Math.random().toString(36)';
+
+test.each([
+  ['throws', `throw new RangeError(${MESSAGE})`, 'RangeError', ''],
+  ['asserts after an await', `await 0; assert.fail(${MESSAGE})`, 'AssertionError', ''],
+  ['exits', 'process.exit(2)', 'exit 2', ''],
+  ['throws to a handler that logs', `throw new TypeError(${MESSAGE})`, 'logged', 'console.log'],
+  [
+    'throws to a handler that exits',
+    `throw new Error(${MESSAGE})`,
+    'exit 1',
+    '(error) => { console.error(error); process.exit(1); }',
+  ],
+  [
+    'repeats a value',
+    `const key = ${MESSAGE}; increasing(key, 1); increasing(key, 1)`,
+    'increasing',
+    '',
+  ],
+])('each caller of a helper that %s has one group', async (_, body, code, handler) => {
+  writeApp([
+    "import assert from 'node:assert'; import { increasing } from 'ringsim/check';",
+    `async function fail() { ${body}; }`,
+    'const result = Math.random() < 0.5 ? fail()',
+    '  : fail();',
+    `result.catch(${handler});`,
+  ]);
+  const groups = await search('app.yaml', '--seeds', '6', '--no-shrink');
+  expect(groups.map((group) => `${group.code} at ${group.site}`).sort()).toEqual([
+    `${code} at app.mjs:2 < app.mjs:3`,
+    `${code} at app.mjs:2 < app.mjs:4`,
+  ]);
+});
+
+describe('a failure that needs one of two faults', () => {
+  /** The pause delays the timer. Without it, line 3 fails. */
+  async function shrink(early: string, late: string) {
+    writeApp(
+      [
+        "import { always } from 'ringsim/check'; const start = Date.now();",
+        'await new Promise((resolve) => setTimeout(resolve, 500));',
+        `if (Date.now() - start < 600) ${early};`,
+        late,
+      ],
+      `apps: [{ run: ./app.mjs, at: 1s }]
+faults: [{ at: 1234ms, pause: c1 }, { at: 2345ms, resume: c1 }, { at: 1100ms, crash: n1 }]`,
+    );
+    const { reproducer } = (await search('app.yaml', '--seeds', '1'))[0]!;
+    expect(reproducer.scenario).toContain('pause');
+    expect(reproducer.scenario).not.toContain('crash');
+    return reproducer;
+  }
+
+  test('shrinks to the same scenario however its messages are worded', async () => {
+    const distinct = await shrink("throw Error('early')", "throw Error('late')");
+    expect(distinct.cause[0]).toContain('Error: late');
+    const equal = await shrink("throw Error('bad')", "throw Error('bad')");
+    const varying = await shrink("throw Error('bad')", 'throw Error(Date.now().toString(36))');
+    expect([equal.scenario, varying.scenario]).toEqual([distinct.scenario, distinct.scenario]);
+  });
+
+  test('stays the first problem, although a smaller scenario has it second', async () => {
+    const { cause, isMinimal } = await shrink("always(false, 'early')", "always(false, 'late')");
+    expect(cause[0]).toContain('always(late)');
+    expect(isMinimal).toBe(true);
+  });
+});
+
+test('shards of format versions 1, 2 and 3 merge, and an old failure still shrinks', async () => {
+  writeApp(["throw Error('bad')"]);
+  const reason = '… threw … at … (app.mjs:…)';
+  for (const version of [1, 2, 3]) {
+    const file = `${version}.json`;
+    await search(
+      'app.yaml',
+      '--seeds',
+      '3',
+      '--no-shrink',
+      '--shard',
+      `${version}/3`,
+      '--out',
+      file,
+    );
+    if (version === 3) continue;
+    const saved = JSON.parse(a.here.read(file)) as SavedSearch;
+    const failures = [{ check: 'appsPass', reason, runs: 1, seed: version }];
+    const found = { ...(version === 2 && saved.found), runs: 1, unknown: 0, goals: [], failures };
+    a.here.write(file, JSON.stringify({ ...saved, version, found }));
+  }
+  expect(await search('--merge', '3.json', '1.json', '2.json')).toMatchObject([
+    { code: 'unclassified', reason, runs: 2, seed: 1, reproducer: { isMinimal: true } },
+    { code: 'Error', site: 'app.mjs:1', runs: 1, seed: 3 },
+  ]);
+});
