@@ -41,8 +41,8 @@ INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --
 
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
 
-$(GENERATED): $(DEPENDENCIES) $(HANDWRITTEN) scripts/scenario-types.ts scripts/code-text.ts
-	$(BUNDLE) scripts/scenario-types.ts $(LAZY) --outfile=dist/scenario-types.js
+$(GENERATED): $(DEPENDENCIES) $(HANDWRITTEN) scripts/build/scenario-types.ts scripts/build/code-text.ts
+	$(BUNDLE) scripts/build/scenario-types.ts $(LAZY) --outfile=dist/scenario-types.js
 	node dist/scenario-types.js
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
@@ -57,8 +57,8 @@ dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/course-main.ts $(CLI) $(patsubst %,--external:'*/%',$(NOT_IN_COURSE)) \
 	  --minify --supported:dynamic-import=false $(METAFILE) --outfile=$@
 
-dist/course.js.cache: dist/course.js entry/code-cache.js scripts/course-cache.js
-	node scripts/course-cache.js > /dev/null
+dist/course.js.cache: dist/course.js entry/code-cache.js scripts/build/course-cache.js
+	node scripts/build/course-cache.js > /dev/null
 
 dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/index.ts $(LAZY) $(METAFILE) --outfile=$@
@@ -86,8 +86,8 @@ dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(METAFILE) --outdir=$(@D)
 
 # The code that runs inside a simulated application's process.
-dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/app-runtime.ts src/apps/runtime/node-api.json
-	$(BUNDLE) scripts/app-runtime.ts $(LAZY) --outfile=dist/app-runtime.js
+dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts src/apps/runtime/node-api.json
+	$(BUNDLE) scripts/build/app-runtime.ts $(LAZY) --outfile=dist/app-runtime.js
 	node dist/app-runtime.js
 
 # The Lua engine is not a dependency, because it declares Node.js 22 and npm would warn on Node.js 20.
@@ -105,8 +105,8 @@ $(LUA): $(DEPENDENCIES) Makefile
 
 dist/ringsim.js dist/index.js search-planted search-coverage: | $(LUA)
 
-dist/licences.txt: $(BUNDLES) $(LUA) scripts/licences.ts
-	$(BUNDLE) scripts/licences.ts --outfile=dist/licences.js
+dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
+	$(BUNDLE) scripts/build/licences.ts --outfile=dist/licences.js
 	node dist/licences.js
 
 # Type declarations for the package. npm builds them before it packs or installs a checkout.
@@ -120,14 +120,14 @@ api: $(GENERATED)
 
 # Regenerates the JSON schema and reference tables from the key declarations.
 schema: $(GENERATED)
-	$(BIN)/esbuild scripts/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
+	$(BIN)/esbuild scripts/docs/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning $(LAZY) --external:typescript --outfile=dist/scenario-docs.js
 	node dist/scenario-docs.js
 	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
 # Regenerates the anomalies guide and the README's diagram by running testcases/anomalies.
 docs: build
-	$(BIN)/esbuild scripts/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
+	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=dist/anomaly-docs.js
 	node dist/anomaly-docs.js
 	$(BIN)/prettier --write --log-level=warn docs/guides/anomalies.md
@@ -136,7 +136,7 @@ docs: build
 
 # Builds the docs and the playground as a static site.
 site: build
-	$(BUNDLE) scripts/site.mts $(LAZY) --outfile=dist/site.js
+	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=dist/site.js
 	node dist/site.js
 
 run: build

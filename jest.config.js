@@ -1,20 +1,22 @@
 /** @type {import('jest').Config} */
 module.exports = {
-  testEnvironment: '<rootDir>/scripts/jest-environment.js',
+  testEnvironment: '<rootDir>/scripts/jest/environment.js',
   // `umd` selects the only D3 builds that can be required. The other conditions are jest's defaults.
   testEnvironmentOptions: { customExportConditions: ['umd', 'node', 'node-addons'] },
   // By default, jest would leave one of two cores idle.
   maxWorkers: '100%',
-  runtime: '<rootDir>/scripts/jest-runtime.js',
+  runtime: '<rootDir>/scripts/jest/runtime.js',
   roots: ['<rootDir>/tests'],
   // Long enough for any test on a busy machine.
   testTimeout: 60_000,
   testMatch: ['**/*.test.ts'],
-  ...(process.env.RINGSIM_FAIL_ON_SKIP && { reporters: ['default', './scripts/fail-on-skip.js'] }),
+  ...(process.env.RINGSIM_FAIL_ON_SKIP && {
+    reporters: ['default', './scripts/jest/fail-on-skip.js'],
+  }),
   // `make lint` checks types. CommonJS output turns import() into require(), which jest can follow.
   transform: {
     '^.+\\.ts$': [
-      '<rootDir>/scripts/jest-transform.js',
+      '<rootDir>/scripts/jest/transform.js',
       {
         diagnostics: false,
         tsconfig: {
@@ -32,6 +34,6 @@ module.exports = {
     '^(\\.\\.?/.*)\\.js$': '$1',
     // The examples import the package by its name.
     '^ringsim$': '<rootDir>/src/index.ts',
-    '^fast-check$': '<rootDir>/scripts/seeded-fast-check.js',
+    '^fast-check$': '<rootDir>/scripts/jest/seeded-fast-check.js',
   },
 };

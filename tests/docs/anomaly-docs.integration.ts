@@ -1,4 +1,4 @@
-import { anomalyDocs } from '../../scripts/anomaly-docs';
+import { anomalyDocs } from '../../scripts/docs/anomaly-docs';
 import { ANOMALIES } from '../support/anomalies';
 import { readDocument } from '../support/documents';
 

@@ -55,7 +55,7 @@ beforeAll(() => {
   }
   const jestConfig = {
     // Differs from jest's own environment only in speed.
-    testEnvironment: join(ROOT, 'scripts', 'jest-environment.js'),
+    testEnvironment: join(ROOT, 'scripts', 'jest', 'environment.js'),
     // Types are checked once, by the compiler below.
     transform: {
       '^.+\\.ts$': [

@@ -1,7 +1,7 @@
 import { runCli, runCliCommand } from '../support/run-cli';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTables } from '../../scripts/protocol-docs';
+import { withTables } from '../../scripts/docs/protocol-docs';
 import { PROTOCOLS } from '../../src/node/membership/protocols';
 import { fileKeyOf } from '../../src/scenario/builder/membership';
 import { tempDirectoryPerTest, ROOT } from '../support/cli-program';

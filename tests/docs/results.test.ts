@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTypes } from '../../scripts/type-docs';
+import { withTypes } from '../../scripts/docs/type-docs';
 import { EVENT_LEVELS } from '../../src/history/history';
 import { ROOT } from '../support/cli-program';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { scenarioDocs } from '../../scripts/scenario-docs';
+import { scenarioDocs } from '../../scripts/docs/scenario-docs';
 import { jsonSchema, publishedSchema } from '../../src/scenario/schema/schema';
 import { ROOT } from '../support/cli-program';
 import { problemsIn, SHIPPED_YAML } from '../support/yaml-files';

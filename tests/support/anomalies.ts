@@ -1,7 +1,7 @@
 /** The scenario pairs in testcases/anomalies: one shows an anomaly, the other prevents it. */
 
 import { join } from 'node:path';
-import { anomaliesIn, type Anomaly } from '../../scripts/anomaly-files';
+import { anomaliesIn, type Anomaly } from '../../scripts/docs/anomaly-files';
 import { runScenario } from '../../src/experiment/application';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import { ROOT } from './cli-program';

@@ -3,7 +3,7 @@
 import { captureAdvice } from './advice';
 import { refuse, unsupported } from './execution';
 
-/** The exports of Node.js 20 by module, as listed by `scripts/node-api.js`. */
+/** The exports of Node.js 20 by module, as listed by `scripts/build/node-api.js`. */
 const NODE_API = require('./node-api.json') as Record<
   string,
   { members: string; constants: object }

@@ -3,16 +3,16 @@
  * and ring changes. In contrast, `explain` draws only the causes of one event.
  */
 
-import { renderDiagram } from '../src/analysis/explain/diagram/text';
-import { messageTypeOf, toSimulationEvent } from '../src/history/event';
-import { nodeName, parseAddress } from '../src/node/base/address';
-import { compareVersions, NO_VERSION, type Version } from '../src/node/data/record';
-import type { OperationName } from '../src/node/messages/store-messages';
-import type { Outcome } from '../src/node/messages/store-events';
-import type { EventSink, EventView, EventName } from '../src/node/base/events';
-import { type DiagramMark, abbreviate } from '../src/analysis/explain/diagram/model';
-import { Lifecycles } from '../src/analysis/state/lifecycles';
-import { labelOf } from '../src/analysis/explain/diagram/marks';
+import { renderDiagram } from '../../src/analysis/explain/diagram/text';
+import { messageTypeOf, toSimulationEvent } from '../../src/history/event';
+import { nodeName, parseAddress } from '../../src/node/base/address';
+import { compareVersions, NO_VERSION, type Version } from '../../src/node/data/record';
+import type { OperationName } from '../../src/node/messages/store-messages';
+import type { Outcome } from '../../src/node/messages/store-events';
+import type { EventSink, EventView, EventName } from '../../src/node/base/events';
+import { type DiagramMark, abbreviate } from '../../src/analysis/explain/diagram/model';
+import { Lifecycles } from '../../src/analysis/state/lifecycles';
+import { labelOf } from '../../src/analysis/explain/diagram/marks';
 
 type Weight = DiagramMark['weight'];
 

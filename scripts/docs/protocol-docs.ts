@@ -1,8 +1,8 @@
 /** Generates the tables of `docs/reference/membership.md` from the parameter declarations. */
 
-import type { Parameter } from '../src/node/membership/core/parameters';
-import { type AnyProtocol, PROTOCOLS } from '../src/node/membership/protocols';
-import { fileKeyOf } from '../src/scenario/builder/membership';
+import type { Parameter } from '../../src/node/membership/core/parameters';
+import { type AnyProtocol, PROTOCOLS } from '../../src/node/membership/protocols';
+import { fileKeyOf } from '../../src/scenario/builder/membership';
 
 /**
  * Matches a generated table, between `<!-- parameters of phi -->` and `<!-- end -->`. Protocols with

@@ -5,7 +5,7 @@
 
 const { createHash } = require('node:crypto');
 const { TsJestTransformer } = require('ts-jest');
-const { devDependencies } = require('../package.json');
+const { devDependencies } = require('../../package.json');
 
 /** @param {import('ts-jest').TsJestTransformerOptions} settings */
 module.exports.createTransformer = (settings) => {

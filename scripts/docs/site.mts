@@ -12,7 +12,7 @@ import {
 import { dirname, join, posix } from 'node:path';
 import { Marked, type Token, type Tokens } from 'marked';
 import { gfmHeadingId } from 'marked-gfm-heading-id';
-import { renderPlaygroundHtml } from '../src/io/viewer-html.js';
+import { renderPlaygroundHtml } from '../../src/io/viewer-html.js';
 
 const SITE = 'dist/site';
 const PLAYGROUND = 'playground.html';
@@ -96,6 +96,6 @@ const pages = [
 for (const file of ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages]) {
   write(nameOf(file), pageOf(file, readFileSync(file, 'utf8')));
 }
-const styles = [join('src', 'page', 'colours.css'), join('scripts', STYLE)];
+const styles = [join('src', 'page', 'colours.css'), join('scripts', 'docs', STYLE)];
 write(STYLE, styles.map((file) => readFileSync(file, 'utf8')).join('\n'));
 write(PLAYGROUND, renderPlaygroundHtml('index.html'));

@@ -4,30 +4,30 @@
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { PROTOCOLS } from '../src/node/membership/protocols';
-import { app } from '../src/scenario/schema/keys/apps';
-import { CHECKS } from '../src/scenario/schema/keys/checks';
-import { clusterWith } from '../src/scenario/schema/keys/cluster';
-import { disk } from '../src/scenario/schema/keys/disk';
-import type { FaultSyntax } from '../src/scenario/schema/keys/fault-syntax';
-import { FAULTS } from '../src/scenario/schema/keys/faults';
+import { PROTOCOLS } from '../../src/node/membership/protocols';
+import { app } from '../../src/scenario/schema/keys/apps';
+import { CHECKS } from '../../src/scenario/schema/keys/checks';
+import { clusterWith } from '../../src/scenario/schema/keys/cluster';
+import { disk } from '../../src/scenario/schema/keys/disk';
+import type { FaultSyntax } from '../../src/scenario/schema/keys/fault-syntax';
+import { FAULTS } from '../../src/scenario/schema/keys/faults';
 import {
   type MapKey,
   type ValueKind,
   type MapForm,
   fieldNameOf,
   documentedDefault,
-} from '../src/scenario/schema/core/value-kind';
-import { network } from '../src/scenario/schema/keys/network';
-import { operation } from '../src/scenario/schema/keys/operations';
-import { replication } from '../src/scenario/schema/keys/replication';
-import { keysOf } from '../src/scenario/schema/core/container-kinds';
-import { ring } from '../src/scenario/schema/keys/ring';
-import { event, namingKeys, windowKeys, whenKeys } from '../src/scenario/schema/keys/steps';
-import { storage } from '../src/scenario/schema/keys/storage';
-import { clients, workload } from '../src/scenario/schema/keys/workload';
-import * as shape from '../src/common/validators';
-import * as valueShapes from '../src/scenario/parts/value-validators';
+} from '../../src/scenario/schema/core/value-kind';
+import { network } from '../../src/scenario/schema/keys/network';
+import { operation } from '../../src/scenario/schema/keys/operations';
+import { replication } from '../../src/scenario/schema/keys/replication';
+import { keysOf } from '../../src/scenario/schema/core/container-kinds';
+import { ring } from '../../src/scenario/schema/keys/ring';
+import { event, namingKeys, windowKeys, whenKeys } from '../../src/scenario/schema/keys/steps';
+import { storage } from '../../src/scenario/schema/keys/storage';
+import { clients, workload } from '../../src/scenario/schema/keys/workload';
+import * as shape from '../../src/common/validators';
+import * as valueShapes from '../../src/scenario/parts/value-validators';
 import { block, docstring } from './code-text';
 
 const VALUE_INPUT_TYPES = [

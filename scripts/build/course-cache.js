@@ -3,7 +3,7 @@
 const { mkdtempSync, rmSync } = require('node:fs');
 const { tmpdir } = require('node:os');
 const { join, resolve } = require('node:path');
-const loadBundle = require('../entry/code-cache.js');
+const loadBundle = require('../../entry/code-cache.js');
 
 const course = loadBundle(resolve('dist/course.js'));
 const out = mkdtempSync(join(tmpdir(), 'ringsim-cache-'));

@@ -3,11 +3,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { runScenario } from '../src/experiment/application';
-import { Expectations } from '../src/analysis/checks/expectations';
-import type { Verdict } from '../src/history/verdict';
-import type { Scenario } from '../src/scenario/model/scenario';
-import { readYaml } from '../src/scenario/formats/yaml/read';
+import { runScenario } from '../../src/experiment/application';
+import { Expectations } from '../../src/analysis/checks/expectations';
+import type { Verdict } from '../../src/history/verdict';
+import type { Scenario } from '../../src/scenario/model/scenario';
+import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { anomaliesIn, type Anomaly } from './anomaly-files';
 import { RunDiagram } from './run-diagram';
 

@@ -5,11 +5,11 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodeMessages } from '../src/node/node';
-import { TOKENS_MAX } from '../src/scenario/formats/yaml/document';
-import { YAML_BYTES_MAX } from '../src/scenario/formats/yaml/read';
-import type { JsonSchema as Schema } from '../src/scenario/schema/json-schema';
-import { jsonSchema, publishedSchema } from '../src/scenario/schema/schema';
+import { nodeMessages } from '../../src/node/node';
+import { TOKENS_MAX } from '../../src/scenario/formats/yaml/document';
+import { YAML_BYTES_MAX } from '../../src/scenario/formats/yaml/read';
+import type { JsonSchema as Schema } from '../../src/scenario/schema/json-schema';
+import { jsonSchema, publishedSchema } from '../../src/scenario/schema/schema';
 import { withTables } from './protocol-docs';
 import { withTypes } from './type-docs';
 
