@@ -1,4 +1,5 @@
 # `make` builds. Each target is also an npm script.
+# dist/ holds what ships, and .build/ the programs that build, test and measure it.
 BIN := node_modules/.bin
 HANDWRITTEN := $(shell find src -name '*.ts' -not -path '*/generated/*')
 GENERATED := src/scenario/generated/validators.ts
@@ -31,7 +32,7 @@ BUNDLE := $(BIN)/esbuild --bundle --platform=node --target=node20 --format=cjs -
   --alias:crypto=./src/simulation/no-entropy.ts --define:RINGSIM_VERSION='"$(VERSION)"'
 
 # Records the contents of a bundle, for the list of licenses.
-METAFILE = --metafile=dist/meta/$(@F).json
+METAFILE = --metafile=.build/meta/$(@F).json
 
 # Loaded only by commands that read YAML or compile a plug-in or a program.
 LAZY := $(addprefix --external:,yaml zod esbuild acorn @jridgewell/trace-mapping)
@@ -42,8 +43,8 @@ INSTALL_ROCKSDB := test -d node_modules/@harperfast/rocksdb-js || npm install --
 CLI := --minify-whitespace $(LAZY) $(addprefix --external:,yargs chalk string-width cli-progress prom-client edn-data '@grpc/*' grpc-health-check protobufjs '@harperfast/*')
 
 $(GENERATED): $(DEPENDENCIES) $(HANDWRITTEN) scripts/build/scenario-types.ts scripts/build/code-text.ts
-	$(BUNDLE) scripts/build/scenario-types.ts $(LAZY) --outfile=dist/scenario-types.js
-	node dist/scenario-types.js
+	$(BUNDLE) scripts/build/scenario-types.ts $(LAZY) --outfile=.build/scenario-types.js
+	node .build/scenario-types.js
 
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
@@ -87,8 +88,8 @@ dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 
 # The code that runs inside a simulated application's process.
 dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts src/apps/runtime/node-api.json
-	$(BUNDLE) scripts/build/app-runtime.ts $(LAZY) --outfile=dist/app-runtime.js
-	node dist/app-runtime.js
+	$(BUNDLE) scripts/build/app-runtime.ts $(LAZY) --outfile=.build/app-runtime.js
+	node .build/app-runtime.js
 
 # The Lua engine is not a dependency, because it declares Node.js 22 and npm would warn on Node.js 20.
 # src/lua/c-api.ts depends on this exact build.
@@ -106,8 +107,8 @@ $(LUA): $(DEPENDENCIES) Makefile
 dist/ringsim.js dist/index.js search-planted search-coverage: | $(LUA)
 
 dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
-	$(BUNDLE) scripts/build/licences.ts --outfile=dist/licences.js
-	node dist/licences.js
+	$(BUNDLE) scripts/build/licences.ts --outfile=.build/licences.js
+	node .build/licences.js
 
 # Type declarations for the package. npm builds them before it packs or installs a checkout.
 types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json
@@ -121,23 +122,23 @@ api: $(GENERATED)
 # Regenerates the JSON schema and reference tables from the key declarations.
 schema: $(GENERATED)
 	$(BIN)/esbuild scripts/docs/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
-	  --log-level=warning $(LAZY) --external:typescript --outfile=dist/scenario-docs.js
-	node dist/scenario-docs.js
+	  --log-level=warning $(LAZY) --external:typescript --outfile=.build/scenario-docs.js
+	node .build/scenario-docs.js
 	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
 # Regenerates the anomalies guide and the README's diagram by running testcases/anomalies.
 docs: build
 	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
-	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=dist/anomaly-docs.js
-	node dist/anomaly-docs.js
+	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=.build/anomaly-docs.js
+	node .build/anomaly-docs.js
 	$(BIN)/prettier --write --log-level=warn docs/guides/anomalies.md
 	./Application explain testcases/anomalies/S01-stale-read.fault.yaml --check acknowledgedWritesSurvive \
 	  --svg docs/stale-read.svg > /dev/null
 
 # Builds the docs and the playground as a static site.
 site: build
-	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=dist/site.js
-	node dist/site.js
+	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js
+	node .build/site.js
 
 run: build
 	./Application testcases/create.conf
@@ -191,29 +192,29 @@ lint-api:
 # QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
 # accepts CASES and ROUNDS.
 bench: build
-	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=dist/bench.js
-	node dist/bench.js
+	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
+	node .build/bench.js
 
 # Measures one real node with each storage engine. Needs Node.js 22.18 or later.
 bench-node: build
 	$(INSTALL_ROCKSDB)
-	$(BUNDLE) bench/cluster/node.ts --outfile=dist/bench-node.js
-	node dist/bench-node.js
+	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
+	node .build/bench-node.js
 
 # Compares three nodes with etcd and Redis. Needs Go.
 bench-cluster: build
-	$(BUNDLE) bench/cluster/main.ts --outfile=dist/bench-cluster.js
-	node dist/bench-cluster.js
+	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
+	node .build/bench-cluster.js
 
 # Compares the client library with ioredis.
 bench-client: build
-	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=dist/bench-client.js
-	node dist/bench-client.js
+	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
+	node .build/bench-client.js
 
 # Measures the viewer in a browser.
 bench-page: build
-	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=dist/bench-page.js
-	node dist/bench-page.js
+	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
+	node .build/bench-page.js
 
 # Updates the golden fingerprints and transcripts. Explain the change in the commit message.
 golden: build
@@ -233,26 +234,26 @@ test-slow: build
 # STORAGE=lsm tests that engine.
 test-cluster: build
 	$(if $(filter lsm,$(STORAGE)),$(INSTALL_ROCKSDB))
-	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=dist/test-cluster.js
-	node dist/test-cluster.js
+	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=.build/test-cluster.js
+	node .build/test-cluster.js
 
 # Measures how quickly the search finds each planted bug, or only BUG='stale purge schedule'.
 search-planted: $(GENERATED)
-	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=dist/search-planted.js
-	node dist/search-planted.js
+	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
+	node .build/search-planted.js
 
 # Lists the branches of the store that a search rarely reaches in CPU_SECONDS=60.
 search-coverage: $(GENERATED)
-	$(BUNDLE) tests/search/coverage/search.ts $(LAZY) --sourcemap --outfile=dist/covered-search.js
-	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=dist/search-coverage.js
-	node $(V8_FLAGS) dist/search-coverage.js
+	$(BUNDLE) tests/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
+	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
+	node $(V8_FLAGS) .build/search-coverage.js
 
 # Checks the models of consensus and purges with Spin. QUICK=1 checks only the small configurations.
 model:
 	tests/model/check.sh
 
 clean:
-	rm -rf dist types $(dir $(GENERATED)) docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
+	rm -rf dist .build types $(dir $(GENERATED)) docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
 
 distclean: clean
 	rm -rf node_modules $(TEST_PACKAGES)/node_modules

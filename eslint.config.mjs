@@ -89,7 +89,7 @@ const deterministic = {
 };
 
 export default tseslint.config(
-  { ignores: ['dist', 'types', 'docs/api', 'node_modules'] },
+  { ignores: ['dist', '.build', 'types', 'docs/api', 'node_modules'] },
   eslint.configs.recommended,
   tseslint.configs.strictTypeChecked,
   tseslint.configs.stylisticTypeChecked,

@@ -42,7 +42,7 @@ async function start(processes: Processes, engine: string) {
   writeFileSync(at('cluster.yaml'), `cluster: { storage: { kind: ${engine} } }\n`);
   writeFileSync(at('probe.js'), probe(at('usage')));
   const child = processes.start(process.execPath, [
-    ...['--expose-gc', '--require', at('probe.js'), join(__dirname, 'ringsim.js'), 'serve'],
+    ...['--expose-gc', '--require', at('probe.js'), join(__dirname, '../dist/ringsim.js'), 'serve'],
     ...['--node-id', 'node1', '--host', HOST, '--port', String(port)],
     ...['--data-dir', processes.directory('data'), '--config', at('cluster.yaml')],
   ]);

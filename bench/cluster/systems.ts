@@ -27,7 +27,7 @@ const NODES = [0, 1, 2];
 
 export async function startRingsim(processes: Processes, isRecording = false): Promise<number[]> {
   const ports = await freePorts(NODES.length);
-  const program = join(__dirname, 'ringsim.js');
+  const program = join(__dirname, '../dist/ringsim.js');
   for (const node of NODES) {
     const port = ports[node]!;
     const join = node === 0 ? [] : ['--join', `${HOST}:${ports[0]}`];

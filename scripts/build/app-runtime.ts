@@ -12,9 +12,9 @@ import {
 function build(options: BuildOptions, outfile: string): void {
   const { metafile } = buildSync({ ...options, outfile, metafile: true });
   // The list of licenses is made from these files.
-  writeFileSync(`dist/meta/app-${basename(outfile)}.json`, JSON.stringify(metafile));
+  writeFileSync(`.build/meta/app-${basename(outfile)}.json`, JSON.stringify(metafile));
 }
 
-mkdirSync('dist/meta', { recursive: true });
+mkdirSync('.build/meta', { recursive: true });
 for (const name of SIMULATED_MODULES) build(simulatedModuleBuild(name), `dist/apps/${name}.mjs`);
 build(RUNTIME_BUILD, 'dist/apps/runtime.js');

@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** Directory of the esbuild metafiles, which list the input files of each bundle. */
-const METAFILES = 'dist/meta';
+const METAFILES = '.build/meta';
 /** Matches the package directory in the path of an input file. */
 const LIBRARY = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const FILE = 'lua/redis_lua.wasm';
 
 export function readLuaBinary(): Uint8Array {
-  const fromBundle = join(__dirname, FILE);
+  const fromBundle = join(__dirname, '../dist', FILE);
   const fromSource = join(__dirname, '../../dist', FILE);
   const path = [fromBundle, fromSource].find((each) => existsSync(each));
   if (path === undefined)

@@ -146,7 +146,9 @@ test('runs never write to the installation, so it can be read-only or shared', (
 });
 
 test('the course bundle omits the code that a .conf file cannot use', () => {
-  const { outputs } = JSON.parse(readFileSync(join(ROOT, 'dist/meta/course.js.json'), 'utf8')) as {
+  const { outputs } = JSON.parse(
+    readFileSync(join(ROOT, '.build/meta/course.js.json'), 'utf8'),
+  ) as {
     outputs: Record<string, { inputs: Record<string, { bytesInOutput: number }> }>;
   };
   const files = Object.entries(outputs['dist/course.js']!.inputs)

@@ -116,7 +116,7 @@ test('make clean removes only the build output and the logs', () => {
   const dependencies = readdirSync(join(copy, 'node_modules'));
   const before = readdirSync(copy);
   run('make', 'clean');
-  const removed = ['dist', ...LOGS];
+  const removed = ['dist', '.build', ...LOGS];
   expect(readdirSync(copy)).toEqual(before.filter((name) => !removed.includes(name)));
   expect(readdirSync(join(copy, 'node_modules'))).toEqual(dependencies);
   expect(existsSync(join(copy, 'Application'))).toBe(true);

@@ -13,7 +13,7 @@ import type { searchSeed } from './search';
 const SCENARIOS = ['production', 'two-replicas', 'four-replicas', 'five-replicas'];
 const FOLDERS = ['requests', 'replica', 'repair', 'streaming'];
 /** The bundle of `search.ts`. V8 counts blocks only in code that is loaded after it starts to. */
-const BUNDLE = 'dist/covered-search.js';
+const BUNDLE = '.build/covered-search.js';
 const COLUMNS = 80;
 
 function cpuSeconds(): number {

@@ -40,7 +40,7 @@ function planted(bug: PlantedBug): Plugin {
 }
 
 async function searchesFor(bug: PlantedBug): Promise<Row> {
-  const stem = `dist/planted-${BUGS.indexOf(bug)}`;
+  const stem = `.build/planted-${BUGS.indexOf(bug)}`;
   const [program, store] = [`${stem}.js`, `${stem}-store.ts`];
   const { scenario = join(HERE, 'store.yaml') } = bug;
   await build({
