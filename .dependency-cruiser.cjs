@@ -146,7 +146,7 @@ module.exports = {
     {
       name: 'library-does-not-import-cli',
       severity: 'error',
-      from: { path: '^src/(jest/|index\\.ts$)' },
+      from: { path: '^src/(jest/|deprecated\\.ts$|index\\.ts$)' },
       to: { path: '^src/cli/' },
     },
     {

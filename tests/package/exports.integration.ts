@@ -1,0 +1,28 @@
+/** A released name must stay. After you add one, update the snapshot with `jest -u`. */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import ts from 'typescript';
+import { ROOT } from '../support/cli-program';
+
+const { exports: entries } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
+  exports: Record<string, { types?: string }>;
+};
+const declared = Object.entries(entries).flatMap(([name, { types }]) =>
+  types === undefined ? [] : [{ name: join('ringsim', name), file: join(ROOT, types) }],
+);
+const program = ts.createProgram(
+  declared.map(({ file }) => file),
+  { module: ts.ModuleKind.Node20 },
+);
+
+test.each(declared)('the declared exports of $name', ({ file }) => {
+  const checker = program.getTypeChecker();
+  const module = checker.getSymbolAtLocation(program.getSourceFile(file)!)!;
+  const names = checker.getExportsOfModule(module).map(({ name }) => name);
+  expect(names.sort()).toMatchSnapshot();
+});
+
+test('the values that the library exports', () => {
+  expect(Object.keys(jest.requireActual(join(ROOT, 'dist/index.js'))).sort()).toMatchSnapshot();
+});
