@@ -61,8 +61,12 @@ dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 dist/course.js.cache: dist/course.js entry/code-cache.js scripts/build/course-cache.js
 	node scripts/build/course-cache.js > /dev/null
 
-dist/index.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/index.ts $(LAZY) $(METAFILE) --outfile=$@
+# Less text loads faster. Lines stay short, because test runners quote them.
+dist/core.js: $(DEPENDENCIES) $(SOURCES) Makefile
+	$(BUNDLE) src/jest/core.ts $(LAZY) --minify-whitespace --line-limit=100 $(METAFILE) --outfile=$@
+
+dist/index.js: dist/core.js scripts/build/library-entry.js
+	node scripts/build/library-entry.js
 
 dist/client.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/client/index.ts $(METAFILE) --outfile=$@
@@ -70,13 +74,12 @@ dist/client.js: $(DEPENDENCIES) $(SOURCES) Makefile
 dist/check.js: $(DEPENDENCIES) $(SOURCES) Makefile
 	$(BUNDLE) src/check/index.ts $(METAFILE) --outfile=$@
 
-dist/jest.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/jest/index.ts --external:@jest/globals $(LAZY) $(METAFILE) --outfile=$@
+dist/jest.js: dist/core.js
+	$(BUNDLE) src/jest/index.ts --external:@jest/globals --external:./core.js --outfile=$@
 
-# vitest is ESM-only, and ES modules have neither __dirname nor require.
-dist/vitest.mjs: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) --format=esm src/jest/vitest.ts --external:vitest $(LAZY) $(METAFILE) --outfile=$@ \
-	  --banner:js="import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url); const __dirname = require('node:path').dirname(require('node:url').fileURLToPath(import.meta.url));"
+# vitest is ESM-only.
+dist/vitest.mjs: dist/core.js
+	$(BUNDLE) --format=esm src/jest/vitest.ts --external:vitest --external:./core.js --outfile=$@
 
 # `view` inlines these into one HTML file. simulator.ts and reader.ts run in web workers.
 PAGE_ENTRIES := page.ts page.css colours.css page.html simulator.ts \
@@ -104,7 +107,7 @@ $(LUA): $(DEPENDENCIES) Makefile
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=1 package/LICENSE package/THIRD_PARTY_NOTICES.md
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=2 package/dist/$(@F)
 
-dist/ringsim.js dist/index.js search-planted search-coverage: | $(LUA)
+dist/ringsim.js dist/core.js search-planted search-coverage: | $(LUA)
 
 dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
 	$(BUNDLE) scripts/build/licences.ts --outfile=.build/licences.js

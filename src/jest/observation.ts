@@ -18,8 +18,7 @@ export interface ObservedRun extends Observation {
  * @throws TypeError if it is not a run or if its history is truncated
  */
 export function requireRun(received: unknown, matcher: string): ObservedRun {
-  // Check the object's shape, because `instanceof` does not work across the separate bundles of the
-  // library and the matchers.
+  // `instanceof` would fail after `jest.resetModules`, which loads a second copy of the library.
   const run = received as Partial<ObservedRun> | null | undefined;
   if (typeof run?.events?.replayInto !== 'function') {
     throw new TypeError(

@@ -4,9 +4,9 @@
  */
 
 import { expect, test as vitestTest } from 'vitest';
-import { matchers } from './matchers';
-import { searchingTest, type SearchingTest } from './search';
-import { type AddTest, type SeededTest, seededTest } from './seeds';
+import { matchers, searchingTest, seededTest } from './core.js';
+import type { SearchingTest } from './search';
+import type { AddTest, SeededTest } from './seeds';
 import type { RingsimMatchers } from './types';
 
 export type { ExpectedEvent } from './event-matchers';

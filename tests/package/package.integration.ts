@@ -43,6 +43,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/apps/runtime.js',
     'dist/check.js',
     'dist/client.js',
+    'dist/core.js',
     'dist/course.js',
     'dist/index.js',
     'dist/jest.js',
