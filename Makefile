@@ -114,9 +114,10 @@ dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
 	node .build/licences.js
 
 # Type declarations for the package. npm builds them before it packs or installs a checkout.
-types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json
+types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json scripts/build/declarations.js
 	rm -rf $@
 	$(BIN)/tsc -p tsconfig.types.json
+	node scripts/build/declarations.js
 
 # Generates the API reference from docstrings.
 api: $(GENERATED)

@@ -100,6 +100,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
   ]);
   expect(project.packed).toContain('types/index.d.ts');
   expect(project.packed).toContain('types/jest/index.d.ts');
+  expect(project.packed).not.toContain('types/jest/core.d.ts');
   expect(project.packed).toContain('testcases/create.conf');
   expect(project.packed).toContain('testcases/minority.yaml');
 });
