@@ -8,21 +8,9 @@ import { parameterOf } from '../node/membership/core/parameters';
 import { hasHybridTime } from '../node/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import { type Expectation, needsStore } from '../scenario/model/expectation';
+import { type FaultClass, hasEffect, risksOf, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
-
-/** Classes of faults that can affect correctness, not just speed. */
-export type FaultClass =
-  /** Crashes, partitions and message loss. */
-  | 'outages'
-  /** Requests that arrive long after their sender timed out. */
-  | 'delays'
-  /** Clock skew. */
-  | 'clocks'
-  /** Power and disk failures. */
-  | 'disks'
-  /** Ring changes. */
-  | 'ringChanges';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
@@ -117,8 +105,8 @@ export function faultToleranceOf(
 function spareNodesOf({ cluster, faults }: Scenario): number {
   const nodes = startingNodes(cluster).length;
   const counts = faults.map((step) => {
-    const target = 'leave' in step ? step.leave : 'crash' in step ? step.crash : undefined;
-    if (target === undefined) return 0;
+    if (!hasEffect(step, 'down')) return 0;
+    const target = targetOf(step);
     if (!('at' in step)) return Infinity;
     if ('restartAfter' in step) return 0;
     return 'nodes' in target ? target.nodes.length : 'random' in target ? target.random : Infinity;
@@ -167,12 +155,8 @@ function toleranceOfSettings(scenario: Scenario): FaultTolerance {
  */
 export function exceedsTolerance(scenario: Scenario): boolean {
   if (scenario.cluster.customStore !== undefined || !hasStoreChecks(scenario)) return false;
-  return scenario.faults.some((step) => {
-    const { delay, hold = false, cut = false, loss = 0 } = 'link' in step ? step.link : {};
-    if ('pause' in step || hold || delay !== undefined) return !TOLERATES.delays(scenario);
-    const isOutage = 'crash' in step || 'leave' in step || 'partition' in step || cut || loss > 0;
-    return isOutage && !TOLERATES.outages(scenario);
-  });
+  const risks = scenario.faults.flatMap(risksOf);
+  return FAULT_CLASSES.some((each) => risks.includes(each) && !TOLERATES[each](scenario));
 }
 
 /** Whether a search with generated faults evaluates any check of the store. */
@@ -223,10 +207,7 @@ function isStampedOnce({ cluster, workload }: Scenario): boolean {
   return retries === 0 || (grpcCount > 0 && libraryCount + grpcCount === count);
 }
 
-/**
- * Whether the scenario already contains a fault that destroys data: a disk wipe, bit rot or a
- * backup restore.
- */
+/** Whether the scenario already contains a fault that destroys data. */
 export function losesData({ faults }: Scenario): boolean {
-  return faults.some((step) => ('wipe' in step && step.wipe) || 'rot' in step || 'restore' in step);
+  return faults.flatMap(risksOf).includes('dataLoss');
 }

@@ -2,6 +2,7 @@
 
 import { type Address, isClient } from '../node/base/address';
 import type { FaultStep, Target } from '../scenario/model/fault-plan';
+import { hasEffect, risksOf, targetOf } from '../scenario/model/fault-traits';
 import type { Scenario } from '../scenario/model/scenario';
 
 export interface LastingFaults {
@@ -14,12 +15,11 @@ export interface LastingFaults {
 }
 
 export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
-  const started = faults.flatMap((step) => ('start' in step ? (listed(step.start) ?? []) : []));
-  const targets = faults.flatMap((step) => {
-    if ('leave' in step) return step.leave;
-    if ('stop' in step && step.restartAfter === undefined) return step.stop;
-    return 'crash' in step && step.restartAfter === undefined ? step.crash : [];
-  });
+  const starts = faults.filter((step) => hasEffect(step, 'up'));
+  const started = starts.flatMap((step) => listed(targetOf(step)) ?? []);
+  const targets = faults
+    .filter((step) => hasEffect(step, 'down') && !('restartAfter' in step))
+    .map(targetOf);
   // A selector such as `random` may pick any node.
   const mayStopAny = targets.some((target) => listed(target) === undefined);
   const stopped = targets
@@ -40,8 +40,9 @@ function listed(target: Target): readonly Address[] | undefined {
 
 function isNeverUndone(step: FaultStep, all: readonly FaultStep[]): boolean {
   if ('for' in step) return false;
-  if ('pause' in step) return !all.some((other) => 'resume' in other);
-  const { cut = false, hold = false, loss = 0 } = 'link' in step ? step.link : {};
-  const separates = 'partition' in step || cut || hold || loss > 0;
+  if (hasEffect(step, 'pause')) return !all.some((other) => hasEffect(other, 'resume'));
+  if (!hasEffect(step, 'links')) return false;
+  const separates =
+    risksOf(step).includes('outages') || ('link' in step && step.link.hold === true);
   return separates && !all.some((other) => 'heal' in other && other.heal === step.id);
 }

@@ -2,7 +2,7 @@
 
 import { runScenario } from '../../src/experiment/run-scenario';
 import { replayScenario } from '../../src/history/replay-scenario';
-import { FAULT_NAMES } from '../../src/scenario/schema/actions';
+import { FAULT_NAMES } from '../../src/scenario/model/fault-traits';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import { TempDirectory } from '../support/cli-program';

@@ -2,16 +2,9 @@
 
 import type { RunRecord } from '../../history/run';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
-import type { EventKind, SimulationEvent } from '../../history/event';
+import { targetOf, traitsOf } from '../../scenario/model/fault-traits';
+import type { SimulationEvent } from '../../history/event';
 import { parseAddress } from '../../node/base/address';
-
-const ACTION_OF: Readonly<Partial<Record<EventKind, string>>> = {
-  crashed: 'crash',
-  stopped: 'leave',
-  started: 'start',
-  paused: 'pause',
-  resumed: 'resume',
-};
 
 /**
  * Returns the fault step that caused a node lifecycle event, such as a crash. Returns undefined if
@@ -21,13 +14,10 @@ export function stepOf(
   { kind, time, node }: SimulationEvent,
   { faults }: Pick<RunRecord['plan'], 'faults'>,
 ): ResolvedFault | undefined {
-  const action = ACTION_OF[kind];
-  if (action === undefined) return undefined;
-  const address = parseAddress(node ?? '')!;
-  return faults.find((fault) => {
-    const target = (fault as unknown as Readonly<Record<string, Target | undefined>>)[action];
-    return fault.at === time && target !== undefined && nodesIn(target).includes(address);
-  });
+  if (kind === 'changed') return undefined;
+  return faults.find(
+    (step) => step.at === time && hostsRecording(kind, step).includes(parseAddress(node ?? '')!),
+  );
 }
 
 /**
@@ -40,9 +30,11 @@ export function nodesIn(target: Target): readonly number[] {
 
 /** Returns the machines whose clock, disk, data or process a step changed. */
 export function machinesOf(step: ResolvedFault): readonly number[] {
-  const targets = step as unknown as Readonly<Record<string, Target | undefined>>;
-  const actions = ['clock', 'disk', 'stop', 'backup', 'restore', 'clone', 'changeAddress'];
-  return actions.flatMap((action) => targets[action] ?? []).flatMap(nodesIn);
+  return hostsRecording('changed', step);
+}
+
+function hostsRecording(event: string, step: ResolvedFault): readonly number[] {
+  return traitsOf(step).event === event ? nodesIn(targetOf(step)) : [];
 }
 
 /** Formats a reference to a step: `step "crash at 12s"`. */

@@ -4,6 +4,7 @@
  */
 
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import { hasEffect, kindOf } from '../../scenario/model/fault-traits';
 import { machinesOf } from './fault-steps';
 import { healableIds } from '../../scenario/model/step-ids';
 
@@ -26,8 +27,8 @@ const CUMULATIVE = ['stepTicks', 'rot'];
 export function faultTimeline(steps: readonly ResolvedFault[]): FaultPeriod[] {
   return steps.flatMap((step, i) => {
     const next: FindLater = (test) => findAfter(steps, i, test);
-    if ('disk' in step || 'clock' in step) return splitBySetting(step, next);
-    if (!('link' in step || 'partition' in step))
+    if (hasEffect(step, 'device')) return splitBySetting(step, next);
+    if (!hasEffect(step, 'links'))
       return machinesOf(step).length === 0 ? [] : { step, endedBy: step };
     const names = healableIds(step.id);
     return { step, endedBy: next((later) => 'heal' in later && names.includes(later.heal)) };
@@ -46,7 +47,6 @@ export function findAfter(
 
 function splitBySetting(step: ResolvedFault, next: FindLater): FaultPeriod[] {
   const { id, at, rule } = step;
-  const device = 'disk' in step ? 'disk' : 'clock';
   const all = machinesOf(step);
   return Object.entries(step).flatMap(([name, value]: [string, unknown]) => {
     const isFaulty = Boolean(Array.isArray(value) ? value.length : value);
@@ -56,7 +56,7 @@ function splitBySetting(step: ResolvedFault, next: FindLater): FaultPeriod[] {
     const ends = all.map((node) => (SETTINGS.includes(name) ? endOf(node) : undefined));
     return [...new Set(ends)].map((endedBy) => {
       const nodes = all.filter((_, i) => ends[i] === endedBy);
-      const part = { id, at, rule, [device]: { nodes }, [name]: value };
+      const part = { id, at, rule, [kindOf(step)]: { nodes }, [name]: value };
       return { step: part as unknown as ResolvedFault, endedBy };
     });
   });

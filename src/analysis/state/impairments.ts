@@ -6,6 +6,7 @@
 import { type Address, isClient } from '../../node/base/address';
 import { SMALL_BYTES } from '../../node/data/record-size';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
+import { hasEffect, kindOf, targetOf } from '../../scenario/model/fault-traits';
 import { type Scenario, allNodes } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { machinesOf, nodesIn } from './fault-steps';
@@ -67,8 +68,14 @@ function impairment(
 /** Returns the hosts that a link fault or a disk setting impairs while it lasts. */
 function impairedBy(step: ResolvedFault, cluster: Scenario['cluster']): Impairment['hosts'] {
   if ('partition' in step) return outsideLargest(step.partition);
-  if ('disk' in step && step.rot === undefined) return nodesIn(step.disk);
-  if (!('link' in step)) return [];
+  if ('disk' in step) return step.rot === undefined ? nodesIn(step.disk) : [];
+  if (hasEffect(step, 'down', 'up', 'pause', 'resume', 'heal', 'ring')) return [];
+  if (!('link' in step)) {
+    // `wrongClocks` and `disturbances` cover the first four. The others at most restart a host.
+    type Covered = 'clock' | 'lose' | 'clone' | 'burst';
+    kindOf(step) satisfies Covered | 'backup' | 'restore' | 'changeAddress' | 'interrupt';
+    return [];
+  }
   const { from, to, link } = step;
   const isAmple = (link.bandwidth ?? 0) >= healthyBandwidthOf(cluster);
   if (isAmple && Object.keys(link).length === 1) return [];
@@ -87,9 +94,9 @@ function slowdownOf(step: ResolvedFault): Slowdown | undefined {
 /** SIGTERM impairs a node until it restarts. So does bit rot, which may go unnoticed until then. */
 function untilRestart(faults: readonly ResolvedFault[]): Impairment[] {
   return faults.flatMap((step, i) =>
-    ('stop' in step || 'rot' in step ? machinesOf(step) : []).map((node) => {
+    (hasEffect(step, 'down') || 'rot' in step ? machinesOf(step) : []).map((node) => {
       const starts = (later: ResolvedFault) =>
-        'start' in later && nodesIn(later.start).includes(node);
+        hasEffect(later, 'up') && nodesIn(targetOf(later)).includes(node);
       return impairment(step, [node], findAfter(faults, i, starts)?.at);
     }),
   );

@@ -1,6 +1,7 @@
 /** Determines why a fault step had no effect. */
 
 import type { Action, Target } from '../../scenario/model/fault-plan';
+import { hasEffect, kindOf } from '../../scenario/model/fault-traits';
 
 /** The reason why a fault step had no effect. */
 export type IdleReason =
@@ -20,28 +21,25 @@ export interface IdleStep {
 }
 
 /**
- * Returns the reason why a fault action had no effect, or undefined if it had one.
+ * Returns the reason why a fault action has had no effect yet, or undefined if it has had one.
+ * Some take effect only when a message, call, timer or disk operation runs into them.
  * @param action the resolved action; undefined for a heal with nothing to heal
  */
 export function idleReasonOf(action: Action | undefined): IdleReason | undefined {
   if (action === undefined) return 'nothing to heal';
-  const isMove = 'addOwner' in action || 'removeOwner' in action || 'forceRemove' in action;
-  if (isMove && action.by === undefined) return 'no node to act on';
-  return hasTargets(action) ? undefined : 'no node to act on';
-}
-
-/**
- * Link faults, pauses and disk faults take effect only when a message, timer or disk operation runs
- * into them. Returns the reason to report if that never happens, or undefined for other faults.
- */
-export function unencounteredReasonOf(action: Action): IdleReason | undefined {
-  if ('partition' in action || 'link' in action) return 'no message was sent over its links';
+  if (!hasTargets(action)) return 'no node to act on';
+  if (hasEffect(action, 'links')) return 'no message was sent over its links';
+  if (hasEffect(action, 'pause')) return 'nothing was due meanwhile';
+  if (hasEffect(action, 'down', 'up', 'resume', 'heal', 'ring', 'admin')) return undefined;
+  if ('lose' in action) return 'no such message';
   if ('interrupt' in action) return 'no such call';
-  if ('pause' in action) return 'nothing was due meanwhile';
-  return 'disk' in action && action.rot === undefined ? 'no disk operation followed' : undefined;
+  if ('disk' in action) return action.rot === undefined ? 'no disk operation followed' : undefined;
+  kindOf(action) satisfies 'clock' | 'burst';
+  return undefined;
 }
 
 function hasTargets(action: Action): boolean {
+  if (hasEffect(action, 'ring') && action.by === undefined) return false;
   if ('partition' in action) {
     const [first, ...others] = action.partition.map((group) => !isEmptyTarget(group));
     const sides = others.filter((isSide) => isSide).length;

@@ -1,7 +1,8 @@
 /** Applies the faults that need the production preset: backups, restores, clones and address changes. */
 
 import type { Address } from '../../node/base/address';
-import type { Incident, Target } from '../../scenario/model/fault-plan';
+import type { Target } from '../../scenario/model/fault-plan';
+import type { ActionWith } from '../../scenario/model/fault-traits';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
 
@@ -20,10 +21,10 @@ export interface IncidentContext {
  * by the nodes that it affected.
  */
 export function applyIncident(
-  step: Incident,
+  step: ActionWith<'admin'>,
   id: string,
   { kernel, deployment, nodesOf, crash }: IncidentContext,
-): Incident {
+): ActionWith<'admin'> {
   const change = (nodes: readonly Address[], text: string, apply: (node: Address) => void) => {
     for (const node of nodes) {
       kernel.changed(node, id, text);

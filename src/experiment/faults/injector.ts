@@ -10,7 +10,7 @@ import { filterOf } from '../../simulation/network/message-filter';
 import type { Stream } from '../../simulation/random';
 import type { Kernel } from '../../simulation/kernel';
 import { type FieldRange, isFraction, withNumbers } from '../../scenario/parts/field-ranges';
-import { type IdleReason, type IdleStep, idleReasonOf, unencounteredReasonOf } from './idle-steps';
+import { type IdleReason, type IdleStep, idleReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
 import type { Apps } from '../apps/apps';
 import { BurstRunner } from '../workload/burst-runner';
@@ -21,12 +21,13 @@ import {
   type Action,
   actionOf,
   targetsOf,
-  isIncident,
-  type Incident,
   type FaultStep,
   type ResolvedFault,
   type Target,
 } from '../../scenario/model/fault-plan';
+import { omitUndefined } from '../../common/omit-undefined';
+import type { Faults } from '../../scenario/generated/validators';
+import { type ActionWith, hasEffect, kindOf } from '../../scenario/model/fault-traits';
 import { nodesOf } from './targets';
 import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
 
@@ -44,8 +45,8 @@ export interface InjectorContext {
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 
-/** The action type with a given key, such as `ActionOf<'crash'>`. */
-type ActionOf<K extends string> = Extract<Action, Readonly<Record<K, unknown>>>;
+type StepOf<Kind extends keyof Faults> = Faults[Kind] & FaultStep;
+type Handler = (step: FaultStep, occurrence: Occurrence) => Action | undefined;
 
 /** One execution of a fault step. A repeating step has several. */
 interface Occurrence {
@@ -215,8 +216,7 @@ export class FaultInjector {
    * list as soon as one of its executions has an effect.
    */
   private updateIdleSteps(step: FaultStep, action: Action | undefined): void {
-    const why =
-      'lose' in step ? 'no such message' : (idleReasonOf(action) ?? unencounteredReasonOf(action!));
+    const why = idleReasonOf(action);
     if (why === undefined) this.idle.delete(step);
     else if (this.idle.has(step)) this.idle.set(step, why);
   }
@@ -237,47 +237,9 @@ export class FaultInjector {
 
   /** Executes a fault step, and returns its action with each target replaced by a list of nodes. */
   private execute(step: FaultStep, occurrence: Occurrence): Action | undefined {
-    if (isIncident(step)) return this.incident(step, occurrence);
-    if ('crash' in step) return this.crash(step, occurrence);
-    if ('start' in step) return this.start(step);
-    if ('leave' in step) return this.leave(step, occurrence);
-    if ('stop' in step) return this.stop(step, occurrence);
-    if ('burst' in step) return this.burst(step);
-    if ('interrupt' in step) return this.interrupt(step, occurrence);
-    if ('pause' in step) return this.pause(step, occurrence);
-    if ('resume' in step) return this.resume(step, occurrence);
-    if ('partition' in step) return this.partition(step, occurrence);
-    if ('link' in step) return this.link(step, occurrence);
-    if ('heal' in step) return this.heal(step, occurrence);
-    if ('clock' in step) return this.clock(step, occurrence);
-    if ('disk' in step) return this.disk(step, occurrence);
-    if ('addOwner' in step) {
-      const { addOwner, replaces } = step;
-      return {
-        addOwner,
-        ...(replaces === undefined ? {} : { replaces }),
-        ...this.sendRingCommand(step, commandOf(step, addOwner)),
-      };
-    }
-    if ('removeOwner' in step) {
-      return {
-        removeOwner: step.removeOwner,
-        ...this.sendRingCommand(step, commandOf(step, step.removeOwner)),
-      };
-    }
-    if ('forceRemove' in step) return this.forceRemove(step);
-    return { lose: step.lose };
-  }
-
-  private forceRemove(step: ActionOf<'forceRemove'> & FaultStep): Action {
-    const members = this.nodesOf(step.forceRemove, step.id);
-    const sent =
-      members.length === 0 ? {} : this.sendRingCommand(step, { kind: 'forceRemove', members });
-    return { forceRemove: { nodes: members }, ...sent };
-  }
-
-  private incident(step: Incident & FaultStep, { id }: Occurrence): Action {
-    return applyIncident(step, id, {
+    // Each kind has a method with its name, except for the actions of an operator.
+    if (!hasEffect(step, 'admin')) return (this[kindOf(step)] as Handler)(step, occurrence);
+    return applyIncident(step, occurrence.id, {
       kernel: this.simulation,
       deployment: this.cluster.deployment!,
       nodesOf: (target) => this.nodesOf(target, step.id),
@@ -285,13 +247,40 @@ export class FaultInjector {
     });
   }
 
-  private crashNode(node: Address, unsynced?: ActionOf<'crash'>['unsynced']): void {
+  /** The network has known of the loss since the step was scheduled. */
+  private lose({ lose }: StepOf<'lose'>): Action {
+    return { lose };
+  }
+
+  private addOwner(step: StepOf<'addOwner'>): Action {
+    const { addOwner: member, replaces } = step;
+    const command: RingCommand =
+      replaces === undefined
+        ? { kind: 'addOwner', member }
+        : { kind: 'replaceOwner', member, replaced: replaces };
+    const sent = this.sendRingCommand(step, command);
+    return { addOwner: member, ...omitUndefined({ replaces }), ...sent };
+  }
+
+  private removeOwner(step: StepOf<'removeOwner'>): Action {
+    const { removeOwner: member } = step;
+    return { removeOwner: member, ...this.sendRingCommand(step, { kind: 'removeOwner', member }) };
+  }
+
+  private forceRemove(step: StepOf<'forceRemove'>): Action {
+    const members = this.nodesOf(step.forceRemove, step.id);
+    const sent =
+      members.length === 0 ? {} : this.sendRingCommand(step, { kind: 'forceRemove', members });
+    return { forceRemove: { nodes: members }, ...sent };
+  }
+
+  private crashNode(node: Address, unsynced?: StepOf<'crash'>['unsynced']): void {
     for (const pause of this.pauses.of(node)) this.pollChange(pause);
     this.simulation.crash(node, unsynced);
     this.pauses.forget(node);
   }
 
-  private crash(step: ActionOf<'crash'> & FaultStep, { id, at }: Occurrence): Action {
+  private crash(step: StepOf<'crash'>, { id, at }: Occurrence): Action {
     const { restartAfter, wipe, unsynced } = step;
     const nodes = this.nodesOf(step.crash, step.id).filter((node) => this.simulation.isUp(node));
     for (const node of nodes) {
@@ -309,7 +298,7 @@ export class FaultInjector {
     return { crash: { nodes }, ...wiped, ...lost };
   }
 
-  private start({ start, wipe, id }: ActionOf<'start'> & FaultStep): Action {
+  private start({ start, wipe, id }: StepOf<'start'>): Action {
     const nodes = this.nodesOf(start, id).filter((node) => !this.simulation.isUp(node));
     for (const node of nodes) {
       if (wipe === true) this.simulation.wipe(node);
@@ -318,7 +307,7 @@ export class FaultInjector {
     return { start: { nodes }, ...(wipe === undefined ? {} : { wipe }) };
   }
 
-  private leave(step: ActionOf<'leave'> & FaultStep, { id }: Occurrence): Action {
+  private leave(step: StepOf<'leave'>, { id }: Occurrence): Action {
     const { simulation } = this;
     const all = this.nodesOf(step.leave, step.id);
     const nodes = all.filter((node) => simulation.isUp(node) && !simulation.isPaused(node));
@@ -332,7 +321,7 @@ export class FaultInjector {
     return { leave: { nodes } };
   }
 
-  private stop(step: ActionOf<'stop'> & FaultStep, { id }: Occurrence): Action {
+  private stop(step: StepOf<'stop'>, { id }: Occurrence): Action {
     const { simulation } = this;
     const { restartAfter } = step;
     const nodes = this.nodesOf(step.stop, step.id).filter((node) => simulation.isUp(node));
@@ -348,14 +337,14 @@ export class FaultInjector {
     return { stop: { nodes } };
   }
 
-  private burst(step: ActionOf<'burst'> & FaultStep): Action {
+  private burst(step: StepOf<'burst'>): Action {
     this.bursts ??= new BurstRunner(this.simulation, this.cluster.deployment!);
     this.bursts.begin(step);
     return actionOf(step);
   }
 
   /** Arms the step. Its effects add no steps to the plan, because a replay arms it again. */
-  private interrupt(step: ActionOf<'interrupt'> & FaultStep, occurrence: Occurrence): Action {
+  private interrupt(step: StepOf<'interrupt'>, occurrence: Occurrence): Action {
     const { id } = occurrence;
     const { simulation, pauses } = this;
     this.cluster.apps!.interrupts.arm({
@@ -372,7 +361,7 @@ export class FaultInjector {
     return actionOf(step);
   }
 
-  private pause(step: ActionOf<'pause'> & FaultStep, occurrence: Occurrence): Action {
+  private pause(step: StepOf<'pause'>, occurrence: Occurrence): Action {
     const { id, at } = occurrence;
     const { simulation } = this;
     const nodes = this.nodesOf(step.pause, step.id).filter((node) => simulation.isUp(node));
@@ -386,7 +375,7 @@ export class FaultInjector {
     return { pause: { nodes } };
   }
 
-  private resume({ resume, id }: ActionOf<'resume'> & FaultStep, occurrence: Occurrence): Action {
+  private resume({ resume, id }: StepOf<'resume'>, occurrence: Occurrence): Action {
     const pause = this.pauses.endedBy(occurrence.id);
     const nodes = this.nodesOf(resume, id).filter((node) => this.pauses.holds(node, pause));
     for (const node of nodes) for (const held of this.pauses.of(node)) this.pollChange(held);
@@ -394,7 +383,7 @@ export class FaultInjector {
     return { resume: { nodes } };
   }
 
-  private partition(step: ActionOf<'partition'> & FaultStep, occurrence: Occurrence): Action {
+  private partition(step: StepOf<'partition'>, occurrence: Occurrence): Action {
     const { oneWay = false } = step;
     const taken = new Set<Address>();
     // If several sides of the partition select the same node, assign the node to the first of them.
@@ -414,7 +403,7 @@ export class FaultInjector {
     return { partition, ...(step.oneWay === undefined ? {} : { oneWay }) };
   }
 
-  private link(step: ActionOf<'link'> & FaultStep, occurrence: Occurrence): Action {
+  private link(step: StepOf<'link'>, occurrence: Occurrence): Action {
     const { link, from, to, id } = step;
     const senders = from === undefined ? undefined : this.nodesOf(from, id);
     const receivers = to === undefined ? undefined : this.nodesOf(to, id);
@@ -448,7 +437,7 @@ export class FaultInjector {
     if (step.for !== undefined) this.queue({ id: `${id} heal`, at: at + step.for, heal: id });
   }
 
-  private heal({ heal }: ActionOf<'heal'> & FaultStep, { id }: Occurrence): Action | undefined {
+  private heal({ heal }: StepOf<'heal'>, { id }: Occurrence): Action | undefined {
     const rules = this.changes.end(heal);
     if (rules.length === 0) return undefined;
     for (const rule of rules) {
@@ -460,13 +449,10 @@ export class FaultInjector {
     return { heal };
   }
 
-  private clock(step: ActionOf<'clock'> & FaultStep, { id }: Occurrence): Action {
+  private clock(step: StepOf<'clock'>, { id }: Occurrence): Action {
     const { driftPpm, stepTicks } = step;
     const nodes = this.nodesOf(step.clock, step.id);
-    const change = {
-      ...(driftPpm === undefined ? {} : { driftPpm }),
-      ...(stepTicks === undefined ? {} : { stepTicks }),
-    };
+    const change = omitUndefined({ driftPpm, stepTicks });
     for (const node of nodes) {
       const { clock } = this.simulation.machineOf(node);
       if (driftPpm !== undefined) clock.drift(driftPpm, this.simulation.now);
@@ -476,19 +462,11 @@ export class FaultInjector {
     return { clock: { nodes }, ...change };
   }
 
-  private disk(step: ActionOf<'disk'> & FaultStep, occurrence: Occurrence): Action {
+  private disk(step: StepOf<'disk'>, occurrence: Occurrence): Action {
     const { id } = occurrence;
     const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes, restartAfter } = step;
     const named = this.nodesOf(step.disk, step.id);
-    const change = {
-      ...(slowTicks === undefined ? {} : { slowTicks }),
-      ...(slowSyncTicks === undefined ? {} : { slowSyncTicks }),
-      ...(stallTicks === undefined ? {} : { stallTicks }),
-      ...(fails === undefined ? {} : { fails }),
-      ...(full === undefined ? {} : { full }),
-      ...(rot === undefined ? {} : { rot }),
-      ...(bytes === undefined ? {} : { bytes }),
-    };
+    const change = omitUndefined({ slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes });
     // Flips a random bit in the byte range, unless the file is missing or ends before that range.
     const flipBit = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
     const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, flipBit(node)]));
@@ -524,7 +502,7 @@ export class FaultInjector {
    * owner. Returns the receiving node, if one is up.
    */
   private sendRingCommand(
-    step: ActionOf<'addOwner'> | ActionOf<'removeOwner'> | ActionOf<'forceRemove'>,
+    step: ActionWith<'ring'>,
     command: RingCommand | ForceCommand,
   ): { readonly by?: Address } {
     const { simulation, ring } = this;
@@ -566,15 +544,4 @@ export class FaultInjector {
   private announce({ announce }: FaultStep): void {
     for (const line of announce ?? []) this.simulation.note(0, line);
   }
-}
-
-function commandOf(
-  step: ActionOf<'addOwner'> | ActionOf<'removeOwner'>,
-  member: Address,
-): RingCommand {
-  if ('removeOwner' in step) return { kind: 'removeOwner', member };
-  const { replaces: replaced } = step;
-  return replaced === undefined
-    ? { kind: 'addOwner', member }
-    : { kind: 'replaceOwner', member, replaced };
 }

@@ -12,7 +12,7 @@ import { withSeeding } from '../model/seeding';
 import { CLUSTER_KEYS } from '../schema/keys/cluster';
 import { duration } from '../schema/core/scalar-kinds';
 import { FILE_SYNTAX_EQUIVALENTS } from './input-types';
-import { FAULT_NAMES } from '../schema/actions';
+import { FAULT_NAMES } from '../model/fault-traits';
 import type { Path, Problem, Tree } from '../schema/core/tree';
 import { describeUnknownKey } from '../schema/core/zod-containers';
 import { treeOf } from '../formats/yaml/plain-tree';

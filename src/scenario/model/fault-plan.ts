@@ -39,18 +39,6 @@ export type Action = Faults[keyof Faults];
 /** A fault that waits for a call of an app. */
 export type Interrupt = Faults['interrupt'];
 
-const INCIDENTS = ['backup', 'restore', 'clone', 'changeAddress'] as const;
-
-/**
- * A fault that simulates an operator's action: a backup, restore, clone or address change. It
- * requires the `production` preset.
- */
-export type Incident = Faults[(typeof INCIDENTS)[number]];
-
-export function isIncident(action: Action): action is Incident {
-  return INCIDENTS.some((name) => name in action);
-}
-
 /** One step of a fault plan: a trigger, an action and an id. */
 export type FaultStep = Trigger & Action & StepName & StepRanges;
 

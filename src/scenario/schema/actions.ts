@@ -2,6 +2,7 @@
 
 import { formatChoices } from '../../common/input-error';
 import type { Action } from '../model/fault-plan';
+import { FAULT_NAMES, kindOf } from '../model/fault-traits';
 import type { FaultSyntax } from './keys/fault-syntax';
 import { FAULTS } from './keys/faults';
 import type { TickFormatter } from './core/value-kind';
@@ -9,10 +10,7 @@ import { buildKeys, isShorthand, writeKeys } from './core/container-kinds';
 import type { Path } from './core/tree';
 import type { BuildContext } from './core/build-context';
 
-type FaultName = keyof typeof FAULTS;
 type Fields = Readonly<Record<string, unknown>>;
-
-export const FAULT_NAMES = Object.keys(FAULTS) as readonly FaultName[];
 
 /**
  * Converts the action of a parsed fault step to its `Scenario` form.
@@ -44,7 +42,7 @@ export function buildAction(step: object, path: Path, setting: BuildContext): Ac
 }
 
 export function writeAction(action: Action, inWords: TickFormatter): object {
-  const name = FAULT_NAMES.find((key) => key in action)!;
+  const name = kindOf(action);
   const { subject, subjectKey, options }: FaultSyntax = FAULTS[name];
   const written = subject.write((action as unknown as Fields)[name], inWords);
   const others = writeKeys(options, action, inWords);

@@ -1,10 +1,11 @@
 /** Builds the fault plan from the parsed steps of a scenario file. */
 
 import type { EventPattern, FaultStep, Trigger } from '../model/fault-plan';
+import { FAULT_NAMES, hasEffect } from '../model/fault-traits';
 import { healableIds } from '../model/step-ids';
 import { suggestName } from '../../common/nearest-word';
 import { eventKindsOf } from '../model/event-pattern';
-import { buildAction, FAULT_NAMES } from './actions';
+import { buildAction } from './actions';
 import type { Path } from './core/tree';
 import type { StepDocument } from './step-schema';
 import { quoteInput } from '../../common/input-error';
@@ -48,7 +49,7 @@ function requireHealed(
   steps: readonly FaultStep[],
   values: ValueResolver,
 ): void {
-  const ids = steps.filter((step) => 'partition' in step || 'link' in step).map(({ id }) => id);
+  const ids = steps.filter((step) => hasEffect(step, 'links')).map(({ id }) => id);
   // If a step's id failed to parse, it is '', and a `heal` step may be referring to that step.
   const isUnsure = ids.includes('');
   const known = new Set(ids);

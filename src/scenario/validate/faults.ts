@@ -7,13 +7,8 @@ import {
   numberIn,
   withNumbers,
 } from '../parts/field-ranges';
-import {
-  type Action,
-  type FaultStep,
-  isIncident,
-  type Target,
-  targetsOf,
-} from '../model/fault-plan';
+import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
+import { hasEffect, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepIds } from '../model/step-ids';
 import { type Address, nodeName } from '../../node/base/address';
 import { RING_SIZE } from '../../node/ring/placement/course-hash';
@@ -106,7 +101,7 @@ function extremesOf(step: FaultStep): FaultStep[] {
  * an id derived from another step
  */
 export function requireStepReferences(steps: readonly FaultStep[]): void {
-  const changes = steps.filter((step) => 'partition' in step || 'link' in step);
+  const changes = steps.filter((step) => hasEffect(step, 'links'));
   const ids = new Set(changes.map(({ id }) => id));
   // Collect the ids that a `heal` step may name. A saved run lists each repetition as its own step,
   // such as `cut #2`, and `heal: cut` must still match it.
@@ -177,39 +172,34 @@ function requireEvent(place: ErrorLocation, kind: string, { customStore }: Limit
 }
 
 function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): void {
-  if ((isIncident(step) || 'stop' in step || 'burst' in step) && limits.preset === undefined)
+  const { preset, on } = traitsOf(step);
+  if (preset && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
-  // Do not allow clients as targets of these faults, because clients are not cluster members and
-  // have no disk. An app leaves by handling SIGTERM.
-  const targetLimits =
-    'leave' in step || 'stop' in step || 'disk' in step || 'forceRemove' in step || isIncident(step)
-      ? { ...limits, clients: 'leave' in step ? (limits.apps ?? []) : [] }
-      : limits;
-  for (const target of targetsOf(step)) requireTarget(place, target, targetLimits);
+  const clients = { nodes: [], apps: limits.apps ?? [], hosts: limits.clients }[on];
+  for (const target of targetsOf(step)) requireTarget(place, target, { ...limits, clients });
   if ('link' in step && step.link.delay !== undefined) {
     requireDelay(withDetail(place, 'link.delay'), step.link.delay);
   }
   const fields = step as unknown as Readonly<Record<string, unknown>>;
-  const shapes = Object.entries(faults).filter(([name]) => name in step);
-  for (const [name, shape] of shapes.flatMap(([, each]) => Object.entries<Validator>(each))) {
+  for (const [name, shape] of Object.entries<Validator>(faults[kindOf(step)]))
     shape(fields[name], withDetail(place, name));
-  }
   if ('lose' in step) {
     if (!('at' in step))
       throw new InputError(place, '`lose` needs `at`, the tick when the message is sent');
     requireHosts(place, [step.lose.from, step.lose.to], limits);
-  }
-  if ('addOwner' in step) {
+  } else if ('addOwner' in step) {
     if (step.replaces === step.addOwner) {
       throw new InputError(withDetail(place, 'replaces'), 'a node cannot replace itself');
     }
     requireOwnerChange(place, [step.addOwner, step.replaces, step.by], limits);
-  }
-  if ('removeOwner' in step) requireOwnerChange(place, [step.removeOwner, step.by], limits);
-  if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
-  if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
-  if ('partition' in step) requireGroups(place, step.partition);
-  if ('link' in step) requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
+  } else if ('removeOwner' in step) requireOwnerChange(place, [step.removeOwner, step.by], limits);
+  else if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
+  else if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
+  else if ('partition' in step) requireGroups(place, step.partition);
+  else if ('link' in step)
+    requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
+  else if (!hasEffect(step, 'up', 'pause', 'resume', 'heal', 'admin'))
+    kindOf(step) satisfies 'leave' | 'stop' | 'clock' | 'burst' | 'interrupt';
 }
 
 /** @throws InputError for an unknown message kind */

@@ -5,7 +5,7 @@ import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../node/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
-import type { FaultClass } from '../fault-tolerance';
+import type { FaultClass } from '../../scenario/model/fault-traits';
 import { oneOf, someOf } from './random-choice';
 
 /** The parts of a scenario that faults can target. */

@@ -1,6 +1,7 @@
 /** Chooses the fault kinds of a run, their frequency and their duration. */
 
 import type { FaultStep } from '../../scenario/model/fault-plan';
+import { type FaultClass, hasEffect } from '../../scenario/model/fault-traits';
 import type { RandomRoot, Stream } from '../../simulation/random';
 import {
   type FaultKind,
@@ -21,7 +22,7 @@ import { RING_KINDS } from './ring-kinds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
-import type { FaultClass, FaultTolerance } from '../fault-tolerance';
+import type { FaultTolerance } from '../fault-tolerance';
 
 const KINDS: FaultKinds = {
   ...BASIC_KINDS,
@@ -188,7 +189,7 @@ function kindsFor(
 }
 
 function startsNodes(step: FaultStep): boolean {
-  return 'start' in step || 'restartAfter' in step;
+  return hasEffect(step, 'up') || 'restartAfter' in step;
 }
 
 /**

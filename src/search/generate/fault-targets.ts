@@ -11,6 +11,7 @@ import { storeMessages } from '../../node/messages/store-messages';
 import { atomicMessages } from '../../node/requests/linearizable/messages';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import { appMachines, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { hasEffect } from '../../scenario/model/fault-traits';
 import { clientsOf } from '../../scenario/parts/clients';
 import type { Script } from '../../scenario/parts/workload';
 import { typicalTicks } from '../../simulation/network/delay';
@@ -52,9 +53,7 @@ export function faultTargetsOf(
   ];
   const isProduction = cluster.preset !== undefined;
   const hasOperatorRing = store !== undefined && cluster.ring.policy === 'operator';
-  const changesRing = faults.some(
-    (step) => 'addOwner' in step || 'removeOwner' in step || 'forceRemove' in step,
-  );
+  const changesRing = faults.some((step) => hasEffect(step, 'ring'));
   const mayChangeRing =
     hasOperatorRing &&
     classes.has('ringChanges') &&

@@ -4,9 +4,10 @@
  * unrelated to the original bug.
  */
 
-import type { Address } from '../../node/base/address';
+import { nodesIn } from '../../analysis/state/fault-steps';
 import type { RunRecord } from '../../history/run';
 import { needsStore } from '../../scenario/model/expectation';
+import { targetOf, traitsOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
@@ -62,16 +63,14 @@ function countActiveFaults(faults: readonly ResolvedFault[]): number {
     else open.delete(what);
   };
   const noteNodes = (what: string, target: Target, isOpen: boolean) => {
-    for (const node of addressesOf(target)) note(`${what} ${node}`, isOpen);
+    for (const node of nodesIn(target)) note(`${what} ${node}`, isOpen);
   };
   for (const step of faults) {
-    if ('crash' in step) noteNodes('down', step.crash, true);
-    else if ('leave' in step) noteNodes('down', step.leave, true);
-    else if ('stop' in step) noteNodes('down', step.stop, true);
-    else if ('start' in step) noteNodes('down', step.start, false);
-    else if ('pause' in step) noteNodes('paused', step.pause, true);
-    else if ('resume' in step) noteNodes('paused', step.resume, false);
-    else if ('partition' in step || 'link' in step) note(`links ${step.id}`, true);
+    const { effect } = traitsOf(step);
+    if (effect === 'down' || effect === 'up') noteNodes('down', targetOf(step), effect === 'down');
+    else if (effect === 'pause' || effect === 'resume')
+      noteNodes('paused', targetOf(step), effect === 'pause');
+    else if (effect === 'links') note(`links ${step.id}`, true);
     else if ('heal' in step) note(`links ${step.heal}`, false);
     else if ('disk' in step) {
       const { disk, slowTicks, slowSyncTicks, stallTicks, fails, full } = step;
@@ -83,11 +82,4 @@ function countActiveFaults(faults: readonly ResolvedFault[]): number {
     }
   }
   return open.size;
-}
-
-/**
- * Returns the nodes of a fault target from a recorded run, where every target is a plain node list.
- */
-function addressesOf(target: Target): readonly Address[] {
-  return 'nodes' in target ? target.nodes : [];
 }

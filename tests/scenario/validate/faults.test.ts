@@ -9,7 +9,8 @@ const AT = { ...ID, at: 5 };
 const ONE = { nodes: [1] };
 const CRASH = { crash: ONE };
 const GROUPS = [ONE, { nodes: [2] }];
-const EVERY = { ...ID, every: 5, first: 10, last: 50, ...CRASH };
+const REPEATED = { ...ID, every: 5, first: 10, last: 50 };
+const EVERY = { ...REPEATED, ...CRASH };
 const WHEN = { ...ID, when: { kind: 'crashed' }, after: 1, times: 1, ...CRASH };
 
 function build(...faults: FaultStep[]): () => unknown {
@@ -155,7 +156,8 @@ test('`heal` accepts the id of a step or an occurrence, in any order', () => {
 /** Returns a recurring step that samples `field` for each occurrence. */
 function drawing(field: string, low: number, high: number, step: object = {}): FaultStep {
   const ranges = [{ field: field.split('.'), low, high }];
-  return { ...EVERY, restartAfter: 1, ...step, ranges };
+  const base = 'link' in step ? REPEATED : { ...EVERY, restartAfter: 1 };
+  return { ...base, ...step, ranges } as FaultStep;
 }
 const UNIFORM = { delay: { distribution: 'uniform', minTicks: 2, maxTicks: 5 } };
 

@@ -2,6 +2,7 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { loggedBug } from '../../../scenario/model/app-events';
+import { hasEffect } from '../../../scenario/model/fault-traits';
 import { describeEvent } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../format/times';
@@ -54,7 +55,7 @@ function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan)
   const fault = stepOf(event.step);
   const healed = fault !== undefined && 'heal' in fault ? stepOf(fault.heal) : undefined;
   const text = (fault && describeFault(healed ?? fault, plan.tickMicros)) ?? event.text;
-  if (fault && ('disk' in fault || 'clock' in fault) && faultTimeline([fault]).length === 0)
+  if (fault && hasEffect(fault, 'device') && faultTimeline([fault]).length === 0)
     return { ...step, role: 'recovery', text };
   return healed === undefined
     ? { ...step, role: 'fault', text }

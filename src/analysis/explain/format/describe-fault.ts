@@ -1,6 +1,7 @@
 /** Describes the network, clock, disk and backup faults that a step applies. */
 
 import type { ResolvedFault, Target } from '../../../scenario/model/fault-plan';
+import { hasEffect, kindOf } from '../../../scenario/model/fault-traits';
 import { nodeName } from '../../../node/base/address';
 import type { Delay } from '../../../simulation/network/delay';
 import type { LinkSettings } from '../../../simulation/network/links';
@@ -30,6 +31,8 @@ export function describeFault(step: ResolvedFault, tickMicros?: number): string 
   if ('restore' in step) return `${describeTarget(step.restore)} restored from backup`;
   if ('clone' in step) return `clone of ${describeTarget(step.clone)} started`;
   if ('changeAddress' in step) return `address of ${describeTarget(step.changeAddress)} changed`;
+  if (!hasEffect(step, 'ring', 'traffic'))
+    kindOf(step) satisfies 'crash' | 'start' | 'leave' | 'pause' | 'resume';
   return '';
 }
 

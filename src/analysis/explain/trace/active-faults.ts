@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../../../history/run';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
+import { hasEffect } from '../../../scenario/model/fault-traits';
 import { cutBetween, type LinkRule, type LinkSettings } from '../../../simulation/network/links';
 import {
   type FilteredMessage,
@@ -135,7 +136,7 @@ function rulesOf(step: ResolvedFault): LinkRule[] {
   if ('partition' in step) {
     return cutBetween(step.partition.map(nodesIn), step.oneWay === true);
   }
-  if (!('link' in step)) return [];
+  if (!hasEffect(step, 'links')) return [];
   const end = (target: typeof step.from) => (target === undefined ? 'all' : nodesIn(target));
   return [{ ...step.link, from: end(step.from), to: end(step.to), ...filterOf(step) }];
 }
