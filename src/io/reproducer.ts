@@ -7,7 +7,7 @@ import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../page/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { CRASH } from '../search/failure-signature';
+import { CRASH } from '../search/failure-identity';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from './system-error';

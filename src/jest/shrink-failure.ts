@@ -14,7 +14,7 @@ import {
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { causeOf } from '../search/cause';
-import type { FailureIdentity } from '../search/failure-signature';
+import type { FailureIdentity } from '../search/failure-identity';
 import { SEARCH_EFFORT, shrink } from '../search/shrink/shrink';
 
 /** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */

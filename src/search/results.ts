@@ -9,7 +9,7 @@ import type { Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import type { Coverage, KindCount } from './coverage';
-import { type Failure, failureOf, identityKey } from './failure-signature';
+import { type Failure, failureOf, identityKey } from './failure-identity';
 
 /**
  * An event that the scenario expects in at least one run (a `sometimes` check), and the number of

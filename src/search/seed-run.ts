@@ -9,7 +9,7 @@ import type { EventSink } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { UnsupportedError } from '../simulation/execution-context';
-import { crashOf, NONDETERMINISM } from './failure-signature';
+import { crashOf, NONDETERMINISM } from './failure-identity';
 import { GeneratedRun } from './generated-run';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';

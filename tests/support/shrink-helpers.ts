@@ -2,7 +2,7 @@
 
 import { allNodes, type Scenario } from '../../src/scenario/model/scenario';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
-import type { FailureIdentity } from '../../src/search/failure-signature';
+import type { FailureIdentity } from '../../src/search/failure-identity';
 import { shrink } from '../../src/search/shrink/shrink';
 import { failureIn, Trials } from '../../src/search/shrink/trials';
 import { withNodes } from '../../src/search/shrink/remove-nodes';

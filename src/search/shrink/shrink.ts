@@ -10,7 +10,7 @@ import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
-import type { FailureIdentity } from '../failure-signature';
+import type { FailureIdentity } from '../failure-identity';
 import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf, withDefaultMembership } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';

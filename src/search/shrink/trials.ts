@@ -16,7 +16,7 @@ import {
   type FailureIdentity,
   failureOf,
   identityKey,
-} from '../failure-signature';
+} from '../failure-identity';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 

@@ -4,11 +4,8 @@
  */
 
 import { readFileSync } from 'node:fs';
-import {
-  crashSignature,
-  type FailureSignature,
-  failureSignature,
-} from '../../../src/search/failure-signature';
+import { crashOf, type Failure } from '../../../src/search/failure-identity';
+import { seedResultOf } from '../../../src/search/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../support/audit-explanation';
 import { runGenerated } from '../run-generated';
@@ -34,20 +31,20 @@ interface Search {
   readonly firstSeed: number;
   seeds: number;
   cpuSeconds: number;
-  failure?: FailureSignature | undefined;
+  failure?: Failure | undefined;
 }
 
 const [file = '', storeFile] = process.argv.slice(2);
 const store = storeFile && loadModule(storeFile).definition;
 const { scenarioFor } = readYaml(file, readFileSync(file), [], createPlugins({ store }));
 
-function failureWith(seed: string): FailureSignature | undefined {
+function failureWith(seed: string): Failure | undefined {
   try {
-    return failureSignature(runGenerated(scenarioFor(seed), seed));
+    return seedResultOf(runGenerated(scenarioFor(seed), seed)).failure;
   } catch (error) {
     // Patches are not type-checked. One that uses a name that has gone must not count as found.
     if (/is not (defined|a function)/.test(String(error))) throw error;
-    return crashSignature(error);
+    return crashOf(error);
   }
 }
 

@@ -6,7 +6,7 @@ import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { FailureGroup } from '../../../search/results';
 import { formatShare, verdictOf } from '../../../search/verdict';
-import { NONDETERMINISM } from '../../../search/failure-signature';
+import { NONDETERMINISM } from '../../../search/failure-identity';
 import {
   countOf,
   hasOtherGenerator,

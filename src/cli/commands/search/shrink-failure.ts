@@ -3,7 +3,7 @@
 import { InputError } from '../../../common/input-error';
 import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
 import { causeOf } from '../../../search/cause';
-import type { FailureIdentity } from '../../../search/failure-signature';
+import type { FailureIdentity } from '../../../search/failure-identity';
 import { UNCLASSIFIED } from '../../../search/saved-search';
 import { SEARCH_EFFORT } from '../../../search/shrink/shrink';
 import { formatCommand } from '../../files/scenario-file';

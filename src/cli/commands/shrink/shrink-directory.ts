@@ -7,7 +7,7 @@ import { explainCheck } from '../../../analysis/explain/explain-check';
 import { wrapLine } from '../../../analysis/explain/format/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
-import type { FailureIdentity } from '../../../search/failure-signature';
+import type { FailureIdentity } from '../../../search/failure-identity';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { OutputFiles } from '../../files/output-files';
 import { readViewerAsset, renderViewerHtml, whyNotShown } from '../../../io/viewer-html';

@@ -8,7 +8,7 @@ import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
-import type { FailureIdentity } from '../../../search/failure-signature';
+import type { FailureIdentity } from '../../../search/failure-identity';
 import { command, requirePositionals, collectPositionals } from '../command';
 import type { SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';

@@ -46,10 +46,3 @@ function identifyThrown(thrown: unknown): Pick<Problem, 'code' | 'site'> {
   if (message === 'Maximum call stack size exceeded') return { code: 'stackOverflow' };
   return { code: String(name), site: siteOfStack(stack) };
 }
-
-export { crashOf as crashSignature, type FailureIdentity as FailureSignature };
-
-export function failureSignature({ unmet }: { unmet: readonly UnmetExpectation[] }) {
-  const first = unmet.find(({ isUndecided }) => !isUndecided);
-  return first && failureOf(first);
-}

@@ -1,7 +1,7 @@
 import { Violations } from '../../src/analysis/checks/violations';
 import { siteOfStack } from '../../src/common/failure-site';
 import { invariant } from '../../src/node/base/invariant';
-import { crashOf, identityKey } from '../../src/search/failure-signature';
+import { crashOf, identityKey } from '../../src/search/failure-identity';
 import { ReactorError } from '../../src/simulation/execution-context';
 
 function crashIn(work: () => unknown) {
