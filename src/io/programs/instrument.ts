@@ -168,6 +168,10 @@ class Rewriter implements Editor {
         if (parent?.type === 'Program' && node.kind === 'var' && this.originOf(node)?.isLexical)
           this.replace({ start: node.start, end: node.start + 'var'.length }, 'let');
         return undefined;
+      case 'CatchClause':
+        if (node.param?.type === 'Identifier' && this.siteOf(node) !== undefined)
+          this.insert(node.body.start + 1, `$sim.thrown(${node.param.name});`);
+        return undefined;
       case 'AwaitExpression': {
         if (this.functions.length === 0) this.hasTopLevelAwait = true;
         const site = this.siteOf(node);

@@ -2,15 +2,19 @@ import type { Reproducer } from '../../../../src/io/reproducer';
 import type { FailureGroup } from '../../../../src/search/results';
 import type { SavedSearch } from '../../../../src/search/saved-search';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { patchedProtocol, withPeriodStatement } from '../../../support/custom-protocol';
 import { runCli } from '../../../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
+interface Report {
+  failures: (FailureGroup & { reproducer: Reproducer })[];
+}
+
 async function search(...args: string[]) {
   const { stdout, stderr } = await runCli(a.here, 'search', '--json', ...args);
   expect(stderr).toBe('');
-  return (JSON.parse(stdout) as { failures: (FailureGroup & { reproducer: Reproducer })[] })
-    .failures;
+  return (JSON.parse(stdout) as Report).failures;
 }
 
 function writeApp(lines: readonly string[], rest = 'apps: [{ run: ./app.mjs, at: 1s }]'): void {
@@ -54,6 +58,37 @@ test.each([
     `${code} at app.mjs:2 < app.mjs:3`,
     `${code} at app.mjs:2 < app.mjs:4`,
   ]);
+});
+
+test('errors that one catch block prints keep the lines that threw them', async () => {
+  writeApp([
+    "try { if (Math.random() < 0.5) throw Error('bad');",
+    "  throw Error('bad');",
+    '} catch (error) { console.error(error); process.exit(1); }',
+  ]);
+  const groups = await search('app.yaml', '--seeds', '6', '--no-shrink');
+  expect(groups.map(({ site }) => site).sort()).toEqual(['app.mjs:1', 'app.mjs:2']);
+});
+
+test("a plug-in's crash keeps its line in a worker and while it is shrunk", () => {
+  // With fewer than three nodes, another line throws the same error.
+  const other = withPeriodStatement(
+    'if (this.host.monotonicNow() > 3000 && this.others.size < 2) undefined.state;',
+  );
+  const head = 'takeOut(kind, address, other) {';
+  const source = patchedProtocol(head, `${head} undefined.state;`, other);
+  const place = `beats.js:${source.split('\n').findIndex((line) => line.includes(head)) + 1}`;
+  a.here.write('beats.js', source);
+  a.here.write(
+    'beats.yaml',
+    'protocol: ./beats.js\nduration: 30s\ncluster: { nodes: 5 }\nfaults: [{ at: 5s, crash: n3 }]\nexpect: [viewsAgree]',
+  );
+  const { failures } = a.here
+    .run('search', 'beats.yaml', '--seeds', '4', '--jobs', '2', '--json')
+    .json() as Report;
+  expect(failures).toMatchObject([{ code: 'TypeError', runs: 4 }]);
+  expect(failures[0]!.site).toMatch(new RegExp(`^${place} < beats`));
+  expect(failures[0]!.reproducer.cause.join()).toContain(place);
 });
 
 describe('a failure that needs one of two faults', () => {
