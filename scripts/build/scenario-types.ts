@@ -113,7 +113,6 @@ function validatorsSource(): string {
       ] as const;
     },
   );
-  const subjects = Object.entries(CHECKS).map(([name, { looksAt }]) => `${name}: '${looksAt}',`);
   const text = [
     fieldValidators('disk', 'DiskOptions', disk),
     fieldValidators('network', 'NetworkOptions', network),
@@ -143,7 +142,6 @@ function validatorsSource(): string {
     `export const checks: { readonly [K in keyof CheckOptions]: FieldsOf<CheckOptions[K]> } = ${block(
       checks.map(([name, { form }]) => `${name}: ${fieldsOf('keys' in form ? form.keys : [])},`),
     )};\n`,
-    `/** The data each check needs: membership views, store contents, or only aggregate counts. */\nexport const LOOKS_AT: Readonly<Record<keyof CheckOptions, 'views' | 'store' | 'sums'>> = ${block(subjects)};\n`,
   ].join('\n');
   return [
     `/**\n * Validators for the sections of a scenario, and the types of its faults and checks.\n * ${GENERATED_NOTICE}\n */\n`,

@@ -7,7 +7,8 @@ import { hasWal } from '../node/storage/storage-options';
 import { parameterOf } from '../node/membership/core/parameters';
 import { hasHybridTime } from '../node/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
-import { type Expectation, needsStore } from '../scenario/model/expectation';
+import type { Expectation } from '../scenario/model/expectation';
+import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
 import { type FaultClass, hasEffect, risksOf, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
@@ -22,31 +23,15 @@ export interface FaultTolerance {
   readonly kinds?: readonly FaultKindName[] | undefined;
 }
 
-/** Performance checks, which no settings can guarantee under faults. */
-const PERFORMANCE_CHECKS: readonly Expectation['check'][] = [
-  'noFalseRemovals',
-  'availability',
-  'messageLoad',
-  'detectionTime',
-  'disseminationTime',
-  'falseSuspicions',
-  'outcome',
-];
-
-/**
- * Checks that need anti-entropy; without it, a replica may never receive a write that it missed.
- */
-const REPLICATION_CHECKS: readonly Expectation['check'][] = ['replicated', 'replicasAgree'];
-
 /**
  * Whether a correct cluster with the scenario's settings is expected to pass this check even when
  * faults are injected.
  */
 export function isGuarantee({ check }: Expectation, scenario: Scenario): boolean {
-  if (check === 'viewsAgree') return readmitsNodes(scenario);
-  if (check === 'oneVersionPerRequest') return isStampedOnce(scenario);
-  if (REPLICATION_CHECKS.includes(check)) return scenario.cluster.store?.antiEntropy !== undefined;
-  return !PERFORMANCE_CHECKS.includes(check);
+  if (assumes(check, 'readmission') && !readmitsNodes(scenario)) return false;
+  if (assumes(check, 'oneStamp') && !isStampedOnce(scenario)) return false;
+  if (assumes(check, 'antiEntropy') && !scenario.cluster.store?.antiEntropy) return false;
+  return CHECK_TRAITS[check].property !== 'performance';
 }
 
 /** Whether a live node that was removed from its peers' views is certain to return to them. */

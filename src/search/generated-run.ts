@@ -13,9 +13,9 @@ import { clientAddress } from '../node/base/address';
 import type { EventSink, EventView } from '../node/base/events';
 import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
 import type { FaultStep } from '../scenario/model/fault-plan';
+import { isConvergenceCheck } from '../scenario/model/check-traits';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
-import { isConvergenceCheck } from './convergence-checks';
 import { type Coverage, EventCoverage } from './coverage';
 import {
   generate,

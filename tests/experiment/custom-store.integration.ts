@@ -13,7 +13,7 @@ import {
 import protocol from '../../examples/gossip-membership';
 import store from '../../examples/quorum-store';
 import { clusterNodeMessages } from '../../src/node/cluster/catalogs';
-import { LOOKS_AT } from '../../src/scenario/generated/validators';
+import { CHECK_TRAITS, needsStore } from '../../src/scenario/model/check-traits';
 import { scaledTrials } from '../support/trials';
 import { Catalog } from '../../src/node/base/message';
 
@@ -75,8 +75,8 @@ describe('checks', () => {
 
   const CLIENT_VISIBLE =
     /^(acknowledgedWritesSurvive|availability|deletesStayDeleted|linearizable|outcome|readsWereWritten)$/;
-  const INTERNAL = Object.entries(LOOKS_AT).flatMap(([check, subject]) =>
-    subject === 'store' && !CLIENT_VISIBLE.test(check) ? [{ check } as Expectation] : [],
+  const INTERNAL = (Object.keys(CHECK_TRAITS) as Expectation['check'][]).flatMap((check) =>
+    needsStore(check) && !CLIENT_VISIBLE.test(check) ? [{ check } as Expectation] : [],
   );
 
   test('neither pass nor fail if they need the internals of the built-in store', () => {

@@ -5,7 +5,7 @@
 
 import fc from 'fast-check';
 import { runScenario } from '../../src/experiment/application';
-import { createEvaluator } from '../../src/analysis/checks/expectations';
+import { createEvaluator } from '../../src/analysis/checks/evaluators';
 import { SinkRegistry } from '../../src/analysis/checks/sink-registry';
 import { finalizeDefaultVerdict } from '../../src/history/verdict';
 import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';

@@ -1,22 +1,10 @@
 /** Decides which checks can judge a custom store, whose replicas and versions are not visible. */
 
 import { type RawVerdict, reportProblem } from '../../history/verdict';
-import { assumesPlainWrites, type Expectation, needsStore } from '../../scenario/model/expectation';
+import type { Expectation } from '../../scenario/model/expectation';
+import { assumes, CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ATOMIC_OPERATIONS, isAtomicOperation } from '../../node/messages/store-messages';
-
-/**
- * The store checks that read only what clients observe. A check that is missing from this list is
- * never evaluated for a custom store, so it cannot pass for lack of events.
- */
-const CLIENT_VISIBLE: readonly string[] = [
-  'acknowledgedWritesSurvive',
-  'availability',
-  'deletesStayDeleted',
-  'linearizable',
-  'outcome',
-  'readsWereWritten',
-];
 
 /** Returns an undecided verdict if a check needs internals that the scenario's store lacks. */
 export function notApplicable(
@@ -28,11 +16,11 @@ export function notApplicable(
   if (check === 'healthyQuorumServes' && preset === undefined && customStore === undefined)
     return undecided('needs `preset: production`');
   if (customStore === undefined || !needsStore(check)) return undefined;
-  if (!CLIENT_VISIBLE.includes(check))
+  if (CHECK_TRAITS[check].reads !== 'clients')
     return undecided(
       `does not apply to the custom store ${customStore.name}, because it inspects the internals of the built-in store`,
     );
-  return assumesPlainWrites(check) && hasAtomicOperations(workload)
+  return assumes(check, 'plainWrites') && hasAtomicOperations(workload)
     ? undecided('does not apply to atomic operations; use linearizable, which is stricter')
     : undefined;
 }

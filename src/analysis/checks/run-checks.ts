@@ -4,14 +4,14 @@ import type { RunRecord } from '../../history/run';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/base/events';
-import { Expectations, createEvaluator } from './expectations';
+import { Expectations } from './expectations';
 import {
   type ExpectationResult,
   finalizeDefaultVerdict,
   type Verdict,
 } from '../../history/verdict';
 import { SinkRegistry } from './sink-registry';
-import type { CheckEvaluator } from './store/evaluators';
+import { type CheckEvaluator, createEvaluator } from './evaluators';
 
 const MEMBERSHIP_CHECKS: readonly Expectation[] = [
   { check: 'viewsAgree' },

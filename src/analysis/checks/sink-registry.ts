@@ -11,8 +11,6 @@ import { earlyExpiryTicks } from './store/early-expiry';
 import { PurgeTracker } from './trackers/purge-tracker';
 import { SiblingTracker } from './trackers/sibling-tracker';
 import { StaleReadDetector } from './trackers/stale-read-detector';
-import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
-import { WritesReachQuorum } from './store/writes-reach-quorum';
 import { withForgottenRequests } from './trackers/forgotten-requests';
 
 export class SinkRegistry {
@@ -66,32 +64,6 @@ export class SinkRegistry {
   purgeTracker(): PurgeTracker {
     const { store } = this.cluster;
     return this.getOrCreate(PurgeTracker, () => new PurgeTracker(store?.graceTicks ?? Infinity));
-  }
-
-  /**
-   * Returns the shared instance of an event listener class whose constructor takes the
-   * `PurgeTracker`.
-   */
-  withPurgeTracker<T extends EventSink>(Sink: new (purgeTracker: PurgeTracker) => T): T {
-    const purgeTracker = this.purgeTracker();
-    return this.getOrCreate(Sink, () => new Sink(purgeTracker));
-  }
-
-  writesReachQuorum(): WritesReachQuorum {
-    const { store } = this.cluster;
-    return this.getOrCreate(
-      WritesReachQuorum,
-      () => new WritesReachQuorum(store?.writeQuorum ?? 0),
-    );
-  }
-
-  quorumsKeepAcknowledged(): QuorumsKeepAcknowledged {
-    const { store } = this.cluster;
-    return this.getOrCreate(QuorumsKeepAcknowledged, () => {
-      const replicaTracker = new ReplicaTracker(store?.replicas ?? 0, ringPlan(this.cluster));
-      const purgeTracker = new PurgeTracker(store?.graceTicks ?? Infinity);
-      return new QuorumsKeepAcknowledged(store?.readQuorum ?? 0, replicaTracker, purgeTracker);
-    });
   }
 
   /** @param wrap returns the listener through which the new sink receives its events */

@@ -5,6 +5,7 @@ import type { Verdict } from '../../history/verdict';
 import type { Address } from '../../node/base/address';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import type { Expectation } from '../../scenario/model/expectation';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
 import { RunChecks } from '../checks/run-checks';
@@ -35,8 +36,6 @@ export interface ExplainedVerdict extends RenderedExplanation {
 }
 
 const NOTHING: RenderedExplanation = { lines: [] };
-/** Checks whose evidence is a write or ring change that precedes the actual failure. */
-const FAILS_AFTER_EVIDENCE = ['replicated', 'quorumsKeepAcknowledged', 'ringChangesFinish'];
 /** Checks that pass despite duplicate siblings. Their explanations report such siblings. */
 const ACCEPTS_SIBLINGS = ['acknowledgedWritesSurvive', 'noLostUpdates'];
 
@@ -93,7 +92,7 @@ export function* explainVerdict(
       : NOTHING;
   if (notApplicable(check as Expectation['check'], scenario)) return NOTHING;
   const [first, ...others] = new Set(verdict.evidence);
-  const last = FAILS_AFTER_EVIDENCE.includes(check) ? events : undefined;
+  const last = traitsOfCheck(check)?.cites === 'cause' ? events : undefined;
   const found =
     (yield* explainByCheck(scenario, verdict, expectation, events, about)) ??
     (yield* explainEvidence(scenario, first, { cited: others, last })) ??

@@ -7,6 +7,7 @@ import type { Verdict } from '../../history/verdict';
 import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { protocolOf, type Protocols } from '../../node/membership/protocols';
 import type { Expectation } from '../../scenario/model/expectation';
+import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { timedScenario } from '../../scenario/fluent/timed-scenario';
 import type { EventSink } from '../../node/base/events';
@@ -96,7 +97,7 @@ function expected(
   { faults }: Scenario,
 ): Pick<Scenario, 'expect' | 'expectFailure'> {
   // Expect `failedRemoved` only if a node crashes or leaves; otherwise it has nothing to check.
-  const isLeft = faults.some((step) => 'crash' in step || 'leave' in step);
+  const isLeft = faults.some((step) => hasEffect(step, 'down'));
   const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
   const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed];
   const noRemovals: Expectation = { check: 'noFalseRemovals' };

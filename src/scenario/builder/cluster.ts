@@ -4,18 +4,14 @@
  */
 
 import type { FaultStep } from '../model/fault-plan';
+import { assumes, CHECK_TRAITS } from '../model/check-traits';
 import type { Address } from '../../node/base/address';
 import { type MembershipInput, protocolOf } from '../../node/membership/protocols';
 import type { StoreOptions } from '../../node/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
-import {
-  assumesSingleValue,
-  type Expectation,
-  needsAllPairs,
-  PAIRS_NODES_MAX,
-} from '../model/expectation';
+import { type Expectation, PAIRS_NODES_MAX } from '../model/expectation';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import {
@@ -286,7 +282,7 @@ function requireCheckableSize(
   expected: readonly Expectation[],
   nodes: number,
 ): void {
-  const unsupported = expected.find(({ check }) => needsAllPairs(check));
+  const unsupported = expected.find(({ check }) => CHECK_TRAITS[check].reads === 'views');
   if (unsupported === undefined || nodes <= PAIRS_NODES_MAX) return;
   const instead = 'use detectionTime, disseminationTime, falseSuspicions or messageLoad instead';
   const why = `tracks every node's view and supports at most ${PAIRS_NODES_MAX} nodes; ${instead}`;
@@ -298,7 +294,7 @@ function requireSingleValueChecks(
   expected: readonly Expectation[],
   store: Scenario['cluster']['store'],
 ): void {
-  const unsupported = expected.find(({ check }) => assumesSingleValue(check));
+  const unsupported = expected.find(({ check }) => assumes(check, 'singleValue'));
   if (unsupported === undefined || store?.clock !== 'vector') return;
   const why = 'assumes one value per key, so it cannot be combined with `clock: vector`';
   throw new InputError(place, `${unsupported.check} ${why}; use acknowledgedWritesSurvive instead`);

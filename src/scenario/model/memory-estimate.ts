@@ -2,8 +2,9 @@
 
 import { protocolOf } from '../../node/membership/protocols';
 import { expectedOperationCount } from '../parts/clients';
-import { needsStore, PAIRS_NODES_MAX } from './expectation';
+import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
+import { needsStore } from './check-traits';
 
 /** The estimated memory use of a run. Sizes are in bytes. */
 export interface MemoryEstimate {

@@ -1,7 +1,8 @@
 /** Converts `expect` and `expectFailure` between their file form and their `Scenario` form. */
 
 import * as z from 'zod';
-import { type Expectation, needsStore } from '../model/expectation';
+import type { Expectation } from '../model/expectation';
+import { needsStore } from '../model/check-traits';
 import { CHECKS } from './keys/checks';
 import type { TickFormatter } from './core/value-kind';
 import { word } from './core/scalar-kinds';

@@ -6,7 +6,7 @@ import type { RingSettings } from '../../node/ring/placement/ring-settings';
 import { defaultGraceTicks, LONG_GRACE_TICKS } from '../../node/replica/default-grace';
 import { missingForAtomic } from '../../node/requests/linearizable/requirements';
 import type { StoreOptions } from '../../node/store/store-options';
-import { assumesPlainWrites } from '../model/expectation';
+import { assumes } from '../model/check-traits';
 import type { Scenario } from '../model/scenario';
 import { storeBehind } from '../../node/custom-store/attached-store';
 
@@ -51,7 +51,7 @@ export function requireAtomicSettings({
 export function requireAtomicChecks(scenario: Scenario): void {
   if (scenario.cluster.store?.atomic !== true) return;
   for (const place of ['expect', 'expectFailure'] as const) {
-    const unsupported = scenario[place].find(({ check }) => assumesPlainWrites(check));
+    const unsupported = scenario[place].find(({ check }) => assumes(check, 'plainWrites'));
     if (unsupported === undefined) continue;
     const why =
       'cannot be combined with `replication.atomic`, which the production preset turns on; use linearizable, which is stricter';

@@ -2,11 +2,11 @@
 
 import { settleTicksOf } from '../../analysis/checks/settle-time';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
+import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import { isConvergenceCheck } from '../convergence-checks';
 import type { RunShape } from './run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
-import { guaranteedChecks } from '../guaranteed-checks';
+import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
 
 /**
@@ -52,17 +52,21 @@ export function skippedChecks(scenario: Scenario): string[] {
 function clusterChecks(scenario: Scenario): Expectation[] {
   const { cluster, faults } = scenario;
   const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
-  const checks: Expectation[] = [];
-  if (cluster.nodes < PAIRS_NODES_MAX && !separatesNodes)
-    checks.push({ check: 'viewsAgree' }, { check: 'failedRemoved' });
+  const viewsConverge = cluster.nodes < PAIRS_NODES_MAX && !separatesNodes;
   const keepsVotes = !losesData(scenario) && !faults.some((step) => 'forceRemove' in step);
-  if (cluster.store === undefined || cluster.ring.policy !== 'operator' || !keepsVotes)
-    return checks;
-  checks.push({ check: 'oneRingPerEpoch' });
-  // Ring states spread only among the members of each other's views.
-  if (!stopsNodes && !separatesNodes && isGuarantee({ check: 'viewsAgree' }, scenario))
-    checks.push({ check: 'ringChangesFinish' });
-  return checks;
+  const hasConsensus = cluster.store !== undefined && cluster.ring.policy === 'operator';
+  return selectChecks<GuaranteeOn<'views' | 'ring'>>({
+    viewsAgree: viewsConverge,
+    failedRemoved: viewsConverge,
+    oneRingPerEpoch: hasConsensus && keepsVotes,
+    // Ring states spread only among the members of each other's views.
+    ringChangesFinish:
+      hasConsensus &&
+      keepsVotes &&
+      !stopsNodes &&
+      !separatesNodes &&
+      isGuarantee({ check: 'viewsAgree' }, scenario),
+  });
 }
 
 /**

@@ -10,6 +10,7 @@ import {
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import { protocolOf } from '../../node/membership/protocols';
 import type { FaultStep } from '../../scenario/model/fault-plan';
+import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
 import { auditTickOf, generateAppFaults } from './app-faults';
@@ -32,7 +33,6 @@ import {
   faultToleranceOf,
   maxLostNodes,
 } from '../fault-tolerance';
-import { isConvergenceCheck } from '../convergence-checks';
 import { lastingFaultsOf } from '../lasting-faults';
 
 export interface GenerateOptions {

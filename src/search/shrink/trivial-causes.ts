@@ -6,13 +6,12 @@
 
 import { nodesIn } from '../../analysis/state/fault-steps';
 import type { RunRecord } from '../../history/run';
-import { needsStore } from '../../scenario/model/expectation';
+import { isConvergenceCheck, needsStore } from '../../scenario/model/check-traits';
 import { targetOf, traitsOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
 import type { Target } from '../../scenario/parts/target';
-import { isConvergenceCheck } from '../convergence-checks';
 import { guaranteedChecks } from '../guaranteed-checks';
 import { faultToleranceOf } from '../fault-tolerance';
 

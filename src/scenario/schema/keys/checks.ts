@@ -18,13 +18,7 @@ import {
 import type { ValueKind } from '../core/value-kind';
 import { type KeyKinds, list, map } from '../core/container-kinds';
 
-/**
- * The data a check needs: every node's membership view, store contents, or only aggregate counts.
- */
-type Subject = 'views' | 'store' | 'sums';
-
 interface CheckKind extends ValueKind<object, object> {
-  readonly looksAt: Subject;
   /** Parameters that must all be given. */
   readonly required: readonly string[];
   /** Parameters of which at least one must be given. */
@@ -32,14 +26,13 @@ interface CheckKind extends ValueKind<object, object> {
 }
 
 function check(
-  looksAt: Subject,
   description: string,
   required: KeyKinds = {},
   optional: KeyKinds = {},
   requiresOneOf: readonly string[] = [],
 ): CheckKind {
   const parameters = map(description, required, optional);
-  return { ...parameters, looksAt, required: Object.keys(required), requiresOneOf };
+  return { ...parameters, required: Object.keys(required), requiresOneOf };
 }
 
 /** Extends a check that has a time window to reject `from` after `to`. */
@@ -96,19 +89,16 @@ const event: ValueKind<string, string> = {
 
 export const CHECKS = {
   viewsAgree: check(
-    'views',
     "At the end of the run, every live node's membership view contains exactly the live nodes.",
     {},
     deadlineKeys,
   ),
   failedRemoved: check(
-    'views',
     'Every live node removes the failed nodes from its membership view.',
     {},
     deadlineKeys,
   ),
   noFalseRemovals: check(
-    'views',
     'No live node is removed from a view.',
     {},
     {
@@ -120,11 +110,9 @@ export const CHECKS = {
     },
   ),
   oneRingPerEpoch: check(
-    'store',
     'Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring.',
   ),
   ringChangesFinish: check(
-    'store',
     'Under `ring: operator`, every requested ring change has completed or been rejected by the end of the run, and all live nodes have the newest ring.',
     {},
     {
@@ -135,11 +123,9 @@ export const CHECKS = {
     },
   ),
   healthyQuorumServes: check(
-    'store',
     "No request fails while a quorum of its key's replicas and a majority of the ring owners are healthy. Needs `preset: production`.",
   ),
   replicated: check(
-    'store',
     'At the end of the run, every acknowledged value is fully replicated. Stop clients early with `workload.to`.',
     {},
     {
@@ -152,34 +138,27 @@ export const CHECKS = {
     },
   ),
   acknowledgedWritesSurvive: check(
-    'store',
     'A read that starts after an acknowledged write returns that value or a newer one. With vector clocks, it returns every acknowledged value that no write has replaced, and no value that an acknowledged write has replaced.',
   ),
   noLostUpdates: check(
-    'store',
     'An acknowledged value disappears only if it expires or if a later write saw it. A write without a context counts as having seen every value.',
   ),
   deletesStayDeleted: check(
-    'store',
     'A read that starts after an acknowledged delete never returns a value written before the delete.',
   ),
-  readsWereWritten: check('store', 'Reads return only values that were written.'),
+  readsWereWritten: check('Reads return only values that were written.'),
   writesReachQuorum: check(
-    'store',
     'A write is acknowledged only after a quorum of distinct nodes has stored it.',
   ),
   replicasAgree: check(
-    'store',
     'At the end of the run, all replicas of a key hold the same version, and no other node holds the key.',
     {},
     deadlineKeys,
   ),
   readsAreMonotone: check(
-    'store',
     'Once a read has returned a version of a key, no later read returns an older version.',
   ),
   linearizable: check(
-    'store',
     "The operations on each key appear to take effect one at a time, each between its call and its response. A key expires neither earlier nor later than the nodes' clocks allow.",
     {},
     {
@@ -193,38 +172,30 @@ export const CHECKS = {
     },
   ),
   lemmasHold: check(
-    'store',
     'With `replication.atomic`, every step of per-key consensus and every purge meets the lemmas of its safety argument, even if no client observes the result.',
   ),
   locksAreExclusive: check(
-    'store',
     'No two clients hold a lock at once. A client holds it from the response until it starts to release it, or until the TTL, counted from the request, may have ended on some node.',
   ),
   tokensNeverFall: check(
-    'store',
     'Each holder of a lock gets its own fencing token, which exceeds those of all earlier holders.',
   ),
   cacheCoherent: check(
-    'store',
     "Every read is as fresh as its client's cache policy guarantees, reflects that client's own writes, and returns no expired value.",
   ),
-  versionsNeverFall: check('store', 'No replica overwrites a version with an older one.'),
+  versionsNeverFall: check('No replica overwrites a version with an older one.'),
   quorumsMeet: check(
-    'store',
     'Every read quorum intersects the quorums of earlier acknowledged writes, even during ring changes.',
   ),
   quorumsKeepAcknowledged: check(
-    'store',
     'At all times, every possible read quorum includes a replica that stores the latest acknowledged write.',
   ),
-  oneVersionPerRequest: check('store', 'A retried request is applied only once.'),
+  oneVersionPerRequest: check('A retried request is applied only once.'),
   storageKeepsAcknowledged: check(
-    'store',
     'A restarted node recovers every write that it had acknowledged as written to its WAL.',
   ),
   availability: withTimeWindow(
     check(
-      'store',
       'Enough of the completed operations succeed. "Not found" and "already exists" count as successes.',
       { atLeast: share('Minimum success rate.') },
       {
@@ -239,11 +210,10 @@ export const CHECKS = {
       },
     ),
   ),
-  messageLoad: check('sums', 'Limits the average message rate per node.', {
+  messageLoad: check('Limits the average message rate per node.', {
     atMost: rate('Maximum rate.'),
   }),
   detectionTime: check(
-    'sums',
     'Limits the time to detect a crashed node.',
     {},
     {
@@ -261,32 +231,25 @@ export const CHECKS = {
     },
     ['first', 'all'],
   ),
-  disseminationTime: check(
-    'sums',
-    'Limits how long the removal of a failed node takes to spread.',
-    {
-      atMost: duration('Maximum time from the first removal to the last.', {
-        min: 0,
-        field: 'atMostTicks',
-      }),
-    },
-  ),
-  falseSuspicions: check('sums', 'Limits how often live nodes are suspected.', {
+  disseminationTime: check('Limits how long the removal of a failed node takes to spread.', {
+    atMost: duration('Maximum time from the first removal to the last.', {
+      min: 0,
+      field: 'atMostTicks',
+    }),
+  }),
+  falseSuspicions: check('Limits how often live nodes are suspected.', {
     atMost: count('Number of suspicions to tolerate.'),
   }),
   outcome: check(
-    'store',
     'A scripted operation ends with the given outcome.',
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
     { value: text('Value that the operation must have read or written.') },
   ),
-  invariants: check('sums', 'The invariants of a custom store always hold.'),
+  invariants: check('The invariants of a custom store always hold.'),
   appsPass: check(
-    'sums',
     'No app violates an assertion, fails with an error, or has a call that never settles, and those with `mustFinish` exit. Added automatically.',
   ),
   sometimes: check(
-    'sums',
     'An event, matched by `node`, `member` or `key`, occurs in at least one run of a `search`.',
     { event },
     {

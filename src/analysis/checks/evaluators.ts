@@ -1,0 +1,190 @@
+/** Builds the evaluator for each check. */
+
+import type { RunRecord } from '../../history/run';
+import type { Expectation } from '../../scenario/model/expectation';
+import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-reads';
+import { AvailabilityCheck } from './store/availability';
+import { CacheCoherent } from './store/cache-coherent';
+import type { SinkRegistry } from './sink-registry';
+import { HealthyQuorumServes } from './store/healthy-quorum-serves';
+import { LemmasHold } from './consensus/lemmas-hold';
+import { LinearizableCheck } from './store/linearizable';
+import { LockChecks } from './store/locks';
+import { OneVersionPerRequest } from './store/one-version-per-request';
+import { ScriptedOutcomes } from './store/outcome';
+import { QuorumsMeet } from './store/quorums-meet';
+import { ReadsAreMonotone } from './store/reads-are-monotone';
+import { ReadsWereWritten } from './store/reads-were-written';
+import { replicasAgree } from './store/replicas-agree';
+import { replicated } from './store/replicated';
+import { siblingReads } from './store/sibling-reads';
+import { StorageKeepsAcknowledged } from './store/storage-keeps-acknowledged';
+import type { RawVerdict } from '../../history/verdict';
+import { VersionsNeverFall } from './store/versions-never-fall';
+import { QuorumsKeepAcknowledged } from './store/quorums-keep-acknowledged';
+import { WritesReachQuorum } from './store/writes-reach-quorum';
+import { PurgeTracker } from './trackers/purge-tracker';
+import { ReplicaTracker } from './trackers/replica-tracker';
+import { DetectionTracker } from '../measures/detection';
+import { detectionTime, disseminationTime } from './membership/detection-time';
+import { failedRemoved } from './membership/failed-removed';
+import { falseSuspicions } from './membership/false-suspicions';
+import { messageLoad } from './membership/message-load';
+import { noFalseRemovals } from './membership/no-false-removals';
+import { OneRingPerEpoch } from './ring/one-ring-per-epoch';
+import { healthyScope, RingChangesFinish } from './ring/ring-changes-finish';
+import {
+  antiEntropyCycleTicks,
+  mergeTicksOf,
+  ringBackoffTicks,
+  settleTicksOf,
+} from './settle-time';
+import { Sometimes } from './sometimes';
+import { ViewTracker } from './membership/view-tracker';
+import { viewsAgree } from './membership/views-agree';
+import { notApplicable } from './applicability';
+import { AppsPass } from './apps-pass';
+import { Invariants } from './invariants';
+
+/**
+ * Evaluates a check after its event listeners have observed the run. `now` is the tick at which the
+ * run ended (exclusive).
+ */
+export type CheckEvaluator = (run: RunRecord, now: number) => RawVerdict;
+
+type Factory<Check> = (
+  sinks: SinkRegistry,
+  scenario: Scenario,
+  expectation: Extract<Expectation, { readonly check: Check }>,
+) => CheckEvaluator;
+
+/** Registers the event listeners that a check needs, and returns the function that evaluates it. */
+export function createEvaluator(
+  expectation: Expectation,
+  scenario: Scenario,
+  sinks: SinkRegistry,
+): CheckEvaluator {
+  const skipped = notApplicable(expectation.check, scenario);
+  if (skipped !== undefined) return () => skipped;
+  return (FACTORIES[expectation.check] as Factory<string>)(sinks, scenario, expectation);
+}
+
+const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = {
+  viewsAgree: (sinks, scenario, { withinTicks }) => {
+    const views = sinks.of(ViewTracker);
+    const deadline = deadlineOf(scenario, withinTicks, 0);
+    return (_run, now) => viewsAgree(views, now, ...deadline);
+  },
+  failedRemoved: (sinks, scenario, { withinTicks = settleTicksOf(scenario) }) => {
+    const views = sinks.of(ViewTracker);
+    return (_run, now) => failedRemoved(views, now, withinTicks);
+  },
+  noFalseRemovals: (sinks, _, options) => {
+    const views = sinks.of(ViewTracker);
+    return () => noFalseRemovals(views, options);
+  },
+  oneRingPerEpoch: (sinks) => verdictOf(sinks.of(OneRingPerEpoch)),
+  ringChangesFinish: (sinks, scenario, { withinTicks, healthyOnly }) => {
+    const changes = sinks.add(new RingChangesFinish(startingNodes(scenario.cluster)));
+    const [settle, merge] = deadlineOf(scenario, withinTicks, ringBackoffTicks(scenario));
+    const health = healthyOnly === true ? sinks.health(scenario) : undefined;
+    return (run, now) => changes.verdict(now, settle + merge, health && healthyScope(health, run));
+  },
+  healthyQuorumServes: (sinks, scenario) =>
+    verdictOf(sinks.add(new HealthyQuorumServes(scenario, sinks.health(scenario)))),
+  replicated: (sinks, scenario, { copies, withinTicks }) => {
+    const replicas = sinks.replicaTracker(copies ?? scenario.cluster.store?.replicas ?? 0);
+    const deadline = deadlineOf(scenario, withinTicks, antiEntropyCycleTicks(scenario));
+    return (_run, now) => replicated(replicas, now, ...deadline);
+  },
+  acknowledgedWritesSurvive: freshReads,
+  noLostUpdates: freshReads,
+  deletesStayDeleted: freshReads,
+  readsWereWritten: (sinks) => verdictOf(sinks.of(ReadsWereWritten)),
+  writesReachQuorum: (sinks, { cluster }) =>
+    verdictOf(sinks.add(new WritesReachQuorum(cluster.store?.writeQuorum ?? 0))),
+  replicasAgree: (sinks, scenario, { withinTicks }) => {
+    const replicas = sinks.replicaTracker(scenario.cluster.store?.replicas ?? 0);
+    const purges = sinks.purgeTracker();
+    const deadline = deadlineOf(scenario, withinTicks, antiEntropyCycleTicks(scenario));
+    return (_run, now) => replicasAgree(replicas, purges, now, ...deadline);
+  },
+  readsAreMonotone: (sinks) => verdictOf(sinks.add(new ReadsAreMonotone(sinks.purgeTracker()))),
+  linearizable: (sinks, scenario, options) => {
+    const check = new LinearizableCheck(scenario, options);
+    sinks.add(check.recorder);
+    return verdictOf(check);
+  },
+  lemmasHold: (sinks, scenario) => {
+    const lemmas = sinks.add(new LemmasHold(scenario));
+    if (scenario.cluster.store?.atomic === true) sinks.add(lemmas.purge);
+    return verdictOf(lemmas);
+  },
+  locksAreExclusive: (sinks, scenario) => {
+    const locks = sinks.add(new LockChecks(scenario));
+    return () => locks.exclusionVerdict();
+  },
+  tokensNeverFall: (sinks, scenario) => {
+    const locks = sinks.add(new LockChecks(scenario));
+    return () => locks.tokenVerdict();
+  },
+  cacheCoherent: (sinks, scenario) => verdictOf(sinks.add(new CacheCoherent(scenario))),
+  versionsNeverFall: (sinks) => verdictOf(sinks.of(VersionsNeverFall)),
+  quorumsMeet: (sinks) => verdictOf(sinks.add(new QuorumsMeet(sinks.purgeTracker()))),
+  quorumsKeepAcknowledged: (sinks, { cluster }) => {
+    const { replicas = 0, readQuorum = 0, graceTicks = Infinity } = cluster.store ?? {};
+    const copies = new ReplicaTracker(replicas, ringPlan(cluster));
+    const purges = new PurgeTracker(graceTicks);
+    return verdictOf(sinks.add(new QuorumsKeepAcknowledged(readQuorum, copies, purges)));
+  },
+  oneVersionPerRequest: (sinks) => verdictOf(sinks.of(OneVersionPerRequest)),
+  storageKeepsAcknowledged: (sinks) => verdictOf(sinks.of(StorageKeepsAcknowledged)),
+  availability: (sinks, _, options) => verdictOf(sinks.add(new AvailabilityCheck(options))),
+  messageLoad: (_sinks, _, options) => (run, now) => messageLoad(run, now, options.atMost),
+  detectionTime: (sinks, _, options) => {
+    const detection = sinks.of(DetectionTracker);
+    return (_run, now) => detectionTime(detection, now, options);
+  },
+  disseminationTime: (sinks, _, { atMostTicks }) => {
+    const detection = sinks.of(DetectionTracker);
+    return (_run, now) => disseminationTime(detection, now, atMostTicks);
+  },
+  falseSuspicions: (sinks, _, { atMost }) => {
+    const detection = sinks.of(DetectionTracker);
+    return () => falseSuspicions(detection, atMost);
+  },
+  outcome: (sinks, _, options) => {
+    const outcomes = sinks.of(ScriptedOutcomes);
+    return (run) => outcomes.verdict(run, options);
+  },
+  invariants: (sinks, scenario) => verdictOf(sinks.add(new Invariants(scenario))),
+  appsPass: (sinks, scenario) => {
+    const apps = sinks.add(new AppsPass(scenario));
+    return (_run, now) => apps.verdict(now);
+  },
+  sometimes: (sinks, _, options) => verdictOf(sinks.add(new Sometimes(options))),
+};
+
+function verdictOf(check: { readonly verdict: CheckEvaluator }): CheckEvaluator {
+  return (run, now) => check.verdict(run, now);
+}
+
+/** Returns the ticks allowed for recovery, and the further ticks allowed after a false removal. */
+function deadlineOf(scenario: Scenario, withinTicks: number | undefined, extraTicks: number) {
+  if (withinTicks !== undefined) return [withinTicks, 0] as const;
+  return [settleTicksOf(scenario) + extraTicks, mergeTicksOf(scenario)] as const;
+}
+
+function freshReads(
+  sinks: SinkRegistry,
+  scenario: Scenario,
+  { check }: { readonly check: Parameters<typeof siblingReads>[0] },
+): CheckEvaluator {
+  if (check === 'noLostUpdates' || scenario.cluster.store?.clock === 'vector') {
+    const siblings = sinks.siblingTracker(scenario);
+    return () => siblingReads(check, siblings);
+  }
+  const reads = sinks.staleReadDetector(scenario);
+  return () => ({ acknowledgedWritesSurvive, deletesStayDeleted })[check](reads);
+}

@@ -1,0 +1,107 @@
+/** What each check needs and asserts. `analysis/checks/evaluators.ts` has the code of each. */
+
+import type { CheckOptions } from '../generated/validators';
+
+/**
+ * What a check reads: aggregate counts, every node's membership view, the ring, the internals of the
+ * built-in store, or only what clients observe, which a custom store also shows.
+ */
+type Input = 'counts' | 'views' | 'ring' | 'replicas' | 'clients';
+
+/**
+ * `safety` holds at all times, and `convergence` once the cluster has recovered from all faults. No
+ * settings guarantee `performance` under faults.
+ */
+type Property = 'safety' | 'convergence' | 'performance';
+
+/** Whether a failure cites the event that shows it, or an earlier write or ring change. */
+type Evidence = 'effect' | 'cause';
+
+type Assumption =
+  /** Each write stores its own value in one round trip, unlike an atomic operation. */
+  | 'plainWrites'
+  /** Concurrent writes are not kept as siblings. */
+  | 'singleValue'
+  /** No cache answers a read without validating it. */
+  | 'freshReads'
+  /** Nothing else is certain to repair a replica that missed the last write of a key. */
+  | 'antiEntropy'
+  /** A live node that was removed from its peers' views returns to them. */
+  | 'readmission'
+  /** Every attempt of a write has the same version. */
+  | 'oneStamp';
+
+function row<I extends Input, P extends Property>(
+  reads: I,
+  property: P,
+  cites: Evidence,
+  assumes: readonly Assumption[],
+) {
+  return { reads, property, cites, assumes };
+}
+
+export const CHECK_TRAITS = {
+  viewsAgree: row('views', 'convergence', 'effect', ['readmission']),
+  failedRemoved: row('views', 'convergence', 'effect', []),
+  noFalseRemovals: row('views', 'performance', 'effect', []),
+  oneRingPerEpoch: row('ring', 'safety', 'effect', []),
+  ringChangesFinish: row('ring', 'convergence', 'cause', []),
+  healthyQuorumServes: row('replicas', 'safety', 'effect', []),
+  replicated: row('replicas', 'convergence', 'cause', ['antiEntropy']),
+  acknowledgedWritesSurvive: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
+  noLostUpdates: row('replicas', 'safety', 'effect', ['plainWrites']),
+  deletesStayDeleted: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),
+  readsWereWritten: row('clients', 'safety', 'effect', ['plainWrites']),
+  writesReachQuorum: row('replicas', 'safety', 'effect', ['plainWrites']),
+  replicasAgree: row('replicas', 'convergence', 'effect', ['antiEntropy']),
+  readsAreMonotone: row('replicas', 'safety', 'effect', []),
+  linearizable: row('clients', 'safety', 'effect', ['singleValue', 'freshReads']),
+  lemmasHold: row('replicas', 'safety', 'effect', []),
+  locksAreExclusive: row('replicas', 'safety', 'effect', []),
+  tokensNeverFall: row('replicas', 'safety', 'effect', []),
+  cacheCoherent: row('replicas', 'safety', 'effect', []),
+  versionsNeverFall: row('replicas', 'safety', 'effect', []),
+  quorumsMeet: row('replicas', 'safety', 'effect', ['plainWrites']),
+  quorumsKeepAcknowledged: row('replicas', 'safety', 'cause', []),
+  oneVersionPerRequest: row('replicas', 'safety', 'effect', [
+    'plainWrites',
+    'singleValue',
+    'oneStamp',
+  ]),
+  storageKeepsAcknowledged: row('replicas', 'safety', 'effect', []),
+  availability: row('clients', 'performance', 'effect', []),
+  messageLoad: row('counts', 'performance', 'effect', []),
+  detectionTime: row('counts', 'performance', 'effect', []),
+  disseminationTime: row('counts', 'performance', 'effect', []),
+  falseSuspicions: row('counts', 'performance', 'effect', []),
+  outcome: row('clients', 'performance', 'effect', []),
+  invariants: row('counts', 'safety', 'effect', []),
+  appsPass: row('counts', 'safety', 'effect', []),
+  sometimes: row('counts', 'safety', 'effect', []),
+} satisfies Record<keyof CheckOptions, ReturnType<typeof row>>;
+
+type Traits = typeof CHECK_TRAITS;
+
+/** The checks with the given input that settings can guarantee under faults. */
+export type GuaranteeOn<I extends Input> = {
+  [K in keyof Traits]: Traits[K] extends { reads: I; property: 'safety' | 'convergence' }
+    ? K
+    : never;
+}[keyof Traits];
+
+/** Returns undefined for a failure that is not a check's, such as a crash or a course test. */
+export function traitsOfCheck(name: string): ReturnType<typeof row> | undefined {
+  return CHECK_TRAITS[name as keyof Traits];
+}
+
+export function assumes(check: keyof CheckOptions, assumption: Assumption): boolean {
+  return CHECK_TRAITS[check].assumes.includes(assumption);
+}
+
+export function needsStore(check: keyof CheckOptions): boolean {
+  return !['counts', 'views'].includes(CHECK_TRAITS[check].reads);
+}
+
+export function isConvergenceCheck(name: string): boolean {
+  return traitsOfCheck(name)?.property === 'convergence';
+}
