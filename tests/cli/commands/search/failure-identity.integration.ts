@@ -81,7 +81,7 @@ test("a plug-in's crash keeps its line in a worker and while it is shrunk", () =
   a.here.write('beats.js', source);
   a.here.write(
     'beats.yaml',
-    'protocol: ./beats.js\nduration: 30s\ncluster: { nodes: 5 }\nfaults: [{ at: 5s, crash: n3 }]\nexpect: [viewsAgree]',
+    'protocol: ./beats.js\nduration: 30s\ncluster: { nodes: 5 }\nnetwork: { latency: 10ms }\nfaults: [{ at: 5s, crash: n3 }]\nexpect: [viewsAgree]',
   );
   const { failures } = a.here
     .run('search', 'beats.yaml', '--seeds', '4', '--jobs', '2', '--json')
