@@ -24,6 +24,12 @@ export function siteOfStack(stack: string): string {
   return siteOf(users.length > 0 ? users.map((frame) => frame.replace(/:\d+$/, '')) : frames);
 }
 
+/** Formats where a value was thrown, as in ` (mine.js:12)`. Empty if it has no stack trace. */
+export function siteSuffix(thrown: unknown): string {
+  const site = siteOfStack((Object(thrown) as Error).stack ?? '');
+  return site && ` (${site})`;
+}
+
 /** Returns the `file:line:column` of each frame outside Node.js. */
 function locationsIn(stack: string): string[] {
   const frames = stack.matchAll(/^ +at (?:.*? \((.+:\d+:\d+)\)|(.+:\d+:\d+))$/gm);

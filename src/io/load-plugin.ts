@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { siteSuffix } from '../common/failure-site';
 import { InputError } from '../common/input-error';
 import { evaluateModule, type ModuleFactory, type ModuleObject } from '../page/compiled-module';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugins';
@@ -69,7 +70,8 @@ function loading(path: string, work: () => unknown): unknown {
   try {
     return work();
   } catch (cause) {
-    throw Object.assign(new InputError(path, `cannot be loaded: ${String(cause)}`), { cause });
+    const problem = `cannot be loaded: ${String(cause)}${siteSuffix(cause)}`;
+    throw Object.assign(new InputError(path, problem), { cause });
   }
 }
 

@@ -2,7 +2,6 @@
 
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
-import { limitAppTime } from '../io/app-time-limit';
 import { UNEXPECTED_PASS } from '../experiment/run-evaluator';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
@@ -14,9 +13,6 @@ import { verdictOf } from '../search/verdict';
 import { requireOptions } from './observation';
 import { type AddTest, replayCommand, type SeedContext, seedsOf, withReplay } from './seeds';
 import type { RunningTest } from './test-command';
-
-// The matchers' bundle has its own copy of the simulator.
-limitAppTime();
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
 const NO_TIMEOUT_MS = 0x7fff_ffff;

@@ -30,7 +30,6 @@ export function shrinkFailure(
   if (smallest === undefined) return [];
   const shrunk = { scenario: withModules(smallest, seed, testPath), seed, isMinimal: next.value };
   const commandFor = (name: string, file: string) => `npx ringsim ${name} ${file}`;
-  // The test runner has source maps only for the plug-ins that it loaded itself.
   const cause = causeOf({ scenario: smallest, seed });
   return ['', ...reproducerLines(createReproducer({ ...shrunk, cause }, commandFor))];
 }

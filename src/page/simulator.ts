@@ -2,6 +2,7 @@
  * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
  */
 
+import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
 import { describeEvent } from '../analysis/explain/format/describe-event';
@@ -135,7 +136,8 @@ function runOnce(given: ViewerRun): void {
   run = application.run();
   // Checks would misjudge a run that an exception cut short.
   const evaluation = error === undefined ? evaluator.finish(run) : undefined;
-  const message = given.exception?.message ?? escapeControlCharacters(error?.message ?? '');
+  const message =
+    given.exception?.message ?? escapeControlCharacters((error?.message ?? '') + siteSuffix(error));
   checks = evaluation ? listChecks(evaluation, run) : [listException(message, lastHandled(), run)];
   const columns = buildColumns(history);
   const conflicts = evaluation === undefined ? [] : linearizable.map(conflictOf);

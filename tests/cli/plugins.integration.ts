@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import type { Browser } from 'playwright-core';
 import { startBrowser } from '../support/browser';
 import { ENVIRONMENT, ROOT, tempDirectoryPerTest } from '../support/cli-program';
-import { patchedProtocol } from '../support/custom-protocol';
+import { BEATS, patchedProtocol } from '../support/custom-protocol';
 import { GOSSIP, LOSES_UPDATES, STORE_SCENARIO } from '../support/examples';
 
 const a = tempDirectoryPerTest();
@@ -79,4 +79,19 @@ describe.each(BROKEN)('$flag', ({ flag, source, scenario }) => {
     });
     expect(stderr).toMatch(/Expected: \w+ to pass/);
   });
+});
+
+test.each([
+  ['mine.js', BEATS],
+  ['mine.ts', GOSSIP],
+])('the page of a shrunk crash names the line of %s', async (file, module) => {
+  const source = module.replace(/^ {2}onTimer\(.*/m, '$& throw new Error("boom");');
+  const line = source.split('\n').findIndex((text) => text.includes('boom')) + 1;
+  a.here.write(file, source);
+  a.here.write('x.yaml', `protocol: ${file}\nduration: 5s\ncluster: { nodes: 2 }`);
+  await runCli(a.here, 'shrink', 'x.yaml');
+  const page = await browser.newPage();
+  await page.goto(pathToFileURL(a.here.at('shrunk/shrunk.html')).href);
+  await page.getByText('boom').first().waitFor();
+  expect(await page.innerText('body')).toContain(`Error: boom (${file}:${line}`);
 });

@@ -51,7 +51,7 @@ test('a file names its modules relative to itself, and a flag replaces one', asy
 test.each([
   ['store: missing.ts', /x\.yaml:1:8: store: .*missing\.ts: cannot be loaded: no such file/],
   ['store: [a]', /x\.yaml:1:8: store: /],
-  ['protocol: throws.js', /protocol: .*throws\.js: cannot be loaded: Error: no/],
+  ['protocol: throws.js', /protocol: .*throws\.js: cannot be loaded: Error: no \(throws\.js:1\)/],
   ['seed: "a\\nb"', /x\.yaml:1:7: seed: the seed must be 1 to 200 printable/],
 ])('%s is rejected at its position', (line, message) => {
   a.here.write('throws.js', 'throw new Error("no");');

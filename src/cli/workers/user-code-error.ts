@@ -48,7 +48,7 @@ const warnedLocations = new Set<string>();
 /** Prints warnings about a plug-in, once for each field and source location. */
 export function printWarnings(origin: string, warnings: readonly Error[]): void {
   for (const warning of warnings) {
-    const location = withoutLoadNumber(findSourceLocation(warning));
+    const location = findSourceLocation(warning);
     const id = `${origin} ${warning.message.split(/[ []/)[0]!}${location}`;
     if (warnedLocations.has(id)) continue;
     warnedLocations.add(id);
@@ -57,11 +57,6 @@ export function printWarnings(origin: string, warnings: readonly Error[]): void 
 }
 
 function findSourceLocation(error: Error): string {
-  const [first = ''] = (error.stack ?? '').split('\n');
-  // A syntax error has its location on the first line of the stack. So has any error that passes
-  // through a time limit, even if ringsim threw it.
-  if (/^(?:file:\/\/)?(\/.+|[A-Z]:\\.+):\d+$/.test(first) && !first.includes(OWN_CODE))
-    return ` (${basename(first)})`;
   const [, place] = /([^\s(]+:\d+:\d+)\)?$/.exec(userFrames(error)[0] ?? '') ?? [];
   return place === undefined ? '' : ` (${basename(place)})`;
 }
@@ -78,7 +73,7 @@ function userFrames({ stack = '' }: Error): string[] {
   return (local.length > 0 ? local : others).map((frame) => withoutLoadNumber(frame.trim()));
 }
 
-/** Removes the URL fragment that `reloadModule` adds to ES modules. */
+/** Removes the URL fragment that `importModule` adds to ES modules. */
 function withoutLoadNumber(text: string): string {
   return text.replace(/#load\d+(?=:\d)/, '');
 }

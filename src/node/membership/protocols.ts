@@ -51,7 +51,7 @@ export const PROTOCOLS: Protocols = new Map(
 /**
  * Key under which options carry a user-defined protocol. A symbol keeps the protocol's code out of
  * JSON and parameter listings, but still survives object spread. It is a registered symbol, because
- * the library and the matchers are separate bundles.
+ * `jest.resetModules` loads a second copy of the library.
  */
 const CUSTOM_PROTOCOL = Symbol.for('ringsim.customProtocol');
 

@@ -2,6 +2,7 @@
 
 import type { Address } from '../../node/base/address';
 import type { Host } from '../../node/host/host';
+import { siteSuffix } from '../../common/failure-site';
 import { CheckedMembership } from '../../node/membership/checked-membership';
 import type { Membership, MembershipListener } from '../../node/membership/core/membership';
 import type { Guarantees, ParameterProblem } from '../../node/membership/core/membership-protocol';
@@ -147,8 +148,7 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     try {
       return ask();
     } catch (error) {
-      const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-      throw new InputError(`${origin}: ${part}`, `threw ${what}`);
+      throw new InputError(`${origin}: ${part}`, `threw ${String(error)}${siteSuffix(error)}`);
     }
   };
   const ticksOf = (

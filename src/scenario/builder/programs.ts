@@ -5,7 +5,7 @@ import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
 import type { AppOptions } from '../parts/apps';
 
-/** The registered symbol lets the library and the matchers, which are separate bundles, agree. */
+/** Registered, because `jest.resetModules` loads a second copy of the library. */
 const PROGRAM = Symbol.for('ringsim.program');
 
 /** Compiles the program of an entry. Throws an InputError if it cannot. */

@@ -9,7 +9,7 @@ export interface SeededScenario {
   readonly seed: string;
 }
 
-/** Registered, because the library and the matchers are separate bundles. */
+/** Registered, because `jest.resetModules` loads a second copy of the library. */
 const SEEDING = Symbol.for('ringsim.seeding');
 
 interface Seeding {
