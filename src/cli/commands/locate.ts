@@ -14,7 +14,7 @@ import { allNodes, ringPlan } from '../../scenario/model/scenario';
 import { command, requirePositionals, collectPositionals } from './command';
 import { formatJson } from '../terminal/json';
 import { CLI_NAME } from '../process/cli-name';
-import { readScenarios } from '../files/scenario-file';
+import { readRingScenario } from '../files/scenario-file';
 import { type Column, formatTable } from '../terminal/table';
 import { printLine } from '../terminal/terminal';
 import { pluralize } from '../../common/pluralize';
@@ -66,8 +66,7 @@ function loadCluster(file: string | undefined): Cluster {
     const ring = ringOf(createTokenSpace(COURSE_RING), allNodes(10));
     return { ring, replicas: defaultReplicas(undefined), description: "the course's placement" };
   }
-  const [named] = readScenarios([file], undefined);
-  const { cluster, name } = named!.scenarioFor(named!.seed);
+  const { cluster, name } = readRingScenario(file);
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   return {
     ring: ringOf(space, owners),

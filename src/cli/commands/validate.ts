@@ -1,4 +1,4 @@
-/** `validate`: checks scenarios and server configuration files without running them. */
+/** `validate`: checks scenarios and server configuration files. */
 
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
@@ -18,7 +18,7 @@ const BAD_INPUT = 2;
 export const validate = command({
   name: 'validate',
   words: '[files..]',
-  describe: 'Check scenario and --config files without running them',
+  describe: 'Check scenario and --config files; executes their plug-ins',
   flags: validateFlags,
   run: async (flags) =>
     validateFiles(requireScenarioFiles(flags, 'validate'), flags, await loadPlugins(flags)),

@@ -57,11 +57,17 @@ export function readScenarios(
     );
     const checkedFor = (seed: string) => {
       const scenario = scenarioFor(seed);
-      requireMemory(scenario);
+      if (!plugins.isRingOnly) requireMemory(scenario);
       return scenario;
     };
     return { file, name, seed, scenarioFor: checkedFor, drawnFor };
   });
+}
+
+/** Reads a file without executing its modules. Only the name and the ring of the result are valid. */
+export function readRingScenario(file: string): Scenario {
+  const [named] = readScenarios([file], undefined, { ...NO_PLUGINS, isRingOnly: true });
+  return named!.scenarioFor(named!.seed);
 }
 
 /** Throws if the user passed a directory written by `--save` instead of a scenario file. */

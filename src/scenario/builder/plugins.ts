@@ -45,6 +45,8 @@ export interface Plugins {
   readonly loadProgram?: ProgramLoader;
   /** Loads a module that a scenario file names. Without it, such a file cannot run. */
   readonly loadModule?: (path: string) => PluginModule;
+  /** Whether the caller needs only the ring, so that the modules of a file are not executed. */
+  readonly isRingOnly?: boolean;
   /** The arguments that `createPlugins` received. */
   readonly inputs?: PluginInputs;
 }

@@ -6,6 +6,7 @@
 import type { FieldRange } from '../parts/field-ranges';
 import type { ResolvedFault } from '../model/fault-plan';
 import type { Parameter } from '../../node/membership/core/parameters';
+import { InputError, quoteInput } from '../../common/input-error';
 import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import type { LogOptions, LsmOptions, MemoryOptions } from '../../node/storage/storage-options';
 import type { AppOptions } from '../parts/apps';
@@ -132,7 +133,13 @@ function membershipValidator(protocols: Protocols): Validator {
     return [name, object(fields)] as const;
   });
   const shapes = Object.fromEntries(all);
-  return dynamic((value, place) => selectByTag(shapes, 'protocol', value, place));
+  return dynamic((value, place) => {
+    const { protocol } = Object(value) as { protocol?: unknown };
+    if (typeof protocol !== 'string' || protocols.has(protocol))
+      return selectByTag(shapes, 'protocol', value, place);
+    const problem = `needs the custom protocol ${quoteInput(protocol)}; pass its module to --protocol`;
+    throw new InputError(place, problem);
+  });
 }
 
 const STORAGES: Readonly<Record<string, Validator>> = {

@@ -25,7 +25,7 @@ import {
   countListedReplicas,
   ringLines,
 } from './ring-output';
-import { readScenarios } from '../../files/scenario-file';
+import { readRingScenario } from '../../files/scenario-file';
 import { printLine } from '../../terminal/terminal';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { switchFlag, textFlag } from '../../flags/flag-types';
@@ -90,8 +90,7 @@ function ringFlags(flags: Argv) {
 }
 
 function loadRing(file: string): ScenarioRing {
-  const [named] = readScenarios([file], undefined);
-  const { cluster, name } = named!.scenarioFor(named!.seed);
+  const { cluster, name } = readRingScenario(file);
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   const { hash, tokens } = cluster.ring;
   const replicas = cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset);

@@ -5,7 +5,7 @@ import type { Scenario } from '../../model/scenario';
 import { decodeText } from '../../../common/text-encoding';
 import { YamlDocument } from './document';
 import { readTree, toInputErrors, type TreeSource } from './read-tree';
-import { readPlugins, readSeed } from './run-keys';
+import { readPlugins, readSeed, withoutModules } from './run-keys';
 import type { Problem } from '../../schema/core/tree';
 import { formatKeyPath } from '../../schema/core/value-resolver';
 import { type Override, overrideAt, withOverrides } from './overrides';
@@ -67,7 +67,9 @@ export function readYaml(
     };
     throw toInputErrors(source, problems.length > 0 ? problems : [empty]);
   }
-  const { scenarioFor, drawnFor, warnings } = readTree({ ...source, plugins: readPlugins(source) });
+  const { scenarioFor, drawnFor, warnings } = readTree(
+    plugins.isRingOnly ? withoutModules(source) : { ...source, plugins: readPlugins(source) },
+  );
   return {
     seed: readSeed(source),
     scenarioFor,

@@ -4,6 +4,7 @@ import { InputError } from '../../../common/input-error';
 import { PLUGIN_KINDS, type Plugins, withPlugin } from '../../builder/plugins';
 import { findSeedProblem } from '../../model/seeding';
 import { isLeaf, type Tree } from '../../schema/core/tree';
+import { withOverrides } from './overrides';
 import { toInputErrors, type TreeSource } from './read-tree';
 
 /** @throws InputErrors if the seed is invalid */
@@ -31,6 +32,26 @@ export function readPlugins(source: TreeSource): Plugins {
       throw error instanceof InputError ? errorAt(source, kind, error.message) : error;
     }
   }, source.plugins);
+}
+
+/** If the file names modules, keeps only the keys that define the ring, which needs no code. */
+export function withoutModules(source: TreeSource): TreeSource {
+  if (PLUGIN_KINDS.every((kind) => textAt(source, kind) === undefined)) return source;
+  const { cluster } = source.tree as Readonly<Record<string, Tree>>;
+  const tree = {
+    ...pick(source.tree, ['name', 'duration', 'tick']),
+    cluster: pick(cluster, ['nodes', 'later', 'ring', 'replication', 'storage']),
+  };
+  // A custom store has no other ring policy.
+  const auto = [{ path: ['cluster', 'ring', 'policy'], text: 'auto' }];
+  return {
+    ...source,
+    tree: withOverrides(tree, textAt(source, 'store') === undefined ? [] : auto),
+  };
+}
+
+function pick(tree: Tree | undefined, keys: readonly string[]): Record<string, Tree> {
+  return Object.fromEntries(Object.entries(tree ?? {}).filter(([key]) => keys.includes(key)));
 }
 
 /** Returns undefined for a value of another type, which the schema rejects. */
