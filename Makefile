@@ -63,7 +63,7 @@ dist/course.js.cache: dist/course.js entry/code-cache.js scripts/build/course-ca
 
 # Less text loads faster. Lines stay short, because test runners quote them.
 dist/core.js: $(DEPENDENCIES) $(SOURCES) Makefile
-	$(BUNDLE) src/jest/core.ts $(LAZY) --minify-whitespace --line-limit=100 $(METAFILE) --outfile=$@
+	$(BUNDLE) src/jest/core.ts $(LAZY) --minify-whitespace --minify-syntax --line-limit=100 $(METAFILE) --outfile=$@
 
 dist/index.js: dist/core.js scripts/build/library-entry.js
 	node scripts/build/library-entry.js

@@ -1,6 +1,13 @@
 /** The bundle that `ringsim`, `ringsim/jest` and `ringsim/vitest` share. The package hides it. */
 
 export * as library from '../index';
-export { matchers } from './matchers';
-export { searchingTest } from './search';
-export { seededTest } from './seeds';
+
+/* eslint-disable @typescript-eslint/no-require-imports -- import() is asynchronous */
+
+/** Evaluates the code that only tests need, which would slow the start of other programs. */
+export function loadTesting() {
+  const { matchers } = require('./matchers') as typeof import('./matchers');
+  const { searchingTest } = require('./search') as typeof import('./search');
+  const { seededTest } = require('./seeds') as typeof import('./seeds');
+  return { matchers, searchingTest, seededTest };
+}

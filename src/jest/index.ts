@@ -4,7 +4,7 @@
  */
 
 import { expect, test as jestTest } from '@jest/globals';
-import { matchers, searchingTest, seededTest } from './core.js';
+import { loadTesting } from './core.js';
 import type { SearchingTest } from './search';
 import type { AddTest, SeededTest } from './seeds';
 import type { RingsimMatchers } from './types';
@@ -39,6 +39,7 @@ export interface TestWithSeeds extends SeededTest, SearchingTest {
   readonly failing: TestWithSeeds;
 }
 
+const { matchers, searchingTest, seededTest } = loadTesting();
 expect.extend(matchers);
 
 /** Adds `seeds` and `search` to `test` and to its `only`, `skip` and `failing` variants. */

@@ -4,7 +4,7 @@
  */
 
 import { expect, test as vitestTest } from 'vitest';
-import { matchers, searchingTest, seededTest } from './core.js';
+import { loadTesting } from './core.js';
 import type { SearchingTest } from './search';
 import type { AddTest, SeededTest } from './seeds';
 import type { RingsimMatchers } from './types';
@@ -30,6 +30,7 @@ declare module 'vitest' {
   interface Matchers<T = any> extends RingsimMatchers<void> {}
 }
 
+const { matchers, searchingTest, seededTest } = loadTesting();
 expect.extend(matchers);
 
 /**
