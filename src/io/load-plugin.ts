@@ -108,9 +108,9 @@ function evaluateFile(file: string): ModuleFactory {
 }
 
 /** Returns the whole library if it is installed next to the module. */
-function ringsimFor(require: NodeJS.Require): unknown {
+function ringsimFor(load: NodeJS.Require): unknown {
   try {
-    return require('ringsim');
+    return load('ringsim');
   } catch {
     return PLUGIN_API;
   }
