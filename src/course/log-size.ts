@@ -1,6 +1,7 @@
 /** Estimates the size of a run's dbg.log from its membership changes and operations. */
 
 import type { FaultStep, Target } from '../scenario/model/fault-plan';
+import { hasEffect, targetOf } from '../scenario/model/fault-traits';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { expectedOperationCount } from '../scenario/parts/clients';
 
@@ -30,13 +31,9 @@ export function estimatedLogBytes({ cluster, workload, faults }: Scenario): numb
 
 /** Estimates how many join and removal lines each node logs because of a fault step. */
 function changesOf(step: FaultStep, nodes: number): number {
-  const times = timesOf(step);
-  if ('crash' in step) {
-    const each = step.restartAfter === undefined ? 1 : 1 + PER_START;
-    return each * times * countOf(step.crash, nodes);
-  }
-  if ('start' in step) return PER_START * times * countOf(step.start, nodes);
-  return 'leave' in step ? times * countOf(step.leave, nodes) : 0;
+  if (!hasEffect(step, 'down', 'up')) return 0;
+  const each = hasEffect(step, 'up') ? PER_START : 'restartAfter' in step ? 1 + PER_START : 1;
+  return each * timesOf(step) * countOf(targetOf(step), nodes);
 }
 
 function timesOf(step: FaultStep): number {

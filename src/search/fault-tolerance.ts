@@ -9,7 +9,7 @@ import { hasHybridTime } from '../node/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import type { Expectation } from '../scenario/model/expectation';
 import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
-import { type FaultClass, hasEffect, risksOf, targetOf } from '../scenario/model/fault-traits';
+import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 
@@ -90,7 +90,7 @@ export function faultToleranceOf(
 function spareNodesOf({ cluster, faults }: Scenario): number {
   const nodes = startingNodes(cluster).length;
   const counts = faults.map((step) => {
-    if (!hasEffect(step, 'down')) return 0;
+    if (!takesDown(step)) return 0;
     const target = targetOf(step);
     if (!('at' in step)) return Infinity;
     if ('restartAfter' in step) return 0;
@@ -140,7 +140,11 @@ function toleranceOfSettings(scenario: Scenario): FaultTolerance {
  */
 export function exceedsTolerance(scenario: Scenario): boolean {
   if (scenario.cluster.customStore !== undefined || !hasStoreChecks(scenario)) return false;
-  const risks = scenario.faults.flatMap(risksOf);
+  // A standalone coordinator assigns every timestamp, so skew cannot reorder its writes.
+  const hasOneClock = scenario.cluster.coordinator === 'server';
+  const risks = scenario.faults
+    .flatMap(risksOf)
+    .filter((risk) => risk !== 'clocks' || !hasOneClock);
   return FAULT_CLASSES.some((each) => risks.includes(each) && !TOLERATES[each](scenario));
 }
 

@@ -2,7 +2,8 @@
 
 import { type Address, isClient } from '../node/base/address';
 import type { FaultStep, Target } from '../scenario/model/fault-plan';
-import { hasEffect, risksOf, targetOf } from '../scenario/model/fault-traits';
+import { healableIds } from '../scenario/model/step-ids';
+import { hasEffect, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import type { Scenario } from '../scenario/model/scenario';
 
 export interface LastingFaults {
@@ -18,7 +19,7 @@ export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
   const starts = faults.filter((step) => hasEffect(step, 'up'));
   const started = starts.flatMap((step) => listed(targetOf(step)) ?? []);
   const targets = faults
-    .filter((step) => hasEffect(step, 'down') && !('restartAfter' in step))
+    .filter((step) => takesDown(step) && !('restartAfter' in step))
     .map(targetOf);
   // A selector such as `random` may pick any node.
   const mayStopAny = targets.some((target) => listed(target) === undefined);
@@ -44,5 +45,6 @@ function isNeverUndone(step: FaultStep, all: readonly FaultStep[]): boolean {
   if (!hasEffect(step, 'links')) return false;
   const separates =
     risksOf(step).includes('outages') || ('link' in step && step.link.hold === true);
-  return separates && !all.some((other) => 'heal' in other && other.heal === step.id);
+  const names = healableIds(step.id);
+  return separates && !all.some((other) => 'heal' in other && names.includes(other.heal));
 }

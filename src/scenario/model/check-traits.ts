@@ -45,7 +45,8 @@ export const CHECK_TRAITS = {
   failedRemoved: row('views', 'convergence', 'effect', []),
   noFalseRemovals: row('views', 'performance', 'effect', []),
   oneRingPerEpoch: row('ring', 'safety', 'effect', []),
-  ringChangesFinish: row('ring', 'convergence', 'cause', []),
+  // Ring states spread only among the members of each other's views.
+  ringChangesFinish: row('ring', 'convergence', 'cause', ['readmission']),
   healthyQuorumServes: row('replicas', 'safety', 'effect', []),
   replicated: row('replicas', 'convergence', 'cause', ['antiEntropy']),
   acknowledgedWritesSurvive: row('clients', 'safety', 'effect', ['plainWrites', 'freshReads']),

@@ -5,6 +5,7 @@
 
 import type { Faults } from '../generated/validators';
 import type { Action, Target } from './fault-plan';
+import { InputError } from '../../common/input-error';
 
 /** Classes of faults that can affect correctness, not just speed. */
 export type FaultClass =
@@ -43,22 +44,22 @@ const TRAITS = {
   crash: { effect: 'down', event: 'crashed', on: 'hosts', preset: false, risk: 'outages' },
   start: { effect: 'up', event: 'started', on: 'hosts', preset: false, risk: 'none' },
   leave: { effect: 'down', event: 'stopped', on: 'apps', preset: false, risk: 'outages' },
-  stop: { effect: 'down', event: 'changed', on: 'nodes', preset: true, risk: 'none' },
+  stop: { effect: 'down', event: 'changed', on: 'nodes', preset: true, risk: 'outages' },
   pause: { effect: 'pause', event: 'paused', on: 'hosts', preset: false, risk: 'delays' },
   resume: { effect: 'resume', event: 'resumed', on: 'hosts', preset: false, risk: 'none' },
   partition: { effect: 'links', event: 'none', on: 'hosts', preset: false, risk: 'outages' },
   link: { effect: 'links', event: 'none', on: 'hosts', preset: false, risk: 'none' },
   heal: { effect: 'heal', event: 'none', on: 'hosts', preset: false, risk: 'none' },
-  lose: { effect: 'traffic', event: 'none', on: 'hosts', preset: false, risk: 'none' },
-  clock: { effect: 'device', event: 'changed', on: 'hosts', preset: false, risk: 'none' },
-  addOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'none' },
-  removeOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'none' },
-  forceRemove: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'none' },
+  lose: { effect: 'traffic', event: 'none', on: 'hosts', preset: false, risk: 'outages' },
+  clock: { effect: 'device', event: 'changed', on: 'hosts', preset: false, risk: 'clocks' },
+  addOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'ringChanges' },
+  removeOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'ringChanges' },
+  forceRemove: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'dataLoss' },
   disk: { effect: 'device', event: 'changed', on: 'nodes', preset: false, risk: 'none' },
   backup: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },
   restore: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'dataLoss' },
   clone: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },
-  changeAddress: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },
+  changeAddress: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'outages' },
   burst: { effect: 'traffic', event: 'none', on: 'hosts', preset: true, risk: 'none' },
   interrupt: { effect: 'traffic', event: 'none', on: 'hosts', preset: false, risk: 'none' },
 } as const satisfies Record<keyof Faults, FaultTraits>;
@@ -76,7 +77,9 @@ export const FAULT_NAMES = Object.keys(TRAITS) as readonly Kind[];
 
 /** A step holds its main argument under the name of its kind, so no option may have such a name. */
 export function kindOf<Step extends Action>(step: Step): KindOf<Step> {
-  return Object.keys(step).find((key) => Object.hasOwn(TRAITS, key)) as KindOf<Step>;
+  const kind = Object.keys(step).find((key) => Object.hasOwn(TRAITS, key));
+  if (kind === undefined) throw new InputError('faults', 'a step needs an action, such as `crash`');
+  return kind as KindOf<Step>;
 }
 
 export function traitsOf(step: Action): FaultTraits {
@@ -92,11 +95,21 @@ export function targetOf(step: Action): Target {
   return (step as unknown as Record<keyof Faults, Target>)[kindOf(step)];
 }
 
+/** Whether a step can stop its targets. A node exits when a disk operation fails. */
+export function takesDown(step: Action): boolean {
+  return hasEffect(step, 'down') || failsDisk(step);
+}
+
+function failsDisk(step: Action): boolean {
+  return 'disk' in step && (step.fails ?? []).length > 0;
+}
+
 /** Returns the risk of a step's kind, and those that its options add. */
 export function risksOf(step: Action): Risk[] {
   const risks = [traitsOf(step).risk];
   const { delay, hold = false, cut = false, loss = 0 } = 'link' in step ? step.link : {};
-  if (cut || loss > 0) risks.push('outages');
+  if (cut || loss > 0 || takesDown(step) || 'restore' in step) risks.push('outages');
+  if ('unsynced' in step || failsDisk(step)) risks.push('disks');
   if (hold || delay !== undefined) risks.push('delays');
   if (('wipe' in step && step.wipe) || 'rot' in step) risks.push('dataLoss');
   return risks;

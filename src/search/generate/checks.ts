@@ -50,22 +50,16 @@ export function skippedChecks(scenario: Scenario): string[] {
 
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */
 function clusterChecks(scenario: Scenario): Expectation[] {
-  const { cluster, faults } = scenario;
+  const { cluster } = scenario;
   const { stopsNodes, separatesNodes } = lastingFaultsOf(scenario);
   const viewsConverge = cluster.nodes < PAIRS_NODES_MAX && !separatesNodes;
-  const keepsVotes = !losesData(scenario) && !faults.some((step) => 'forceRemove' in step);
+  const keepsVotes = !losesData(scenario);
   const hasConsensus = cluster.store !== undefined && cluster.ring.policy === 'operator';
   return selectChecks<GuaranteeOn<'views' | 'ring'>>({
     viewsAgree: viewsConverge,
     failedRemoved: viewsConverge,
     oneRingPerEpoch: hasConsensus && keepsVotes,
-    // Ring states spread only among the members of each other's views.
-    ringChangesFinish:
-      hasConsensus &&
-      keepsVotes &&
-      !stopsNodes &&
-      !separatesNodes &&
-      isGuarantee({ check: 'viewsAgree' }, scenario),
+    ringChangesFinish: hasConsensus && keepsVotes && !stopsNodes && !separatesNodes,
   });
 }
 

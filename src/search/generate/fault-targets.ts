@@ -11,7 +11,7 @@ import { storeMessages } from '../../node/messages/store-messages';
 import { atomicMessages } from '../../node/requests/linearizable/messages';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import { appMachines, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
-import { hasEffect } from '../../scenario/model/fault-traits';
+import { hasEffect, takesDown } from '../../scenario/model/fault-traits';
 import { clientsOf } from '../../scenario/parts/clients';
 import type { Script } from '../../scenario/parts/workload';
 import { typicalTicks } from '../../simulation/network/delay';
@@ -71,7 +71,7 @@ export function faultTargetsOf(
   const isPlugin = custom !== undefined || customProtocolOf(membership) !== undefined;
   const isMild = isPlugin && kinds?.includes('partition') === false;
   const noticeTicks = protocolOf(membership).noticeTicks(membership, cluster.nodes);
-  const crashTicks = faults.flatMap((step) => ('crash' in step && 'at' in step ? step.at : []));
+  const crashTicks = faults.flatMap((step) => (takesDown(step) && 'at' in step ? step.at : []));
   const builtIn = store?.atomic === true ? [storeMessages, atomicMessages] : [storeMessages];
   const catalogs = custom === undefined ? builtIn : [custom.messages.catalog];
   return {

@@ -4,16 +4,16 @@
  * unrelated to the original bug.
  */
 
-import { nodesIn } from '../../analysis/state/fault-steps';
+import { machinesOf, nodesIn } from '../../analysis/state/fault-steps';
+import { faultTimeline } from '../../analysis/state/fault-timeline';
 import type { RunRecord } from '../../history/run';
 import { isConvergenceCheck, needsStore } from '../../scenario/model/check-traits';
-import { targetOf, traitsOf } from '../../scenario/model/fault-traits';
+import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
-import type { Target } from '../../scenario/parts/target';
 import { guaranteedChecks } from '../guaranteed-checks';
-import { faultToleranceOf } from '../fault-tolerance';
+import { faultToleranceOf, losesData } from '../fault-tolerance';
 
 /**
  * Whether a shrunk scenario has weaker settings than the scenario `than`: they tolerate fewer
@@ -28,9 +28,8 @@ export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
   });
   if (!promised[0] && promised[1]!) return true;
   const [now, before] = [scenario, than].map((each) => faultToleranceOf({ ...each, faults: [] }));
-  const losesDisks = scenario.faults.some((step) => 'wipe' in step && step.wipe);
   const isAsSafe = [...before!.classes].every((faultClass) => now!.classes.has(faultClass));
-  return !isAsSafe || (losesDisks && now!.lostDisks < before!.lostDisks);
+  return !isAsSafe || (losesData(scenario) && now!.lostDisks < before!.lostDisks);
 }
 
 type Plan = RunRecord['plan'];
@@ -56,29 +55,14 @@ function onUnwrittenKeys(operations: readonly ResolvedOperation[]): number {
  * Counts the faults still active at the end: crashed or paused nodes, link rules and disk faults.
  */
 function countActiveFaults(faults: readonly ResolvedFault[]): number {
-  const open = new Set<string>();
-  const note = (what: string, isOpen: boolean) => {
-    if (isOpen) open.add(what);
-    else open.delete(what);
-  };
-  const noteNodes = (what: string, target: Target, isOpen: boolean) => {
-    for (const node of nodesIn(target)) note(`${what} ${node}`, isOpen);
-  };
-  for (const step of faults) {
-    const { effect } = traitsOf(step);
-    if (effect === 'down' || effect === 'up') noteNodes('down', targetOf(step), effect === 'down');
-    else if (effect === 'pause' || effect === 'resume')
-      noteNodes('paused', targetOf(step), effect === 'pause');
-    else if (effect === 'links') note(`links ${step.id}`, true);
-    else if ('heal' in step) note(`links ${step.heal}`, false);
-    else if ('disk' in step) {
-      const { disk, slowTicks, slowSyncTicks, stallTicks, fails, full } = step;
-      if (slowTicks !== undefined) noteNodes('slow', disk, slowTicks > 0);
-      if (slowSyncTicks !== undefined) noteNodes('slow to sync', disk, slowSyncTicks > 0);
-      if (stallTicks !== undefined) noteNodes('stalled', disk, stallTicks > 0);
-      if (fails !== undefined) noteNodes('failing', disk, fails.length > 0);
-      if (full !== undefined) noteNodes('full', disk, full);
-    }
+  const stopped = new Set<string>();
+  for (const step of faults.filter((each) => hasEffect(each, 'down', 'up', 'pause', 'resume'))) {
+    const state = hasEffect(step, 'down', 'up') ? 'down' : 'paused';
+    const change = hasEffect(step, 'down', 'pause') ? 'add' : 'delete';
+    for (const node of nodesIn(targetOf(step))) stopped[change](`${state} ${node}`);
   }
-  return open.size;
+  // A cluster converges despite a wrong clock or a flipped bit.
+  return faultTimeline(faults)
+    .filter(({ step, endedBy }) => endedBy === undefined && !('clock' in step || 'rot' in step))
+    .reduce((count, { step }) => count + Math.max(1, machinesOf(step).length), stopped.size);
 }

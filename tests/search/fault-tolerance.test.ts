@@ -1,0 +1,84 @@
+import { estimatedLogBytes } from '../../src/course/log-size';
+import type { ResolvedFault } from '../../src/scenario/model/fault-plan';
+import { exceedsTolerance, faultToleranceOf } from '../../src/search/fault-tolerance';
+import { skippedChecks } from '../../src/search/generate/checks';
+import { lastingFaultsOf } from '../../src/search/lasting-faults';
+import { guaranteesLess, trivialCauses } from '../../src/search/shrink/trivial-causes';
+import { scenarioOf, SHIPPED_YAML } from '../support/yaml-files';
+
+function production(settings: string, ...actions: string[]) {
+  return scenarioOf(`duration: 10s
+cluster: { nodes: 5, preset: production, ${settings} }
+faults: [${actions.map((action, i) => `{ at: ${3 + i}s, ${action} }`).join(', ')}]
+expect: [linearizable, ringChangesFinish]`);
+}
+
+const SLOPPY = 'replication: { r: 1, w: 1, quorum: sloppy }';
+const UNSYNCED = 'storage: { kind: log, fsync: never }';
+
+test.each([
+  ['crash: { nodes: n2, restartAfter: 2s }', SLOPPY],
+  ['stop: { nodes: n2, restartAfter: 2s }', SLOPPY],
+  ['changeAddress: n2', SLOPPY],
+  ['restore: n2', SLOPPY],
+  ['lose: { from: n1, to: n2 }', SLOPPY],
+  ['disk: { nodes: n2, fails: [sync], restartAfter: 1s }', SLOPPY],
+  ['disk: { nodes: n2, fails: [sync], restartAfter: 1s }', UNSYNCED],
+  ['crash: { nodes: n2, unsynced: lost, restartAfter: 1s }', UNSYNCED],
+  ['clock: { nodes: n2, step: 1s }', 'replication: { clock: wall }'],
+  ['removeOwner: n2', 'ring: { pending: none }'],
+])('`%s` exceeds what `%s` tolerates', (action, settings) => {
+  expect(exceedsTolerance(production(settings, action))).toBe(true);
+  expect(exceedsTolerance(production(settings, 'disk: { nodes: n2, fails: [] }'))).toBe(false);
+  expect(exceedsTolerance(production('', action))).toBe(false);
+});
+
+test.each(['crash: { nodes: n2', 'stop: { nodes: n2', 'disk: { nodes: n2, fails: [sync]'])(
+  'after `%s }`, no other node may be lost unless the node restarts',
+  (action) => {
+    expect(faultToleranceOf(production('', `${action} }`)).lostNodes).toBe(0);
+    expect(faultToleranceOf(production('', `${action}, restartAfter: 1s }`)).lostNodes).toBe(1);
+  },
+);
+
+test('clock steps do not restrict the search if one server assigns all timestamps', () => {
+  const [, text] = SHIPPED_YAML.find(([file]) => file === 'server-coordinator.yaml')!;
+  expect(exceedsTolerance(scenarioOf(text))).toBe(false);
+});
+
+test('no disk may be lost after a forced removal', () => {
+  expect(faultToleranceOf(production('', 'forceRemove: n2')).lostDisks).toBe(0);
+});
+
+test.each(['crash: { nodes: n2, wipe: true }', 'restore: n2', 'disk: { nodes: n2, rot: log }'])(
+  'shrinking keeps the write quorum that `%s` needs',
+  (action) => {
+    const quorum = (w: number) => production(`replication: { w: ${w} }`, action);
+    expect(guaranteesLess(quorum(2), quorum(3))).toBe(true);
+  },
+);
+
+test('a heal ends each repetition of its partition, as a saved run lists them', () => {
+  const [cut, heal] = [{ partition: [{ nodes: [1] }, { nodes: [2] }] }, { heal: 'cut' }];
+  const steps: ResolvedFault[] = [
+    { id: 'cut #1', at: 1, ...cut, rule: cut },
+    { id: 'end', at: 2, ...heal, rule: heal },
+  ];
+  const lasting = (faults: ResolvedFault[]) => [
+    lastingFaultsOf({ ...production(''), faults }).separatesNodes,
+    trivialCauses('viewsAgree', { faults, operations: [], announcements: [] }),
+  ];
+  expect(lasting(steps)).toEqual([false, 0]);
+  expect(lasting(steps.slice(0, 1))).toEqual([true, 1]);
+});
+
+test('a listed ringChangesFinish is skipped unless removed nodes are readmitted', () => {
+  const final = production('membership: { protocol: swim, heal: false }');
+  expect(skippedChecks(final)).toEqual(['ringChangesFinish']);
+  expect(skippedChecks(production(''))).toEqual([]);
+});
+
+test('a stop adds as much to the estimated log as a crash', () => {
+  const bytes = (action: string) => estimatedLogBytes(production('', action));
+  expect(bytes('stop: n2')).toBe(bytes('crash: n2'));
+});
