@@ -8,6 +8,7 @@ import { parameterOf } from '../node/membership/core/parameters';
 import { hasHybridTime } from '../node/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import type { Expectation } from '../scenario/model/expectation';
+import type { FaultKind } from './generate/fault-kind';
 import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
@@ -21,6 +22,38 @@ export interface FaultTolerance {
   readonly lostNodes: number;
   /** The only kinds to generate, if the user or a plug-in has named them. */
   readonly kinds?: readonly FaultKindName[] | undefined;
+}
+
+/** The class of each kind that users can name; undefined if all settings tolerate the kind. */
+const CLASS_OF: Readonly<Record<FaultKindName, FaultClass | undefined>> = {
+  loss: 'outages',
+  delay: 'delays',
+  duplicate: undefined,
+  reorder: undefined,
+  partition: 'outages',
+  pause: 'delays',
+  crash: 'outages',
+  restart: 'outages',
+  'power-failure': 'disks',
+  'slow-disk': undefined,
+  'full-disk': undefined,
+  'disk-error': 'disks',
+  'disk-loss': 'outages',
+  clock: 'clocks',
+  // Without `ringChanges`, `faultTargetsOf` offers no owner to add or remove.
+  membership: undefined,
+  load: undefined,
+  reset: undefined,
+};
+
+/** Whether every part of a generated fault is both selected and tolerated. */
+export function isTolerated(
+  { needs, faultClass }: FaultKind,
+  { classes, kinds }: FaultTolerance,
+): boolean {
+  const allows = (each?: FaultClass) => each === undefined || classes.has(each);
+  const isNamed = needs.every((name) => kinds?.includes(name) !== false);
+  return isNamed && allows(faultClass) && needs.every((name) => allows(CLASS_OF[name]));
 }
 
 /**
@@ -49,7 +82,7 @@ function readmitsNodes({ cluster: { membership }, durationTicks }: Scenario): bo
  */
 export function isSafe(scenario: Scenario): boolean {
   return FAULT_CLASSES.every(
-    (faultClass) => faultClass === 'ringChanges' || TOLERATES[faultClass](scenario),
+    (each) => each === 'ringChanges' || each === 'largeSkew' || TOLERATES[each](scenario),
   );
 }
 
@@ -174,6 +207,9 @@ const TOLERATES: Readonly<Record<FaultClass, (scenario: Scenario) => boolean>> =
     const { store } = scenario.cluster;
     return store === undefined || (hasHybridTime(store) && isStampedOnce(scenario));
   },
+  // Without the guard, a key with a future timestamp rejects writes until the clocks reach it.
+  largeSkew: ({ cluster: { store } }) =>
+    store?.maxClockOffsetTicks === undefined || store.clockGuard === true,
   disks: ({ cluster: { storage } }) => {
     if (!hasWal(storage)) return true;
     return storage.fsync !== 'never' && storage.checksum && storage.renameBeforeTruncate;

@@ -15,6 +15,8 @@ export type FaultClass =
   | 'delays'
   /** Clock skew. */
   | 'clocks'
+  /** Clock steps far beyond `maxClockOffset`. */
+  | 'largeSkew'
   /** Power and disk failures. */
   | 'disks'
   | 'ringChanges';

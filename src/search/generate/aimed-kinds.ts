@@ -21,7 +21,6 @@ const hasMessages = ({ testsStore, storeMessages }: FaultTargets) =>
 
 const POWER_FAILURE = {
   needs: ['power-failure'],
-  faultClass: 'disks',
   timing: 'consecutive',
   appliesTo: (targets) => targets.hasLog && hasMessages(targets),
 } satisfies Partial<FaultKind>;
@@ -47,7 +46,6 @@ export const AIMED_KINDS: FaultKinds = {
   },
   'messages of an earlier boot': {
     needs: ['restart', 'delay'],
-    faultClass: 'delays',
     timing: 'consecutive',
     appliesTo: hasMessages,
     steps: lateMessages,
@@ -55,7 +53,6 @@ export const AIMED_KINDS: FaultKinds = {
   'rebuild with a stale source': {
     needs: ['disk-loss', 'loss'],
     isSevere: true,
-    faultClass: 'outages',
     timing: 'once',
     appliesTo: (targets) =>
       hasMessages(targets) &&

@@ -41,12 +41,10 @@ const TRIGGER_EVENTS = [
 export const BASIC_KINDS: FaultKinds = {
   crash: {
     needs: ['restart'],
-    faultClass: 'outages',
     steps: (draw, span, { nodes }) => crashes(draw, span, { crash: someNodes(draw, nodes) }),
   },
   'crash after an event': {
     needs: ['restart'],
-    faultClass: 'outages',
     steps: (draw, span, { nodes, firstFaultTick, custom }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
@@ -56,7 +54,6 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'partition after an event': {
     needs: ['partition'],
-    faultClass: 'outages',
     steps: (draw, span, { nodes, custom }) => {
       const node = oneOf(draw, nodes);
       const partition = isolating(node, nodes);
@@ -66,7 +63,6 @@ export const BASIC_KINDS: FaultKinds = {
   },
   partition: {
     needs: ['partition'],
-    faultClass: 'outages',
     appliesTo: ({ nodes }) => nodes.length > 1,
     steps: (draw, { id, at, ticks }, { nodes, clients, apps }) => {
       const hosts = draw.below(2) === 0 ? nodes : [...nodes, ...clients, ...apps];
@@ -78,7 +74,6 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'replica partition': {
     needs: ['partition'],
-    faultClass: 'outages',
     appliesTo: ({ keys }) => keys.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, keys }) => {
       const side = { replicas: draw.integer(1, 2), of: oneOf(draw, keys) };
@@ -87,7 +82,6 @@ export const BASIC_KINDS: FaultKinds = {
   },
   loss: {
     needs: ['loss'],
-    faultClass: 'outages',
     steps: (draw, { id, at, ticks }, { nodes, mildDelayTicks }) => [
       {
         id,
@@ -115,7 +109,6 @@ export const BASIC_KINDS: FaultKinds = {
   delay: {
     needs: ['delay'],
     focuses: ['order'],
-    faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks, mildDelayTicks }) => {
       const maxTicks = mildDelayTicks ?? logUniform(draw, 1, Math.min(ticks, shortTicks));
       const delay = { distribution: 'uniform', minTicks: 1, maxTicks } as const;
@@ -146,7 +139,6 @@ export const BASIC_KINDS: FaultKinds = {
     needs: ['delay'],
     isSevere: true,
     focuses: ['order'],
-    faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, link: { hold: true }, ...links(draw, nodes), for: ticks },
     ],
@@ -157,7 +149,6 @@ export const BASIC_KINDS: FaultKinds = {
     needs: ['delay'],
     isSevere: true,
     focuses: ['order'],
-    faultClass: 'delays',
     appliesTo: ({ keys, storeMessages }) => keys.length > 0 && storeMessages.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, storeMessages }) => {
       const messages = someOf(draw, storeMessages, draw.integer(1, 4));
@@ -168,21 +159,18 @@ export const BASIC_KINDS: FaultKinds = {
     needs: ['loss'],
     isSevere: true,
     focuses: ['ranges'],
-    faultClass: 'outages',
     appliesTo: ({ keys, custom }) => keys.length > 0 && custom === undefined,
     steps: (draw, span, { nodes }) => [missedWrites(span, oneNode(draw, nodes))],
   },
   pause: {
     needs: ['pause'],
     focuses: ['order'],
-    faultClass: 'delays',
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, pause: someNodes(draw, nodes), for: ticks },
     ],
   },
   'clock step': {
     needs: ['clock'],
-    faultClass: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const clock = oneNode(draw, nodes);
       const stepTicks = logUniform(draw, 1, shortTicks) * oneOf(draw, [-1, 1]);
@@ -194,13 +182,11 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'clock jump': {
     needs: ['clock', 'restart'],
-    faultClass: 'clocks',
     appliesTo: (targets) => targets.survivesClockJumps,
     steps: clockJump,
   },
   'clock drift': {
     needs: ['clock'],
-    faultClass: 'clocks',
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const clock = oneNode(draw, nodes);
       const driftPpm = logUniform(draw, 100, 50_000) * oneOf(draw, [-1, 1]);
@@ -282,7 +268,6 @@ export const BASIC_KINDS: FaultKinds = {
   // damage, and it must come before the next snapshot replaces them.
   'crash loop': {
     needs: ['restart', 'slow-disk'],
-    faultClass: 'outages',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const crash = oneNode(draw, nodes);
@@ -297,7 +282,6 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'failing disk': {
     needs: ['disk-error'],
-    faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes, shortTicks }) => {
       const disk = oneNode(draw, nodes);
@@ -310,7 +294,6 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'power failure': {
     needs: ['power-failure'],
-    faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, span, { nodes }) => {
       const unsynced = oneOf(draw, ['lost', 'torn'] as const);
@@ -322,7 +305,6 @@ export const BASIC_KINDS: FaultKinds = {
   'power failure on a full disk': {
     needs: ['power-failure', 'full-disk'],
     focuses: ['disks'],
-    faultClass: 'disks',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const node = oneNode(draw, nodes);

@@ -16,14 +16,12 @@ const SHARES = [0.15, 0.3, 0.5];
 export const LINK_KINDS: FaultKinds = {
   'loss by link': {
     needs: ['loss'],
-    faultClass: 'outages',
     timing: 'waves',
     steps: (draw, span, targets) =>
       byLink(draw, span, targets, () => ({ loss: targets.mildDelayTicks === undefined ? 1 : 0.1 })),
   },
   'delay by link': {
     needs: ['delay'],
-    faultClass: 'delays',
     timing: 'waves',
     steps: (draw, span, targets) => {
       const most = Math.min(Math.ceil(span.ticks / 3), 5 * (targets.mildDelayTicks ?? Infinity));
@@ -38,7 +36,6 @@ export const EPISODE_KINDS: FaultKinds = {
   ...LINK_KINDS,
   'minority with slow clocks': {
     needs: ['clock'],
-    faultClass: 'clocks',
     timing: 'waves',
     steps: (_, { id, at, ticks }, targets) => {
       const clock = { nodes: minorityOf(targets) };
@@ -52,7 +49,6 @@ export const EPISODE_KINDS: FaultKinds = {
   // A hybrid clock catches up with every message, so it stays behind only if all of them are late.
   'lagging minority': {
     needs: ['delay'],
-    faultClass: 'delays',
     timing: 'waves',
     appliesTo: ({ mildDelayTicks }) => mildDelayTicks === undefined,
     steps: (draw, { id, at, ticks }, targets) => {
@@ -68,7 +64,6 @@ export const EPISODE_KINDS: FaultKinds = {
   // Spans many waves, so that each side has time to choose its own coordinators.
   'minority partition': {
     needs: ['partition'],
-    faultClass: 'outages',
     timing: 'once',
     steps: (draw, { id }, targets) => {
       const { firstTick, firstFaultTick, lastTick } = targets;
@@ -80,7 +75,6 @@ export const EPISODE_KINDS: FaultKinds = {
   // The disk stalls first, so that the failure interrupts the writes of many episodes.
   'minority power failure': {
     needs: ['power-failure', 'slow-disk'],
-    faultClass: 'disks',
     timing: 'waves',
     appliesTo: ({ hasLog }) => hasLog,
     steps: (draw, { id, at, ticks }, targets) => {

@@ -112,10 +112,7 @@ export interface FaultKind {
    * is more likely and is active almost continuously.
    */
   readonly focuses?: readonly Focus[];
-  /**
-   * The class of this fault. The fault is generated only if the cluster's settings tolerate that
-   * class.
-   */
+  /** A class that the settings must tolerate, besides the classes of `needs`. */
   readonly faultClass?: FaultClass;
   /**
    * Whether a run has one fault of this kind, a back-to-back series, or one for each wave of

@@ -22,7 +22,7 @@ import { RING_KINDS } from './ring-kinds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
-import type { FaultTolerance } from '../fault-tolerance';
+import { type FaultTolerance, isTolerated } from '../fault-tolerance';
 
 const KINDS: FaultKinds = {
   ...BASIC_KINDS,
@@ -139,14 +139,6 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
 function isPossible(kind: FaultKind, tolerance: FaultTolerance, targets: FaultTargets): boolean {
   if (kind.isSevere === true && targets.mildDelayTicks !== undefined) return false;
   return isTolerated(kind, tolerance) && kind.appliesTo?.(targets) !== false;
-}
-
-function isTolerated(
-  { faultClass, needs }: FaultKind,
-  { classes, kinds }: FaultTolerance,
-): boolean {
-  const isNamed = needs.every((name) => kinds?.includes(name) !== false);
-  return isNamed && (faultClass === undefined || classes.has(faultClass));
 }
 
 /** Returns the kinds of which a run of this shape must have one. */

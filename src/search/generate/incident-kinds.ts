@@ -47,7 +47,6 @@ export const INCIDENT_KINDS: FaultKinds = {
     needs: ['restart'],
     // A node that is restored at a new address stops and waits for an operator.
     conflicts: () => ['backup restore'],
-    faultClass: 'outages',
     appliesTo: ({ isProduction }) => isProduction,
     steps: (draw, { id, at }, { nodes }) => [
       { id, at, changeAddress: draw.below(2) === 0 ? { nodes } : someNodes(draw, nodes) },

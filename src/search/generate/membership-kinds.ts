@@ -23,19 +23,17 @@ const RING_CHANGES = [
   'late join',
 ];
 
-const DETECTION = { faultClass: 'outages', testsDetection: true } as const;
-
 export const MEMBERSHIP_KINDS: FaultKinds = {
   'leave and rejoin': {
     needs: ['membership', 'restart'],
-    ...DETECTION,
+    testsDetection: true,
     steps: (draw, span, { nodes }) => leaveAndRejoin(span, someNodes(draw, nodes)),
   },
   // A node that fails again while its peers still gossip about the previous failure tests that
   // stale updates never override newer ones.
   'repeated faults on one node': {
     needs: ['membership', 'restart', 'partition'],
-    ...DETECTION,
+    testsDetection: true,
     timing: 'consecutive',
     appliesTo: ({ nodes }) => nodes.length > 1,
     steps: (draw, span, { nodes, victim }) => {
@@ -51,7 +49,7 @@ export const MEMBERSHIP_KINDS: FaultKinds = {
   'membership message loss': {
     needs: ['loss'],
     isSevere: true,
-    ...DETECTION,
+    testsDetection: true,
     appliesTo: ({ membershipMessages }) => membershipMessages.length > 0,
     steps: (draw, { id, at, ticks }, { nodes, membershipMessages }) => {
       const messages = someOf(draw, membershipMessages, draw.integer(1, 3));
@@ -60,7 +58,8 @@ export const MEMBERSHIP_KINDS: FaultKinds = {
   },
   'late join': {
     needs: ['membership'],
-    ...DETECTION,
+    faultClass: 'outages',
+    testsDetection: true,
     timing: 'once',
     appliesTo: ({ newcomer }) => newcomer !== undefined,
     steps: (_, { id, at, ticks }, { newcomer, hasOperatorRing, isProduction }) => {
@@ -77,7 +76,7 @@ export const MEMBERSHIP_KINDS: FaultKinds = {
     'permanent crash',
   ),
   'spaced crashes': {
-    ...DETECTION,
+    testsDetection: true,
     needs: ['crash'],
     timing: 'once',
     appliesTo: ({ expendable, spacing }) => expendable.length > 0 && spacing !== undefined,
@@ -121,7 +120,7 @@ function permanent(
   ...conflicts: readonly string[]
 ): FaultKind {
   return {
-    ...DETECTION,
+    testsDetection: true,
     needs,
     timing: 'once',
     conflicts: ({ hasOperatorRing }) => [...(hasOperatorRing ? RING_CHANGES : []), ...conflicts],

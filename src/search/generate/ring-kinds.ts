@@ -25,7 +25,6 @@ const CONSENSUS_MESSAGES = [
 export const RING_KINDS: FaultKinds = {
   'ring member removal': {
     needs: ['membership'],
-    faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const owner = oneOf(draw, nodes);
@@ -41,7 +40,6 @@ export const RING_KINDS: FaultKinds = {
   'dead ring member removal': {
     needs: ['membership', 'restart', 'loss'],
     focuses: ['ranges'],
-    faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const [owner, by] = someOf(draw, nodes, 2) as [Address, Address];
@@ -57,7 +55,6 @@ export const RING_KINDS: FaultKinds = {
   },
   'ring member replacement': {
     needs: ['membership', 'restart'],
-    faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const [owner, other] = someOf(draw, nodes, 2) as [Address, Address];
@@ -76,14 +73,12 @@ export const RING_KINDS: FaultKinds = {
   'competing ring changes': {
     needs: ['membership', 'restart', 'loss'],
     focuses: ['consensus'],
-    faultClass: 'ringChanges',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: competingChanges,
   },
   'consensus message loss': {
     needs: ['loss', 'delay'],
     focuses: ['consensus'],
-    faultClass: 'outages',
     appliesTo: ({ spareOwners }) => spareOwners > 0,
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const messages = someOf(draw, CONSENSUS_MESSAGES, draw.integer(1, 3));

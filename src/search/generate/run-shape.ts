@@ -5,6 +5,7 @@
 
 import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { maxClockSkew } from './clock-skew';
 import type { RandomRoot } from '../../simulation/random';
 import { exceedsTolerance, isSafe, losesData } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
@@ -26,8 +27,10 @@ const RUNS_PER_EPISODE_RUN = 5;
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
   const { preset, store } = scenario.cluster;
-  const isAtomic = preset !== undefined && store?.atomic === true;
-  return isAtomic && isSafe(scenario) && spareRoundTripTicks(scenario) > 0;
+  if (preset === undefined || store?.atomic !== true) return false;
+  const maxSkew = store.clockGuard === true ? Infinity : (store.maxClockOffsetTicks ?? Infinity);
+  if (maxClockSkew(scenario.faults, scenario.durationTicks) > maxSkew) return false;
+  return isSafe(scenario) && spareRoundTripTicks(scenario) > 0;
 }
 
 /** Episodes have concurrent operations, so the settings or the clients must allow for those. */

@@ -50,7 +50,6 @@ const slowDisks: FaultKind = {
 
 const distantNode: FaultKind = {
   needs: ['delay'],
-  faultClass: 'delays',
   timing: 'once',
   appliesTo: inProduction,
   steps: (draw, span, { nodes, clients, spareTicks, firstTick, lastTick }) => {
@@ -64,7 +63,7 @@ const distantNode: FaultKind = {
 
 const clockStepOnMost: FaultKind = {
   needs: ['clock', 'loss'],
-  faultClass: 'clocks',
+  faultClass: 'largeSkew',
   timing: 'once',
   // A jump needs a majority of correct clocks.
   conflicts: () => ['clock jump'],
@@ -81,9 +80,9 @@ const PURGE_STEP_TICKS_MIN = 120_000;
  */
 const earlyPurge: FaultKind = {
   needs: ['clock', 'delay'],
+  faultClass: 'largeSkew',
   isSevere: true,
   focuses: ['order'],
-  faultClass: 'clocks',
   timing: 'once',
   conflicts: () => ['clock jump', 'clock step on most nodes'],
   appliesTo: ({ isProduction, clients }) => isProduction && clients.length > 0,
@@ -140,7 +139,6 @@ const clientDisconnect: FaultKind = {
 export const SERVING_KINDS: FaultKinds = {
   'graceful stop': {
     needs: ['restart'],
-    faultClass: 'outages',
     appliesTo: inProduction,
     steps: (draw, { id, at, ticks }, { nodes }) => [
       { id, at, stop: someNodes(draw, nodes), restartAfter: ticks },
