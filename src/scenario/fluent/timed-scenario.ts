@@ -12,7 +12,7 @@ import { withSeeding } from '../model/seeding';
 import { CLUSTER_KEYS } from '../schema/keys/cluster';
 import { duration } from '../schema/core/scalar-kinds';
 import { FILE_SYNTAX_EQUIVALENTS } from './input-types';
-import { FAULT_NAMES } from '../model/fault-traits';
+import { type ActionWith, FAULT_NAMES, type KindOf } from '../model/fault-traits';
 import type { Path, Problem, Tree } from '../schema/core/tree';
 import { describeUnknownKey } from '../schema/core/zod-containers';
 import { treeOf } from '../formats/yaml/plain-tree';
@@ -123,11 +123,14 @@ function plainStep(state: BuilderState, trigger: object): Step {
   return methodsOf((name, what) => fluent(withStep(state, trigger, name, what))) as Step;
 }
 
+/** The methods that `HealableStep` overrides. */
+const HEALABLE: Record<KindOf<ActionWith<'links'>>, true> = { partition: true, link: true };
+
 function healableStep(state: BuilderState, trigger: object): HealableStep {
   return methodsOf((name, what) => {
     const more = withStep(state, trigger, name, what);
     const scenario = fluent(more);
-    if (name !== 'partition' && name !== 'link') return scenario;
+    if (!(name in HEALABLE)) return scenario;
     return withHiddenMethods(scenario, {
       heal: (time: unknown) => fluent(withRedo(more, (each) => withHeal(each, name, time))),
     });

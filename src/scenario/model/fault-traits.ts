@@ -67,7 +67,7 @@ const TRAITS = {
 } as const satisfies Record<keyof Faults, FaultTraits>;
 
 type Kind = keyof typeof TRAITS;
-type KindOf<Step> = Step extends unknown ? keyof Step & keyof Faults : never;
+export type KindOf<Step> = Step extends unknown ? keyof Step & keyof Faults : never;
 type Effect = FaultTraits['effect'];
 
 /** The actions that have one of the given effects. */

@@ -1,4 +1,4 @@
-import { risksOf } from '../../../src/scenario/model/fault-traits';
+import { FAULT_NAMES, kindOf, risksOf } from '../../../src/scenario/model/fault-traits';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import {
   type GenerateOptions,
@@ -34,6 +34,13 @@ test.each([
       .map(({ id }) => id);
   expect(risky(false)).toEqual([]);
   expect(risky(true)).not.toEqual([]);
+});
+
+test('every kind of step is generated, unless there is a reason not to', () => {
+  const generated = new Set(generatedSteps(production('')).map(kindOf));
+  // `for` and `loss` replace the first three. A forced removal loses writes, and the last needs apps.
+  const exempt = ['resume', 'heal', 'lose', 'forceRemove', 'interrupt'];
+  expect(FAULT_NAMES.filter((kind) => !generated.has(kind))).toEqual(exempt);
 });
 
 describe('without the clock guard', () => {
