@@ -6,6 +6,7 @@
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { Address } from '../../node/base/address';
 import type { EventView, EventSink } from '../../node/base/events';
+import { decodeChange } from '../../history/change';
 
 /** A period in which a node or client was down or paused. */
 export interface Outage {
@@ -37,8 +38,8 @@ export function stateAfter({ kind }: { readonly kind: string }): HostState | und
   return (STATE_AFTER as Readonly<Record<string, HostState>>)[kind];
 }
 
-export function isRestore({ kind, data }: EventView): boolean {
-  return kind === 'changed' && data.text === 'backup restored';
+export function isRestore(event: EventView): boolean {
+  return event.kind === 'changed' && decodeChange(event).kind === 'restore';
 }
 
 export class Lifecycles implements EventSink {

@@ -6,6 +6,7 @@ import type { StartupEvent } from '../../node/cluster/cluster-events';
 import type { EventSink, EventView } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { Lifecycles } from './lifecycles';
+import { type Change, decodeChange } from '../../history/change';
 
 /** A period in which a running node ignores some or all requests. */
 export type Condition = {
@@ -80,7 +81,7 @@ export class NodeConditions implements EventSink {
         this.end(event, 'starting');
         return;
       case 'changed':
-        this.onFault(node, data.text);
+        this.onFault(node, decodeChange(event));
         return;
       case 'startup':
         this.onStartup(event, data);
@@ -126,10 +127,10 @@ export class NodeConditions implements EventSink {
     else if (this.end(event, 'starting')) this.begin(event, { kind: 'starting', report: text });
   }
 
-  private onFault(node: Address, text: string): void {
-    if (text.includes('"full":true')) this.fullDisks.add(node);
-    else if (text.includes('"full":false')) this.fullDisks.delete(node);
-    else if (text === 'backup taken')
+  private onFault(node: Address, change: Change): void {
+    if (change.kind === 'disk' && change.full === true) this.fullDisks.add(node);
+    else if (change.kind === 'disk' && change.full === false) this.fullDisks.delete(node);
+    else if (change.kind === 'backup')
       this.backups.set(node, this.voteless.has(node) ? 'partial' : 'complete');
   }
 

@@ -12,6 +12,7 @@ import type { StoreEvent } from '../../../node/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
+import { type Change, decodeChange } from '../../../history/change';
 
 const CHECK = 'storageKeepsAcknowledged';
 
@@ -64,7 +65,7 @@ export class StorageKeepsAcknowledged implements EventSink {
   on(event: ViewFor<StorageKeepsAcknowledged>): void {
     const { kind, node } = event;
     if (kind === 'started') this.onStarted(node, event.storageId);
-    else if (kind === 'changed') this.onChanged(event);
+    else if (kind === 'changed') this.onChanged(event.node, decodeChange(event));
     else this.onStorage(this.disks.get(node)!, event, event.data);
   }
 
@@ -93,11 +94,10 @@ export class StorageKeepsAcknowledged implements EventSink {
    * longer required to survive, because recovery may mistake a corrupt last entry for a torn write
    * and truncate it.
    */
-  private onChanged({ node, data }: EventView<'changed'>): void {
-    const { text } = data;
+  private onChanged(node: number, change: Change): void {
     const disk = this.disks.get(node);
-    if (text === 'backup restored') this.restoring.add(node);
-    if (disk === undefined || !text.startsWith('disk ') || !text.includes('"rot"')) return;
+    if (change.kind === 'restore') this.restoring.add(node);
+    if (disk === undefined || change.kind !== 'disk' || change.rot === undefined) return;
     disk.hasBitRot = true;
     disk.stored.clear();
   }

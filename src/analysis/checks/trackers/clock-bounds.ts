@@ -3,8 +3,8 @@
 import type { Address } from '../../../node/base/address';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
-import { clockFaultOf } from './clock-fault';
 import { binarySearch } from '../../../common/binary-search';
+import { decodeChange } from '../../../history/change';
 
 /** A clock that is `offset` ticks ahead at the tick `since`, and gains `drift` in every tick. */
 interface Clock {
@@ -31,8 +31,8 @@ export class ClockBounds implements EventSink {
   constructor(private readonly scenario: Pick<Scenario, 'cluster' | 'durationTicks'>) {}
 
   on(event: ViewFor<ClockBounds>): void {
-    const fault = clockFaultOf(event);
-    if (fault === undefined) return;
+    const fault = decodeChange(event);
+    if (fault.kind !== 'clock') return;
     const { node, time } = event;
     const last = this.periods.at(-1)!;
     const before = last.clocks.get(node) ?? CORRECT;

@@ -16,7 +16,7 @@ import type {
 } from '../../../node/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { ReplicaPlacement } from './replica-placement';
-import { isClockFault } from './clock-fault';
+import { decodeChange } from '../../../history/change';
 
 /** Replication state of one key. */
 export interface KeyReplication {
@@ -109,7 +109,7 @@ export class ReplicaTracker implements EventSink {
         this.onLiveNodesChanged(time);
         break;
       case 'changed':
-        this.hasClockFaults ||= isClockFault(event);
+        this.hasClockFaults ||= decodeChange(event).kind === 'clock';
         this.lastRecoveryAt = time;
         break;
       case 'resumed':

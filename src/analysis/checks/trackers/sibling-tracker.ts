@@ -16,7 +16,7 @@ import {
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { Version } from '../../../node/data/record';
-import { isClockFault } from './clock-fault';
+import { decodeChange } from '../../../history/change';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */
 export interface WrongRead {
@@ -93,7 +93,7 @@ export class SiblingTracker implements EventSink {
 
   on(event: ViewFor<SiblingTracker>): void {
     if (event.kind === 'changed') {
-      this.hasClockFaults ||= isClockFault(event);
+      this.hasClockFaults ||= decodeChange(event).kind === 'clock';
       return;
     }
     const isRead = event.data.operation === 'read';

@@ -13,8 +13,8 @@ import type { Address } from '../../../node/base/address';
 import type { Outcome } from '../../../node/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import { isClockFault } from './clock-fault';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';
+import { decodeChange } from '../../../history/change';
 
 /** A read that returned a superseded value, or one that was never written. */
 export interface StaleRead {
@@ -144,7 +144,7 @@ export class StaleReadDetector implements EventSink {
       return;
     }
     if (event.kind === 'changed') {
-      this.hasClockFaults ||= isClockFault(event);
+      this.hasClockFaults ||= decodeChange(event).kind === 'clock';
       return;
     }
     const isClientEvent = event.kind === 'asked' || event.kind === 'answered';

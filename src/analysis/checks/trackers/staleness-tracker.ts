@@ -14,7 +14,7 @@ import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { earlyExpiryTicks } from '../store/early-expiry';
-import { isClockFault } from './clock-fault';
+import { decodeChange } from '../../../history/change';
 
 export interface MeasuredRead {
   /** ID of the event that ended the read. */
@@ -87,7 +87,8 @@ export class StalenessTracker implements EventSink {
 
   on(event: ViewFor<StalenessTracker>): void {
     if (event.kind === 'changed') {
-      if (isClockFault(event)) this.expiryErrorTicks = earlyExpiryTicks(this.scenario);
+      if (decodeChange(event).kind === 'clock')
+        this.expiryErrorTicks = earlyExpiryTicks(this.scenario);
       return;
     }
     if (event.kind === startEventKind(event.data)) this.begin(event.time, event.data);
