@@ -1,11 +1,10 @@
 /** Explains the result of one test of the course's rubric. */
 
 import { RunChecks } from '../analysis/checks/run-checks';
-import { explainVerdict } from '../analysis/explain/explain-check';
-import { explainEvent } from '../analysis/explain/explain-event';
+import { explainEvidence, explainVerdict } from '../analysis/explain/explain-check';
 import type { Passes } from '../analysis/explain/passes';
 import { explainWholeRun } from '../analysis/explain/explanation';
-import type { RenderedExplanation } from '../analysis/explain/types';
+import type { Explanation } from '../analysis/explain/types';
 import type { RunRecord } from '../history/run';
 import type { EventSink, ViewFor } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
@@ -20,7 +19,7 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
 const SUCCESSES = 4;
 
 /** Explains a test that lost points. */
-export function* explainTest(scenario: Scenario, test: string): Passes<RenderedExplanation> {
+export function* explainTest(scenario: Scenario, test: string): Passes<Explanation> {
   const checks = new RunChecks(scenario);
   const results = new OperationResults();
   const run = yield { sinks: [...checks.sinks, results], isEnough: () => false };
@@ -30,9 +29,8 @@ export function* explainTest(scenario: Scenario, test: string): Passes<RenderedE
     verdicts.filter(({ check, verdict }) => check === name && verdict !== 'pass'),
   );
   if (failed !== undefined) return yield* explainVerdict(scenario, failed, undefined, events);
-  const id = results.eventOf(test, run);
-  const found = id === undefined ? undefined : yield* explainEvent(scenario, id);
-  return found !== undefined && 'lines' in found ? found : yield* explainWholeRun(scenario, events);
+  const found = yield* explainEvidence(scenario, results.eventOf(test, run));
+  return found ?? (yield* explainWholeRun(scenario, events));
 }
 
 /** Records the last event of each scripted operation, and how many nodes reported its success. */

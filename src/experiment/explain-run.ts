@@ -8,6 +8,7 @@ import { explainCheck } from '../analysis/explain/explain-check';
 import { explainEvent } from '../analysis/explain/explain-event';
 import type { Passes } from '../analysis/explain/passes';
 import { replayScenario } from '../history/replay-scenario';
+import type { Explanation } from '../analysis/explain/types';
 
 export interface CheckToExplain {
   readonly expectation: Expectation;
@@ -22,7 +23,7 @@ export interface CheckToExplain {
 const SLICE_EVENTS = 10_000;
 
 /**
- * Replays a run and returns lines of text that explain one event or the verdict of one check.
+ * Replays a run and explains one event or the verdict of one check.
  * @param now the first tick that has not been run
  * @param what the event's ID, or the check
  */
@@ -30,7 +31,7 @@ export function explainRun(
   run: RunRecord,
   now: number,
   what: number | CheckToExplain,
-): readonly string[] {
+): Explanation {
   const replayed = { ...replayScenario(run), durationTicks: now };
   return runPasses(run.seed, withCheck(replayed, what), explanationOf(replayed, what));
 }
@@ -44,15 +45,14 @@ export function replayPasses<T>(run: RunRecord, now: number, passes: Passes<T>):
 export function* explanationOf(
   scenario: RunRecord['scenario'],
   what: number | CheckToExplain,
-): Passes<readonly string[]> {
+): Passes<Explanation> {
   if (typeof what === 'number') {
     const found = yield* explainEvent(scenario, what);
-    return 'lines' in found
-      ? found.lines
-      : [`There is no event ${what}; the run has ${found.events} events.`];
+    if (!('events' in found)) return found;
+    return [{ lines: [`There is no event ${what}; the run has ${found.events} events.`] }];
   }
   const found = yield* explainCheck(withCheck(scenario, what), what.expectation.check, what.about);
-  return 'names' in found ? [] : found.flatMap(({ lines }) => lines);
+  return 'names' in found ? [] : found.flatMap(({ explanation }) => explanation);
 }
 
 function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplain) {

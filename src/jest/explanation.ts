@@ -10,6 +10,7 @@ import { replayScenario } from '../history/replay-scenario';
 import { asRecorded, type ObservedRun } from './observation';
 import { seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
+import { formatExplanation } from '../analysis/explain/format/format-explanation';
 
 /**
  * The environment variable that requests an explanation. Its value is `yes`, an event id, or the
@@ -32,17 +33,12 @@ export function explanationLines(
   if (setting === '') return commandsFor(running, run, what !== undefined);
   if (setting.endsWith('.html')) return [writePage(setting, run)];
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
-  // Rewrite hints that mention the CLI's `--event` flag to use `RINGSIM_EXPLAIN`, its equivalent in
-  // tests.
-  const replaceEventFlag = (line: string) =>
-    line.replace(/--event (?=[0-9])/, `${VARIABLE}=`).replace('--event', VARIABLE);
   const explained = id ?? what;
   if (explained === undefined) return [];
-  const recorded = asRecorded(run);
-  const lines =
-    recorded?.runPasses(explanationOf(run.scenario, explained)) ??
+  const explanation =
+    asRecorded(run)?.runPasses(explanationOf(run.scenario, explained)) ??
     explainRun(run.record(), run.now, explained);
-  return lines.map(replaceEventFlag);
+  return formatExplanation(explanation, run.scenario, VARIABLE);
 }
 
 function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {

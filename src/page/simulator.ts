@@ -48,6 +48,7 @@ import {
 import { attachPrograms } from '../scenario/builder/programs';
 import { evaluateModule } from './compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
+import { formatExplanation } from '../analysis/explain/format/format-explanation';
 
 /** Maximum number of events stored, at about 300 bytes each. */
 const HISTORY_EVENTS_MAX = 3_000_000;
@@ -239,7 +240,7 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
   const story = {
     event: index,
     text: describeEvent(event, plan),
-    causes: chainSteps(chain, plan).map((step) => ({ event: step.event.id - 1, text: step.text })),
+    causes: chainSteps(chain, plan).map((step) => ({ event: step.id - 1, text: step.text })),
     effects: effects.map((effect) => {
       return { event: effect, text: describeEvent(history.at(effect)!, plan) };
     }),
@@ -248,8 +249,8 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
 }
 
 function explain(index: number): void {
-  const { lines } = replayPasses(explainOneEvent(run!, index + 1), history, run!);
-  page.postMessage({ explained: index, lines });
+  const explanation = replayPasses(explainOneEvent(run!, index + 1), history, run!);
+  page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
 }
 
 function explainCheck(check: number): void {

@@ -6,26 +6,27 @@ import { escapeControlCharacters } from '../common/input-error';
 import { runScenario } from '../experiment/application';
 import { runPasses } from '../experiment/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
+import { formatExplanation } from '../analysis/explain/format/format-explanation';
 
 /** After this many lines, only the reason is added. */
 const ENOUGH_LINES = 35;
 const FRAMES_MAX = 3;
-/** Matches the paragraphs that the viewer shows better. */
-const DETAILS = /^(Causal chain|Latest results|Related events?:|time {2})/;
 
 /** @param seeded a scenario that lists its failure under `expectFailure`, or else throws */
 export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
   const [expected] = scenario.expectFailure;
   if (expected === undefined) return exceptionOf({ scenario, seed }).map(escapeControlCharacters);
   const found = runPasses(seed, scenario, explainCheck(scenario, expected.check));
-  const { lines = [] } = 'names' in found ? {} : found[0]!;
+  const explanation = 'names' in found ? [] : found[0]!.explanation;
+  // The viewer shows these better.
+  const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
   const steps: string[] = [];
   const cause: string[] = [];
-  const paragraphs = lines.join('\n').split('\n\n');
-  for (const paragraph of paragraphs) {
-    const fits = cause.length < ENOUGH_LINES || paragraph.startsWith('Why ');
-    if (paragraph.startsWith('Steps ')) steps.push('', ...paragraph.split('\n'));
-    else if (fits && !DETAILS.test(paragraph)) cause.push('', ...paragraph.split('\n'));
+  for (const section of explanation) {
+    const lines = formatExplanation([section], scenario);
+    if (lines.length === 0 || omitted.some((role) => role === section.role)) continue;
+    if (section.role === 'steps') steps.push('', ...lines);
+    else if (cause.length < ENOUGH_LINES || section.role === 'cause') cause.push('', ...lines);
   }
   // The steps can fill a screen, so the short cause comes last.
   return [...steps, ...cause].slice(1);

@@ -7,6 +7,8 @@ import { runScenario } from '../../src/experiment/application';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
+import { formatExplanation } from '../../src/analysis/explain/format/format-explanation';
+import { type Diagram, sectionOf } from '../../src/analysis/explain/types';
 
 /** The events that a statement about a node's state needs, as the node's latest lifecycle event. */
 const STATES: Readonly<Record<string, readonly (string | undefined)[]>> = {
@@ -41,19 +43,22 @@ export function auditCheck(scenario: Scenario, seed: string, check: string): str
 }
 
 function audit(explained: ExplainedVerdict, history: History, scenario: Scenario): string[] {
-  const { verdict, lines, picture, findings } = explained;
+  const { verdict, explanation } = explained;
+  const lines = formatExplanation(explanation, scenario);
+  const diagram = sectionOf(explanation, 'diagram');
   const text = lines.join('\n').replace(/\n +(?=\S)/g, ' ');
   // The load of a whole run has no single event, so its explanation is a table.
   if (verdict.check === 'messageLoad') return text.includes('By type') ? [] : ['no table'];
-  if (picture === undefined || findings === undefined) return ['no event is explained'];
-  const events = [...history].slice(0, findings.last);
-  const hasReason = /\. \S/.test(picture.title);
+  if (diagram === undefined) return ['no event is explained'];
+  const events = [...history].slice(0, diagram.last);
+  const headline = sectionOf(explanation, 'headline')!.text;
+  const hasReason = /\. \S/.test(headline);
   return [
-    ...(hasReason ? [] : [`only the event is described: ${picture.title}`]),
+    ...(hasReason ? [] : [`only the event is described: ${headline}`]),
     ...(/undefined|NaN|\[object/.test(text) ? [`a value is missing: ${text}`] : []),
     ...wrongCitations(text, history, scenario),
     ...wrongStates(text, events),
-    ...omissions(explained, events, text),
+    ...omissions(diagram, events, text),
   ];
 }
 
@@ -87,12 +92,8 @@ function wrongStates(text: string, events: readonly SimulationEvent[]): string[]
 }
 
 /** Finds the outages and ring changes between the cited events that the explanation leaves out. */
-function omissions(
-  { picture, findings }: ExplainedVerdict,
-  events: readonly SimulationEvent[],
-  text: string,
-): string[] {
-  const { event, keyEvents, disruptions } = findings!;
+function omissions(diagram: Diagram, events: readonly SimulationEvent[], text: string): string[] {
+  const { event, keyEvents, disruptions } = diagram;
   const since = Math.min(...[event, ...keyEvents].map((id) => events[id - 1]!.time));
   const listed = [...disruptions.outages.map(({ start }) => start), ...disruptions.ringChanges];
   const due = events.filter((each) => {
@@ -100,7 +101,7 @@ function omissions(
     if (each.kind === 'ringChanged')
       return events.find((first) => 'epoch' in first && first.epoch === each.epoch) === each;
     return (
-      ['crashed', 'stopped', 'paused'].includes(each.kind) && picture!.nodes.includes(each.node!)
+      ['crashed', 'stopped', 'paused'].includes(each.kind) && diagram.nodes.includes(each.node!)
     );
   });
   return [

@@ -4,11 +4,12 @@ import type { Passes } from '../../src/analysis/explain/passes';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 import { scenarioOf } from './yaml-files';
+import { formatExplanation } from '../../src/analysis/explain/format/format-explanation';
 
 /** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {
   const found = runPasses(scenario, seed, explainEvent(scenario, id));
-  return 'lines' in found ? found.lines : [];
+  return 'events' in found ? [] : formatExplanation(found, scenario);
 }
 
 /** Returns one explanation for each verdict of the named check. */
@@ -16,9 +17,10 @@ export function explainedCheck(
   scenario: Scenario,
   seed: string,
   name: string,
-): readonly ExplainedVerdict[] {
+): readonly (ExplainedVerdict & { readonly lines: readonly string[] })[] {
   const found = runPasses(scenario, seed, explainCheck(scenario, name));
-  return 'names' in found ? [] : found;
+  if ('names' in found) return [];
+  return found.map((each) => ({ ...each, lines: formatExplanation(each.explanation, scenario) }));
 }
 
 function runPasses<T>(scenario: Scenario, seed: string, passes: Passes<T>): T {

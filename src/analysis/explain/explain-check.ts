@@ -1,6 +1,5 @@
 /** Explains the verdict of a check, usually by explaining the first event in its evidence. */
 
-import { escapeControlCharacters } from '../../common/input-error';
 import type { Verdict } from '../../history/verdict';
 import type { Address } from '../../node/base/address';
 import type { CheckOptions } from '../../scenario/generated/validators';
@@ -17,25 +16,23 @@ import { type Evidence, explainEvent, firstPass } from './explain-event';
 import type { Passes } from './passes';
 import { explainReplicas } from './explain-replicas';
 import { explainWholeRun } from './explanation';
-import { wrapLine } from './format/wrap-line';
 import {
   explainDetectionTime,
   explainViews,
   findFalseSuspicion,
 } from './membership/explain-membership';
 import { MessageLoadCounter } from './network/message-load';
-import { healthyQuorumLines } from './operations/healthy-quorum';
+import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
-import type { RenderedExplanation } from './types';
+import type { Explanation } from './types';
 import { LinearizableCheck } from '../checks/store/linearizable';
-import { formatTimeline } from '../linearizability/format-conflict';
 
 /** A verdict together with its explanation. */
-export interface ExplainedVerdict extends RenderedExplanation {
+export interface ExplainedVerdict {
   readonly verdict: Verdict;
+  readonly explanation: Explanation;
 }
 
-const NOTHING: RenderedExplanation = { lines: [] };
 /** Checks that pass despite duplicate siblings. Their explanations report such siblings. */
 const ACCEPTS_SIBLINGS = ['acknowledgedWritesSurvive', 'noLostUpdates'];
 
@@ -65,9 +62,9 @@ export function* explainCheck(
     const found = yield* explainVerdict(scenario, verdict, expectation, run.counts.events, about);
     const conflict =
       expectation?.check === 'linearizable' && verdict.verdict === 'fail'
-        ? yield* conflictLines(scenario, expectation)
+        ? yield* explainConflict(scenario, expectation)
         : [];
-    explained.push({ verdict, ...found, lines: [...conflict, ...found.lines] });
+    explained.push({ verdict, explanation: [...conflict, ...found] });
   }
   return explained;
 }
@@ -84,32 +81,29 @@ export function* explainVerdict(
   expectation: Expectation | undefined,
   events: number,
   about?: Address,
-): Passes<RenderedExplanation> {
+): Passes<Explanation> {
   const { check } = verdict;
   if (verdict.verdict === 'pass')
-    return ACCEPTS_SIBLINGS.includes(check)
-      ? ((yield* explainSiblings(scenario)) ?? NOTHING)
-      : NOTHING;
-  if (notApplicable(check as Expectation['check'], scenario)) return NOTHING;
+    return ACCEPTS_SIBLINGS.includes(check) ? ((yield* explainSiblings(scenario)) ?? []) : [];
+  if (notApplicable(check as Expectation['check'], scenario)) return [];
   const [first, ...others] = new Set(verdict.evidence);
   const last = traitsOfCheck(check)?.cites === 'cause' ? events : undefined;
   const found =
     (yield* explainByCheck(scenario, verdict, expectation, events, about)) ??
     (yield* explainEvidence(scenario, first, { cited: others, last })) ??
-    (verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : NOTHING);
-  const origins = check === 'readsWereWritten' ? yield* originLines(scenario, first) : [];
+    (verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : []);
+  const origins = check === 'readsWereWritten' ? yield* explainOrigins(scenario, first) : [];
   const isUnserved = check === 'healthyQuorumServes' && verdict.verdict === 'fail';
-  const health = isUnserved ? yield* healthyQuorumLines(scenario) : [];
+  const health = isUnserved ? yield* explainHealthyQuorum(scenario) : [];
   const which = others.length === 1 ? 'event' : 'events';
-  const related =
-    others.length === 0 || about !== undefined || check === 'replicasAgree'
-      ? []
-      : ['', ...wrapLine(`Related ${which}: ${others.join(', ')}. Use --event ID for details.`)];
-  return { ...found, lines: [...health, ...found.lines, ...origins, ...related] };
+  const sections = [...health, ...found, ...origins];
+  if (others.length === 0 || about !== undefined || check === 'replicasAgree') return sections;
+  const before = `Related ${which}: ${others.join(', ')}. Use `;
+  return [...sections, { role: 'detail', lines: [{ before, after: ' for details.' }] }];
 }
 
 /** Explains the first read that returned identical siblings, if there is one. */
-export function* explainSiblings(scenario: Scenario): Passes<RenderedExplanation | undefined> {
+export function* explainSiblings(scenario: Scenario): Passes<Explanation | undefined> {
   if (scenario.cluster.store?.clock !== 'vector') return undefined;
   const finder = new DuplicateSiblingsFinder();
   yield { sinks: [finder], isEnough: () => finder.event !== undefined };
@@ -123,7 +117,7 @@ function* explainByCheck(
   expectation: Expectation | undefined,
   events: number,
   about: Address | undefined,
-): Passes<RenderedExplanation | undefined> {
+): Passes<Explanation | undefined> {
   if (verdict.check === 'viewsAgree' || verdict.check === 'failedRemoved')
     return yield* explainViews(scenario, verdict, about);
   switch (expectation?.check) {
@@ -143,52 +137,53 @@ function* explainByCheck(
     case 'messageLoad': {
       const senders = new MessageLoadCounter();
       yield { sinks: [senders], isEnough: () => false };
-      return { lines: senders.lines().flatMap(wrapLine) };
+      return [{ lines: senders.lines() }];
     }
     default:
       return undefined;
   }
 }
 
-function* explainEvidence(
+/** Explains an event, if there is one with this ID. */
+export function* explainEvidence(
   scenario: Scenario,
   id: number | undefined,
   evidence?: Evidence,
-): Passes<RenderedExplanation | undefined> {
+): Passes<Explanation | undefined> {
   if (id === undefined) return undefined;
   const found = yield* explainEvent(scenario, id, evidence);
-  return 'lines' in found ? found : undefined;
+  return 'events' in found ? undefined : found;
 }
 
 /** Describes how each replica that served a read obtained the value it returned. */
-function* originLines(scenario: Scenario, read: number | undefined): Passes<readonly string[]> {
+function* explainOrigins(scenario: Scenario, read: number | undefined): Passes<Explanation> {
   if (read === undefined || scenario.cluster.customStore !== undefined) return [];
   const { event } = yield* firstPass(scenario, read, []);
   if (event === undefined) return [];
   const origins = new ValueOrigins(event as OperationEndEvent, scenario);
   yield { sinks: [origins], isEnough: () => origins.isOver };
-  return ['', 'Where each replica got its value:', ...origins.lines().flatMap(wrapLine)];
+  return [{ lines: ['Where each replica got its value:', ...origins.lines] }];
 }
 
 function* explainAvailability(
   scenario: Scenario,
   options: CheckOptions['availability'],
-): Passes<RenderedExplanation> {
+): Passes<Explanation> {
   const operations = new UnansweredOperations(options);
   yield { sinks: [operations.sink], isEnough: () => false };
   const [first] = operations.first;
-  const explanation = (yield* explainEvidence(scenario, first?.id)) ?? NOTHING;
-  const all = operations.lines(scenario).map(escapeControlCharacters).flatMap(wrapLine);
-  return { ...explanation, lines: [...explanation.lines, '', ...all] };
+  const found = yield* explainEvidence(scenario, first?.id);
+  const lines = operations.lines(scenario);
+  return found ? [...found, { lines }] : [{ lines: ['', ...lines] }];
 }
 
-/** Returns the timeline of the conflicting operations and a blank line, or nothing if none conflict. */
-function* conflictLines(
+/** Returns the timeline of the conflicting operations, or nothing if none conflict. */
+function* explainConflict(
   scenario: Scenario,
   options: CheckOptions['linearizable'],
-): Passes<readonly string[]> {
+): Passes<Explanation> {
   const check = new LinearizableCheck(scenario, options);
   yield { sinks: [check.recorder], isEnough: () => false };
   const timeline = check.timeline();
-  return timeline === undefined ? [] : [...formatTimeline(timeline), ''];
+  return timeline === undefined ? [] : [{ role: 'conflict', ...timeline }];
 }

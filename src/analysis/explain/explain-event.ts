@@ -22,8 +22,8 @@ import { ReadRegressionExplainer } from './consistency/read-regression';
 import { CachedReadExplainer, type CacheHit, CacheHitFinder } from './consistency/cached-read';
 import { Ancestry } from './trace/ancestry';
 import type { Passes } from './passes';
-import type { Explainer, RenderedExplanation, EventAnalysis, ExplainContext } from './types';
-import { Explanation, keyOf, type Scope } from './explanation';
+import type { Explainer, Explanation, EventAnalysis, ExplainContext } from './types';
+import { ExplanationBuilder, keyOf, type Scope } from './explanation';
 import { KeyStory } from './consistency/key-story';
 import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
@@ -47,7 +47,7 @@ export function* explainEvent(
   scenario: Scenario,
   id: number,
   evidence?: Evidence,
-): Passes<RenderedExplanation | { readonly events: number }> {
+): Passes<Explanation | { readonly events: number }> {
   const { cited = [], last } = evidence ?? {};
   const reads = new ReadFindings(scenario, id);
   const found: SimulationEvent[] = [];
@@ -217,14 +217,14 @@ export function* collectHints(scenario: Scenario, key: string): Passes<HintTrack
   return hintTracker;
 }
 
-/** Replays the run once more with the given explainer attached, and renders the explanation. */
+/** Replays the run once more with the given explainer attached, and builds the explanation. */
 export function* explainWith(
   scenario: Scenario,
   event: SimulationEvent,
   ancestry: Ancestry,
   explainer: Explainer,
   scope: Scope,
-): Passes<RenderedExplanation> {
+): Passes<Explanation> {
   const { earlier = [], write, isUnexplained = false } = scope;
   const others = [...(write ? [write] : []), ...earlier.toReversed()];
   const hasSlice = event.node !== undefined && (isUnexplained || isInPlugin(event, scenario));
@@ -232,10 +232,10 @@ export function* explainWith(
     explainer,
     ...(hasSlice ? [new CausalSlice(event, others)] : []),
   ]);
-  const explanation = new Explanation(scenario, event, ancestry.chain(), all, scope);
-  const { trace } = explanation;
+  const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
+  const { trace } = builder;
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  return yield* explanation.render(plan);
+  return yield* builder.build(plan);
 }
 
 function isInPlugin(event: SimulationEvent, { cluster }: Scenario): boolean {

@@ -5,7 +5,7 @@ import { differingKeys } from '../checks/store/replicas-agree';
 import { nodeName } from '../../node/base/address';
 import { compareVersions } from '../../node/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { RenderedExplanation } from './types';
+import type { Explanation } from './types';
 import { explainWith, firstPass, collectHints } from './explain-event';
 import type { Passes } from './passes';
 import { KeyHolders } from './consistency/key-holders';
@@ -20,7 +20,7 @@ import type { RecordedWrite } from './operations/write-versions';
 export function* explainReplicas(
   scenario: Scenario,
   events: number,
-): Passes<RenderedExplanation | undefined> {
+): Passes<Explanation | undefined> {
   const { cluster } = scenario;
   const folds = new SinkRegistry(cluster);
   const copies = folds.replicaTracker(cluster.store?.replicas ?? 0);

@@ -6,9 +6,10 @@
 import type { SimulationEvent } from '../../history/event';
 import type { EventLevel } from '../../history/history';
 import type { RunRecord } from '../../history/run';
-import { formatCausalChain } from './format/causal-chain';
+import { describeCausalChain } from './format/causal-chain';
 import type { TickLength } from './format/times';
 import { formatHeadline } from './format/describe-event';
+import { formatLine } from './format/format-explanation';
 
 export interface SavedHistory extends TickLength {
   readonly events: Iterable<SimulationEvent>;
@@ -46,7 +47,7 @@ export function explainSavedEvent(history: SavedHistory, id: number): string[] {
     formatHeadline(event, plan),
     '',
     'Causal chain, latest first:',
-    ...formatCausalChain(ids, byId, plan).map((line) => `  ${line}`),
+    ...describeCausalChain(ids, byId, plan).map((line) => `  ${formatLine(line, plan)}`),
     ...missing,
   ];
 }

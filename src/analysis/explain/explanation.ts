@@ -6,19 +6,11 @@ import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
 import { type Address, parseAddress } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
-import { escapeControlCharacters } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
-import { formatCausalChain } from './format/causal-chain';
+import { chainSteps, describeCausalChain, isSameTimer } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
-import { renderDiagram } from './diagram/text';
-import type {
-  EventAnalysis,
-  ExplainContext,
-  Explainer,
-  Section,
-  RenderedExplanation,
-} from './types';
+import type { EventAnalysis, ExplainContext, Explainer, Explanation } from './types';
 import { lifecycleOf } from './format/node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
@@ -28,7 +20,6 @@ import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
 import type { Passes } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
-import { wrapLine } from './format/wrap-line';
 import type { Drawing } from './diagram/model';
 import { markOf } from './diagram/marks';
 import { pluralize } from '../../common/pluralize';
@@ -56,8 +47,8 @@ export interface Scope {
   readonly isUnexplained?: boolean;
 }
 
-/** Traces an event during the final replay of the run, and renders the explanation. */
-export class Explanation {
+/** Traces an event during the final replay of the run, and builds its explanation. */
+export class ExplanationBuilder {
   readonly trace: EventTrace;
   private readonly key: string | undefined;
   /** The nodes that have stored the key or executed an operation on it. */
@@ -80,11 +71,8 @@ export class Explanation {
     this.trace = new EventTrace(scenario, chain, { on }, scope.last ?? event.id);
   }
 
-  /**
-   * Renders the explanation as text and as a diagram.
-   * @param plan the faults that were applied up to the end of the replay
-   */
-  *render(plan: RunRecord['plan']): Passes<RenderedExplanation> {
+  /** @param plan the faults that were applied up to the end of the replay */
+  *build(plan: RunRecord['plan']): Passes<Explanation> {
     const { event, trace, scenario, key } = this;
     const context = contextOf(scenario, plan, trace);
     const analysis = this.explainer.analyze(context);
@@ -102,43 +90,32 @@ export class Explanation {
       ? undefined
       : [...nodes.map((node) => parseAddress(node)!), ...this.keyHolders];
     const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
-    const title = `${formatHeadline(event, context)} ${analysis.why}`.trimEnd();
     const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
     // Omit the disruptions of a single tick, or a crash would be listed in its own explanation.
     const isAlone = since === trace.now && analysis.why === '';
-    const circumstances: Section[] = [
-      { title: `Disruptions ${interval}:`, lines: isAlone ? [] : disruptions.lines },
-      ...(scenario.cluster.store === undefined || isMembership
-        ? []
-        : [clusterStateSection(nodes, context)]),
-      { title: 'Active faults:', lines: this.describeActiveFaults(context, nodes) },
+    const { parts, slice = [] } = analysis;
+    const { store, customStore } = scenario.cluster;
+    const sections: Explanation = [
+      { role: 'headline', text: `${formatHeadline(event, context)} ${analysis.why}`.trimEnd() },
+      ...(customStore === undefined ? [...parts, ...slice] : [...slice, ...parts]),
+      { role: 'faults', title: `Disruptions ${interval}`, lines: isAlone ? [] : disruptions.lines },
+      ...(store === undefined || isMembership ? [] : [clusterStateSection(nodes, context)]),
+      { role: 'faults', title: 'Active faults', lines: this.describeActiveFaults(context, nodes) },
+      { role: 'chain', title: 'Causal chain, latest first', lines },
     ];
-    const parts = [...circumstances, { title: 'Causal chain, latest first:', lines }];
-    const { slice = [] } = analysis;
-    const isCustom = scenario.cluster.customStore !== undefined;
-    const evidence = isCustom ? [...slice, ...analysis.parts] : [...analysis.parts, ...slice];
-    // The causal slice lists the handler calls behind the event, so the causal chain is redundant.
-    const sections = [...evidence, ...(slice.length > 0 ? circumstances : parts)];
-    const prose = [title, ...sections.flatMap(formatSection)];
-    const text = prose.map(escapeControlCharacters).flatMap(wrapLine);
-    if (nodes.length === 0) return { lines: text };
-    const drawing = this.drawingOf(analysis, nodes, causes, context);
+    if (nodes.length === 0) return sections;
     const earlier = this.scope.earlier?.map(({ id }) => id) ?? [];
-    return {
-      lines: [...text, '', ...renderDiagram(drawing)],
-      picture: { title, parts, ...drawing },
-      findings: {
-        event: event.id,
-        last: trace.last,
-        since,
-        key,
-        sections: [...analysis.parts, ...circumstances],
-        slice,
-        keyEvents: [...earlier, ...(analysis.events ?? [])],
-        chain: causes.map(({ id }) => id),
-        disruptions,
-      },
-    };
+    return sections.concat({
+      role: 'diagram',
+      ...this.drawingOf(analysis, nodes, causes, context),
+      event: event.id,
+      last: trace.last,
+      since,
+      key,
+      keyEvents: [...earlier, ...(analysis.events ?? [])],
+      chain: causes.map(({ id }) => id),
+      disruptions,
+    });
   }
 
   /** Returns the tick at which the interval that the explanation covers begins. */
@@ -164,11 +141,9 @@ export class Explanation {
     const { trace } = this;
     const own = start && cutAtOtherRequest(trace, start);
     const chain = own ?? trace.chain;
-    const lines = formatCausalChain(chain, trace.causes, context);
-    if (start !== undefined && own !== undefined) {
-      const first = formatCausalChain([start.id], new Map([[start.id, start]]), context);
-      lines.push('... events shared with other requests omitted', ...first);
-    }
+    const lines = describeCausalChain(chain, trace.causes, context);
+    if (start !== undefined && own !== undefined)
+      lines.push('... events shared with other requests omitted', ...chainSteps([start], context));
     return { chain, lines };
   }
 
@@ -201,7 +176,7 @@ export class Explanation {
     const causeMarks = causes
       .filter(({ time }) => time >= first)
       .filter(
-        (cause, i) => !isCoveredByFindings(cause, analysis) && !isRepeated(cause, causes[i - 1]),
+        (cause, i) => !isCoveredByFindings(cause, analysis) && !isSameTimer(cause, causes[i - 1]),
       )
       .flatMap((cause) =>
         markOf(cause, cause === causes[0] ? 4 : 2, this.trace.causes.get(cause.cause)),
@@ -218,7 +193,7 @@ export class Explanation {
 }
 
 /** Lists the disruptions of a whole run, for a failure that no single event shows. */
-export function* explainWholeRun(scenario: Scenario, events: number): Passes<RenderedExplanation> {
+export function* explainWholeRun(scenario: Scenario, events: number): Passes<Explanation> {
   const trace = new EventTrace(scenario, [], NO_EXPLAINER, events);
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
   const context = contextOf(scenario, plan, trace);
@@ -226,13 +201,13 @@ export function* explainWholeRun(scenario: Scenario, events: number): Passes<Ren
   const active = found.faults.flatMap(({ text, start, end }) => {
     return end === undefined ? `${text}, since ${timeOf(start.time, context)}` : [];
   });
-  const sections = [
-    { title: 'Disruptions during the run:', lines: found.lines },
-    { title: 'Active faults:', lines: active },
-  ].flatMap(formatSection);
-  const rest = sections.length === 0 ? ' The run had no faults or ring changes.' : '';
-  const prose = [`No single event shows this failure.${rest}`, ...sections];
-  return { lines: prose.map(escapeControlCharacters).flatMap(wrapLine) };
+  const isQuiet = found.lines.length + active.length === 0;
+  const rest = isQuiet ? ' The run had no faults or ring changes.' : '';
+  return [
+    { role: 'headline', text: `No single event shows this failure.${rest}` },
+    { role: 'faults', title: 'Disruptions during the run', lines: found.lines },
+    { role: 'faults', title: 'Active faults', lines: active },
+  ];
 }
 
 export function keyOf(event: object | undefined): string | undefined {
@@ -242,19 +217,6 @@ export function keyOf(event: object | undefined): string | undefined {
 function contextOf(scenario: Scenario, plan: RunRecord['plan'], trace: EventTrace): ExplainContext {
   const changes = new ActiveFaults(plan, trace.changes);
   return { scenario, faults: plan.faults, tickMicros: scenario.tickMicros, trace, changes };
-}
-
-function formatSection({ title, lines }: Section): string[] {
-  return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
-}
-
-/**
- * Whether both events are firings of the same timer on the same node. The diagram shows only one of
- * them.
- */
-function isRepeated(event: SimulationEvent, after: SimulationEvent | undefined): boolean {
-  if (event.kind !== 'timer' || after?.kind !== 'timer') return false;
-  return event.node === after.node && event.timer === after.timer;
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Types shared by the explainers and the code that renders their output. */
+/** The value that explainers produce and renderers read. */
 
 import type { SimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -7,28 +7,50 @@ import type { ActiveFaults } from './trace/active-faults';
 import type { Outage } from '../state/lifecycles';
 import type { Moment, TimedPlan } from './format/times';
 import type { DiagramMark, Drawing } from './diagram/model';
+import type { ConflictTimeline } from '../linearizability/format-conflict';
 
-/** A titled section of an explanation. Sections without lines are not printed. */
+/** Why an event happened or a check failed. Each renderer selects its sections by their roles. */
+export type Explanation = readonly AnySection[];
+export type AnySection = Section | Headline | Conflict | Diagram | AppCalls;
+
+/** A list of sentences. It is not shown if it has no lines. */
 export interface Section {
-  readonly title: string;
-  readonly lines: readonly string[];
+  /** Absent for ordinary evidence. */
+  readonly role?:
+    | 'cause' // the reason for the failure
+    | 'origin' // the earlier events that started it
+    | 'faults' // the faults and other disruptions at the time
+    | 'state' // the ring and the nodes at the time
+    | 'steps' // the handler calls behind one operation or event
+    | 'chain' // the causal chain
+    | 'detail'; // omitted from summaries
+  readonly title?: string;
+  readonly lines: readonly Line[];
 }
 
-/** The rendered explanation of an event. */
-export interface RenderedExplanation {
-  /** The text and the diagram, wrapped to 80 columns. */
-  readonly lines: readonly string[];
-  /** The content of the SVG diagram; undefined if the explanation involves no nodes. */
-  readonly picture?: Picture;
-  /** What the viewer needs besides the picture; undefined if there is no picture. */
-  readonly findings?: Findings;
-  /** Replaces `findings` for an event of a user's program. */
-  readonly story?: AppStory;
+export type Line = string | EventLine | Referral;
+export type EventLine = Moment & { readonly text: string };
+
+/** A sentence around the option that explains another event, or any event if `event` is absent. */
+export interface Referral {
+  readonly before: string;
+  readonly event?: number;
+  readonly after: string;
+}
+
+/** What happened and why, in one paragraph. */
+interface Headline {
+  readonly role: 'headline';
+  readonly text: string;
+}
+
+interface Conflict extends ConflictTimeline<unknown> {
+  readonly role: 'conflict';
 }
 
 /** The calls and faults that led to an event of a user's program. */
-export interface AppStory {
-  readonly title: string;
+export interface AppCalls extends Drawing {
+  readonly role: 'calls';
   /** ID of the explained event. */
   readonly event: number;
   /** The file name of each machine's program. */
@@ -37,21 +59,23 @@ export interface AppStory {
   readonly outages: readonly Outage[];
 }
 
-export interface StoryStep extends Moment {
+export interface StoryStep extends EventLine {
   readonly role: 'call' | 'fault' | 'recovery' | 'failure' | 'note';
   /** The machine or node; empty for a fault of the network. */
   readonly host: string;
   /** The line of the program, as `file:line`; empty if there is none. */
   readonly source: string;
-  readonly text: string;
+  /** The command of a call. */
+  readonly command?: string;
   /** The reply to a call. */
   readonly result?: string;
   /** The number of steps that were omitted just before this one. */
   readonly omitted?: number;
 }
 
-/** The events and evidence behind an explanation. */
-export interface Findings {
+/** The hosts, messages and events behind an event of the cluster. */
+export interface Diagram extends Drawing {
+  readonly role: 'diagram';
   /** ID of the explained event. */
   readonly event: number;
   /** ID of the last event that the explanation covers. */
@@ -59,10 +83,6 @@ export interface Findings {
   /** The tick at which the interval that the explanation covers begins. */
   readonly since: number;
   readonly key: string | undefined;
-  /** Every section except the causal chain and the causal slice. */
-  readonly sections: readonly Section[];
-  /** The causal slice, with one section per operation or event; empty if there is none. */
-  readonly slice: readonly Section[];
   /** IDs of the other events that the explanation depends on. */
   readonly keyEvents: readonly number[];
   /** IDs of the event and its nearest causes, latest first. */
@@ -70,11 +90,21 @@ export interface Findings {
   readonly disruptions: Disruptions;
 }
 
-/** The content of the SVG version of an explanation. */
-export interface Picture extends Drawing {
-  /** The headline: what happened and why. */
-  readonly title: string;
-  readonly parts: readonly Section[];
+/** Returns the first section that has one of these roles. */
+export function sectionOf<Role extends Exclude<AnySection['role'], Section['role']>>(
+  explanation: Explanation,
+  ...roles: Role[]
+) {
+  return explanation.find((section): section is Extract<AnySection, { role: Role }> =>
+    roles.some((role) => role === section.role),
+  );
+}
+
+/** Returns the lists that have one of these roles and at least one line. */
+export function listsOf(explanation: Explanation, ...roles: Section['role'][]): Section[] {
+  return explanation
+    .filter((section) => 'lines' in section)
+    .filter(({ role, lines }) => roles.includes(role) && lines.length > 0);
 }
 
 /** An explainer's analysis of an event. */

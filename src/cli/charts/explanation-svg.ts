@@ -3,12 +3,22 @@
  * and the chain of events that caused it.
  */
 
-import type { Picture } from '../../analysis/explain/types';
+import {
+  type AppCalls,
+  type Explanation,
+  type Line,
+  listsOf,
+  type Section,
+  sectionOf,
+} from '../../analysis/explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { element, type Markup } from './markup';
 import { ARROW_ENDS } from './message-arrows';
 import { DIAGRAM_STYLE, messageDiagram } from './message-diagram';
 import { wrapText } from './text-wrap';
+import { type TickLength, timeOf } from '../../analysis/explain/format/times';
+import { formatLine } from '../../analysis/explain/format/format-explanation';
+import { readViewerAsset } from '../../io/viewer-html';
 
 const WIDTH = 800;
 const MARGIN = 24;
@@ -33,23 +43,26 @@ text { fill: var(--ink); font: 13px system-ui, sans-serif; }
 `;
 
 /**
- * Renders the explanation of an event as a standalone SVG document.
+ * Renders an explanation as a standalone SVG document. Returns undefined if it has no diagram.
  * @param about a one-line description of the run
- * @param colors the CSS that defines the theme's color variables
  */
-export function renderExplanationSvg(picture: Picture, about: string, colors: string): string {
-  const { title, parts } = picture;
+export function renderExplanationSvg(explanation: Explanation, about: string): string | undefined {
+  const drawing = sectionOf(explanation, 'diagram', 'calls');
+  if (drawing === undefined) return undefined;
+  const title = sectionOf(explanation, 'headline')!.text;
+  const lists =
+    drawing.role === 'calls'
+      ? [listCalls(drawing)]
+      : listsOf(explanation, 'faults', 'state', 'chain');
   const text = new TextFlow(MARGIN);
   const head = [text.add(about, 'muted'), text.add(title, 'title')];
   const corner = { left: MARGIN, top: text.bottom + 40, right: WIDTH - MARGIN };
-  const diagram = messageDiagram(picture, corner);
+  const diagram = messageDiagram(drawing, corner);
   text.bottom = diagram.bottom;
-  const body = parts
-    .filter(({ lines }) => lines.length > 0)
-    .map(({ title: name, lines }) => {
-      text.bottom += GAP;
-      return [text.add(name, 'muted'), lines.map((line) => text.addEventLine(line))];
-    });
+  const body = lists.map(({ title: name, lines }) => {
+    text.bottom += GAP;
+    return [text.add(`${name!}:`, 'muted'), lines.map((line) => text.addLine(line, drawing))];
+  });
   const height = text.bottom + MARGIN;
   const size = { width: WIDTH, height, viewBox: `0 0 ${WIDTH} ${height}` };
   const box = { x: 0.5, y: 0.5, width: WIDTH - 1, height: height - 1, rx: 8 };
@@ -57,7 +70,7 @@ export function renderExplanationSvg(picture: Picture, about: string, colors: st
     'svg',
     { xmlns: 'http://www.w3.org/2000/svg', ...size, role: 'img' },
     element('title', {}, escapeControlCharacters(title)),
-    element('style', {}, colors + STYLE + DIAGRAM_STYLE),
+    element('style', {}, readViewerAsset('colours.css') + STYLE + DIAGRAM_STYLE),
     ARROW_ENDS,
     element('rect', { ...box, class: 'paper' }),
     head,
@@ -65,6 +78,13 @@ export function renderExplanationSvg(picture: Picture, about: string, colors: st
     body,
   );
   return `${svg.source}\n`;
+}
+
+function listCalls(calls: AppCalls): Section {
+  const lines = calls.steps.map(({ time, host, source, text, result }) =>
+    [timeOf(time, calls), host, source, text, result && `-> ${result}`].filter(Boolean).join(' '),
+  );
+  return { title: 'Calls and faults', lines };
 }
 
 /** Lays out wrapped paragraphs from top to bottom. */
@@ -80,13 +100,13 @@ class TextFlow {
     });
   }
 
-  /** Adds a line of text. A leading time and event ID are placed in a separate column. */
-  addEventLine(line: string): Markup[] {
-    const [, tick, event, body] = /^(tick \d+|[\d.]+ [mu]?s) +(event \d+) +(.*)$/.exec(line) ?? [];
-    if (body === undefined) return this.add(line, 'plain');
+  /** Adds a line. Its time and event ID, if any, are placed in a separate column. */
+  addLine(line: Line, ticks: TickLength): Markup[] {
+    if (typeof line === 'string' || 'before' in line)
+      return this.add(formatLine(line, ticks), 'plain');
     const { bottom } = this;
-    const when = this.add(`${tick!}, ${event!}`, 'muted');
+    const when = this.add(`${timeOf(line.time, ticks)}, event ${line.id}`, 'muted');
     this.bottom = bottom;
-    return [...when, ...this.add(body, 'plain', MARGIN + DESCRIPTION_INDENT)];
+    return [...when, ...this.add(line.text, 'plain', MARGIN + DESCRIPTION_INDENT)];
   }
 }

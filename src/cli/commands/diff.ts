@@ -4,7 +4,7 @@ import type { Argv } from 'yargs';
 import type { RunRecord } from '../../history/run';
 import { RunChecks } from '../../analysis/checks/run-checks';
 import { Ancestry } from '../../analysis/explain/trace/ancestry';
-import { formatCausalChain } from '../../analysis/explain/format/causal-chain';
+import { describeCausalChain } from '../../analysis/explain/format/causal-chain';
 import { findCheckpointDivergence } from '../../history/checkpoints';
 import { EventTrace } from '../../analysis/explain/trace/event-trace';
 import { formatRunDiff, type DivergencePoint } from '../../analysis/explain/diff/run-diff';
@@ -24,6 +24,7 @@ import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths } from '../../scenario/builder/plugins';
+import { formatLine } from '../../analysis/explain/format/format-explanation';
 
 export const diff = command({
   name: 'diff',
@@ -129,6 +130,6 @@ async function inspectDivergence(
   if (event === undefined) return { event, chain: [], plan };
   const trace = new EventTrace(seeded.scenario, ancestry.chain(), { on: () => undefined });
   await driveRun(seeded, [trace], () => trace.isComplete);
-  const chain = formatCausalChain(trace.chain, trace.causes, plan).slice(1);
-  return { event, chain, plan };
+  const chain = describeCausalChain(trace.chain, trace.causes, plan).slice(1);
+  return { event, chain: chain.map((line) => formatLine(line, plan)), plan };
 }

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { escapeControlCharacters } from '../../common/input-error';
-import { formatSourceExcerpt } from '../../common/source-excerpt';
+import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
 import { HANDLER_KINDS } from '../../experiment/last-handled';
 import type { EventView } from '../../node/base/events';
 import type { ViewerRun } from '../../page/worker/protocol';
@@ -36,7 +36,7 @@ export async function withException({ scenario, seed }: SeededScenario): Promise
 }
 
 /** Returns the numbered lines around the location of a stack frame. */
-function sourceAt(frame = ''): string | undefined {
+function sourceAt(frame = ''): SourceExcerpt | undefined {
   const [, location, number] = /^at (?:.*? \()?(.+):(\d+):\d+\)?$/.exec(frame) ?? [];
   const path = location?.startsWith('file:') === true ? fileURLToPath(location) : location;
   if (path === undefined || !existsSync(path)) return undefined;

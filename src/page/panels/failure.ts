@@ -1,9 +1,13 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
-import type { Section } from '../../analysis/explain/types';
-import { formatSourceExcerpt } from '../../common/source-excerpt';
+import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
 import { element, findPart, link } from '../ui/dom';
-import type { ExplanationResponse, ViewerCheck, ViewerRun } from '../worker/protocol';
+import type {
+  ExplanationResponse,
+  ViewerCheck,
+  ViewerRun,
+  ViewerSection,
+} from '../worker/protocol';
 import { drawSequence } from './sequence-diagram';
 import { drawStoreStates } from './store-states';
 
@@ -21,7 +25,7 @@ export function showFailure(
   run: ViewerRun,
   { explain, showTimeline }: FailureActions,
 ): void {
-  const { name, text, isExpectedToFail } = checks[index]!;
+  const { name, text, isExpectedToFail, isTest } = checks[index]!;
   const { reason, sections, report, sequence, key, slice = [] } = explanation;
   const source = run.exception?.source ?? sourceAt(explanation.site, run);
   const others = checks.flatMap((other, i) => {
@@ -41,11 +45,7 @@ export function showFailure(
       'short',
       `${name}${name === 'exception' ? '' : ' failed'}${isExpectedToFail === true ? ', as expected' : ''}`,
     ),
-    element(
-      'p',
-      'symptom',
-      text.startsWith('verifies ') ? `This test ${text}.` : sentence(keepUnits(text)),
-    ),
+    element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),
     ...(source === undefined ? [] : [drawSource(source)]),
     ...(others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)]),
     ...(reason === ''
@@ -76,21 +76,21 @@ export function showFailure(
   section.hidden = false;
 }
 
-function sourceAt(site = '', { programs = [] }: ViewerRun): string | undefined {
+function sourceAt(site = '', { programs = [] }: ViewerRun): SourceExcerpt | undefined {
   const [, file = '', line] = /^(.*):(\d+)$/.exec(site) ?? [];
   const text = programs.find(({ sources }) => file in sources)?.sources[file];
-  return text && formatSourceExcerpt(file.replace(/.*\//, ''), text, Number(line));
+  return text ? formatSourceExcerpt(file.replace(/.*\//, ''), text, Number(line)) : undefined;
 }
 
-function drawSteps({ title, lines }: Section): HTMLElement[] {
+function drawSteps({ title, lines }: ViewerSection): HTMLElement[] {
   const steps = lines.map((line) => element('span', '', `${keepUnits(line)}\n`));
-  return [element('h2', '', title.slice(0, -1)), element('pre', 'slice', ...steps)];
+  return [element('h2', '', title), element('pre', 'slice', ...steps)];
 }
 
-function drawSource(excerpt: string): HTMLElement {
-  const lines = excerpt
-    .split('\n')
-    .map((line) => element('span', line.startsWith('>') ? 'failing' : '', `${line}\n`));
+function drawSource(excerpt: SourceExcerpt): HTMLElement {
+  const lines = excerpt.map(({ text, isMarked }) =>
+    element('span', isMarked ? 'failing' : '', `${text}\n`),
+  );
   return element('pre', 'source', ...lines);
 }
 

@@ -3,28 +3,25 @@
 import { explainVerdict } from '../../analysis/explain/explain-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
 import type { Passes } from '../../analysis/explain/passes';
-import type { RenderedExplanation, Section } from '../../analysis/explain/types';
+import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
 import { explainTest } from '../../course/explain-test';
 import type { RunEvaluation } from '../../experiment/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import type { EventView } from '../../node/base/events';
-import type { FailureCause, ViewerCheck, ViewerExplanation } from './protocol';
+import type { FailureCause, ViewerCheck, ViewerExplanation, ViewerSection } from './protocol';
 import { buildSequence } from './sequence';
 import { buildStorySequence } from './story-sequence';
+import { formatExplanation, formatLine } from '../../analysis/explain/format/format-explanation';
 
 /** Number of events replayed before checking whether a pass has seen enough. */
 const SLICE_EVENTS = 20_000;
-/** The rows of a sequence diagram. Only that of a causal slice can exceed the first screen. */
-const ROWS_MAX = { specific: 22, slice: 40 };
 const ORDER = ['short', 'unknown', 'good'];
-/** Sections that the first screen shows. The others are in the complete report. */
-const LEADING_SECTIONS = /^(Why |Disruptions |Active faults|Source of |Latest events of the store)/;
 
 /** A row of the list of checks, and how to explain it if it failed. */
 export interface ListedCheck {
   readonly check: ViewerCheck;
-  readonly explain: (() => Passes<RenderedExplanation>) | undefined;
+  readonly explain: (() => Passes<Explanation>) | undefined;
 }
 
 /** Returns the checks and tests, with failures first. */
@@ -34,7 +31,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
     const hasFailed = points < of;
     const text = `verifies that ${purpose}. ${points} of ${of} points: expected ${row.expected}; found ${row.found}`;
     return {
-      check: { name: test, result: hasFailed ? 'short' : 'good', text, hasFailed },
+      check: { name: test, result: hasFailed ? 'short' : 'good', text, hasFailed, isTest: true },
       explain: hasFailed ? () => explainTest(scenario, test) : undefined,
     };
   });
@@ -67,9 +64,9 @@ export function listException(message: string, event: number, run: RunRecord): L
   };
 }
 
-export function* explainOneEvent(run: RunRecord, id: number): Passes<RenderedExplanation> {
+export function* explainOneEvent(run: RunRecord, id: number): Passes<Explanation> {
   const found = yield* explainEvent(run.scenario, id);
-  return 'lines' in found ? found : { lines: [] };
+  return 'events' in found ? [] : found;
 }
 
 /** Runs an explanation on the stored events, instead of rerunning the simulation. */
@@ -97,45 +94,36 @@ export function explainFailure(
     const reason = 'The run is too long to explain here. Use the explain command.';
     return { reason, sections: [], report: [] };
   }
-  const { lines, picture, findings, story } = replayPasses(explain!(), history, run);
-  if (story !== undefined) {
-    const failure = history.at(story.event - 1)!;
-    return {
-      site: 'source' in failure ? failure.source : undefined,
-      reason: withoutIds(story.title),
-      sections: [],
-      report: lines,
-      cause: { event: story.event - 1, from: story.steps[0]!.time, messages: [] },
-      sequence: buildStorySequence(story, run.scenario),
-    };
+  const explanation = replayPasses(explain!(), history, run);
+  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
+  const report = formatExplanation(explanation, plan);
+  const diagram = sectionOf(explanation, 'diagram', 'calls');
+  if (diagram === undefined) return { reason: '', sections: [], report };
+  const reason = withoutIds(sectionOf(explanation, 'headline')!.text);
+  const event = history.at(diagram.event - 1)!;
+  if (diagram.role === 'calls') {
+    const site = 'source' in event ? event.source : undefined;
+    const cause = { event: event.id - 1, from: diagram.steps[0]!.time, messages: [] };
+    return { site, reason, sections: [], report, cause, sequence: buildStorySequence(diagram) };
   }
-  if (picture === undefined || findings === undefined)
-    return { reason: '', sections: [], report: lines };
-  const { tickMicros } = run.scenario;
-  const plan = { faults: run.plan.faults, tickMicros };
-  const rowsMax = findings.slice.length === 0 ? ROWS_MAX.specific : ROWS_MAX.slice;
-  const sections = findings.sections
-    .filter(({ title, lines: all }) => LEADING_SECTIONS.test(title) && all.length > 0)
-    .map(({ title, lines: all }) => ({ title: title.slice(0, -1), lines: all.map(withoutIds) }));
-  const times = picture.marks.map(({ time, message }) => message?.sentAt ?? time);
-  const event = history.at(findings.event - 1)!;
+  const sections = listsOf(explanation, 'cause', 'origin', 'faults').map(({ title, lines }) => {
+    return { title: title!, lines: lines.map((line) => withoutIds(formatLine(line, plan))) };
+  });
+  const slice = listsOf(explanation, 'steps').map(({ role, title, lines }) => {
+    return { title: title!, lines: lines.map((line) => formatLine(line, plan, role)) };
+  });
+  const times = diagram.marks.map(({ time, message }) => message?.sentAt ?? time);
   const cause: FailureCause = {
-    event: findings.event - 1,
+    event: event.id - 1,
     from: times.reduce((first, time) => Math.min(first, time), event.time),
-    messages: picture.marks.flatMap(({ message }) => (message ? message.id - 1 : [])),
+    messages: diagram.marks.flatMap(({ message }) => (message ? message.id - 1 : [])),
   };
-  return {
-    reason: withoutIds(picture.title),
-    sections: [...sections, ...('operation' in event ? describeQuorums(run) : [])],
-    report: lines,
-    cause,
-    key: findings.key,
-    slice: findings.slice,
-    sequence: buildSequence({ history, plan, picture, findings, check }, rowsMax),
-  };
+  const sequence = buildSequence({ history, plan, diagram, hasSlice: slice.length > 0, check });
+  const all = [...sections, ...('operation' in event ? describeQuorums(run) : [])];
+  return { reason, sections: all, report, cause, key: diagram.key, slice, sequence };
 }
 
-function describeQuorums({ scenario: { cluster } }: RunRecord): Section[] {
+function describeQuorums({ scenario: { cluster } }: RunRecord): ViewerSection[] {
   const { replicas, readQuorum, writeQuorum, atomic } = cluster.store!;
   if (cluster.customStore !== undefined || atomic === true) return [];
   const line = `Each key has ${replicas} replicas. By default, a read waits for ${readQuorum} of them and a write for ${writeQuorum}.`;

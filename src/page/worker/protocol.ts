@@ -2,7 +2,6 @@
 
 import type { CompiledModule } from '../compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
-import type { Section } from '../../analysis/explain/types';
 import type { CompiledProgram } from '../../apps/process-types';
 import type { Address } from '../../node/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -10,6 +9,7 @@ import type { EventColumns } from '../data/event-columns';
 import type { FaultBand } from '../data/fault-bands';
 import type { KeysResponse } from './key-holdings';
 import type { ByPlugin } from '../../scenario/builder/plugins';
+import type { SourceExcerpt } from '../../common/source-excerpt';
 
 /** The input from which the viewer reproduces a run. */
 export interface ViewerRun {
@@ -36,7 +36,7 @@ export interface ViewerRun {
    * The exception that ends the run, as the CLI describes it, and the line of the user's code that
    * threw. A browser has no source maps.
    */
-  readonly exception?: { readonly message: string; readonly source?: string | undefined };
+  readonly exception?: { readonly message: string; readonly source?: SourceExcerpt | undefined };
 }
 
 /**
@@ -51,6 +51,8 @@ export interface ViewerCheck {
    * fails.
    */
   readonly isExpectedToFail?: boolean;
+  /** Set for a test of the course, whose `text` continues the words "This test". */
+  readonly isTest?: true;
   readonly text: string;
   /** Index of the first event that the check cites as evidence for its result, if any. */
   readonly event?: number | undefined;
@@ -58,12 +60,17 @@ export interface ViewerCheck {
   readonly hasFailed: boolean;
 }
 
+export interface ViewerSection {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
 /** The explanation of a failed check. */
 export interface ViewerExplanation {
   /** What happened and why, in one paragraph. */
   readonly reason: string;
   /** The evidence that belongs on the first screen. */
-  readonly sections: readonly Section[];
+  readonly sections: readonly ViewerSection[];
   /** The output of the `explain` command. */
   readonly report: readonly string[];
   /** The remaining fields are absent if no single event shows the failure. */
@@ -71,7 +78,7 @@ export interface ViewerExplanation {
   readonly key?: string | undefined;
   readonly sequence?: Sequence;
   /** The handler calls behind each operation or event of the failure. */
-  readonly slice?: readonly Section[];
+  readonly slice?: readonly ViewerSection[];
   /** The line of an app at which it failed, as `file:line`. */
   readonly site?: string | undefined;
 }

@@ -1,6 +1,10 @@
 /** Short labels for the messages and events of a sequence diagram. */
 
-import { quoteValue } from '../../analysis/explain/format/describe-event';
+import {
+  describeStoreEvent,
+  quoteValue,
+  splitDescription,
+} from '../../analysis/explain/format/describe-event';
 import { formatMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
@@ -8,6 +12,7 @@ import type { SequenceNote } from './protocol';
 import { spellOut } from '../../analysis/explain/diagram/model';
 import { stateAfter } from '../../analysis/state/lifecycles';
 import { labelOf } from '../../analysis/explain/diagram/marks';
+import type { TimedPlan } from '../../analysis/explain/format/times';
 
 const MESSAGE_NAMES: Readonly<Record<string, string>> = {
   replicaReply: 'reply',
@@ -34,8 +39,7 @@ export function labelOfMessage({ type, message = {} }: SentEvent, hasFields: boo
     : (MESSAGE_NAMES[type] ?? type);
 }
 
-/** @param text the event's full description, which begins with its node */
-export function labelOfEvent(event: SimulationEvent, text: string): string {
+export function labelOfEvent(event: SimulationEvent, plan: TimedPlan): string {
   switch (event.kind) {
     case 'asked':
     case 'invoked':
@@ -59,12 +63,12 @@ export function labelOfEvent(event: SimulationEvent, text: string): string {
     case 'ringChanged':
       return `ring epoch ${event.epoch}`;
     case 'storeEvent':
-      return text.slice(text.indexOf(event.name));
+      return describeStoreEvent(event);
     case 'invariantViolated':
       return `violates ${event.name}`;
     default:
       if (stateAfter(event) !== undefined) return spellOut(labelOf(event));
-      return EVENT_NAMES[event.kind] ?? text.replace(/^[nc]\d+('s|:)? /, '');
+      return EVENT_NAMES[event.kind] ?? splitDescription(event, plan)[1];
   }
 }
 

@@ -7,7 +7,7 @@
 import type { Outage } from '../../analysis/state/lifecycles';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { type TimedPlan, timeOf } from '../../analysis/explain/format/times';
-import type { Findings, Picture } from '../../analysis/explain/types';
+import type { Diagram } from '../../analysis/explain/types';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import type { History } from '../../history/history';
 import { type EventView, eventKey } from '../../node/base/events';
@@ -22,6 +22,8 @@ import type {
 import { isOperationBoundary, labelOfEvent, labelOfMessage, toneOf } from './sequence-labels';
 import type { DiagramMark } from '../../analysis/explain/diagram/model';
 
+/** Only the diagram of a causal slice can exceed the first screen. */
+const ROWS_MAX = { specific: 22, slice: 40 };
 const LANES_MAX = 7;
 const CLIENTS_MAX = 2;
 /** Maximum number of messages considered. Rows are limited further. */
@@ -57,21 +59,23 @@ interface Step {
 export interface SequenceSource {
   readonly history: History;
   readonly plan: TimedPlan;
-  readonly picture: Picture;
-  readonly findings: Findings;
+  readonly diagram: Diagram;
+  /** Whether the explanation has a causal slice. */
+  readonly hasSlice: boolean;
   readonly check: Pick<ViewerCheck, 'name' | 'text'>;
 }
 
-export function buildSequence(source: SequenceSource, rowsMax: number): Sequence {
-  const { history, picture, findings, plan } = source;
-  const outages = findings.disruptions.outages.slice(-DISRUPTIONS_MAX);
-  const candidates = new Set([...picture.nodes, ...outages.map(({ start }) => start.node!)]);
-  const cited = [findings.event, ...findings.keyEvents].map((id) => history.at(id - 1)!.node ?? '');
+export function buildSequence(source: SequenceSource): Sequence {
+  const { history, diagram, plan } = source;
+  const outages = diagram.disruptions.outages.slice(-DISRUPTIONS_MAX);
+  const candidates = new Set([...diagram.nodes, ...outages.map(({ start }) => start.node!)]);
+  const cited = [diagram.event, ...diagram.keyEvents].map((id) => history.at(id - 1)!.node ?? '');
   const clients = [...new Set([...cited, ...candidates])].filter((name) => name.startsWith('c'));
   const bystanders = clients.slice(CLIENTS_MAX);
   const nodes = [...candidates].filter((name) => !bystanders.includes(name)).slice(0, LANES_MAX);
   const all = mergeRepeats(new StepFinder(source, nodes).steps());
   const routine = all.filter(({ priority }) => priority < PRIORITY.note).length;
+  const rowsMax = source.hasSlice ? ROWS_MAX.slice : ROWS_MAX.specific;
   const count = Math.min(rowsMax, Math.max(all.length - routine, ROUTINE_ROWS));
   const steps = [...all]
     .sort((a, b) => b.priority - a.priority || b.id - a.id)
@@ -84,7 +88,7 @@ export function buildSequence(source: SequenceSource, rowsMax: number): Sequence
   const lanes = [...new Set(used)].sort(byKindAndNumber);
   const rows = steps.map(({ id, time, arrow, notes, banner, text }): SequenceRow => {
     return {
-      event: Math.min(id, findings.last) - 1,
+      event: Math.min(id, diagram.last) - 1,
       time: timeOf(time, plan),
       arrow,
       notes,
@@ -95,7 +99,7 @@ export function buildSequence(source: SequenceSource, rowsMax: number): Sequence
   return {
     lanes,
     rows,
-    bands: bandsOf(findings, steps, lanes),
+    bands: bandsOf(diagram, steps, lanes),
     omitted: all.length - steps.length,
   };
 }
@@ -112,8 +116,8 @@ class StepFinder {
     private readonly source: SequenceSource,
     private readonly nodes: readonly string[],
   ) {
-    const { event, last, since, keyEvents } = source.findings;
-    const marks = source.picture.marks.filter(({ message }) => {
+    const { event, last, since, keyEvents } = source.diagram;
+    const marks = source.diagram.marks.filter(({ message }) => {
       // The causes of an old event, such as a removal, say nothing about a state at the end.
       if (message === undefined || (last !== event && message.fateAt < since)) return false;
       return nodes.includes(message.from) && nodes.includes(message.to);
@@ -125,12 +129,12 @@ class StepFinder {
 
   /** Returns the steps in the order of the history. */
   steps(): Step[] {
-    const { findings } = this.source;
+    const { diagram } = this.source;
     this.addMessages();
-    for (const id of findings.keyEvents) this.addNote(this.eventOf(id), PRIORITY.cited);
+    for (const id of diagram.keyEvents) this.addNote(this.eventOf(id), PRIORITY.cited);
     this.addBackground();
     this.addDisruptions();
-    this.addNote(this.eventOf(findings.event), PRIORITY.failure);
+    this.addNote(this.eventOf(diagram.event), PRIORITY.failure);
     if (this.failure === undefined) this.addVerdict();
     else this.addNote(this.eventOf(this.failure), PRIORITY.failure);
     return [...this.found.values()].sort((a, b) => a.id - b.id);
@@ -138,10 +142,10 @@ class StepFinder {
 
   /** Adds the messages, the operations that sent them, and what their receivers did with them. */
   private addMessages(): void {
-    const { history, findings } = this.source;
+    const { history, diagram } = this.source;
     const sent = [...this.messages.keys()].map((id) => this.eventOf(id) as SentEvent);
     const arrivals = new Map<number, number>();
-    const handlers = new Set([...sent.map(({ cause }) => cause), ...findings.chain.slice(1, 2)]);
+    const handlers = new Set([...sent.map(({ cause }) => cause), ...diagram.chain.slice(1, 2)]);
     const effects: number[] = [];
     const on = ({ kind, id, cause }: EventView) => {
       if (kind === 'delivered' && this.messages.has(cause) && !arrivals.has(cause)) {
@@ -153,10 +157,10 @@ class StepFinder {
         this.arrivalBefore.set(id, cause);
       } else if (EFFECTS.includes(kind) && effects.length < MESSAGES_MAX) effects.push(id);
     };
-    const first = Math.min(findings.event, ...[...handlers].filter((id) => id > 0));
-    history.replayInto({ kinds: history.kinds, on }, first - 1, findings.last);
+    const first = Math.min(diagram.event, ...[...handlers].filter((id) => id > 0));
+    history.replayInto({ kinds: history.kinds, on }, first - 1, diagram.last);
     for (const event of sent) this.addArrow(event, arrivals.get(event.id));
-    const { key } = findings;
+    const { key } = diagram;
     for (const event of effects.map((id) => this.eventOf(id))) {
       if (!('key' in event) || event.key !== (key ?? event.key)) continue;
       if (isOperationBoundary(event)) this.addNote(event, PRIORITY.operation);
@@ -166,9 +170,9 @@ class StepFinder {
 
   /** Adds what else happened in the interval to the key, or to the observer's view of the member. */
   private addBackground(): void {
-    const { history, findings } = this.source;
-    const { since, last, key } = findings;
-    const subject = this.eventOf(findings.event);
+    const { history, diagram } = this.source;
+    const { since, last, key } = diagram;
+    const subject = this.eventOf(diagram.event);
     const found: SimulationEvent[] = [];
     const on = (view: EventView) => {
       if (view.time < since || eventKey(view) !== key) return;
@@ -190,10 +194,10 @@ class StepFinder {
   }
 
   private addVerdict(): void {
-    const { findings, check } = this.source;
-    const { time } = this.eventOf(findings.last);
+    const { diagram, check } = this.source;
+    const { time } = this.eventOf(diagram.last);
     const banner = { text: `In the end: ${check.text}`, tone: 'failure' } as const;
-    const id = findings.last + 1;
+    const id = diagram.last + 1;
     this.found.set(id, {
       id,
       time,
@@ -205,7 +209,7 @@ class StepFinder {
   }
 
   private addArrow(sent: SentEvent, arrival: number | undefined): void {
-    const { plan, findings } = this.source;
+    const { plan, diagram, hasSlice } = this.source;
     const { node: from, to } = sent;
     // A node's message to itself has no arrow. Its effect still has a note.
     if (from === to) return;
@@ -215,10 +219,10 @@ class StepFinder {
     const fate = arrival !== undefined ? 'arrived' : isPending ? 'pending' : 'lost';
     const isFirst =
       sent.type === 'operation' || (sent.cause > 0 && this.eventOf(sent.cause).kind === 'command');
-    const isOnChain = isFirst || findings.chain.includes(sent.id);
+    const isOnChain = isFirst || diagram.chain.includes(sent.id);
     const priority = weight + Number(weight > 1 && fate === 'lost') + 2 * Number(isOnChain);
     const remark = this.remarkOn(sent, message!.fate, arrival);
-    const label = `${labelOfMessage(sent, findings.slice.length > 0)}${remark === '' ? '' : ` (${remark})`}`;
+    const label = `${labelOfMessage(sent, hasSlice)}${remark === '' ? '' : ` (${remark})`}`;
     const text = `${describeEvent(sent, plan)} at ${timeOf(sent.time, plan)}: ${label}`;
     const arrow = { from, to, label, fate } as const;
     this.found.set(id, { id, time, priority: Math.min(priority, 5), arrow, notes: [], text });
@@ -227,16 +231,16 @@ class StepFinder {
   /** Says why a message did not arrive, or when it was sent if a disruption began meanwhile. */
   private remarkOn(sent: SentEvent, fate: string, arrival: number | undefined): string {
     if (arrival === undefined) return FATES[fate] ?? 'dropped';
-    const { outages, faults } = this.source.findings.disruptions;
+    const { outages, faults } = this.source.diagram.disruptions;
     const changes = [...outages, ...faults].flatMap(({ start, end }) => [start.id, end?.id ?? 0]);
     const isOvertaken = changes.some((id) => sent.id < id && id < arrival);
     return isOvertaken ? `sent at ${timeOf(sent.time, this.source.plan)}` : '';
   }
 
   private addDisruptions(): void {
-    const { outages, ringChanges, faults } = this.source.findings.disruptions;
+    const { outages, ringChanges, faults } = this.source.diagram.disruptions;
     // Beside a causal slice, faults that may not have touched it must not displace its messages.
-    const hasSlice = this.source.findings.slice.length > 0;
+    const { hasSlice } = this.source;
     const isRelevant = ({ start, end }: Outage) =>
       !hasSlice ||
       start.kind !== 'paused' ||
@@ -288,7 +292,7 @@ class StepFinder {
     if (known !== undefined) return;
     const tone = id === this.failure ? 'failure' : toneOf(event);
     const isThrown = id === this.failure && check.name === 'exception';
-    const label = isThrown ? 'throws' : labelOfEvent(event, text);
+    const label = isThrown ? 'throws' : labelOfEvent(event, plan);
     step.notes.push({ event: id - 1, node, label, tone, text });
   }
 
@@ -344,7 +348,7 @@ function mergeRepeats(steps: readonly Step[]): Step[] {
 }
 
 function bandsOf(
-  { disruptions }: Findings,
+  { disruptions }: Diagram,
   steps: readonly Step[],
   lanes: string[],
 ): SequenceBand[] {

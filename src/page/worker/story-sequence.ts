@@ -1,13 +1,13 @@
 /** Builds the sequence diagram of users' programs. The whole cluster has a single lane. */
 
 import { type TickLength, timeOf } from '../../analysis/explain/format/times';
-import type { AppStory, StoryStep } from '../../analysis/explain/types';
+import type { AppCalls, StoryStep } from '../../analysis/explain/types';
 import type { Sequence, SequenceBand, SequenceRow } from './protocol';
 
 const CLUSTER = 'cluster';
 
-export function buildStorySequence(story: AppStory, ticks: TickLength): Sequence {
-  const { steps, programs, outages } = story;
+export function buildStorySequence(calls: AppCalls): Sequence {
+  const { steps, programs, outages } = calls;
   const apps = Object.keys(programs).filter((name) => steps.some(({ host }) => host === name));
   const rowOf = (id = Infinity, tick = Infinity) => {
     // An outage starts in the row of the interrupt that caused it, just before its own event.
@@ -26,7 +26,7 @@ export function buildStorySequence(story: AppStory, ticks: TickLength): Sequence
   return {
     lanes,
     titles: lanes.map((name) => (name === CLUSTER ? name : `${name}: ${programs[name]!}`)),
-    rows: steps.map((step) => toRow(step, apps.includes(step.host), ticks)),
+    rows: steps.map((step) => toRow(step, apps.includes(step.host), calls)),
     bands,
     omitted: steps.reduce((sum, { omitted = 0 }) => sum + omitted, 0),
   };

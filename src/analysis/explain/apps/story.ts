@@ -3,7 +3,7 @@
 import type { SimulationEvent } from '../../../history/event';
 import { loggedBug } from '../../../scenario/model/app-events';
 import { hasEffect } from '../../../scenario/model/fault-traits';
-import { describeEvent } from '../format/describe-event';
+import { describeAction } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../format/times';
 import { faultTimeline } from '../../state/fault-timeline';
@@ -37,14 +37,14 @@ function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan)
   if (call !== undefined && event.kind !== 'appInterrupted') {
     const text = `${formatCall(call)}${call.resends === 0 ? '' : ' (resent)'}`;
     const result = reply && `${shorten(reply)}${isReceived ? '' : ' (not received)'}`;
-    return { ...step, role: 'call', text, result: result ?? 'no reply' };
+    return { ...step, role: 'call', command: call.command, text, result: result ?? 'no reply' };
   }
   if (isAppEvent(event)) {
     const role = isFailure(event) ? 'failure' : event.kind === 'appInterrupted' ? 'fault' : 'note';
     return { ...step, role, text: describeAppEvent(event, plan, call && formatCall(call)) };
   }
   if (event.kind !== 'changed') {
-    const text = describeEvent(event, plan).slice(host.length + 1);
+    const text = describeAction(event, plan);
     return {
       ...step,
       role: RECOVERIES.some((kind) => kind === event.kind) ? 'recovery' : 'fault',

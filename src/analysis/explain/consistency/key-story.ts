@@ -72,7 +72,7 @@ export class KeyStory implements Explainer {
     return {
       why: why.join(' '),
       parts: [
-        { title: `Changes of ${quoteValue(key)}, oldest first:`, lines: abridge(lines, LINES_MAX) },
+        { title: `Changes of ${quoteValue(key)}, oldest first`, lines: abridge(lines, LINES_MAX) },
       ],
       marks: [],
       nodes: events.flatMap(({ node }) => node ?? []),

@@ -26,12 +26,12 @@ export function readPathSection(
   used: Attempt | undefined,
   context: ExplainContext,
 ): Section {
-  if (used === undefined) return { title: `${name}:`, lines: [] };
+  if (used === undefined) return { title: name, lines: [] };
   const order = [...used.exchanges].sort(
     (a, b) => Number(hasAnswered(b, used)) - Number(hasAnswered(a, used)),
   );
   return {
-    title: `${name} (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)}):`,
+    title: `${name} (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)})`,
     lines: order.map((part) => {
       const note = hasAnswered(part, used) ? undefined : 'not used';
       return describeReplicaExchange(part, used, read, context, note);

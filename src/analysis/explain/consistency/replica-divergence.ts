@@ -67,7 +67,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
           title: this.title(),
           lines: this.held().map((one) => this.describeHolding(one, context)),
         },
-        missed.writePathSection(`Write path of the newest ${operation}:`, context),
+        missed.writePathSection(`Write path of the newest ${operation}`, context),
         hintsSection(missed.operationTrace.hints(), context),
         this.divergenceSection(behind, context),
       ],
@@ -88,7 +88,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
   private title(): string {
     const { key, keys } = this.placement;
     const first = keys === 1 ? '' : ` (the first of ${keys} divergent keys)`;
-    return `Final state of ${quoteValue(key)}${first}:`;
+    return `Final state of ${quoteValue(key)}${first}`;
   }
 
   private versionOf(node: string): Version | undefined {
@@ -155,7 +155,7 @@ export class ReplicaDivergenceExplainer implements Explainer {
       if (had !== undefined) return this.describeLostVersion(node, had, context);
       return missed.explainMissingWrite(node, Infinity, context);
     });
-    return { title: 'Why the replicas diverged:', lines };
+    return { role: 'cause', title: 'Why the replicas diverged', lines };
   }
 
   /** Describes a node that stored the newest version and later overwrote or lost it. */

@@ -27,7 +27,7 @@ export class RingMismatch {
     const lines = usedDifferentRings(asked, context)
       ? asked.map(([operation, attempt]) => this.describeRingUsed(operation, attempt, context))
       : [];
-    return { title: 'The coordinators contacted different replicas:', lines };
+    return { title: 'The coordinators contacted different replicas', lines };
   }
 
   /** Returns diagram entries that show when each coordinator switched to the ring that it used. */

@@ -77,7 +77,7 @@ export class SiblingsExplainer implements Explainer {
     );
     return {
       why: [...this.describeValues(), ...writes.flatMap(describeRetries)].join(' '),
-      parts: [{ title: 'Origin of the siblings:', lines: abridge(lines, LINES_MAX) }],
+      parts: [{ title: 'Origin of the siblings', lines: abridge(lines, LINES_MAX) }],
       marks: [
         ...attempts.map(({ time, node }): DiagramMark => ({
           time,

@@ -65,7 +65,7 @@ export class StaleReadExplainer implements Explainer {
       why: this.reason(used, context),
       parts: [
         readPathSection('Read path', read, used, context),
-        write.writePathSection(`Write path of the newer ${newer.operation}:`, context),
+        write.writePathSection(`Write path of the newer ${newer.operation}`, context),
         hintsSection(write.operationTrace.hints(), context, this.event),
         this.missedWriteSection(used, context),
         this.rings.section(asked, context),
@@ -149,7 +149,7 @@ export class StaleReadExplainer implements Explainer {
       if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
       return [this.write.explainMissingWrite(node, readAt, context)];
     });
-    return { title: `Why the read missed the ${this.newer.operation}:`, lines };
+    return { role: 'cause', title: `Why the read missed the ${this.newer.operation}`, lines };
   }
 
   /**

@@ -17,8 +17,9 @@ export class ValueOrigins implements EventSink {
   private readonly origins = new Map<string, string>();
   private readonly downs = new Map<string, Moment>();
   /** One output line per replica that served the read. */
-  private readonly replicaLines: string[] = [];
-  private over = false;
+  readonly lines: string[] = [];
+  /** True once the replay has passed the end of the read. */
+  isOver = false;
 
   constructor(
     private readonly read: OperationEndEvent,
@@ -27,19 +28,10 @@ export class ValueOrigins implements EventSink {
 
   on(event: ViewFor<ValueOrigins>): void {
     const node = nodeName(event.node);
-    this.over ||= event.id > this.read.id;
+    this.isOver ||= event.id > this.read.id;
     if (event.kind === 'crashed' || event.kind === 'stopped') {
       this.downs.set(node, { id: event.id, time: event.time });
-    } else if (!this.over) this.onKeyEvent(node, event, event.data);
-  }
-
-  /** True once the replay has passed the end of the read. */
-  get isOver(): boolean {
-    return this.over;
-  }
-
-  lines(): string[] {
-    return this.replicaLines;
+    } else if (!this.isOver) this.onKeyEvent(node, event, event.data);
   }
 
   private onKeyEvent(node: string, { id, time }: EventView, data: KeyEvent): void {
@@ -56,7 +48,7 @@ export class ValueOrigins implements EventSink {
       if (data.operation !== 'read' && data.outcome === 'ok')
         this.origins.set(node, `stored it at ${when}`);
       else if (data.client === this.read.client && data.request === this.read.request) {
-        this.replicaLines.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
+        this.lines.push(`  ${node} ${this.origins.get(node) ?? 'had no value'}.`);
       }
     }
   }

@@ -29,7 +29,9 @@ export function renderDiagram(drawing: Drawing): string[] {
   const pad = (cell: string, i: number) => cell.padEnd(i === 0 ? timeWidth : width);
   const lines = [[unit, ...nodes], ...table].map((cells) => cells.map(pad).join('').trimEnd());
   const drawn = rows.flatMap(({ cells }) => cells.flat());
-  const isTruncated = table.flat().some((cell) => cell.endsWith(MORE));
+  const isTruncated = rows.some(({ cells }) =>
+    cells.some((marks) => marks.map(abbreviate).join(' ').length >= width),
+  );
   return [...lines, ...legendOf(drawn, isTruncated, omitted)];
 }
 

@@ -6,7 +6,6 @@ import type { OutcomeDiff, Side } from './outcome-diff';
 import { type TimedPlan, timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import { truncateLine, wrapLine } from '../format/wrap-line';
-import type { Section } from '../types';
 
 /**
  * Maximum height of the report: a 24-line terminal, minus one line for the replay command that is
@@ -15,6 +14,11 @@ import type { Section } from '../types';
 const LINES_MAX = 23;
 /** Maximum number of lines that a long text, such as the title, may occupy after wrapping. */
 const WRAPPED_MAX = 3;
+
+interface List {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
 
 /** The first event at which one run differs from the other, with the event's causes. */
 export interface DivergencePoint {
@@ -74,7 +78,7 @@ export function formatRunDiff(
   ];
 }
 
-function verdictsOf(checks: readonly string[]): Section[] {
+function verdictsOf(checks: readonly string[]): List[] {
   if (checks.length === 0) return [];
   const lines = checks.map((line) => truncateLine(escapeControlCharacters(`  ${line}`), ''));
   return [{ title: 'Checks with different results:', lines }];
@@ -95,8 +99,8 @@ function isEquivalent(a: DivergencePoint, b: DivergencePoint): boolean {
   return describeSide('', a) === describeSide('', b);
 }
 
-function causesOf(a: DivergencePoint, b: DivergencePoint): Section[] {
-  const list = (title: string, { chain }: DivergencePoint): Section => {
+function causesOf(a: DivergencePoint, b: DivergencePoint): List[] {
+  const list = (title: string, { chain }: DivergencePoint): List => {
     const lines = chain.length === 0 ? ['none: scheduled by the scenario'] : chain;
     return {
       title,
@@ -133,7 +137,7 @@ function wrapAndTruncate(line: string): string[] {
  * Truncates the lists to a total of `room` lines, shared evenly. A truncated list ends with the
  * number of omitted lines.
  */
-function fitLists(lists: readonly Section[], room: number): string[][] {
+function fitLists(lists: readonly List[], room: number): string[][] {
   const shares = lists.map(() => 0);
   for (let left = room; left > 0;) {
     const unfilled = lists.flatMap(({ lines }, i) => (shares[i]! < lines.length ? i : []));

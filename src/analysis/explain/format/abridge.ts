@@ -1,5 +1,5 @@
 /** Shortens a list to at most `max` lines, by omitting lines from the middle. */
-export function abridge(lines: readonly string[], max: number): string[] {
+export function abridge<T>(lines: readonly T[], max: number): (T | string)[] {
   if (lines.length <= max) return [...lines];
   const first = Math.floor(max / 2);
   const last = max - first - 1;

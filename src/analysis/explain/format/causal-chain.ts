@@ -1,46 +1,39 @@
-/** Formats a causal chain, merging related and repeated events into single lines. */
+/** Describes a causal chain, merging related and repeated events into single lines. */
 
 import type { SimulationEvent } from '../../../history/event';
 import { type TimedPlan, timeOf } from './times';
 import { formatStepSuffix, describeEvent } from './describe-event';
+import type { EventLine, Line } from '../types';
 
 /** Number of most recent steps to show when a causal chain is too long to print in full. */
 const LATEST_SHOWN = 10;
 const EARLIEST_SHOWN = 2;
 
-/** One line of a causal chain, covering one event or several related events. */
-export interface ChainStep {
-  /** The most recent of the events that this line describes. */
-  readonly event: SimulationEvent;
-  readonly text: string;
+/** One line of a causal chain. It has the time and ID of the latest event that it covers. */
+interface ChainStep extends EventLine {
   /** Number of events that this line describes. */
   readonly count: number;
 }
 
 /**
- * Formats the causal chain of an event as lines of text.
+ * Returns the lines of a causal chain, omitting the middle of a long one.
  * @param chain event ids, latest first
  * @param causes the events by id; those in the middle of a long chain may be absent
  */
-export function formatCausalChain(
+export function describeCausalChain(
   chain: readonly number[],
   causes: ReadonlyMap<number, SimulationEvent>,
   plan: TimedPlan,
-): string[] {
+): Line[] {
   const events = chain.map((id) => causes.get(id)).filter((event) => event !== undefined);
-  const steps = chainSteps(events, plan).map(({ event, text, count }) => {
-    return { text: formatTimeAndId(event, plan) + text, count };
-  });
+  const steps = chainSteps(events, plan);
   const unknown = chain.length - events.length;
   const shown = steps.length <= LATEST_SHOWN + EARLIEST_SHOWN + 1 && unknown === 0;
-  if (shown) return steps.map(({ text }) => text);
+  if (shown) return steps;
   const nearest = steps.slice(0, Math.min(LATEST_SHOWN, steps.length - 1));
   const first = steps.slice(Math.max(nearest.length, steps.length - EARLIEST_SHOWN));
-  const ends = [...nearest, ...first];
-  const shownCount = ends.reduce((sum, { count }) => sum + count, 0);
-  const texts = ends.map(({ text }) => text);
-  texts.splice(nearest.length, 0, `... ${chain.length - shownCount} events omitted`);
-  return texts;
+  const shownCount = [...nearest, ...first].reduce((sum, { count }) => sum + count, 0);
+  return [...nearest, `... ${chain.length - shownCount} events omitted`, ...first];
 }
 
 /**
@@ -50,55 +43,35 @@ export function formatCausalChain(
 export function chainSteps(events: readonly SimulationEvent[], plan: TimedPlan): ChainStep[] {
   const steps: ChainStep[] = [];
   for (let i = 0; i < events.length;) {
-    const step =
-      messageStep(events, i, plan) ?? timerStep(events, i, plan) ?? plainStep(events[i]!, plan);
-    steps.push(step);
-    i += step.count;
+    const event = events[i]!;
+    const [count, suffix] = mergeCauses(events, i, plan);
+    steps.push({
+      id: event.id,
+      time: event.time,
+      text: describeEvent(event, plan) + suffix,
+      count,
+    });
+    i += count;
   }
   return steps;
 }
 
-/** Merges a message's delivery, loss or drop with the event that sent it. */
-function messageStep(
+/** Merges a message's fate with its sending, and the consecutive firings of a periodic timer. */
+function mergeCauses(
   events: readonly SimulationEvent[],
   i: number,
   plan: TimedPlan,
-): ChainStep | undefined {
-  const event = events[i]!;
-  const sent = events[i + 1];
-  if (sent?.kind !== 'sent' || event.kind === 'sent') return undefined;
-  return {
-    event,
-    text: `${describeEvent(event, plan)}, sent at ${timeOf(sent.time, plan)}`,
-    count: 2,
-  };
+): [count: number, suffix: string] {
+  const [event, cause] = [events[i]!, events[i + 1]];
+  if (cause?.kind === 'sent' && event.kind !== 'sent')
+    return [2, `, sent at ${timeOf(cause.time, plan)}`];
+  let count = 1;
+  while (isSameTimer(event, events[i + count])) count++;
+  if (count === 1) return [1, formatStepSuffix(event, plan)];
+  return [count, ` (${count} times since ${timeOf(events[i + count - 1]!.time, plan)})`];
 }
 
-/** Merges consecutive firings of a periodic timer. */
-function timerStep(
-  events: readonly SimulationEvent[],
-  i: number,
-  plan: TimedPlan,
-): ChainStep | undefined {
-  const event = events[i]!;
-  if (event.kind !== 'timer') return undefined;
-  let end = i + 1;
-  for (; end < events.length; end++) {
-    const cause = events[end]!;
-    if (cause.kind !== 'timer' || cause.node !== event.node || cause.timer !== event.timer) break;
-  }
-  const count = end - i;
-  const since = count === 1 ? '' : ` (${count} times since ${timeOf(events[end - 1]!.time, plan)})`;
-  return { event, text: `${describeEvent(event, plan)}${since}`, count };
-}
-
-function plainStep(event: SimulationEvent, plan: TimedPlan): ChainStep {
-  return { event, text: `${describeEvent(event, plan)}${formatStepSuffix(event, plan)}`, count: 1 };
-}
-
-const TIME_WIDTH = 10;
-const ID_WIDTH = 6;
-
-function formatTimeAndId({ time, id }: SimulationEvent, plan: TimedPlan): string {
-  return `${timeOf(time, plan).padEnd(TIME_WIDTH)} event ${String(id).padEnd(ID_WIDTH)} `;
+/** Whether both events are firings of the same timer on the same node. */
+export function isSameTimer(a: SimulationEvent, b: SimulationEvent | undefined): boolean {
+  return a.kind === 'timer' && b?.kind === 'timer' && a.node === b.node && a.timer === b.timer;
 }

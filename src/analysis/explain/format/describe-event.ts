@@ -34,46 +34,72 @@ export function formatStepSuffix(event: SimulationEvent, plan: TimedPlan): strin
 
 /** Describes an event without its time or id: `n5 removed n6`. */
 export function describeEvent(event: SimulationEvent, plan: TimedPlan): string {
+  return splitDescription(event, plan).join('');
+}
+
+/** Describes an event without naming its host, if the host is the subject: `removed n6`. */
+export function describeAction(event: SimulationEvent, plan: TimedPlan): string {
+  const phrase = phraseOf(event, plan);
+  return typeof phrase === 'string' && event.node ? phrase : describeEvent(event, plan);
+}
+
+/** A description in two parts: the words that name the host, if it starts with any, and the rest. */
+type Description = readonly [host: string, rest: string];
+/** A description, or only its predicate if the subject is the event's host. */
+type Phrase = Description | string;
+
+export function splitDescription(event: SimulationEvent, plan: TimedPlan): Description {
+  const phrase = phraseOf(event, plan);
+  return typeof phrase === 'string' ? [`${event.node ?? 'the scenario'} `, phrase] : phrase;
+}
+
+function phraseOf(event: SimulationEvent, plan: TimedPlan): Phrase {
   const actor = event.node ?? 'the scenario';
   if (isAppEvent(event)) {
     const source = 'source' in event && event.source !== '' ? ` (${event.source})` : '';
-    return `${actor} ${describeAppEvent(event, plan)}${source}`;
+    return `${describeAppEvent(event, plan)}${source}`;
   }
   switch (event.kind) {
     case 'clientStarted':
     case 'started':
-      return event.boot === 1 ? `${actor} started` : `${actor} restarted (boot ${event.boot})`;
+      return event.boot === 1 ? 'started' : `restarted (boot ${event.boot})`;
     case 'clientCrashed':
     case 'crashed':
-      if (event.ending === 'unrecorded') return `the recording of ${actor} ended`;
-      return `${actor} ${event.ending ?? 'crashed'}`;
+      if (event.ending === 'unrecorded') return ['', `the recording of ${actor} ended`];
+      return event.ending ?? 'crashed';
     case 'stopped':
-      return `${actor} left the cluster`;
+      return 'left the cluster';
     case 'paused':
-      return `${actor} was paused`;
+      return 'was paused';
     case 'resumed':
-      return `${actor} resumed`;
+      return 'resumed';
     case 'changed':
-      return describeStepEvent(event, plan);
+      return ['', describeStepEvent(event, plan)];
     case 'note':
-      return `${actor} logged ${event.text === '' ? 'a blank line' : quoteValue(event.text)}`;
+      return `logged ${event.text === '' ? 'a blank line' : quoteValue(event.text)}`;
     case 'timer':
-      return `${actor}'s timer ${quoteValue(event.timer)} fired`;
+      return [`${actor}'s `, `timer ${quoteValue(event.timer)} fired`];
     case 'stored':
-      return `${actor}'s disk completed operation ${event.token}`;
+      return [`${actor}'s `, `disk completed operation ${event.token}`];
     case 'sent':
+      return `sent ${messageName(event.type)} to ${event.to} (${event.bytes} bytes)`;
     case 'delivered':
+      return `received ${messageName(event.type)} from ${event.from}`;
     case 'lost':
+      return ['', `the ${event.type} message from ${event.node} to ${event.to} was lost`];
     case 'dropped':
-      return describeMessageEvent(event);
+      return [
+        '',
+        `the ${event.type} message from ${event.node} to ${event.to} was dropped (${DROP_LABELS[event.reason] ?? event.reason})`,
+      ];
     case 'groupStarted':
-      return `${actor} started a new group`;
+      return 'started a new group';
     case 'joinTried':
-      return `${actor} tried to join through ${event.introducer}`;
+      return `tried to join through ${event.introducer}`;
     case 'knewAll':
-      return `${actor} started in a converged group of ${event.members} nodes`;
+      return `started in a converged group of ${event.members} nodes`;
     case 'clockSkewed':
-      return `${actor} detected that its clock was ${durationOf(event.ticks, plan)} ${event.direction}`;
+      return `detected that its clock was ${durationOf(event.ticks, plan)} ${event.direction}`;
     default:
       return describeMemberOrOperationEvent(event, actor);
   }
@@ -88,21 +114,6 @@ function describeStepEvent(
   return `${formatStepName({ id })} took effect (${description})`;
 }
 
-function describeMessageEvent(
-  event: Extract<SimulationEvent, { readonly kind: 'sent' | 'delivered' | 'lost' | 'dropped' }>,
-): string {
-  switch (event.kind) {
-    case 'sent':
-      return `${event.node} sent ${messageName(event.type)} to ${event.to} (${event.bytes} bytes)`;
-    case 'delivered':
-      return `${event.node} received ${messageName(event.type)} from ${event.from}`;
-    case 'lost':
-      return `the ${event.type} message from ${event.node} to ${event.to} was lost`;
-    case 'dropped':
-      return `the ${event.type} message from ${event.node} to ${event.to} was dropped (${DROP_LABELS[event.reason] ?? event.reason})`;
-  }
-}
-
 /** Returns the display name of a message type. */
 function messageName(type: string): string {
   return type === 'answer' ? 'a response' : type;
@@ -115,151 +126,166 @@ const DROP_LABELS: Readonly<Partial<Record<DropReason, string>>> = {
   cut: 'link cut',
 };
 
-function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): string {
+function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): Phrase {
   switch (event.kind) {
     case 'joined':
-      return `${actor} added ${event.member} to its view`;
+      return `added ${event.member} to its view`;
     case 'returned':
-      return `${actor} saw ${event.member} rejoin (incarnation ${event.incarnation})`;
+      return `saw ${event.member} rejoin (incarnation ${event.incarnation})`;
     case 'removed':
-      return `${actor} removed ${event.member}`;
+      return `removed ${event.member}`;
     case 'left':
-      return `${actor} learned that ${event.member} is leaving`;
+      return `learned that ${event.member} is leaving`;
     case 'suspected':
-      return `${actor} suspected ${event.member}`;
+      return `suspected ${event.member}`;
     case 'aliveAgain':
-      return `${actor} cleared its suspicion of ${event.member}`;
+      return `cleared its suspicion of ${event.member}`;
     case 'asked':
-      return `client ${event.client} issued the ${describeOperation(event)}`;
+      return ['', `client ${event.client} issued the ${describeOperation(event)}`];
     case 'answered':
-      return `client ${event.client}'s ${describeOperation(event)} ${describeResult(event)}`;
+      return ['', `client ${event.client}'s ${describeOperation(event)} ${describeResult(event)}`];
     case 'retried':
-      return `client ${event.client} sent request ${event.request} again`;
+      return ['', `client ${event.client} sent request ${event.request} again`];
     case 'command':
       if ('move' in event) {
         const { move, member, replaced } = event;
-        const prefix = `${actor} received a command to`;
+        const prefix = 'received a command to';
         if (move === 'forceRemove') return `${prefix} force-remove ${joinWithAnd(event.members!)}`;
         if (move === 'replaceOwner') return `${prefix} replace ${replaced} with ${member}`;
         return `${prefix} ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
       }
-      return `${actor} received a command to run the ${describeOperation(event)}`;
+      return `received a command to run the ${describeOperation(event)}`;
     case 'ringChanged': {
       const [moving, ...waiting] = listOf(event.moving);
       const next = waiting.length === 0 ? '' : `, then ${joinWithAnd(waiting)}`;
       const change = moving === undefined ? '' : ` (adding or removing ${moving}${next})`;
-      return `${actor} switched to ring epoch ${event.epoch}${change}`;
+      return `switched to ring epoch ${event.epoch}${change}`;
     }
     case 'moveRefused':
-      return `${actor} rejected the ring change for ${event.member} (${describeRejection(event.reason)})`;
+      return `rejected the ring change for ${event.member} (${describeRejection(event.reason)})`;
     case 'invoked':
-      return `${actor} began coordinating the ${describeOperation(event)}`;
+      return `began coordinating the ${describeOperation(event)}`;
     case 'served':
-      return `${actor} executed the ${describeOperation(event)}, which ${describeResult(event)}`;
+      return `executed the ${describeOperation(event)}, which ${describeResult(event)}`;
     case 'completed':
-      return `${actor}'s ${describeOperation(event)} ${describeResult(event)}${describeReplacedValue(event)}`;
+      return [
+        `${actor}'s `,
+        `${describeOperation(event)} ${describeResult(event)}${describeReplacedValue(event)}`,
+      ];
     default:
       return describeStorageEvent(event, actor);
   }
 }
 
-function describeStorageEvent(event: SimulationEvent, actor: string): string {
+function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
   switch (event.kind) {
     case 'copied':
-      return `${actor} stored a copy of ${quoteValue(event.key)} from ${event.from}`;
+      return `stored a copy of ${quoteValue(event.key)} from ${event.from}`;
     case 'handedOff':
-      return `${actor} dropped ${quoteValue(event.key)} after handing it off to its new owners`;
+      return `dropped ${quoteValue(event.key)} after handing it off to its new owners`;
     case 'clockRecovered':
-      return `${actor}'s clock was back in sync`;
+      return [`${actor}'s `, 'clock was back in sync'];
     case 'cacheRead':
-      return `${actor} had a cache ${event.result === 'miss' ? 'miss' : 'hit'} for ${quoteValue(event.key)}`;
+      return `had a cache ${event.result === 'miss' ? 'miss' : 'hit'} for ${quoteValue(event.key)}`;
     case 'cacheFilled':
-      return `${actor} cached ${quoteValue(event.key)} from ${event.from}`;
+      return `cached ${quoteValue(event.key)} from ${event.from}`;
     case 'cacheInvalidated':
-      return `${actor} received an invalidation of ${quoteValue(event.key)} from ${event.from}`;
+      return `received an invalidation of ${quoteValue(event.key)} from ${event.from}`;
     case 'prefetching':
-      return `${actor} began to prefetch ${quoteValue(event.key)}`;
+      return `began to prefetch ${quoteValue(event.key)}`;
     case 'memoryFull':
-      return `${actor} reached its memory limit`;
+      return 'reached its memory limit';
     case 'replyForgotten':
-      return `${actor} evicted its cached reply to request ${event.request} from client ${event.client}`;
+      return `evicted its cached reply to request ${event.request} from client ${event.client}`;
     case 'prepared':
-      return `${actor} started to replicate a write of ${quoteValue(event.key)} that one replica had stored`;
+      return `started to replicate a write of ${quoteValue(event.key)} that one replica had stored`;
     case 'promised':
-      return `${actor} promised to reject older writes of ${quoteValue(event.key)}`;
+      return `promised to reject older writes of ${quoteValue(event.key)}`;
     case 'proposed':
-      return `${actor} proposed ${pluralize(event.changes, 'change')} of ${quoteValue(event.key)}`;
+      return `proposed ${pluralize(event.changes, 'change')} of ${quoteValue(event.key)}`;
     case 'roundEnded':
-      return `${actor}'s round of consensus on ${quoteValue(event.key)} ${event.reason === '' ? 'succeeded' : `failed (${event.reason})`}`;
+      return [
+        `${actor}'s `,
+        `round of consensus on ${quoteValue(event.key)} ${event.reason === '' ? 'succeeded' : `failed (${event.reason})`}`,
+      ];
     case 'hinted':
-      return `${actor} stored ${quoteValue(event.key)} as a hint for ${event.home}`;
+      return `stored ${quoteValue(event.key)} as a hint for ${event.home}`;
     case 'hintDelivered':
-      return `${actor} delivered its hint for ${quoteValue(event.key)} to ${event.home}`;
+      return `delivered its hint for ${quoteValue(event.key)} to ${event.home}`;
     case 'hintExpired':
-      return `${actor} discarded the hint for ${quoteValue(event.key)} that it held for ${event.home}`;
+      return `discarded the hint for ${quoteValue(event.key)} that it held for ${event.home}`;
     case 'repairing':
-      return `${actor} sent a read repair for ${quoteValue(event.key)} to ${event.to}`;
+      return `sent a read repair for ${quoteValue(event.key)} to ${event.to}`;
     case 'tombstoned':
-      return `${actor} stored a tombstone for ${quoteValue(event.key)}`;
+      return `stored a tombstone for ${quoteValue(event.key)}`;
     case 'retentionShortened':
-      return `${actor} began to purge tombstones early, because ${event.member} was short of memory`;
+      return `began to purge tombstones early, because ${event.member} was short of memory`;
     case 'purgeBlocked':
-      return `${actor} could not purge tombstones without ${event.member}`;
+      return `could not purge tombstones without ${event.member}`;
     case 'purged':
-      return `${actor} purged the tombstone for ${quoteValue(event.key)}`;
+      return `purged the tombstone for ${quoteValue(event.key)}`;
     case 'synced': {
       const keys = event.differing === 1 ? '1 key differs' : `${event.differing} keys differ`;
-      return `${actor} ran anti-entropy with ${event.with} (${keys})`;
+      return `ran anti-entropy with ${event.with} (${keys})`;
     }
     case 'startup':
-      return `${actor}: ${event.text}`;
+      return [`${actor}: `, event.text];
     case 'diskStalled':
-      return `${actor} reported that its disk has stalled`;
+      return 'reported that its disk has stalled';
     case 'diskResumed':
-      return `${actor} reported that its disk works again`;
+      return 'reported that its disk works again';
     case 'keyBlocked':
-      return `${actor} reported that commands for ${event.key} keep failing (${event.reason})`;
+      return `reported that commands for ${event.key} keep failing (${event.reason})`;
     case 'keyUnblocked':
-      return `${actor} reported that commands for ${event.key} succeed again`;
+      return `reported that commands for ${event.key} succeed again`;
     case 'peerFailed':
-      return `${actor} could not connect to ${event.address} (${event.rejection || 'no response'})`;
+      return `could not connect to ${event.address} (${event.rejection || 'no response'})`;
     case 'ringChangeStalled':
-      return `${actor} reported that the ring change had stalled`;
+      return 'reported that the ring change had stalled';
     case 'scanned':
-      return `${actor}'s scan ${event.error === '' ? 'succeeded' : `failed (${event.error})`}`;
+      return [
+        `${actor}'s `,
+        `scan ${event.error === '' ? 'succeeded' : `failed (${event.error})`}`,
+      ];
     case 'rebuilt':
-      return `${actor} rebuilt its data from the other replicas`;
+      return 'rebuilt its data from the other replicas';
     case 'recovered':
-      return `${actor} recovered ${pluralize(event.records, 'record')}`;
+      return `recovered ${pluralize(event.records, 'record')}`;
     case 'recalled':
-      return `${actor} recovered ${quoteValue(event.key)} from disk`;
+      return `recovered ${quoteValue(event.key)} from disk`;
     case 'removing':
-      return `${actor} began deleting ${quoteValue(event.key)} from disk`;
+      return `began deleting ${quoteValue(event.key)} from disk`;
     case 'tornTail':
-      return `${actor} truncated a torn write of ${event.bytes} bytes from its WAL`;
+      return `truncated a torn write of ${event.bytes} bytes from its WAL`;
     case 'storageDamaged':
-      if (event.file === 'table') return `${actor} found that its table is missing or outdated`;
-      return `${actor} found corruption in ${event.file} at byte ${event.offset}`;
+      if (event.file === 'table') return 'found that its table is missing or outdated';
+      return `found corruption in ${event.file} at byte ${event.offset}`;
     case 'tableDamaged':
-      return `${actor} found corruption in its table and restarted`;
+      return 'found corruption in its table and restarted';
     case 'storageNewer':
-      return `${actor} exited because its ${event.file} has unsupported format version ${event.version}`;
+      return `exited because its ${event.file} has unsupported format version ${event.version}`;
     case 'diskFailed':
-      return `${actor} exited because its disk failed to ${describeDiskOperation(event.operation, event.file)}`;
-    case 'storeEvent': {
-      const fields = Object.entries(event.fields).filter(([, value]) => value !== undefined);
-      const listed = fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(', ');
-      return `${actor} recorded ${event.name}${listed === '' ? '' : ` (${listed})`}`;
-    }
+      return `exited because its disk failed to ${describeDiskOperation(event.operation, event.file)}`;
+    case 'storeEvent':
+      return `recorded ${describeStoreEvent(event)}`;
     case 'invariantViolated':
-      return `${actor} violated the invariant ${event.name}${event.detail === '' ? '' : `: ${event.detail}`}`;
+      return `violated the invariant ${event.name}${event.detail === '' ? '' : `: ${event.detail}`}`;
     case 'snapshotBegun':
-      return `${actor} began writing a snapshot`;
+      return 'began writing a snapshot';
     case 'snapshotTaken':
-      return `${actor} compacted its WAL into a snapshot`;
+      return 'compacted its WAL into a snapshot';
     default:
-      return `${actor}: ${event.kind}`;
+      return [`${actor}: `, event.kind];
   }
+}
+
+/** Describes an event of a custom store: `elected (term 2)`. */
+export function describeStoreEvent(
+  event: Extract<SimulationEvent, { kind: 'storeEvent' }>,
+): string {
+  const fields = Object.entries(event.fields).filter(([, value]) => value !== undefined);
+  const listed = fields.map(([name, value]) => `${name} ${JSON.stringify(value)}`).join(', ');
+  return `${event.name}${listed === '' ? '' : ` (${listed})`}`;
 }
 
 /** Names an operation: `read of "k1" (request 7)`, or `internal read of "k1"`. */

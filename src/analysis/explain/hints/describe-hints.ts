@@ -22,7 +22,7 @@ export function hintsSection(
     const stored = `${node} stored a hint for ${home} at ${eventTimeOf(hint, context)}`;
     return `${stored} and ${describeHintEnd(hint, context)}${late}.`;
   });
-  return { title: 'Hinted handoff:', lines };
+  return { title: 'Hinted handoff', lines };
 }
 
 /** Describes what finally happened to a hint, for example `delivered it at 8.3 s (event 281)`. */

@@ -51,7 +51,7 @@ export class HintExplainer implements Explainer {
       why: this.reason(context),
       parts: [
         {
-          title: 'Hinted handoff:',
+          title: 'Hinted handoff',
           lines: [
             ...this.describeWrite(),
             ...since,

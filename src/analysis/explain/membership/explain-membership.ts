@@ -16,13 +16,13 @@ import { ViewTracker } from '../../checks/membership/view-tracker';
 import { DetectionTracker } from '../../measures/detection';
 import { explainWith, firstPass } from '../explain-event';
 import type { Passes } from '../passes';
-import type { RenderedExplanation } from '../types';
+import type { Explanation } from '../types';
 import { detectorTraitsOf } from './detector-traits';
 import { MissingMemberExplainer } from './missing-member';
 import { RumorExplainer } from './rumor';
 import { UndetectedFailureExplainer } from './undetected-failure';
 
-type Explained = Passes<RenderedExplanation | undefined>;
+type Explained = Passes<Explanation | undefined>;
 
 /**
  * Explains a failed node that stayed in a view, or a live node that is missing from one.

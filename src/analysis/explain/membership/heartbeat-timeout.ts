@@ -113,7 +113,7 @@ export class LivenessTracker {
         : []),
     ];
     return {
-      parts: [{ title: 'Failure detection:', lines }],
+      parts: [{ title: 'Failure detection', lines }],
       marks: [
         ...this.statusChanges.flatMap((change) => markOf(change, 3)),
         ...marksOfLiveness(all, direct, context),

@@ -74,9 +74,9 @@ export class MissingMemberExplainer implements Explainer {
         ...this.describeObstacles(heard.length + asked.length === 0, context),
       ].join(' '),
       parts: [
-        { title: 'Incarnations:', lines: this.restart?.describe(since, context) ?? [] },
+        { title: 'Incarnations', lines: this.restart?.describe(since, context) ?? [] },
         {
-          title: `Messages since ${timeOf(since, context)}:`,
+          title: `Messages since ${timeOf(since, context)}`,
           lines: [
             formatTraffic(`${member} to ${observer}`, heard, context),
             formatTraffic(`${observer} to ${member}`, asked, context),
@@ -90,7 +90,7 @@ export class MissingMemberExplainer implements Explainer {
                   ),
                 ]),
             ...(event.kind === 'removed'
-              ? [`Use --event ${event.id} to explain the removal.`]
+              ? [{ before: 'Use ', event: event.id, after: ' to explain the removal.' }]
               : []),
           ],
         },

@@ -10,7 +10,7 @@ import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 import { eventTimeOf, type Moment } from '../format/times';
 import { formatStepName } from '../../state/fault-steps';
-import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import type { Line, EventAnalysis, ExplainContext, Explainer } from '../types';
 
 /** A change in one node's opinion of the member. */
 interface Opinion {
@@ -74,12 +74,12 @@ export class RumorExplainer implements Explainer {
     return {
       ...found,
       why: why.join(' ').trim(),
-      parts: [{ title: 'Source of the rumor:', lines }, ...found.parts],
+      parts: [{ role: 'origin', title: 'Source of the rumor', lines }, ...found.parts],
     };
   }
 
   /** Describes the suspicion or removal that started a rumor, and how the rumor spread. */
-  private describeAccusation(path: readonly Opinion[], context: ExplainContext): string[] {
+  private describeAccusation(path: readonly Opinion[], context: ExplainContext): Line[] {
     const { event: origin } = path[0]!;
     const nodes = [origin.node, this.member].map((node) => parseAddress(node)!);
     const active = context.changes.before(Infinity);
@@ -88,7 +88,11 @@ export class RumorExplainer implements Explainer {
       return `Active at that time: ${describeFault(step, context.tickMicros)} (${formatStepName(step)})${ended}.`;
     });
     return [
-      `${describeEventWithTime(origin, context)}. Use --event ${origin.id} for the reason.`,
+      {
+        before: `${describeEventWithTime(origin, context)}. Use `,
+        event: origin.id,
+        after: ' for the reason.',
+      },
       ...faults,
       `The rumor traveled from ${origin.node} to ${this.observer}${describeRelays(path.slice(1, -1))}.`,
     ];

@@ -84,7 +84,7 @@ export class SwimSuspicionExplainer implements Explainer {
     return {
       why: informant === undefined ? timedOut : `It learned of the removal from ${informant}.`,
       parts: [
-        { title: 'Failure detection:', lines },
+        { title: 'Failure detection', lines },
         ...probeSections(suspicion, suspicion === own, event.member, context),
       ],
       marks: [...drawing.marks, ...livenessReport.marks.filter(({ weight }) => weight > 1)],
@@ -127,7 +127,7 @@ export function probeSections(
     : [
         `${describeEventWithTime(event, context)}, after its own probe failed. This is the oldest unrefuted suspicion.`,
       ];
-  const title = isOwn ? 'Failed probe:' : 'Origin of the suspicion:';
+  const title = isOwn ? 'Failed probe' : 'Origin of the suspicion';
   return [{ title, lines: [...found, ...probe.lines(member, context)] }];
 }
 

@@ -30,7 +30,7 @@ export class MessageLossExplainer implements Explainer {
       parts: isAbsent
         ? [
             {
-              title: 'The receiver was down:',
+              title: 'The receiver was down',
               lines: [describeNodeState(to, context, message.sentAt)],
             },
           ]

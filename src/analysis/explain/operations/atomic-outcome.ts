@@ -126,10 +126,10 @@ export class AtomicOutcomeExplainer implements Explainer {
         ' ',
       ),
       parts: [
-        { title: 'Latest steps on this key, oldest first:', lines: stepLines.slice(-LISTED_MAX) },
-        { title: 'Latest messages that did not arrive:', lines: lostLines.slice(-LISTED_MAX) },
+        { title: 'Latest steps on this key, oldest first', lines: stepLines.slice(-LISTED_MAX) },
+        { title: 'Latest messages that did not arrive', lines: lostLines.slice(-LISTED_MAX) },
         {
-          title: 'State of the nodes:',
+          title: 'State of the nodes',
           lines: nodes.flatMap((node) => describeConditions(node, event.id, context)),
         },
       ],

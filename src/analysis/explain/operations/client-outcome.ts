@@ -107,7 +107,7 @@ export class ClientOutcomeExplainer implements Explainer {
         : [
             `Client ${event.client} issued the ${describeOperation(event)} at ${eventTimeOf(asked, context)}.`,
           ];
-    return { title: 'Attempts:', lines: [...began, ...shown] };
+    return { title: 'Attempts', lines: [...began, ...shown] };
   }
 
   /** Explains an attempt that was unfinished when the client timed out. */
@@ -159,15 +159,17 @@ export class ClientOutcomeExplainer implements Explainer {
     const { attempts, clientExchanges } = this.operationTrace;
     const count = clientExchanges.length || attempts.length;
     const nextCommand =
-      last.end === undefined ? [] : [`Use --event ${last.end.id} for the coordinator's side.`];
+      last.end === undefined
+        ? []
+        : [{ before: 'Use ', event: last.end.id, after: " for the coordinator's side." }];
     const lines = last.exchanges.map((part) =>
       describeReplicaExchange(part, last, this.operationTrace, context),
     );
     return {
       title:
         count === 1
-          ? 'Replica responses:'
-          : `Replica responses in attempt ${this.numberOf(last)} of ${count}:`,
+          ? 'Replica responses'
+          : `Replica responses in attempt ${this.numberOf(last)} of ${count}`,
       lines: [...lines, ...nextCommand],
     };
   }

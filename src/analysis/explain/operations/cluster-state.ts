@@ -21,7 +21,8 @@ export function clusterStateSection(nodes: readonly string[], context: ExplainCo
   const { trace } = context;
   const running = nodes.filter((node) => trace.nodes.isUp(parseAddress(node)!));
   return {
-    title: `Ring and node state at ${timeOf(trace.now, context)}:`,
+    role: 'state',
+    title: `Ring and node state at ${timeOf(trace.now, context)}`,
     lines: [
       ...ringLines(context),
       ...running.flatMap((node) => describeConditions(node, trace.last, context)),

@@ -47,13 +47,13 @@ export class CoordinatorOutcomeExplainer implements Explainer {
           : explainAttemptOutcome(attempt, event.outcome, operationTrace, context),
       parts: [
         {
-          title: 'Replica responses:',
+          title: 'Replica responses',
           lines: parts.map((part) =>
             describeReplicaExchange(part, attempt!, operationTrace, context),
           ),
         },
         {
-          title: 'Other attempts:',
+          title: 'Other attempts',
           lines: others.map((other) => summarizeAttempt(other, context)),
         },
         hintsSection(operationTrace.hints(), context),

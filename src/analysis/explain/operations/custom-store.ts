@@ -72,7 +72,10 @@ export class CustomStoreExplainer implements Explainer {
     ];
     return {
       why: why.join(' '),
-      parts: [...recorded.parts, { title: 'Latest results for this key, oldest first:', lines }],
+      parts: [
+        ...recorded.parts,
+        { role: 'detail', title: 'Latest results for this key, oldest first', lines },
+      ],
       marks: [...recorded.marks, ...ends.map(resultMark)],
       nodes: [...[...ends, ...served, ...applied].map(({ node }) => node), ...recorded.nodes],
       events: [...[...ends, ...served, ...applied].map(({ id }) => id), ...recorded.events],

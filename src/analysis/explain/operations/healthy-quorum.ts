@@ -9,12 +9,12 @@ import type { Passes } from '../passes';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 import { timeOf } from '../format/times';
-import { wrapLine } from '../format/wrap-line';
 import { faultTimeline } from '../../state/fault-timeline';
+import type { Explanation } from '../types';
 
 const FAULTS_MAX = 8;
 
-export function* healthyQuorumLines(scenario: Scenario): Passes<readonly string[]> {
+export function* explainHealthyQuorum(scenario: Scenario): Passes<Explanation> {
   const health = new ClusterHealth(scenario);
   const check = new HealthyQuorumServes(scenario, health);
   const run = yield { sinks: [health, check], isEnough: () => false };
@@ -36,15 +36,14 @@ export function* healthyQuorumLines(scenario: Scenario): Passes<readonly string[
       .map(({ step, endedBy }) => ({ ...each, cause: step, until: endedBy?.at ?? Infinity }));
   });
   const faults = [...new Set(periods.map((each) => describeImpairment(each, scenario)))];
-  return [
+  const lines = [
     `The request ran from ${timeOf(from, scenario)} to ${timeOf(until, scenario)}. It had to succeed, because ${joinWithAnd(healthy)} were healthy throughout.`,
     recent.length === 0
       ? 'No fault was active or had recently ended.'
       : 'Active and recent faults:',
     ...faults.slice(-FAULTS_MAX),
-  ]
-    .flatMap(wrapLine)
-    .concat('');
+  ];
+  return [{ lines }];
 }
 
 function describeImpairment({ hosts, from, until, cause }: Impairment, scenario: Scenario): string {

@@ -33,7 +33,7 @@ export class StoreEventLog {
     const events = latest.map(({ event }) => event).sort((a, b) => a.id - b.id);
     const lines = events.map((event) => `${describeEventWithTime(event, context)}.`);
     return {
-      parts: [{ title: 'Latest events of the store, oldest first:', lines }],
+      parts: [{ role: 'origin', title: 'Latest events of the store, oldest first', lines }],
       marks: latest.map(({ name, event: { time, node } }): DiagramMark => {
         return { time, node: node!, text: name, weight: 3 };
       }),

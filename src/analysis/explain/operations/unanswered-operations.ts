@@ -7,6 +7,7 @@ import { AvailabilityCheck } from '../../checks/store/availability';
 import { joinWithAnd } from '../format/join-with-and';
 import { type TickLength, timeOf } from '../format/times';
 import { describeOperation } from '../format/describe-event';
+import type { Line } from '../types';
 
 /** Maximum number of entries in the report's lists of operations and of nodes. */
 const NAMED_MAX = 4;
@@ -29,13 +30,14 @@ export class UnansweredOperations {
    * Returns report lines that give the number of unanswered operations per node and list the
    * earliest ones. The very first is omitted, because the caller explains it in full.
    */
-  lines(tickLength: TickLength): string[] {
+  lines(tickLength: TickLength): Line[] {
     const where = [...this.byNode].sort(([, a], [, b]) => b - a);
     const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
     const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];
     const next = this.first.slice(1).map((event) => {
       const owner = event.client === 0 ? 'the' : `client ${event.client}'s`;
-      return `  ${owner} ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: --event ${event.id}`;
+      const before = `  ${owner} ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: `;
+      return { before, event: event.id, after: '' };
     });
     return [
       `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${joinWithAnd([...nodes, ...more])}.`,

@@ -4,6 +4,7 @@ import type { SimulationEvent } from '../../../history/event';
 import { parseAddress } from '../../../node/base/address';
 import { abridge } from '../format/abridge';
 import {
+  describeAction,
   describeEvent,
   describeOperation,
   describeResult,
@@ -48,14 +49,15 @@ export class ThreadDescriber {
       else alike.nodes.push(node);
     }
     const lines = rows.map(({ call, text, nodes }) => {
-      return `${timeOf(call.trigger.time, context).padEnd(8)} ${list(nodes)} ${text}`;
+      return { id: call.trigger.id, time: call.trigger.time, text: `${list(nodes)} ${text}` };
     });
     const { subject } = thread;
     const title =
       'operation' in subject && 'request' in subject
-        ? `Steps of ${subject.client > 0 ? `client ${subject.client}'s` : 'the'} ${describeOperation(subject)}:`
-        : `Steps around event ${subject.id} (${describeEvent(subject, context)}):`;
+        ? `Steps of ${subject.client > 0 ? `client ${subject.client}'s` : 'the'} ${describeOperation(subject)}`
+        : `Steps around event ${subject.id} (${describeEvent(subject, context)})`;
     return {
+      role: 'steps',
       title,
       lines: [...abridge(lines, LINES_MAX), ...abridge([...this.slowdowns], ITEMS_MAX)],
     };
@@ -65,7 +67,7 @@ export class ThreadDescriber {
     if (trigger.kind === 'timer' && trigger.timer === 'askAgain') return 'on its retry timer';
     if (trigger.kind === 'timer') return `on timer ${quoteValue(trigger.timer)}`;
     if (trigger.kind === 'command' && 'operation' in trigger) return 'on a new operation';
-    if (input === undefined) return this.withoutNode(trigger);
+    if (input === undefined) return describeAction(trigger, this.context);
     const { calls } = this.thread;
     // The earlier replies to the same broadcast show which quorum the handler has seen.
     const request = input.sender.input;
@@ -138,7 +140,7 @@ export class ThreadDescriber {
 
   private describeEffect(event: SimulationEvent): string {
     if (event.kind === 'stored') return this.describeDiskOperation(event);
-    if (!isSameOperation(event, this.thread.subject)) return this.withoutNode(event);
+    if (!isSameOperation(event, this.thread.subject)) return describeAction(event, this.context);
     switch (event.kind) {
       case 'asked':
       case 'invoked': {
@@ -154,7 +156,7 @@ export class ThreadDescriber {
       case 'answered':
         return `the ${event.operation} ${describeResult(event)}`;
       default:
-        return this.withoutNode(event);
+        return describeAction(event, this.context);
     }
   }
 
@@ -171,10 +173,6 @@ export class ThreadDescriber {
     if (fault === undefined) return 'synced';
     this.slowdowns.add(`${node!}'s disk was under ${formatStepName(fault)}.`);
     return `synced at ${timeOf(time, this.context)}`;
-  }
-
-  private withoutNode(event: SimulationEvent): string {
-    return describeEvent(event, this.context).replace(/^[nc]\d+ /, '');
   }
 }
 

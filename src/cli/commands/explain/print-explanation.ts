@@ -4,7 +4,7 @@ import { explainCheck, explainSiblings } from '../../../analysis/explain/explain
 import { explainEvent } from '../../../analysis/explain/explain-event';
 import type { Passes } from '../../../analysis/explain/passes';
 import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
-import type { RenderedExplanation } from '../../../analysis/explain/types';
+import type { Explanation } from '../../../analysis/explain/types';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
@@ -16,7 +16,6 @@ import {
   RunEvaluator,
 } from '../../../experiment/run-evaluator';
 import type { EventSink, EventView } from '../../../node/base/events';
-import { readViewerAsset } from '../../../io/viewer-html';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
 import { formatFlag } from '../../files/scenario-file';
@@ -24,6 +23,7 @@ import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
+import { formatExplanation } from '../../../analysis/explain/format/format-explanation';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;
@@ -39,13 +39,13 @@ export interface ExplainRequest {
 
 function writeDiagram(
   { picture, about }: ExplainRequest,
-  explanation: RenderedExplanation | undefined,
+  explanations: readonly Explanation[],
   what: string,
 ): void {
   if (picture === undefined) return;
-  if (explanation?.picture === undefined)
-    throw new InputError('--svg', `no diagram is available for ${what}`);
-  picture.write(renderExplanationSvg(explanation.picture, about, readViewerAsset('colours.css')));
+  const [svg] = explanations.flatMap((each) => renderExplanationSvg(each, about) ?? []);
+  if (svg === undefined) throw new InputError('--svg', `no diagram is available for ${what}`);
+  picture.write(svg);
   printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
   printLine('');
 }
@@ -59,17 +59,17 @@ export async function printEvent(request: ExplainRequest, id: number): Promise<v
   // The events before a crash can still be explained.
   let crash: Error | undefined;
   const found = await runPasses(explainEvent(scenario, id), (error) => (crash = error));
-  if (!('lines' in found)) {
+  if ('events' in found) {
     throw (
       crash ??
       new InputError('--event', `there is no event ${id}: the run has ${found.events} events`)
     );
   }
   printTitle(`event ${id}`);
-  printAll(['', ...found.lines, '']);
+  print(found, scenario);
   if (crash !== undefined)
     printProse(escapeControlCharacters(`The run crashed: ${crash.message.split('\n')[0]!}`));
-  writeDiagram(request, found, `event ${id}`);
+  writeDiagram(request, [found], `event ${id}`);
   printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
 }
 
@@ -84,18 +84,15 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
   printTitle(name);
-  for (const [i, { verdict, lines }] of found.entries()) {
-    if (lines.length > 0) printAll(['', ...lines, '']);
+  const explanations = found.map(({ explanation }) => explanation);
+  for (const [i, { verdict, explanation }] of found.entries()) {
+    print(explanation, scenario);
     const said = formatVerdictLine(verdict, scenario);
     if (i < found.length - 1) {
       printProse(escapeControlCharacters(`${said}.`));
       continue;
     }
-    writeDiagram(
-      request,
-      found.find(({ picture }) => picture !== undefined),
-      said,
-    );
+    writeDiagram(request, explanations, said);
     printProse(escapeControlCharacters(`${said}. Rerun:`), `${again} ${formatFlag('check', name)}`);
   }
 }
@@ -103,11 +100,11 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
 async function printTest(request: ExplainRequest, row: RubricRow): Promise<void> {
   const { scenario, runPasses, printTitle, again } = request;
   const { test, purpose, points, of, expected, found } = row;
-  const explanation = points < of ? await runPasses(explainTest(scenario, test)) : undefined;
+  const explanation = points < of ? await runPasses(explainTest(scenario, test)) : [];
   printTitle(test);
   printProse(`This test verifies that ${purpose}.`);
-  if (explanation !== undefined) printAll(['', ...explanation.lines, '']);
-  writeDiagram(request, explanation, test);
+  print(explanation, scenario);
+  writeDiagram(request, [explanation], test);
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}. Rerun:`;
   printProse(result, `${again} ${formatFlag('check', test)}`);
 }
@@ -131,8 +128,8 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
     const siblings = await runPasses(explainSiblings(scenario));
     if (siblings === undefined) return false;
     printTitle('the identical siblings');
-    printAll(['', ...siblings.lines, '']);
-    writeDiagram(request, siblings, 'the siblings');
+    print(siblings, scenario);
+    writeDiagram(request, [siblings], 'the siblings');
     printLine(`No check failed. Rerun: ${again}`);
   }
   return true;
@@ -143,6 +140,7 @@ function* evaluate(scenario: Scenario, sinks: readonly EventSink[] = []): Passes
   return evaluator.finish(yield { sinks: [...evaluator.sinks, ...sinks], isEnough: () => false });
 }
 
-function printAll(lines: readonly string[]): void {
-  for (const line of lines) printLine(line);
+function print(explanation: Explanation, scenario: Scenario): void {
+  if (explanation.length === 0) return;
+  for (const line of ['', ...formatExplanation(explanation, scenario), '']) printLine(line);
 }

@@ -10,12 +10,13 @@ import { escapeControlCharacters, InputError } from '../../../common/input-error
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { OutputFiles } from '../../files/output-files';
-import { readViewerAsset, renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
+import { renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
 import { NO_LOGS } from '../../files/run-directory';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { warn } from '../../terminal/terminal';
+import { formatExplanation } from '../../../analysis/explain/format/format-explanation';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';
@@ -88,16 +89,15 @@ async function explainFailure(
   }
   const found = await runPasses(seeded, explainCheck(seeded.scenario, check));
   if ('names' in found) return [];
-  const told = found.flatMap(({ verdict, lines }) => {
+  const told = found.flatMap(({ verdict, explanation }) => {
+    const lines = formatExplanation(explanation, seeded.scenario);
     const said = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);
     return ['', ...lines, ...(lines.length > 0 ? [''] : []), said];
   });
-  const picture = found.map((each) => each.picture).find((each) => each !== undefined);
+  const [svg] = found.flatMap(({ explanation }) => renderExplanationSvg(explanation, title) ?? []);
   return [
     [EXPLANATION, wrapText([title, ...told])],
-    ...(picture === undefined
-      ? []
-      : [[PICTURE, renderExplanationSvg(picture, title, readViewerAsset('colours.css'))] as const]),
+    ...(svg === undefined ? [] : [[PICTURE, svg] as const]),
   ];
 }
 

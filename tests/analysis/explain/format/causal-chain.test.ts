@@ -1,5 +1,6 @@
-import { formatCausalChain } from '../../../../src/analysis/explain/format/causal-chain';
+import { describeCausalChain } from '../../../../src/analysis/explain/format/causal-chain';
 import type { SimulationEvent } from '../../../../src/index';
+import { formatLine } from '../../../../src/analysis/explain/format/format-explanation';
 
 function timer(id: number, name = 'period'): SimulationEvent {
   return { kind: 'timer', id, time: id, cause: id - 1, node: 'n1', timer: name, number: 0 };
@@ -7,8 +8,8 @@ function timer(id: number, name = 'period'): SimulationEvent {
 
 function chainOf(events: readonly SimulationEvent[]): string[] {
   const causes = new Map(events.map((event) => [event.id, event]));
-  return formatCausalChain([...causes.keys()], causes, { faults: [] }).map((line) =>
-    line.replace(/ +/g, ' '),
+  return describeCausalChain([...causes.keys()], causes, { faults: [] }).map((line) =>
+    formatLine(line, {}).replace(/ +/g, ' '),
   );
 }
 
@@ -44,5 +45,5 @@ test('a long chain shows both ends and counts the events in between', () => {
 test('causes that were not retained are counted as omitted', () => {
   const causes = new Map([timer(50), timer(1, 'x')].map((event) => [event.id, event]));
   const ids = Array.from({ length: 50 }, (_, i) => 50 - i);
-  expect(formatCausalChain(ids, causes, { faults: [] }).join('\n')).toContain('48 events omitted');
+  expect(describeCausalChain(ids, causes, { faults: [] })).toContain('... 48 events omitted');
 });
