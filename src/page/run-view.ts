@@ -47,13 +47,13 @@ const CAUSES_SHOWN = 6;
 const ZOOM = 2;
 const HINT = 'Click an event or a message to see its causes and effects.';
 const RESULTS: Readonly<Record<ViewerCheck['result'], string>> = {
-  good: 'passed',
-  short: 'failed',
+  pass: 'passed',
+  fail: 'failed',
   unknown: 'undecided',
 };
 const EXPECTED_FAILURE_RESULTS: typeof RESULTS = {
-  good: 'failed as expected',
-  short: 'passed unexpectedly',
+  pass: 'failed as expected',
+  fail: 'passed unexpectedly',
   unknown: 'undecided',
 };
 
@@ -214,9 +214,9 @@ export class RunView implements PlayerListener {
    * Shows the web worker's description of an event, unless the user has since selected another
    * event.
    */
-  showEvent(story: EventDetails): void {
-    if (story.event !== this.highlight?.event) return;
-    showEventDetails(this.view, story, this.outcome.columns, this.tickMicros, {
+  showEvent(details: EventDetails): void {
+    if (details.event !== this.highlight?.event) return;
+    showEventDetails(this.view, details, this.outcome.columns, this.tickMicros, {
       choose: (event) => {
         this.selectEvent(event);
       },
@@ -294,7 +294,7 @@ export class RunView implements PlayerListener {
         return element(
           'li',
           '',
-          element('span', hasFailed ? 'short' : result, labels[result]),
+          element('span', hasFailed ? 'fail' : result, labels[result]),
           element('span', '', named, ` ${text}`),
         );
       },

@@ -63,6 +63,7 @@ const CAUSES_MAX = 10_000;
 const STORE_STATES_MAX = 10;
 /** In a larger cluster, a failure shows the state of only the nodes involved. */
 const ALL_STATES_MAX = 5;
+const RESULTS = { good: 'pass', short: 'fail', unknown: 'unknown' } as const;
 const NO_RECORDED_STATE = {
   unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
 };
@@ -145,7 +146,7 @@ function runOnce(given: ViewerRun): void {
   const outcome: ViewerOutcome = {
     fingerprint: run.fingerprint,
     events: run.counts.events,
-    result: evaluation?.result ?? 'short',
+    result: evaluation ? RESULTS[evaluation.result] : 'fail',
     summary: evaluation?.summary ?? 'stopped with an exception',
     checks: checks.map(({ check }) => {
       return (check.event ?? 0) < history.length ? check : { ...check, event: undefined };
@@ -237,7 +238,7 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
     if (chain.length === CAUSES_MAX) break;
     cause = history.at(cause.cause - 1);
   }
-  const story = {
+  const details = {
     event: index,
     text: describeEvent(event, plan),
     causes: chainSteps(chain, plan).map((step) => ({ event: step.id - 1, text: step.text })),
@@ -245,7 +246,7 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
       return { event: effect, text: describeEvent(history.at(effect)!, plan) };
     }),
   };
-  page.postMessage({ story });
+  page.postMessage({ details });
 }
 
 function explain(index: number): void {

@@ -172,7 +172,7 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     await open('x.yaml');
     const labels = tab.page.locator('.checks li > :first-child');
     expect(await labels.allTextContents()).toEqual(['passed unexpectedly', 'failed as expected']);
-    expect(await tab.page.locator('.checks .short').allTextContents()).toEqual([
+    expect(await tab.page.locator('.checks .fail').allTextContents()).toEqual([
       'passed unexpectedly',
       'failed as expected',
     ]);
@@ -181,7 +181,7 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
   test('shows an expected failure as a failure', async () => {
     a.here.write('x.yaml', readFileSync(STALE, 'utf8').replace('expect:', 'expectFailure:'));
     await open('x.yaml');
-    expect(await tab.page.locator('.verdict.short').textContent()).toBe(
+    expect(await tab.page.locator('.verdict.fail').textContent()).toBe(
       'The run reproduces the failure of acknowledgedWritesSurvive.',
     );
     expect(await tab.page.locator('.shrink').textContent()).toBe('');

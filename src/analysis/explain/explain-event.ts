@@ -88,7 +88,7 @@ class ReadFindings {
   readonly sinks: readonly EventSink[];
   /** An earlier read that returned a newer version. */
   earlier: ReadResult | undefined;
-  private readonly ledger: StaleReadDetector;
+  private readonly detector: StaleReadDetector;
   private readonly siblings: SiblingTracker;
 
   constructor(
@@ -99,13 +99,13 @@ class ReadFindings {
     const monotone = new ReadsAreMonotone(purges, (read, earlier) => {
       if (read === id) this.earlier = earlier;
     });
-    this.ledger = new StaleReadDetector(earlyExpiryTicks(scenario));
+    this.detector = new StaleReadDetector(earlyExpiryTicks(scenario));
     this.siblings = new SiblingTracker(earlyExpiryTicks(scenario));
-    this.sinks = [this.ledger, purges, monotone, this.siblings];
+    this.sinks = [this.detector, purges, monotone, this.siblings];
   }
 
   get stale() {
-    return this.ledger.staleReads.find((read) => read.event === this.id);
+    return this.detector.staleReads.find((read) => read.event === this.id);
   }
 
   get wrong() {

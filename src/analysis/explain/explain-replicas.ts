@@ -22,11 +22,11 @@ export function* explainReplicas(
   events: number,
 ): Passes<Explanation | undefined> {
   const { cluster } = scenario;
-  const folds = new SinkRegistry(cluster);
-  const copies = folds.replicaTracker(cluster.store?.replicas ?? 0);
-  const forgotten = folds.purgeTracker();
-  yield { sinks: folds.sinks, isEnough: () => false };
-  const keys = differingKeys(copies, forgotten);
+  const registry = new SinkRegistry(cluster);
+  const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
+  const purges = registry.purgeTracker();
+  yield { sinks: registry.sinks, isEnough: () => false };
+  const keys = differingKeys(copies, purges);
   const [key] = keys;
   if (key === undefined) return undefined;
   const replicas = copies.liveReplicas(key);

@@ -42,7 +42,7 @@ export function showFailure(
   const words = [
     element(
       'h2',
-      'short',
+      'fail',
       `${name}${name === 'exception' ? '' : ' failed'}${isExpectedToFail === true ? ', as expected' : ''}`,
     ),
     element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),

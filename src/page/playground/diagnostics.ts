@@ -41,6 +41,6 @@ class DiagnosticWidget extends WidgetType {
 
   toDOM(): HTMLElement {
     const { text, isError } = this.remark;
-    return element('span', isError ? 'remark short' : 'remark unknown', text);
+    return element('span', isError ? 'remark fail' : 'remark unknown', text);
   }
 }

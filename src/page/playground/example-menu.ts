@@ -33,11 +33,11 @@ export class ExampleMenu {
     menu.replaceChildren(
       this.changed,
       ...Object.entries(GROUPS).map(([group, label]) => {
-        const made = element('optgroup', '');
-        made.label = label;
+        const created = element('optgroup', '');
+        created.label = label;
         const files = Object.keys(this.texts).filter((file) => groupOf(file) === group);
-        made.append(...files.map((file) => this.optionOf(file)));
-        return made;
+        created.append(...files.map((file) => this.optionOf(file)));
+        return created;
       }),
     );
     menu.addEventListener('change', () => {

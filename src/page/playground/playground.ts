@@ -32,7 +32,7 @@ function draft(): Draft {
 
 function showStatus(line: string, isProblem = false): void {
   byId('state').textContent = line;
-  byId('state').classList.toggle('short', isProblem);
+  byId('state').classList.toggle('fail', isProblem);
 }
 
 function open(opened: Draft): void {

@@ -17,10 +17,10 @@ export function element<K extends keyof HTMLElementTagNameMap>(
   className: string,
   ...content: readonly (string | Node)[]
 ): HTMLElementTagNameMap[K] {
-  const made = document.createElement(tag);
-  made.className = className;
-  made.append(...content);
-  return made;
+  const created = document.createElement(tag);
+  created.className = className;
+  created.append(...content);
+  return created;
 }
 
 /**
@@ -39,8 +39,8 @@ export function replaceKeepingFocus(container: Element, ...content: readonly Nod
 
 /** Creates a button styled as a link. */
 export function link(text: string, onClick: () => void): HTMLButtonElement {
-  const made = element('button', 'link', text);
-  made.type = 'button';
-  made.addEventListener('click', onClick);
-  return made;
+  const created = element('button', 'link', text);
+  created.type = 'button';
+  created.addEventListener('click', onClick);
+  return created;
 }

@@ -40,7 +40,7 @@ export async function simulate(
     view.classList.remove('explaining');
     const verdict = findPart(view, 'verdict');
     verdict.textContent = `Simulation error: ${problem}`;
-    verdict.classList.add('short');
+    verdict.classList.add('fail');
   };
 
   const length = formatDuration(scenario.durationTicks, scenario.tickMicros);
@@ -65,7 +65,7 @@ export async function simulate(
     } else if ('outcome' in data) {
       showOutcome(view, run, data.outcome);
       shown = show(data.outcome, request);
-    } else if ('story' in data) shown!.showEvent(data.story);
+    } else if ('details' in data) shown!.showEvent(data.details);
     else if ('explained' in data) shown!.explain(data.explained, data.lines);
     else if ('nodeState' in data) shown!.showState(data.nodeState);
     else if ('failure' in data) shown!.showFailure(data.failure);
@@ -96,10 +96,10 @@ function showOutcome(
   const verdict = findPart(view, 'verdict');
   const failed = checks.filter(({ hasFailed }) => hasFailed).map(({ name }) => name);
   // A shrunk scenario expects its failure, but that is still a bug.
-  const isReproduced = result === 'good' && failed.length > 0;
+  const isReproduced = result === 'pass' && failed.length > 0;
   const text = isReproduced ? `reproduces the failure of ${failed.join(', ')}` : summary;
   verdict.textContent = recorded?.notes.join(' ') ?? `The run ${text}.`;
-  verdict.classList.add(recorded !== undefined ? 'muted' : isReproduced ? 'short' : result);
+  verdict.classList.add(recorded !== undefined ? 'muted' : isReproduced ? 'fail' : result);
   if (shrinkCommand !== undefined && failed.length > 0 && faults.length > 1) {
     findPart(view, 'shrink').append(
       'The faults are generated. To keep only those that cause the failure, run ',

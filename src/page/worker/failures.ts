@@ -16,7 +16,7 @@ import { formatExplanation, formatLine } from '../../analysis/explain/format/for
 
 /** Number of events replayed before checking whether a pass has seen enough. */
 const SLICE_EVENTS = 20_000;
-const ORDER = ['short', 'unknown', 'good'];
+const ORDER = ['fail', 'unknown', 'pass'];
 
 /** A row of the list of checks, and how to explain it if it failed. */
 export interface ListedCheck {
@@ -31,7 +31,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
     const hasFailed = points < of;
     const text = `verifies that ${purpose}. ${points} of ${of} points: expected ${row.expected}; found ${row.found}`;
     return {
-      check: { name: test, result: hasFailed ? 'short' : 'good', text, hasFailed, isTest: true },
+      check: { name: test, result: hasFailed ? 'fail' : 'pass', text, hasFailed, isTest: true },
       explain: hasFailed ? () => explainTest(scenario, test) : undefined,
     };
   });
@@ -41,7 +41,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
     return {
       check: {
         name: verdict.check,
-        result: result === 'fail' ? 'short' : result === 'pass' ? 'good' : 'unknown',
+        result,
         isExpectedToFail: isToFail,
         text: verdict.reason,
         hasFailed,
@@ -59,7 +59,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
 /** @param event ID of the event whose handler threw */
 export function listException(message: string, event: number, run: RunRecord): ListedCheck {
   return {
-    check: { name: 'exception', result: 'short', text: message, hasFailed: true },
+    check: { name: 'exception', result: 'fail', text: message, hasFailed: true },
     explain: () => explainOneEvent(run, event),
   };
 }

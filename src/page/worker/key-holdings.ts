@@ -18,11 +18,11 @@ export interface Holding {
   readonly text: string;
   readonly nodes: readonly Address[];
   /**
-   * The CSS class that colors this version: `good` if it is at least as new as the last
-   * acknowledged write, `unknown` if it is stale, `short` if the nodes lack the key, and `muted` if
+   * The CSS class that colors this version: `pass` if it is at least as new as the last
+   * acknowledged write, `unknown` if it is stale, `fail` if the nodes lack the key, and `muted` if
    * the key has expired or has no acknowledged value.
    */
-  readonly state: 'good' | 'unknown' | 'short' | 'muted';
+  readonly state: 'pass' | 'unknown' | 'fail' | 'muted';
 }
 
 export interface KeyRow {
@@ -113,8 +113,8 @@ export class KeyHoldings {
       const version = versionOf(node);
       if (last === undefined || compareVersions(version, last) !== 0) {
         const newer = compareVersions(version, acknowledged);
-        const missingState = isWritten ? 'short' : 'muted';
-        const present = version === NO_VERSION ? missingState : newer < 0 ? 'unknown' : 'good';
+        const missingState = isWritten ? 'fail' : 'muted';
+        const present = version === NO_VERSION ? missingState : newer < 0 ? 'unknown' : 'pass';
         const state = isExpired && newer <= 0 ? 'muted' : present;
         const text = isExpired && newer === 0 ? 'expired' : this.textOf(version);
         holdings.push({ text, nodes: [], state });

@@ -45,9 +45,9 @@ export interface ViewerRun {
  */
 export interface ViewerCheck {
   readonly name: string;
-  readonly result: 'good' | 'short' | 'unknown';
+  readonly result: 'pass' | 'fail' | 'unknown';
   /**
-   * Whether the check is listed under `expectFailure`. If so, `result` is `good` when the check
+   * Whether the check is listed under `expectFailure`. If so, `result` is `pass` when the check
    * fails.
    */
   readonly isExpectedToFail?: boolean;
@@ -233,7 +233,7 @@ export interface KeysRequest {
 export type WorkerResponse =
   | { readonly doneTicks: number }
   | { readonly outcome: ViewerOutcome }
-  | { readonly story: EventDetails }
+  | { readonly details: EventDetails }
   | { readonly explained: number; readonly lines: readonly string[] }
   | { readonly failure: ExplanationResponse }
   | { readonly storeStates: readonly NodeStateResponse[] }

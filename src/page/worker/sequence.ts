@@ -185,11 +185,11 @@ class StepFinder {
     const firstLoss = found.find(({ kind }) => LOSSES.includes(kind))?.id ?? Infinity;
     for (const event of found.slice(-MESSAGES_MAX)) {
       // A copy matters after a loss, because it can bring an older version back.
-      const isTelling =
+      const isSignificant =
         key === undefined ||
         LOSSES.includes(event.kind) ||
         (event.kind === 'copied' && event.id > firstLoss);
-      this.addNote(event, isTelling ? PRIORITY.loss : PRIORITY.routine);
+      this.addNote(event, isSignificant ? PRIORITY.loss : PRIORITY.routine);
     }
   }
 

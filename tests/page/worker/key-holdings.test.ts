@@ -18,13 +18,13 @@ test("reports each replica's value when seeking forward and backward", () => {
   const after = keys.at(updated.place, '');
   expect(after).toMatchObject({
     ...updated,
-    rows: [{ key: 'cart', holdings: [{ text: '"v1"', nodes: [1], state: 'good' }, old] }],
+    rows: [{ key: 'cart', holdings: [{ text: '"v1"', nodes: [1], state: 'pass' }, old] }],
   });
   expect(keys.at(placeOf('v0'), 'car').rows).toEqual([
     {
       key: 'cart',
       holdings: [
-        { text: '"v0"', nodes: [3], state: 'good' },
+        { text: '"v0"', nodes: [3], state: 'pass' },
         { text: 'missing', nodes: [1, 2], state: 'muted' },
       ],
     },
@@ -43,7 +43,7 @@ test('shows an expired value as expired while nodes still store it', () => {
     const place = run.events.where({ kind: 'timer' }).find(({ time }) => time >= tick)!.id;
     return keys.at(place, '').rows[0]!.holdings.map(({ text, state }) => `${text} ${state}`);
   };
-  expect(stateAt(200)).toEqual(['"v" good']);
+  expect(stateAt(200)).toEqual(['"v" pass']);
   expect(stateAt(300)).toEqual(['expired muted']);
 });
 

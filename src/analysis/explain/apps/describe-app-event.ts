@@ -78,6 +78,6 @@ export function formatCall({ command, args }: AppCalledEvent): string {
 }
 
 export function shorten(text: string, max = TEXT_MAX): string {
-  const short = text.replace(LONG_ID, '$1...');
-  return short.length <= max ? short : `${short.slice(0, max - 3)}...`;
+  const abbreviated = text.replace(LONG_ID, '$1...');
+  return abbreviated.length <= max ? abbreviated : `${abbreviated.slice(0, max - 3)}...`;
 }

@@ -8,7 +8,7 @@ import { type TimedPlan, timeOf } from '../format/times';
 import type { Passes } from '../passes';
 import type { Explanation, StoryStep } from '../types';
 import { relevanceTo } from './relevance';
-import { isFailure, selectSteps, tellSteps } from './story';
+import { isFailure, selectSteps, describeSteps } from './story';
 import { StoryRecorder } from './story-recorder';
 
 /** The headline lists the faults if there are at most this many. */
@@ -25,7 +25,7 @@ export function* explainAppEvent(
   const subject = recorder.subject!;
   const plan = { faults: run.plan.faults, tickMicros: scenario.tickMicros };
   const recorded = recorder.steps();
-  const all = tellSteps(recorded, subject, plan);
+  const all = describeSteps(recorded, subject, plan);
   const conflict = subject.kind === 'appAsserted' && subject.conflict > 0 ? [subject.conflict] : [];
   const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded)).map((step) => {
     return { ...step, source: fileName(step.source) };

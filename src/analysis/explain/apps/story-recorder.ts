@@ -48,7 +48,7 @@ export class StoryRecorder implements EventSink {
     this.lifecycles.on(view);
     const event = toSimulationEvent(view);
     if (isAppEvent(event) && 'call' in event) this.onCallEvent(event);
-    else if (view.id === this.id || this.isNews(event)) this.all.add({ event });
+    else if (view.id === this.id || this.isSignificant(event)) this.all.add({ event });
     if (this.all.size > STEPS_MAX) this.discardOldest();
     if (view.id !== this.id) return;
     this.subject = event;
@@ -82,7 +82,7 @@ export class StoryRecorder implements EventSink {
   }
 
   /** Whether an event is neither routine nor the direct effect of an interrupt. */
-  private isNews(event: SimulationEvent): boolean {
+  private isSignificant(event: SimulationEvent): boolean {
     const { node, time } = this.latestInterrupt ?? {};
     const isEffect =
       FAULT_EVENTS.some((kind) => kind === event.kind) || event.kind === 'appDisconnected';

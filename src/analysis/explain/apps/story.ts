@@ -19,7 +19,7 @@ const FAULTS_MAX = 3;
 const DISTANCE_MAX = 3;
 
 /** Describes the recorded steps, oldest first, omitting unrelated assertions that held. */
-export function tellSteps(
+export function describeSteps(
   recorded: readonly RecordedStep[],
   subject: SimulationEvent,
   plan: TimedPlan,
@@ -27,10 +27,13 @@ export function tellSteps(
   const name = subject.kind === 'appAsserted' ? subject.name : undefined;
   return recorded
     .filter(({ event }) => event.kind !== 'appAsserted' || event.name === name || !event.holds)
-    .map((step) => tell(step, plan));
+    .map((step) => describeStep(step, plan));
 }
 
-function tell({ event, call, reply, isReceived }: RecordedStep, plan: TimedPlan): StoryStep {
+function describeStep(
+  { event, call, reply, isReceived }: RecordedStep,
+  plan: TimedPlan,
+): StoryStep {
   const { id, time, node: host = '' } = event;
   const source = call?.source ?? ('source' in event ? event.source : '');
   const step = { id, time, host, source };
@@ -75,11 +78,11 @@ export function isFailure(event: SimulationEvent): boolean {
  * @param cited IDs of the subject and of the event that it conflicts with
  */
 export function selectSteps(
-  told: readonly StoryStep[],
+  described: readonly StoryStep[],
   cited: readonly number[],
   { clues, polls }: Relevance,
 ): StoryStep[] {
-  const steps = told.filter(({ id }) => !polls.has(id));
+  const steps = described.filter(({ id }) => !polls.has(id));
   const indexes = steps.map((_, i) => i);
   const all = indexes.filter((i) => steps[i]!.role === 'fault');
   const inApps = all.filter((i) => steps[i]!.host.startsWith('c'));
@@ -111,6 +114,6 @@ export function selectSteps(
   const isKept = (i: number) => i < 0 || nearby.includes(i);
   return indexes
     .filter((i) => isKept(i) || (isKept(i - 1) && isKept(i + 1)))
-    .map((i) => told.indexOf(steps[i]!))
-    .map((i, n, kept) => ({ ...told[i]!, omitted: i - (kept[n - 1] ?? -1) - 1 }));
+    .map((i) => described.indexOf(steps[i]!))
+    .map((i, n, kept) => ({ ...described[i]!, omitted: i - (kept[n - 1] ?? -1) - 1 }));
 }

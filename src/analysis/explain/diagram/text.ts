@@ -48,12 +48,12 @@ function cellOf(marks: readonly DiagramMark[], width: number): string {
   return `${cell}${MORE}`;
 }
 
-function legendOf(marks: readonly DiagramMark[], isTruncated: boolean, leftOut: number): string[] {
+function legendOf(marks: readonly DiagramMark[], isTruncated: boolean, omitted: number): string[] {
   const used = Object.entries(SIGNS).filter(([name]) => marks.some(({ sign }) => sign === name));
   const parts = [
     ...used.flatMap(([, { symbol, legend }]) => (legend === undefined ? [] : symbol + legend)),
     ...(isTruncated ? ['.. more events'] : []),
-    ...(leftOut > 0 ? [`${pluralize(leftOut, 'row')} omitted`] : []),
+    ...(omitted > 0 ? [`${pluralize(omitted, 'row')} omitted`] : []),
   ];
   const lines: string[] = [];
   for (const part of parts) {

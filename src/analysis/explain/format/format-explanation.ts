@@ -87,8 +87,8 @@ function formatCalls({ steps, programs }: AppCalls, ticks: TickLength): string[]
     ];
   });
   const hosts = Object.keys(programs).filter((name) => steps.some(({ host }) => host === name));
-  const cast = hosts.map((name) => `${name} runs ${programs[name]!}`).join(', ');
-  const legend = `${cast}. ! marks a fault, X a failure.`;
+  const files = hosts.map((name) => `${name} runs ${programs[name]!}`).join(', ');
+  const legend = `${files}. ! marks a fault, X a failure.`;
   return ['Calls and faults, in the order in which they took effect:', ...rows, ...wrap(legend)];
 }
 

@@ -57,19 +57,21 @@ export function explainAttemptOutcome(
   const isHinted = (part: ReplicaExchange) => !isRead && operationTrace.hintAt(part) !== undefined;
   const { countTowardW = false } = scenario.cluster.store?.hints ?? {};
   const uncounted = countTowardW ? [] : answered.filter(isHinted);
-  const good = answered.filter((part) => !rejected.includes(part) && !uncounted.includes(part));
+  const confirmed = answered.filter(
+    (part) => !rejected.includes(part) && !uncounted.includes(part),
+  );
   const why = [...new Set(rejected.map((part) => describeRejection(served(part))))];
   const name = (part: ReplicaExchange) => {
     return isHinted(part) ? `${part.request.to} (as a hint)` : part.request.to;
   };
   const names = (some: readonly ReplicaExchange[]) => joinWithAnd(some.map(name));
-  if (outcome === 'ok' && good.length < quorum)
-    return `The quorum was ${quorum}, but ${good.length === 0 ? 'no replica' : `only ${names(good)}`} had confirmed it.`;
-  if (outcome === 'ok') return `The quorum of ${quorum} was met by ${names(good)}.`;
-  if (outcome === 'fail' && (isRead ? good : rejected).length === 0)
+  if (outcome === 'ok' && confirmed.length < quorum)
+    return `The quorum was ${quorum}, but ${confirmed.length === 0 ? 'no replica' : `only ${names(confirmed)}`} had confirmed it.`;
+  if (outcome === 'ok') return `The quorum of ${quorum} was met by ${names(confirmed)}.`;
+  if (outcome === 'fail' && (isRead ? confirmed : rejected).length === 0)
     return `The coordinator reported "${attempt.end?.reason ?? ''}".`;
   if (outcome === 'fail') {
-    if (isRead) return `${names(good)} replied, and the key was not found.`;
+    if (isRead) return `${names(confirmed)} replied, and the key was not found.`;
     const all = exchanges.length > 1 ? `All ${exchanges.length} replicas` : 'The replica';
     const replicas = rejected.length === exchanges.length ? all : names(rejected);
     return `${replicas} rejected it (${joinWithAnd(why)}).`;
@@ -84,11 +86,11 @@ export function explainAttemptOutcome(
       : `; ${uncounted.length} stored a hint, which does not count toward the quorum`;
   const halves = describeUnpairedReplies(
     needed,
-    good.map(({ request }) => request.to),
+    confirmed.map(({ request }) => request.to),
   );
   const contacted = `The coordinator contacted ${names(exchanges)} at ${timeOf(time, context)}`;
   return [
-    `${needs} but received ${good.length}${halves}. ${contacted}${asHints}${others}.`,
+    `${needs} but received ${confirmed.length}${halves}. ${contacted}${asHints}${others}.`,
     ...exchanges.flatMap((part) => explainIgnoredRequest(part, operationTrace, context)),
     ...exchanges.flatMap((part) => describePause(part, attempt, context)),
     ...describeStuckRingChange(context),

@@ -78,7 +78,7 @@ export class CausalSlice implements Explainer {
       });
     });
     const effects = calls.flatMap((call) => call.effects);
-    const isTelling = (event: SimulationEvent) =>
+    const isSignificant = (event: SimulationEvent) =>
       event.kind === 'storeEvent' ||
       (event.kind === 'completed' &&
         threads.some(({ subject }) => isSameOperation(event, subject)));
@@ -92,7 +92,7 @@ export class CausalSlice implements Explainer {
       parts: [],
       marks: [...marks, ...faultMarksOf(messages, context)],
       nodes: [...suspects, ...calls].flatMap(({ trigger }) => trigger.node ?? []),
-      events: effects.filter(isTelling).map(({ id }) => id),
+      events: effects.filter(isSignificant).map(({ id }) => id),
       slice: parts,
     };
   }

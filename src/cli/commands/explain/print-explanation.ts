@@ -87,13 +87,16 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
   const explanations = found.map(({ explanation }) => explanation);
   for (const [i, { verdict, explanation }] of found.entries()) {
     print(explanation, scenario);
-    const said = formatVerdictLine(verdict, scenario);
+    const result = formatVerdictLine(verdict, scenario);
     if (i < found.length - 1) {
-      printProse(escapeControlCharacters(`${said}.`));
+      printProse(escapeControlCharacters(`${result}.`));
       continue;
     }
-    writeDiagram(request, explanations, said);
-    printProse(escapeControlCharacters(`${said}. Rerun:`), `${again} ${formatFlag('check', name)}`);
+    writeDiagram(request, explanations, result);
+    printProse(
+      escapeControlCharacters(`${result}. Rerun:`),
+      `${again} ${formatFlag('check', name)}`,
+    );
   }
 }
 
