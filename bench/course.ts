@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DbgLog } from '../src/course/dbg-log';
-import { Application } from '../src/experiment/application';
+import { createApplication } from '../src/experiment/create-application';
 import { readConf } from '../src/scenario/formats/conf/read';
 import { formatNumber, IS_QUICK, median } from './report';
 
@@ -39,7 +39,7 @@ export function courseRun(nodes: number): string {
   const { scenario } = readConf('bench.conf', Buffer.from(text));
   let characters = 0;
   const log = new DbgLog(scenario, ({ text }) => (characters += text.length));
-  new Application(scenario, '1', [log]).advance();
+  createApplication(scenario, '1', [log]).advance();
   if (characters === 0) throw new Error('The run wrote no log.');
   const seconds = (performance.now() - startedAt) / 1000;
   return `${Number(seconds.toPrecision(2))} s, ${formatNumber(process.resourceUsage().maxRSS / 1024)} MB`;

@@ -1,7 +1,7 @@
 /** Measures the linearizability check on simulated histories of about 100,000 operations. */
 
 import { LinearizableCheck } from '../src/analysis/checks/store/linearizable';
-import { Application } from '../src/experiment/application';
+import { createApplication } from '../src/experiment/create-application';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { timed } from './cpu-time';
 import { IS_QUICK } from './report';
@@ -22,7 +22,7 @@ workload:
 export function linearizability(keys: number): string {
   const scenario = readYaml('bench.yaml', Buffer.from(scenarioText(keys))).scenarioFor('1');
   const check = new LinearizableCheck(scenario, {});
-  new Application(scenario, '1', [check.recorder]).advance();
+  createApplication(scenario, '1', [check.recorder]).advance();
   const { result, seconds } = timed(() => check.verdict());
   if (result.verdict !== 'pass') throw new Error(result.reason);
   return `${seconds.toPrecision(2)} s`;

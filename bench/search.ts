@@ -1,7 +1,7 @@
 /** Measures the speed of a search with generated faults on the production preset. */
 
 import { readFileSync } from 'node:fs';
-import { Application } from '../src/experiment/application';
+import { createApplication } from '../src/experiment/create-application';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { GeneratedRun } from '../src/search/generated-run';
 import { timed } from './cpu-time';
@@ -17,7 +17,7 @@ export function search(): string {
   const runSeed = (seed: string) => {
     const run = new GeneratedRun(scenarioFor(seed), seed);
     const sinks = [...run.sinks, counter];
-    const application = new Application(run.scenario, seed, sinks, { hasFingerprint: false });
+    const application = createApplication(run.scenario, seed, sinks, { hasFingerprint: false });
     for (const tick of run.direct(application)) application.advanceTo(tick);
   };
   for (let i = 0; i < WARM_UP_SEEDS; i++) runSeed(`warm-up ${i}`);

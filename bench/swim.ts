@@ -1,6 +1,6 @@
 /** Measures a converged SWIM cluster without faults, over one simulated minute. */
 
-import { Application } from '../src/experiment/application';
+import { createApplication } from '../src/experiment/create-application';
 import { cluster } from '../src/scenario/builder/cluster';
 import { timed } from './cpu-time';
 import { formatNumber } from './report';
@@ -20,8 +20,8 @@ function eventsPerSecond(nodes: number): number {
       maxInFlight: 10_000_000,
     },
   });
-  const application = new Application(scenario, '0');
-  const { log, net } = application.simulation;
+  const application = createApplication(scenario, '0');
+  const { log, net } = application.kernel;
   // Once the nodes have started, every other event is a delivery or a timer.
   const events = () => log.count - net.counts.sent;
   application.advanceTo(1);

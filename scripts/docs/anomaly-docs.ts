@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import type { Verdict } from '../../src/history/verdict';
 import type { Scenario } from '../../src/scenario/model/scenario';
@@ -51,7 +51,7 @@ function formatSection({ name, fault, cure }: Anomaly): string {
     throw new Error(`${name}: the fault scenario must fail and the cure scenario must pass`);
   }
   const diagram = new RunDiagram(verdict.evidence, scenario.tickMicros);
-  runScenario(scenario, SEED, [diagram]);
+  runToEnd(scenario, SEED, [diagram]);
   const { path, values } = changedSetting(fault, cure);
   const [id] = name.split('-');
   // The first comment line of a cure only names the fault scenario.
@@ -76,7 +76,7 @@ function formatSection({ name, fault, cure }: Anomaly): string {
 /** Runs a scenario and returns the result of its first check. */
 function runAndCheck(scenario: Scenario): Verdict {
   const expectations = new Expectations(scenario);
-  const run = runScenario(scenario, SEED, expectations.sinks);
+  const run = runToEnd(scenario, SEED, expectations.sinks);
   return expectations.finish(run)[0]!.verdict;
 }
 

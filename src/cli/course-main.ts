@@ -5,7 +5,7 @@
  */
 
 import { DEFAULT_SEED } from '../io/default-seed';
-import { BaseApplication } from '../experiment/base-application';
+import { Application } from '../experiment/application';
 import { CourseEvaluator } from '../experiment/course-evaluator';
 import type { CourseScenario } from '../scenario/model/scenario';
 import { runAndReport, type Runner } from './commands/run/run-and-report';
@@ -26,7 +26,7 @@ interface CourseFlags {
 
 const COURSE_RUNNER: Runner = {
   createEvaluator: (scenario, onEntry) => new CourseEvaluator(scenario as CourseScenario, onEntry),
-  start: (scenario, seed, sinks) => new BaseApplication(scenario, seed, sinks),
+  start: (scenario, seed, sinks) => new Application(scenario, seed, sinks),
   advance: (application, maxEvents) => application.advance(maxEvents),
 };
 

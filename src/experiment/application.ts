@@ -1,39 +1,310 @@
-/** Builds and drives one run of any scenario. */
+/**
+ * The Application layer: builds one run of a scenario, advances its virtual clock, and publishes its
+ * events to listeners. It imports only the code that course scenarios need, so that they start
+ * quickly. `createApplication` supplies the rest.
+ */
 
-import type { RunRecord } from '../history/run';
-import type { EventSink } from '../node/base/events';
-import { CustomStoreNode } from '../node/custom-store/custom-store-node';
-import { InvariantMonitor } from '../node/custom-store/invariant-monitor';
-import type { Scenario } from '../scenario/model/scenario';
-import { Apps } from './apps/apps';
-import { tcpMessages } from './apps/tcp';
-import { BaseApplication, type Extensions } from './base-application';
-import { Deployment } from './production/deployment';
-import { clientReactor } from './workload/client-reactors';
-import { ClientRunner } from './workload/client-runner';
+import type { IdleStep } from './faults/idle-steps';
+import { FaultInjector } from './faults/injector';
+import type { FaultStep } from '../scenario/model/fault-plan';
+import { isClient } from '../node/base/address';
+import type { Host } from '../node/host/host';
+import type { ViewStore } from '../node/membership/core/membership-protocol';
+import { protocolOf, customProtocolOf } from '../node/membership/protocols';
+import { Catalog } from '../node/base/message';
+import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
+import { Node, nodeMessages } from '../node/node';
+import { ringOf } from '../node/ring/placement/initial-ring';
+import { hasHybridTime } from '../node/clock/hybrid-clock';
+import type { RingOptions } from '../node/ring/ring-policy';
+import {
+  allNodes,
+  appMachines,
+  ringPlan,
+  type Scenario,
+  startingNodes,
+  startTick,
+} from '../scenario/model/scenario';
+import type { EventSink, EventView } from '../node/base/events';
+import { Kernel } from '../simulation/kernel';
+import { type CourseTimeline, courseTimeline } from '../course/timeline';
+import type { clientReactor, ClientSetting } from './workload/client-reactors';
+import type { ClientRunner } from './workload/client-runner';
+import { clientsOf, COORDINATOR } from '../scenario/parts/clients';
+import { ScriptRunner } from './workload/script-runner';
+import type { OperationStep } from '../scenario/parts/workload';
+import { appEvents } from '../scenario/model/app-events';
+import type { Apps } from './apps/apps';
+import type { Deployment } from './production/deployment';
+import { LastHandled } from './last-handled';
+import { type RunRecord, RUN_VERSION } from '../history/run';
+import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
+import { storeBehind } from '../node/custom-store/attached-store';
+import type { CustomStoreNode } from '../node/custom-store/custom-store-node';
+import type { InvariantMonitor } from '../node/custom-store/invariant-monitor';
 
-export type { ApplicationOptions } from './base-application';
+/** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
+const TIME_NOTE_TICK = 500;
 
-export class Application extends BaseApplication {
-  protected override get extensions(): Extensions {
-    return {
-      Deployment,
-      Apps,
-      tcpMessages,
-      CustomStoreNode,
-      InvariantMonitor,
-      ClientRunner,
-      clientReactor,
+const EVENTS = Catalog.union(clusterNodeEvents, appEvents);
+
+/** Performance options. They do not affect the events of a run. */
+export interface ApplicationOptions {
+  /** Whether nodes share one in-memory copy of their common membership state; true by default. */
+  readonly sharedViews?: boolean;
+  /**
+   * Whether to compute the run's fingerprint (a hash of all events); true by default. Skipping it
+   * is faster.
+   */
+  readonly hasFingerprint?: boolean;
+}
+
+/** The code for the production preset, apps, custom stores and clients. */
+export interface Extensions {
+  readonly Deployment: typeof Deployment;
+  readonly Apps: typeof Apps;
+  readonly tcpMessages: Catalog;
+  readonly CustomStoreNode: typeof CustomStoreNode;
+  readonly InvariantMonitor: typeof InvariantMonitor;
+  readonly ClientRunner: typeof ClientRunner;
+  readonly clientReactor: typeof clientReactor;
+}
+
+export class Application {
+  readonly kernel: Kernel;
+  /**
+   * The modules that define the scenario's plug-ins, and a tracker of the latest handler call. Error
+   * messages use both. Undefined if the scenario runs only built-in code.
+   */
+  readonly userCode: { readonly origin: string; readonly handled: LastHandled } | undefined;
+  /**
+   * The flags, ports and data directories of the simulated servers; undefined unless the scenario
+   * uses the production preset.
+   */
+  readonly deployment: Deployment | undefined;
+  readonly apps: Apps | undefined;
+  private readonly messages: Catalog;
+  private readonly warnings: readonly Error[][];
+  private readonly timeline: CourseTimeline;
+  private readonly script: ScriptRunner;
+  private readonly faults: FaultInjector;
+  private handled: LastHandled | undefined;
+
+  /** @param extensions may be omitted only for a course scenario */
+  constructor(
+    readonly scenario: Scenario,
+    private readonly seed: string,
+    sinks: readonly EventSink[] = [],
+    private readonly options: ApplicationOptions = {},
+    extensions?: Extensions,
+  ) {
+    const { cluster, network, disk } = withFreshModules(scenario);
+    const plan = ringPlan(cluster);
+    const initial = ringOf(plan.space, plan.owners ?? []);
+    const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
+    const views = this.viewStore();
+    const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
+    const store = storeBehind(cluster.customStore);
+    const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
+    const protocol = customProtocolOf(cluster.membership);
+    this.warnings = [protocol?.warnings ?? [], store?.messages.warnings ?? []];
+    this.messages = [
+      scenario.apps && extensions!.tcpMessages,
+      protocol?.messages,
+      store?.messages.catalog,
+    ].reduce<Catalog>(
+      (all, plugin) => (plugin === undefined ? all : all.withPlugin(plugin)),
+      builtIn,
+    );
+    const custom = store && {
+      definition: store,
+      nodes: Object.freeze(allNodes(cluster.nodes)),
+      monitor: store.invariants && new extensions!.InvariantMonitor(store.invariants),
     };
+    const createNode = (host: Host) =>
+      custom === undefined
+        ? new Node(host, nodeOptions, views)
+        : new extensions!.CustomStoreNode(host, custom, nodeOptions, views);
+    const reactor = {
+      messages: this.messages,
+      events: EVENTS,
+      bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
+      create: (host: Host) =>
+        isClient(host.self)
+          ? (this.apps?.createReactor(host) ??
+            extensions!.clientReactor(host, clientSetting!, this.deployment))
+          : (this.deployment?.createReactor(host) ?? createNode(host)),
+    };
+    const { nodes, nodeOrder } = cluster;
+    const origin = describePlugins(scenario);
+    // Verify that nodes do not mutate messages, but only if they run user code. The built-in code
+    // never mutates them.
+    const checkMessages = origin !== undefined;
+    this.kernel = new Kernel({
+      seed,
+      network,
+      disk,
+      reactor,
+      nodes,
+      nodeOrder,
+      checkMessages,
+      hasFingerprint: options.hasFingerprint ?? true,
+      ...(clientSetting === undefined
+        ? {}
+        : { clients: (clientSetting.clients?.count ?? 0) + appMachines(scenario).length }),
+    });
+    this.deployment = cluster.preset && new extensions!.Deployment(this.kernel, scenario);
+    if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
+    if (custom?.monitor !== undefined) this.kernel.subscribe(custom.monitor);
+    if (views !== undefined) {
+      const on = ({ node }: EventView) => {
+        views.discardView(node);
+      };
+      this.kernel.subscribe({ kinds: ['crashed', 'stopped'], on });
+    }
+    for (const sink of sinks) this.kernel.subscribe(sink);
+    this.queueStarts();
+    this.apps = scenario.apps && new extensions!.Apps(this.kernel, this.deployment!, scenario);
+    this.timeline = this.resolveTimeline();
+    const { introducers } = cluster.membership;
+    const known = { nodes, introducers, ring: plan, deployment: this.deployment, apps: this.apps };
+    this.faults = new FaultInjector(this.kernel, known, this.timeline.faults);
+    const { coordinator = 'node' } = cluster;
+    this.script = new ScriptRunner(this.kernel, this.timeline, {
+      coordinator: coordinator === 'node' ? undefined : COORDINATOR,
+      sendsSeenTime: hasHybridTime(cluster.store ?? {}),
+    });
+    const { clients } = this.timeline;
+    if (clients !== undefined) new extensions!.ClientRunner(this.kernel, clients);
+    for (const client of clientsOf(coordinator, clients)) {
+      this.kernel.at(0, 'application', () => {
+        // Skip a client that a fault step has already started.
+        if (!this.kernel.isUp(client)) this.kernel.start(client);
+      });
+    }
+  }
+
+  get now(): number {
+    return this.kernel.now;
+  }
+
+  /** Processes about `maxEvents` events. Returns true when all events before `endTick` are done. */
+  advance(maxEvents = Infinity, endTick = this.scenario.durationTicks): boolean {
+    return (this.apps ?? this.kernel).advance(endTick - 1, maxEvents);
+  }
+
+  /** Starts tracking the latest handler call, unless it is already tracked. */
+  trackHandlers(): LastHandled {
+    if (this.handled === undefined) {
+      this.handled = new LastHandled(this.messages);
+      this.kernel.subscribe(this.handled);
+    }
+    return this.handled;
+  }
+
+  /** Processes all events before `tick`. */
+  advanceTo(tick: number): void {
+    this.advance(Infinity, tick);
+  }
+
+  /** Schedules a fault step. Its tick must not have been processed yet. */
+  addFault(step: FaultStep): void {
+    this.faults.add(step);
+  }
+
+  /** Schedules an operation. Its tick must not have been processed yet. */
+  addOperation(step: OperationStep): void {
+    this.script.add(step);
+  }
+
+  /** Returns the warnings about the plug-ins' code that no earlier call has returned. */
+  takeWarnings(): Error[] {
+    return this.warnings.flatMap((ofPlugin) => ofPlugin.splice(0));
+  }
+
+  /** Returns the fault steps that have had no effect so far. */
+  idleSteps(): IdleStep[] {
+    return this.faults.idleSteps();
+  }
+
+  /** Returns the number and encoded size of the messages sent so far, by message kind. */
+  sentByKind(): { readonly kind: string; readonly sent: number; readonly bytes: number }[] {
+    const { net } = this.kernel;
+    return this.messages.kinds().map(({ name, number }) => ({ kind: name, ...net.sentOf(number) }));
+  }
+
+  /** Returns the run so far as plain data, without its events. */
+  run(): RunRecord {
+    const { commandsDropped, log, net } = this.kernel;
+    return {
+      version: RUN_VERSION,
+      scenario: this.scenario,
+      seed: this.seed,
+      plan: {
+        announcements: this.timeline.announcements,
+        operations: [...this.script.resolved],
+        faults: [...this.faults.resolved],
+      },
+      counts: {
+        events: log.count,
+        commandsDropped,
+        network: { ...net.counts, dropped: { ...net.counts.dropped } },
+      },
+      fingerprint: log.fingerprint.toString(),
+      checkPoints: [...log.fingerprint.checkPoints()],
+    };
+  }
+
+  private resolveTimeline(): CourseTimeline {
+    const { workload, faults } = this.scenario;
+    if (!('course' in workload)) return { ...workload, faults };
+    const course = courseTimeline(workload.course, this.kernel.random.stream('pairs'));
+    return { ...course, faults: [...faults, ...course.faults] };
+  }
+
+  private viewStore(): ViewStore | undefined {
+    const { cluster } = this.scenario;
+    const converged = cluster.start === 'converged' ? startingNodes(cluster) : [];
+    return protocolOf(cluster.membership).views?.(converged, this.options.sharedViews ?? true);
+  }
+
+  /**
+   * Schedules the node starts. Within a tick, the highest-numbered node starts first, as in the
+   * course.
+   */
+  private queueStarts(): void {
+    const { kernel, scenario } = this;
+    const { nodes, store } = scenario.cluster;
+    kernel.at(0, 'application', () => {
+      for (let node = 1; node <= nodes; node++) {
+        kernel.note(node, 'APP');
+        if (store !== undefined) kernel.note(node, 'APP MP2');
+      }
+    });
+    for (const node of startingNodes(scenario.cluster).reverse()) {
+      kernel.at(startTick(scenario, node), 'application', () => {
+        // Skip a node that a fault step has already started.
+        if (!kernel.isUp(node)) kernel.start(node);
+      });
+    }
+    kernel.at(TIME_NOTE_TICK, 'application', () => {
+      if (kernel.isUp(1)) kernel.note(1, `@@time=${TIME_NOTE_TICK}`);
+    });
   }
 }
 
-export function runScenario(
-  scenario: Scenario,
-  seed: string,
-  sinks: readonly EventSink[] = [],
-): RunRecord {
-  const application = new Application(scenario, seed, sinks);
-  application.advance();
-  return application.run();
+/** Returns the settings for simulated clients, or undefined if the scenario has no store. */
+function clientSettingOf(
+  { cluster, workload }: Scenario,
+  ring: RingOptions,
+): ClientSetting | undefined {
+  const { store, coordinator = 'node', nodes } = cluster;
+  if (store === undefined) return undefined;
+  const starting = startingNodes(cluster);
+  return {
+    coordinator,
+    lone: { store, ring },
+    nodes: starting.length === 0 ? allNodes(nodes) : starting,
+    clients: 'course' in workload ? undefined : workload.clients,
+  };
 }

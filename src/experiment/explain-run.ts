@@ -1,6 +1,6 @@
 /** Explains a finished or unfinished run by replaying it. */
 
-import { Application } from './application';
+import { createApplication } from './create-application';
 import type { RunRecord } from '../history/run';
 import type { Address } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
@@ -68,7 +68,7 @@ export function runPasses<T>(seed: string, scenario: RunRecord['scenario'], pass
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;
-    const application = new Application(scenario, seed, sinks);
+    const application = createApplication(scenario, seed, sinks);
     while (!application.advance(SLICE_EVENTS) && !isEnough());
     pass = passes.next(application.run());
   }

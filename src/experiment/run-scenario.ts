@@ -23,6 +23,6 @@ export function simulation(scenario: Scenario, options: SimulationOptions = {}):
 }
 
 /** Runs a scenario from its first tick to its last. */
-export function runScenario(scenario: Scenario, options: SimulationOptions = {}): Run {
+export function runAsWritten(scenario: Scenario, options: SimulationOptions = {}): Run {
   return simulation(scenario, options).finish();
 }

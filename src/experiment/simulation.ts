@@ -1,4 +1,5 @@
-import { Application } from './application';
+import type { Application } from './application';
+import { createApplication } from './create-application';
 import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
 import type { IdleStep } from './faults/idle-steps';
@@ -110,7 +111,7 @@ export class Simulation implements Observation {
         }),
       );
     }
-    this.application = new Application(scenario, seed, sinks);
+    this.application = createApplication(scenario, seed, sinks);
     const { workload, faults } = scenario;
     const operations = 'operations' in workload ? workload.operations : [];
     this.ownQuorums = operations.filter(({ quorum }) => quorum !== undefined);
@@ -160,7 +161,7 @@ export class Simulation implements Observation {
     const address = this.addressOf(name);
     return new SimulatedNode(address, this.scenario, this.application, (step) => {
       const isStarting = (this.nextStates.get(address) ?? 'down') !== 'down';
-      if (!isStarting && !this.application.simulation.isUp(address))
+      if (!isStarting && !this.application.kernel.isUp(address))
         throw new InputError(step.operation, `${nodeName(address)} is down`);
       return this.addOperation(step);
     });
@@ -273,9 +274,9 @@ export class Simulation implements Observation {
   }
 
   private stateOf(node: Address): NodeState {
-    const { simulation } = this.application;
-    const running = simulation.isPaused(node) ? 'paused' : 'up';
-    return this.nextStates.get(node) ?? (simulation.isUp(node) ? running : 'down');
+    const { kernel } = this.application;
+    const running = kernel.isPaused(node) ? 'paused' : 'up';
+    return this.nextStates.get(node) ?? (kernel.isUp(node) ? running : 'down');
   }
 
   /** Returns a node's address, if the node is in a state that allows the call. */
@@ -350,7 +351,7 @@ export class SimulatedNode {
 
   /** Whether the node is running. */
   get isUp(): boolean {
-    return this.application.simulation.isUp(this.address);
+    return this.application.kernel.isUp(this.address);
   }
 
   /**
@@ -416,14 +417,14 @@ export class SimulatedNode {
    * Returns the node's members, ring owners and pending ring changes; undefined while it is down.
    */
   status(): NodeStatus | undefined {
-    return this.application.simulation.status(this.address) as NodeStatus | undefined;
+    return this.application.kernel.status(this.address) as NodeStatus | undefined;
   }
 
   /**
    * Returns the node's membership, ring and store state as plain data; undefined while it is down.
    */
   inspect(): unknown {
-    return this.application.simulation.inspect(this.address);
+    return this.application.kernel.inspect(this.address);
   }
 
   private operate(

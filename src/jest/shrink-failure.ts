@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { InputError } from '../common/input-error';
-import { runScenario } from '../experiment/application';
+import { runToEnd } from '../experiment/create-application';
 import { loadPlugin } from '../io/load-plugin';
 import { createReproducer, reproducerLines } from '../io/reproducer';
 import {
@@ -64,7 +64,7 @@ function callerOf(definedAt: Error | undefined): string | undefined {
 
 function outcomeOf(scenario: Scenario, seed: string): string {
   try {
-    return runScenario(scenario, seed).fingerprint;
+    return runToEnd(scenario, seed).fingerprint;
   } catch (error) {
     return String(error);
   }

@@ -6,7 +6,8 @@ import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
 import { describeEvent } from '../analysis/explain/format/describe-event';
-import { Application } from '../experiment/application';
+import type { Application } from '../experiment/application';
+import { createApplication } from '../experiment/create-application';
 import { HANDLER_KINDS } from '../experiment/last-handled';
 import { RunEvaluator } from '../experiment/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
@@ -119,7 +120,7 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
 function runOnce(given: ViewerRun): void {
   const { seed } = given;
   const scenario = withCode(given);
-  states = new NodeInspector(() => new Application(scenario, seed));
+  states = new NodeInspector(() => createApplication(scenario, seed));
   const evaluator = new RunEvaluator(scenario);
   const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
     expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
@@ -127,13 +128,13 @@ function runOnce(given: ViewerRun): void {
   const recorders = linearizable.map(({ recorder }) => recorder);
   const lifecycles = new Lifecycles();
   const sinks = [...evaluator.sinks, ...recorders, lifecycles, history];
-  const application = new Application(scenario, seed, sinks);
-  const { fingerprint } = application.simulation.log;
+  const application = createApplication(scenario, seed, sinks);
+  const { fingerprint } = application.kernel.log;
   const prints: number[] = [];
   const on = () => {
     if (prints.length < HISTORY_EVENTS_MAX) prints.push(fingerprint.low32);
   };
-  application.simulation.subscribe({ kinds: history.kinds, on });
+  application.kernel.subscribe({ kinds: history.kinds, on });
   const error = advanceToEnd(application);
   run = application.run();
   // Checks would misjudge a run that an exception cut short.

@@ -3,7 +3,7 @@
 import { explainCheck } from '../analysis/explain/explain-check';
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters } from '../common/input-error';
-import { runScenario } from '../experiment/application';
+import { runToEnd } from '../experiment/create-application';
 import { runPasses } from '../experiment/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { formatExplanation } from '../analysis/explain/format/format-explanation';
@@ -34,7 +34,7 @@ export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
 
 function exceptionOf({ scenario, seed }: SeededScenario): readonly string[] {
   try {
-    runScenario(scenario, seed);
+    runToEnd(scenario, seed);
     return [];
   } catch (error) {
     const { message, cause } = error as Error;

@@ -3,7 +3,7 @@
 import { InputError } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
 import type { Run } from '../experiment/run';
-import { runScenario as runAsWritten } from '../experiment/run-scenario';
+import { runAsWritten } from '../experiment/run-scenario';
 import type { SimulationOptions } from '../experiment/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';

@@ -3,7 +3,8 @@
  * because the library executes them synchronously, and the CLI asynchronously with a time limit.
  */
 
-import { Application, type ApplicationOptions } from '../experiment/application';
+import type { Application, ApplicationOptions } from '../experiment/application';
+import { createApplication } from '../experiment/create-application';
 import { RunEvaluator } from '../experiment/run-evaluator';
 import type { EventSink } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
@@ -41,7 +42,7 @@ export function runSeedSync(seeded: SeededScenario, mode: FaultMode): SeedRun {
     const step = next.value;
     try {
       if ('tick' in step) step.application.advanceTo(step.tick);
-      next = steps.next('tick' in step ? step.application : new Application(...step.start));
+      next = steps.next('tick' in step ? step.application : createApplication(...step.start));
     } catch (error) {
       next = steps.throw(error);
     }

@@ -1,5 +1,5 @@
 import { runCli, runCliCommand } from '../support/run-cli';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { advance } from '../../src/cli/workers/advance';
 import { loadPlugins } from '../../src/cli/files/plugin-modules';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
@@ -331,7 +331,7 @@ describe('a module that violates the protocol contract', () => {
     const plugins = await loadPlugins({ protocol: a.here.at('mine.js') });
     const text = new TextEncoder().encode(SCENARIO);
     const scenario = readYaml('x.yaml', text, [], plugins).scenarioFor('1');
-    const application = new Application(scenario, '1');
+    const application = createApplication(scenario, '1');
     await expect(advance(application, Infinity, 50)).rejects.toThrow(
       /mine\.js: timed out after 0\.05 s, in event \d+: n4 started, boot 1, tick 0$/,
     );

@@ -1,4 +1,4 @@
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { FaultStep } from '../../src/scenario/model/fault-plan';
 import { DbgLog, dbgLogLine } from '../../src/course/dbg-log';
 import { estimatedLogBytes } from '../../src/course/log-size';
@@ -31,7 +31,7 @@ test.each<[string, ClusterOptions]>([
   const scenario = cluster({ durationTicks: 3000, ...options });
   let bytes = 0;
   const log = new DbgLog(scenario, (entry) => (bytes += dbgLogLine(entry).length));
-  new Application(scenario, '1', [log]).advance();
+  createApplication(scenario, '1', [log]).advance();
   const ratio = estimatedLogBytes(scenario) / bytes;
   expect(ratio).toBeGreaterThan(0.7);
   expect(ratio).toBeLessThan(1.5);

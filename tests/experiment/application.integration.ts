@@ -1,5 +1,5 @@
 import '../../src/jest';
-import { Application, runScenario } from '../../src/experiment/application';
+import { createApplication, runToEnd } from '../../src/experiment/create-application';
 import { cluster, type EventLevel, type Run, runScenario as runWhole } from '../../src/index';
 import type { Message } from '../../src/node/base/message';
 import type { Scenario } from '../../src/scenario/model/scenario';
@@ -16,7 +16,7 @@ import {
 const SEED = '20';
 
 function fingerprintOf(scenario: Scenario, seed = SEED): string {
-  return runScenario(scenario, seed).fingerprint;
+  return runToEnd(scenario, seed).fingerprint;
 }
 
 /** Runs up to `tick` and returns the events as JSON strings. */
@@ -52,16 +52,16 @@ test.each(COURSE_SCENARIOS)('%s earns every point', (name) => {
 
 describe.each<CourseScenario>(['multifailure', 'msgdropsinglefailure', 'update'])('%s', (name) => {
   const scenario = { ...shipped(name), durationTicks: ALL_STEPS };
-  const plain = runScenario(scenario, SEED);
+  const plain = runToEnd(scenario, SEED);
 
   test('is deterministic, whether it runs in slices or has extra event sinks', () => {
-    const sliced = new Application(scenario, SEED);
+    const sliced = createApplication(scenario, SEED);
     let slices = 1;
     while (!sliced.advance(1000)) slices++;
     expect(slices).toBeGreaterThan(10);
     const looksOn = { kinds: ALL_KINDS, on: () => undefined };
     expect(sliced.run()).toEqual(plain);
-    expect(runScenario(scenario, SEED, [looksOn, looksOn])).toEqual(plain);
+    expect(runToEnd(scenario, SEED, [looksOn, looksOn])).toEqual(plain);
   });
 
   test('does not depend on its name', () => {
@@ -108,8 +108,8 @@ test('the four store scenarios have identical events until their tests begin', (
 test('interleaving two runs does not change the fingerprint', () => {
   const scenario = { ...shipped('update'), durationTicks: ALL_STEPS };
   const alone = fingerprintOf(scenario);
-  const first = new Application(scenario, SEED);
-  const second = new Application(shipped('delete'), 'else');
+  const first = createApplication(scenario, SEED);
+  const second = createApplication(shipped('delete'), 'else');
   for (let areDone = false; !areDone;) {
     const isSecondDone = second.advance(777);
     areDone = first.advance(1000) && isSecondDone;
@@ -193,6 +193,6 @@ test('a node that a fault step starts early is not started again', () => {
   });
   const started: number[] = [];
   const on = ({ node }: { readonly node: number }) => started.push(node);
-  runScenario(scenario, '1', [{ kinds: ['started'], on }]);
+  runToEnd(scenario, '1', [{ kinds: ['started'], on }]);
   expect(started.sort((a, b) => a - b)).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
 });

@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Expectations } from '../../src/analysis/checks/expectations';
-import { runScenario as runOf } from '../../src/experiment/application';
+import { runToEnd as runOf } from '../../src/experiment/create-application';
 import { runScenario } from '../../src/index';
 import { clientAddress } from '../../src/node/base/address';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';

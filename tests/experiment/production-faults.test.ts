@@ -1,6 +1,6 @@
 import { runScenario } from '../../src';
 import { replayScenario } from '../../src/history/replay-scenario';
-import { runScenario as simulate } from '../../src/experiment/application';
+import { runToEnd as simulate } from '../../src/experiment/create-application';
 import type { EventView, EventName } from '../../src/node/base/events';
 import { scenarioOf } from '../support/yaml-files';
 

@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { RunEvaluator } from '../../src/experiment/run-evaluator';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import type { Scenario } from '../../src/scenario/model/scenario';
@@ -11,7 +11,7 @@ function verdictLine(expect: Expectation[], expectFailure: Expectation[]): strin
   const base = quiet(3, 30);
   const scenario: Scenario = { ...base, rubric: undefined, expect, expectFailure };
   const judge = new RunEvaluator(scenario);
-  return judge.finish(runScenario(scenario, '1', judge.sinks)).summary;
+  return judge.finish(runToEnd(scenario, '1', judge.sinks)).summary;
 }
 
 test('a failed check under expectFailure is reported as "failed as expected"', () => {

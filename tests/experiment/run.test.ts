@@ -1,5 +1,5 @@
 import '../../src/jest';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { cluster, loadScenario, runScenario, type Scenario, simulation } from '../../src/index';
 import { DBG_LOG_HEAD, dbgLogLine } from '../../src/course/dbg-log';
 import { recorded, shipped } from '../support/course-runs';
@@ -128,7 +128,7 @@ test('viewsAgree fails if the nodes never form a cluster', () => {
 });
 
 test('a run snapshot does not change when the application advances', () => {
-  const application = new Application(cluster({ nodes: 3, durationTicks: 30 }), '1');
+  const application = createApplication(cluster({ nodes: 3, durationTicks: 30 }), '1');
   application.advanceTo(10);
   const before = application.run();
   const text = JSON.stringify(before);

@@ -1,6 +1,6 @@
 /** Every scenario that `validate` accepts must run without an internal error. */
 
-import { runScenario } from '../../src/experiment/run-scenario';
+import { runAsWritten } from '../../src/experiment/run-scenario';
 import { replayScenario } from '../../src/history/replay-scenario';
 import { FAULT_NAMES } from '../../src/scenario/model/fault-traits';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';
@@ -40,7 +40,7 @@ describe('each fault runs on each target that accepts it, with every check', () 
     const stops = steps.filter((step) => ['crash', 'leave', 'stop'].some((name) => name in step));
     const others = steps.filter((step) => !stops.includes(step));
     for (const plan of [others, ...stops.map((stop) => [stop, ...others])]) {
-      const run = runScenario(
+      const run = runAsWritten(
         scenarioOf(JSON.stringify({ ...base, faults: plan, expect: checks })),
       );
       expect(run.expected).toHaveLength(checks.length);
@@ -49,7 +49,7 @@ describe('each fault runs on each target that accepts it, with every check', () 
 });
 
 test('a paused client does not disturb the membership checks', () => {
-  const run = runScenario(
+  const run = runAsWritten(
     scenarioOf(`duration: 8s
 cluster: { nodes: 3, replication: {} }
 workload: { clients: 2, thinkTime: 100ms }
@@ -61,7 +61,7 @@ expect: [viewsAgree, noFalseRemovals]`),
 });
 
 test('a fault step can start a client before the run does', () => {
-  const run = runScenario(
+  const run = runAsWritten(
     scenarioOf(`duration: 1s
 cluster: { nodes: 3, replication: {}, coordinator: server }
 workload: { clients: 1, thinkTime: 100ms }
@@ -71,7 +71,7 @@ faults: [{ at: 0s, start: [c0, c1] }]`),
 });
 
 test('cached reads of counters are checked against the sums that increments return', () => {
-  const run = runScenario(
+  const run = runAsWritten(
     scenarioOf(`duration: 3s
 cluster: { nodes: 3, preset: production }
 workload:
@@ -84,12 +84,12 @@ expect: [cacheCoherent]`),
 });
 
 test('the plan of a run with a standalone coordinator is a valid scenario', () => {
-  const run = runScenario(
+  const run = runAsWritten(
     scenarioOf(`duration: 1s
 cluster: { nodes: 3, replication: {}, coordinator: server }
 workload: { operations: [{ at: 500ms, operation: put, key: k, value: v }] }`),
   );
   const replayed = replayScenario(run);
   validateScenario(replayed);
-  expect(runScenario(replayed).fingerprint).toBe(run.fingerprint);
+  expect(runAsWritten(replayed).fingerprint).toBe(run.fingerprint);
 });

@@ -1,7 +1,7 @@
 /** Fuzz tests for the readers of saved runs and event logs. */
 
 import fc from 'fast-check';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { readEventLine, readHeader } from '../../src/history/event-log';
 import { readSavedRun } from '../../src/history/saved-run';
 import { replayScenario } from '../../src/history/replay-scenario';
@@ -100,7 +100,7 @@ export function testCorruptFiles(numRuns: number): void {
           const saved = read(() => readSavedRun('a file', changed(kept, changes)));
           if (saved === undefined) refused++;
           // An accepted run must not crash the simulator. Running its start is enough.
-          else new Application(replayScenario(saved), saved.seed).advance(3000);
+          else createApplication(replayScenario(saved), saved.seed).advance(3000);
         }),
         { numRuns },
       );

@@ -1,4 +1,4 @@
-import { Application, runScenario } from '../../src/experiment/application';
+import { createApplication, runToEnd } from '../../src/experiment/create-application';
 import { type RunRecord, RUN_VERSION } from '../../src/history/run';
 import { COURSE_SCENARIOS, shipped } from '../support/course-runs';
 
@@ -18,7 +18,7 @@ function nonJsonPaths(value: unknown, path = 'run'): string[] {
 
 /** 320 ticks cover every step of every course scenario. */
 const runs = COURSE_SCENARIOS.map((name) => {
-  return [name, runScenario({ ...shipped(name), durationTicks: 320 }, '3')] as const;
+  return [name, runToEnd({ ...shipped(name), durationTicks: 320 }, '3')] as const;
 });
 
 test.each(runs)('the run record of %s survives a JSON round trip', (_, run) => {
@@ -30,7 +30,7 @@ test.each(runs)('the run record of %s survives a JSON round trip', (_, run) => {
 
 test.each(runs)('the run record of %s replays after a JSON round trip', (_, run) => {
   const { scenario, seed } = copyOf(run);
-  expect(runScenario(scenario, seed)).toEqual(run);
+  expect(runToEnd(scenario, seed)).toEqual(run);
 });
 
 test.each(runs)(
@@ -42,13 +42,13 @@ test.each(runs)(
       return { id, at, operation, key, value, announce };
     });
     const workload = { announcements: plan.announcements, operations };
-    const again = runScenario({ ...scenario, faults, workload }, seed);
+    const again = runToEnd({ ...scenario, faults, workload }, seed);
     expect(again.fingerprint).toBe(run.fingerprint);
   },
 );
 
 test('counts and checkpoints cover the whole run', () => {
-  const run = runScenario(shipped('create'), '3');
+  const run = runToEnd(shipped('create'), '3');
   const { sent, delivered, lost, dropped } = run.counts.network;
   const fate = Object.values(dropped).reduce((sum, count) => sum + count, delivered + lost);
   // Messages sent in the last tick are still in flight.
@@ -60,7 +60,7 @@ test('counts and checkpoints cover the whole run', () => {
 });
 
 test('a run record is a snapshot that does not change as the run continues', () => {
-  const application = new Application(shipped('read'), '3');
+  const application = createApplication(shipped('read'), '3');
   application.advance(20_000);
   const early = application.run();
   const kept = copyOf(early);

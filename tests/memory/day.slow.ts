@@ -1,6 +1,6 @@
 /** Simulates 24 hours to verify that memory use does not grow with the length of a run. */
 
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
 import { RunEvaluator } from '../../src/experiment/run-evaluator';
@@ -34,7 +34,7 @@ test('memory stays bounded over 24 hours with ten nodes and a steady workload', 
   const checks = new RunChecks(scenario);
   const output = new CourseOutput(scenario, () => undefined);
   const sinks = [...judge.sinks, ...checks.sinks, new OperationCounter(), output];
-  const application = new Application(scenario, seed, sinks);
+  const application = createApplication(scenario, seed, sinks);
   application.advanceTo(EARLY);
   const early = liveBytes();
   application.advanceTo(24 * HOUR);

@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { courseScenario } from '../support/cli-course';
 import { SCENARIOS } from '../support/cli-program';
 import { expectGolden } from '../support/golden';
@@ -7,7 +7,7 @@ const WHY = 'If this change is intended, run `make golden` and explain why in th
 
 test('the fingerprints of the seven scenarios with seed 1 never change', () => {
   const fingerprints = Object.fromEntries(
-    SCENARIOS.map((name) => [name, runScenario(courseScenario(name), '1').fingerprint]),
+    SCENARIOS.map((name) => [name, runToEnd(courseScenario(name), '1').fingerprint]),
   );
   expectGoldenBecause(fingerprints);
 });

@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { cluster } from '../../src/scenario/builder/cluster';
 import { expectGolden } from '../support/golden';
 
@@ -26,7 +26,7 @@ function fingerprintOf(protocol: 'swim' | 'lifeguard' | 'phi'): string {
       { id: 'again', at: 80_000, start: { nodes: [4] } },
     ],
   });
-  return runScenario(scenario, '1').fingerprint;
+  return runToEnd(scenario, '1').fingerprint;
 }
 
 test('the fingerprints of swim, lifeguard and phi with seed 1 never change', () => {

@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { courseScenario } from '../support/cli-course';
 import { TempDirectory, LOGS } from '../support/cli-program';
 
@@ -52,7 +52,7 @@ test('the same run record from the CLI, which runs in slices, and from the libra
   const here = newFolder();
   const { stdout } = here.run(FILE, '--seed', SEED, '--json');
   const { run } = JSON.parse(stdout) as { run: unknown };
-  const whole = runScenario(courseScenario('update'), SEED);
+  const whole = runToEnd(courseScenario('update'), SEED);
   expect(run).toEqual(JSON.parse(JSON.stringify(whole)));
 });
 

@@ -3,7 +3,7 @@
  * fan-out is derived.
  */
 
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import {
   fanOutFor,
   spreadPeriods,
@@ -30,11 +30,11 @@ export function gapCounts(nodes: number, loss: number, seeds: number, ticks: num
   const quiet = { ...scenario, network, faults: [], durationTicks: Infinity };
   const counts: number[] = [];
   for (let seed = 1; seed <= seeds; seed++) {
-    const { simulation } = new Application(quiet, `gaps ${seed}`);
+    const { kernel } = createApplication(quiet, `gaps ${seed}`);
     for (let tick = SETTLED_TICK; tick < SETTLED_TICK + ticks; tick++) {
-      simulation.advance(tick);
+      kernel.advance(tick);
       for (let node = 1; node <= nodes; node++) {
-        const { members } = simulation.inspect(node) as { members: readonly MemberRow[] };
+        const { members } = kernel.inspect(node) as { members: readonly MemberRow[] };
         // The node increments its heartbeat after it processes the tick's messages.
         const now = members[0]!.heartbeat - 1;
         for (const { heardAt } of members.slice(1)) {

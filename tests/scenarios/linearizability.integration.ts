@@ -1,6 +1,6 @@
 /** Checks the statements about linearizability in docs/reference/limits.md. */
 
-import { runScenario } from '../../src/experiment/run-scenario';
+import { runAsWritten } from '../../src/experiment/run-scenario';
 import { guaranteedChecks } from '../../src/search/guaranteed-checks';
 import { scenarioOf } from '../support/yaml-files';
 
@@ -22,7 +22,7 @@ const atomic = (text: string) => text.replace('atomic: false', 'atomic: true');
 const SKEW = 'faults: [{ at: 2s, clock: { nodes: n5, step: 200ms } }]\n';
 
 function verdictOf(text: string, check = 'linearizable', seed = '1') {
-  return runScenario(scenarioOf(`${text}expect: [${check}]\n`), { seed }).expected[0]!.verdict;
+  return runAsWritten(scenarioOf(`${text}expect: [${check}]\n`), { seed }).expected[0]!.verdict;
 }
 
 test('reads, puts and deletes are linearizable despite loss and clock skew', () => {

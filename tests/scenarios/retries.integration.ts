@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import { SHIPPED_YAML, scenarioOf } from '../support/yaml-files';
 
@@ -7,7 +7,7 @@ const [, shipped] = SHIPPED_YAML.find(([file]) => file === 'retries.yaml')!;
 function failed(text: string, seed: string): string[] {
   const scenario = scenarioOf(text, seed);
   const expectations = new Expectations(scenario);
-  const expected = expectations.finish(runScenario(scenario, seed, expectations.sinks));
+  const expected = expectations.finish(runToEnd(scenario, seed, expectations.sinks));
   return expected.flatMap(({ verdict }) => (verdict.verdict === 'fail' ? [verdict.check] : []));
 }
 

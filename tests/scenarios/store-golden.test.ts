@@ -1,6 +1,7 @@
 /** Fixed runs of the request path under faults. A refactoring must keep their fingerprints. */
 
-import { Application } from '../../src/experiment/application';
+import type { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { Address } from '../../src/node/base/address';
 import {
   type CommandArgument,
@@ -111,7 +112,7 @@ function sendCommands(application: Application, replies: string[]): void {
     name: N,
     argument: CommandArgument<N>,
   ) => {
-    application.simulation.at(tick, 'application', () => {
+    application.kernel.at(tick, 'application', () => {
       const active = application.deployment!.server(node).reactor!.active!;
       executeCommand(active, { id: 0, name, argument }, (reply) => {
         const { outcome, reason, previous, keys } = (reply ?? {}) as Record<string, unknown>;
@@ -133,7 +134,7 @@ function sendCommands(application: Application, replies: string[]): void {
 
 test('the fingerprints of the store under faults with seed 1 never change', () => {
   const results = Object.entries(CASES).map(([name, given]) => {
-    const application = new Application(scenarioOf(yamlOf(given)), '1', []);
+    const application = createApplication(scenarioOf(yamlOf(given)), '1', []);
     const replies: string[] = [];
     if (application.deployment !== undefined) sendCommands(application, replies);
     application.advance();

@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import type { EventView } from '../../src/node/base/events';
 import type { StoreCompletedEvent } from '../../src/node/messages/store-events';
 import { ANOMALIES, verdictsOf } from '../support/anomalies';
@@ -29,7 +29,7 @@ function resultsOf(text: string): string[] {
     if (siblings !== undefined) results.push(siblings.join(' '));
     else if (reason !== '') results.push(reason);
   };
-  runScenario(scenarioOf(text), '1', [{ kinds: ['completed'], on }]);
+  runToEnd(scenarioOf(text), '1', [{ kinds: ['completed'], on }]);
   return results;
 }
 

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { RunEvaluator } from '../../src/experiment/run-evaluator';
 import { validateScenario } from '../../src/scenario/builder/cluster';
 import type { Script } from '../../src/scenario/parts/workload';
@@ -21,7 +21,7 @@ test('the resulting scenario reproduces the run and its verdicts', () => {
     const { scenario, expected, application } = runGenerated(written, seed, { beyond: true });
     validateScenario(scenario);
     const evaluator = new RunEvaluator(scenario);
-    const replay = new Application(scenario, seed, evaluator.sinks);
+    const replay = createApplication(scenario, seed, evaluator.sinks);
     replay.advance();
     expect(replay.run().counts).toEqual(application.run().counts);
     const evaluation = evaluator.finish(replay.run());

@@ -1,4 +1,4 @@
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import type { GenerateOptions } from '../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../src/search/generated-run';
@@ -6,7 +6,7 @@ import { GeneratedRun } from '../../src/search/generated-run';
 /** Runs one seed of `search --faults`, without the time limit that the command applies. */
 export function runGenerated(written: Scenario, seed: string, options?: GenerateOptions) {
   const run = new GeneratedRun(written, seed, options);
-  const application = new Application(run.scenario, seed, run.sinks, { hasFingerprint: false });
+  const application = createApplication(run.scenario, seed, run.sinks, { hasFingerprint: false });
   const ticks = run.direct(application);
   let next = ticks.next();
   for (; next.done !== true; next = ticks.next()) application.advanceTo(next.value);

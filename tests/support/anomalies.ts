@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { anomaliesIn, type Anomaly } from '../../scripts/docs/anomaly-files';
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import { ROOT } from './cli-program';
 import { scenarioOf } from './yaml-files';
@@ -13,7 +13,7 @@ export const ANOMALIES: readonly Anomaly[] = anomaliesIn(join(ROOT, 'testcases',
 export function verdictsOf(text: string, seed: string): string[] {
   const scenario = scenarioOf(text, seed);
   const expectations = new Expectations(scenario);
-  const run = runScenario(scenario, seed, expectations.sinks);
+  const run = runToEnd(scenario, seed, expectations.sinks);
   return expectations.finish(run).map(({ verdict: { check, verdict } }) => `${check}: ${verdict}`);
 }
 

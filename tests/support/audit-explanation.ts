@@ -3,7 +3,7 @@
 import type { ExplainedVerdict } from '../../src/analysis/explain/explain-check';
 import { explainCheck } from '../../src/analysis/explain/explain-check';
 import { timeOf } from '../../src/analysis/explain/format/times';
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
@@ -31,12 +31,12 @@ const VERBS: Readonly<Record<string, string>> = {
 export function auditCheck(scenario: Scenario, seed: string, check: string): string[] {
   const passes = explainCheck(scenario, check);
   let pass = passes.next();
-  while (pass.done !== true) pass = passes.next(runScenario(scenario, seed, pass.value.sinks));
+  while (pass.done !== true) pass = passes.next(runToEnd(scenario, seed, pass.value.sinks));
   const all = 'names' in pass.value ? [] : pass.value;
   const failed = all.filter(({ verdict }) => verdict.verdict === 'fail');
   if (failed.length === 0) return [`${check} did not fail`];
   const history = new History('messages');
-  runScenario(scenario, seed, [history]);
+  runToEnd(scenario, seed, [history]);
   return failed
     .flatMap((each) => audit(each, history, scenario))
     .map((text) => `${check}: ${text}`);

@@ -1,6 +1,6 @@
 /** Runs cases of the conformance suite. */
 
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { ConformanceCase } from '../../src/experiment/conformance/case';
 import { CASES } from '../../src/experiment/conformance/cases';
 import {
@@ -21,7 +21,7 @@ export function caseResult(
 ): CaseResult {
   const scenario = scenarioOfCase(each, protocol, protocols, seed);
   const judge = new CaseChecker(each, scenario);
-  const application = new Application(scenario, seed, judge.sinks);
+  const application = createApplication(scenario, seed, judge.sinks);
   application.advance();
   return judge.finish(application.run());
 }

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { RunRecord } from '../../src/history/run';
 import { Grader, type Grade } from '../../src/course/grade/grade';
 import { appEvents } from '../../src/scenario/model/app-events';
@@ -65,7 +65,7 @@ export function recorded(scenario: GradedScenario, seed: string): Recorded {
   });
   const counts = new MessageCounts(scenario);
   const output = new CourseOutput(scenario, (line) => printed.push(line));
-  const application = new Application(scenario, seed, [dbgLog, counts, output]);
+  const application = createApplication(scenario, seed, [dbgLog, counts, output]);
   application.advance();
   const messageCounts = [...counts.text()].join('');
   return { run: application.run(), entries, printed, messageCounts, grade: grader.grade() };
@@ -75,7 +75,7 @@ export function recorded(scenario: GradedScenario, seed: string): Recorded {
 export function eventsOf(scenario: Scenario, seed: string): EventView[] {
   const events: EventView[] = [];
   const sink = { kinds: ALL_KINDS, on: (event: EventView) => events.push(event.copy()) };
-  new Application(scenario, seed, [sink]).advance();
+  createApplication(scenario, seed, [sink]).advance();
   return events;
 }
 

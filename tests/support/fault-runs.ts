@@ -1,6 +1,7 @@
 /** Runs small clusters under a fault plan and records every event. */
 
-import { Application } from '../../src/experiment/application';
+import type { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { FaultStep, ResolvedFault } from '../../src/scenario/model/fault-plan';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
@@ -20,7 +21,7 @@ export class FaultRun {
     seed = '1',
   ) {
     const sink = { kinds: ALL_KINDS, on: (event: EventView) => this.events.push(event.copy()) };
-    this.application = new Application(scenario, seed, [sink]);
+    this.application = createApplication(scenario, seed, [sink]);
     this.application.advance();
   }
 

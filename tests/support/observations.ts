@@ -1,7 +1,7 @@
 /** Hand-built runs for testing the matchers and their messages. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { History } from '../../src/history/history';
 import type { ClientOperation } from '../../src/history/operation';
 import type { ObservedRun } from '../../src/jest/observation';
@@ -22,7 +22,7 @@ export function observation(
   operations: readonly ClientOperation[] = [],
 ): ObservedRun {
   const scenario = cluster({ nodes, name: 'told' });
-  const record = () => new Application(scenario, SEED).run();
+  const record = () => createApplication(scenario, SEED).run();
   return { scenario, seed: SEED, events, now, operations, idleSteps: [], record };
 }
 

@@ -1,4 +1,5 @@
-import { Application } from '../../src/experiment/application';
+import type { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { cluster } from '../../src/io/cluster';
 import type { Discovery } from '../../src/experiment/production/deployment';
 import type { Address } from '../../src/node/base/address';
@@ -44,7 +45,7 @@ export class ProductionCluster {
       kinds: ['startup'],
       on: ({ node, data }) => this.log.push({ node, ...(data as StartupEvent) }),
     };
-    this.application = new Application(
+    this.application = createApplication(
       { ...scenario, cluster: { ...scenario.cluster, ...(storage && { storage }) } },
       seed,
       [sink, { kinds: WATCHED, on: ({ data }) => this.events.push(data as Message) }],
@@ -82,8 +83,8 @@ export class ProductionCluster {
   }
 
   active(node: Address): ActiveNode | undefined {
-    const { simulation, deployment } = this.application;
-    return simulation.isUp(node) ? deployment!.server(node).reactor!.active : undefined;
+    const { kernel, deployment } = this.application;
+    return kernel.isUp(node) ? deployment!.server(node).reactor!.active : undefined;
   }
 
   eventsOf(kind: (typeof WATCHED)[number]): Message[] {
@@ -118,7 +119,7 @@ export class ProductionCluster {
 
   await<T>(begin: (done: (result: T) => void) => void): T {
     const results: T[] = [];
-    this.application.simulation.at(this.application.now + 1, 'application', () => {
+    this.application.kernel.at(this.application.now + 1, 'application', () => {
       begin((result) => results.push(result));
     });
     for (let i = 0; i < 2000 && results.length === 0; i++) this.wait(0.01);

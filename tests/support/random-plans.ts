@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import type { RunRecord } from '../../src/history/run';
 import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
@@ -127,7 +127,7 @@ export function savedRun(scenario: Scenario, seed: string): SavedRun {
 }
 
 export function runWith(scenario: Scenario, seed: string, sinks: readonly EventSink[]): RunRecord {
-  const application = new Application(scenario, seed, sinks);
+  const application = createApplication(scenario, seed, sinks);
   application.advance();
   return application.run();
 }

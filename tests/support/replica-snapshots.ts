@@ -1,6 +1,7 @@
 /** Compares `ReplicaTracker`'s view of a run with what the nodes actually store. */
 
-import { Application } from '../../src/experiment/application';
+import type { Application } from '../../src/experiment/application';
+import { createApplication } from '../../src/experiment/create-application';
 import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
 import { cluster, type ClusterOptions, type FaultStep } from '../../src/index';
 import type { Version } from '../../src/node/data/record';
@@ -29,7 +30,7 @@ export function* replicaSnapshots(
 ): Generator<ReplicaSnapshot> {
   const { cluster, disk, durationTicks } = scenario;
   const copies = new ReplicaTracker(3, ringPlan(cluster));
-  const application = new Application(scenario, seed, [copies]);
+  const application = createApplication(scenario, seed, [copies]);
   for (let tick = 0; tick < durationTicks; tick += between) {
     application.advanceTo(tick);
     // A node that is still recovering from disk cannot report its records.
@@ -40,12 +41,8 @@ export function* replicaSnapshots(
   yield heldNow(application, copies, cluster.nodes);
 }
 
-function heldNow(
-  { simulation }: Application,
-  copies: ReplicaTracker,
-  nodes: number,
-): ReplicaSnapshot {
-  const up = allNodes(nodes).filter((node) => simulation.isUp(node));
+function heldNow({ kernel }: Application, copies: ReplicaTracker, nodes: number): ReplicaSnapshot {
+  const up = allNodes(nodes).filter((node) => kernel.isUp(node));
   const of = (heldBy: (node: number) => object) => {
     return Object.fromEntries(
       up.map((node) => [`n${node}`, heldBy(node)]),
@@ -57,7 +54,7 @@ function heldNow(
       return Object.fromEntries(held.filter(([, version]) => version !== undefined));
     }),
     stored: of((node) => {
-      const { records } = (simulation.inspect(node) as Inspected).store;
+      const { records } = (kernel.inspect(node) as Inspected).store;
       return Object.fromEntries(
         Object.entries(records).map(([key, { version }]) => [key, version]),
       );

@@ -1,4 +1,4 @@
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { Expectations } from '../../src/analysis/checks/expectations';
 import type { ExpectationResult } from '../../src/history/verdict';
 import { scenarioOf } from './yaml-files';
@@ -7,7 +7,7 @@ import { scenarioOf } from './yaml-files';
 export function unmet(text: string, seed: string): ExpectationResult[] {
   const scenario = scenarioOf(text, seed);
   const expectations = new Expectations(scenario);
-  const expected = expectations.finish(runScenario(scenario, seed, expectations.sinks));
+  const expected = expectations.finish(runToEnd(scenario, seed, expectations.sinks));
   if (expected.length === 0) throw new Error('the scenario has no expectations');
   return expected.filter(({ result }) => result !== 'pass');
 }

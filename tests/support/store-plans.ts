@@ -4,7 +4,7 @@
  */
 
 import fc from 'fast-check';
-import { runScenario } from '../../src/experiment/application';
+import { runToEnd } from '../../src/experiment/create-application';
 import { createEvaluator } from '../../src/analysis/checks/evaluators';
 import { SinkRegistry } from '../../src/analysis/checks/sink-registry';
 import { finalizeDefaultVerdict } from '../../src/history/verdict';
@@ -330,7 +330,7 @@ export function violatedGuarantees(scenario: Scenario, seed: string): string[] |
     createEvaluator(expectation, scenario, folds),
   );
   const budget = new FaultBudget(scenario, keys);
-  const run = runScenario(scenario, seed, [...folds.sinks, budget]);
+  const run = runToEnd(scenario, seed, [...folds.sinks, budget]);
   if (budget.exceeded.length > 0) return undefined;
   return judges.flatMap((judge) => {
     // Some plans never exercise some checks.

@@ -79,7 +79,7 @@ class Session {
         const [client, node] = [clientAddress(++this.clients), parseAddress(first)!];
         const id = { client, request: 1 };
         const request: Operation = { kind: 'operation', ...id, operation: name, key, value };
-        application.simulation.at(tick, 'application', () => {
+        application.kernel.at(tick, 'application', () => {
           this.show(client, node, request);
           this.reactorOf(node).onMessage(client, request);
         });

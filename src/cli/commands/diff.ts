@@ -109,7 +109,7 @@ async function findFirstDifference(
     let trail: FingerprintTrail | undefined;
     await driveRun(
       seeded,
-      ({ simulation }) => [(trail = new FingerprintTrail(simulation.log.fingerprint, after, upTo))],
+      ({ kernel }) => [(trail = new FingerprintTrail(kernel.log.fingerprint, after, upTo))],
       () => (trail?.count ?? 0) >= upTo,
     );
     return trail!;

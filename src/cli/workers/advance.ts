@@ -4,7 +4,7 @@
  */
 
 import { promiseHooks } from 'node:v8';
-import type { BaseApplication } from '../../experiment/base-application';
+import type { Application } from '../../experiment/application';
 import type { LastHandled } from '../../experiment/last-handled';
 import { IS_BUNDLE } from '../../io/bundle';
 import { withLeakGuard } from '../../simulation/leak-guard';
@@ -42,7 +42,7 @@ export function isHang(error: unknown): boolean {
  * The message names the event that the plug-in was handling.
  */
 export function advance(
-  application: BaseApplication,
+  application: Application,
   maxEvents = Infinity,
   limitMs = LIMIT_MS,
 ): Promise<boolean> {
@@ -50,7 +50,7 @@ export function advance(
 }
 
 /** Like `advance`, but processes all events before `endTick`. */
-export async function advanceTo(application: BaseApplication, endTick: number): Promise<void> {
+export async function advanceTo(application: Application, endTick: number): Promise<void> {
   await advanceWithin(application, { maxEvents: Infinity, limitMs: LIMIT_MS, endTick });
 }
 
@@ -61,7 +61,7 @@ interface Limits {
 }
 
 async function advanceWithin(
-  application: BaseApplication,
+  application: Application,
   { maxEvents, limitMs, endTick }: Limits,
 ): Promise<boolean> {
   const { userCode, apps } = application;
@@ -105,7 +105,7 @@ async function advanceWithin(
  * Whether built-in code runs with a time limit. The limit needs a thread, so it is skipped for the
  * course's short scenarios and when a test runs the CLI from source.
  */
-function watchesBuiltInCode({ scenario }: BaseApplication): boolean {
+function watchesBuiltInCode({ scenario }: Application): boolean {
   return IS_BUNDLE && scenario.rubric === undefined && scenario.cluster.nodes <= WATCHED_NODES_MAX;
 }
 

@@ -1,6 +1,7 @@
 /** Starts a run for a command. */
 
-import { Application, type ApplicationOptions } from '../../experiment/application';
+import type { Application, ApplicationOptions } from '../../experiment/application';
+import { createApplication } from '../../experiment/create-application';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../node/base/events';
 import { pluginSourcesOf } from '../../scenario/builder/plugins';
@@ -16,7 +17,7 @@ export async function startRun(
   options: ApplicationOptions = {},
 ): Promise<Application> {
   if (pluginSourcesOf(scenario).length === 0)
-    return new Application(scenario, seed, sinks, options);
+    return createApplication(scenario, seed, sinks, options);
   const { reimportPlugins } = await import('../files/plugin-modules.js');
-  return new Application(await reimportPlugins(scenario), seed, sinks, options);
+  return createApplication(await reimportPlugins(scenario), seed, sinks, options);
 }

@@ -97,20 +97,20 @@ export class FaultInjector {
    * not change the random choices of the others.
    */
   constructor(
-    private readonly simulation: Kernel,
+    private readonly kernel: Kernel,
     private readonly cluster: InjectorContext,
     plan: readonly FaultStep[],
   ) {
-    simulation.subscribe({
+    kernel.subscribe({
       kinds: ['invoked'],
       on: ({ node, data }) => this.coordinators.set(data.key, node),
     });
     this.ring = new ObservedRing(cluster.ring);
-    simulation.subscribe({
+    kernel.subscribe({
       kinds: ['ringChanged'],
       on: ({ data }) => this.ring.onRingChanged(data),
     });
-    simulation.subscribe({
+    kernel.subscribe({
       kinds: ['diskFailed'],
       on: ({ node, time }) => {
         this.onDiskFailed(node, time);
@@ -133,7 +133,7 @@ export class FaultInjector {
     const on = (event: EventView) => {
       if (matchesPattern(event, pattern)) this.eventNodes.set(kind, event.node);
     };
-    this.simulation.subscribe({ kinds: kindsOfPattern(pattern), on });
+    this.kernel.subscribe({ kinds: kindsOfPattern(pattern), on });
   }
 
   /**
@@ -149,7 +149,7 @@ export class FaultInjector {
   private isMessageLost(step: FaultStep): boolean {
     if (!('lose' in step) || !('at' in step)) return false;
     const { from, to, order } = step.lose;
-    return this.simulation.net.isLost(from, to, step.at, order);
+    return this.kernel.net.isLost(from, to, step.at, order);
   }
 
   private queue(step: FaultStep): void {
@@ -161,7 +161,7 @@ export class FaultInjector {
         this.schedule({ id: `${step.id} #${n}`, at, step, drawn });
         at += drawn.every;
       }
-    } else this.simulation.subscribe(this.trigger(step));
+    } else this.kernel.subscribe(this.trigger(step));
   }
 
   /** Returns the event listener that fires a fault step whenever its `when` pattern matches. */
@@ -194,8 +194,8 @@ export class FaultInjector {
     const { at, step } = occurrence;
     // Tell the network now which message to drop. Doing so at the step's tick would be too late,
     // because nodes send their messages before that tick's faults are applied.
-    if ('lose' in step) this.simulation.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
-    this.simulation.at(at, 'faults', () => {
+    if ('lose' in step) this.kernel.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
+    this.kernel.at(at, 'faults', () => {
       this.apply(occurrence);
     });
   }
@@ -240,7 +240,7 @@ export class FaultInjector {
     // Each kind has a method with its name, except for the actions of an operator.
     if (!hasEffect(step, 'admin')) return (this[kindOf(step)] as Handler)(step, occurrence);
     return applyIncident(step, occurrence.id, {
-      kernel: this.simulation,
+      kernel: this.kernel,
       deployment: this.cluster.deployment!,
       nodesOf: (target) => this.nodesOf(target, step.id),
       crash: this.crashNode.bind(this),
@@ -276,13 +276,13 @@ export class FaultInjector {
 
   private crashNode(node: Address, unsynced?: StepOf<'crash'>['unsynced']): void {
     for (const pause of this.pauses.of(node)) this.pollChange(pause);
-    this.simulation.crash(node, unsynced);
+    this.kernel.crash(node, unsynced);
     this.pauses.forget(node);
   }
 
   private crash(step: StepOf<'crash'>, { id, at }: Occurrence): Action {
     const { restartAfter, wipe, unsynced } = step;
-    const nodes = this.nodesOf(step.crash, step.id).filter((node) => this.simulation.isUp(node));
+    const nodes = this.nodesOf(step.crash, step.id).filter((node) => this.kernel.isUp(node));
     for (const node of nodes) {
       this.crashNode(node, unsynced);
       this.announce(step);
@@ -294,51 +294,51 @@ export class FaultInjector {
       return { crash: { nodes }, ...lost };
     }
     // Wipe the disks now, so that a later `start` step finds them empty.
-    if (wipe === true) for (const node of nodes) this.simulation.wipe(node);
+    if (wipe === true) for (const node of nodes) this.kernel.wipe(node);
     return { crash: { nodes }, ...wiped, ...lost };
   }
 
   private start({ start, wipe, id }: StepOf<'start'>): Action {
-    const nodes = this.nodesOf(start, id).filter((node) => !this.simulation.isUp(node));
+    const nodes = this.nodesOf(start, id).filter((node) => !this.kernel.isUp(node));
     for (const node of nodes) {
-      if (wipe === true) this.simulation.wipe(node);
-      this.simulation.start(node);
+      if (wipe === true) this.kernel.wipe(node);
+      this.kernel.start(node);
     }
     return { start: { nodes }, ...(wipe === undefined ? {} : { wipe }) };
   }
 
   private leave(step: StepOf<'leave'>, { id }: Occurrence): Action {
-    const { simulation } = this;
+    const { kernel } = this;
     const all = this.nodesOf(step.leave, step.id);
-    const nodes = all.filter((node) => simulation.isUp(node) && !simulation.isPaused(node));
+    const nodes = all.filter((node) => kernel.isUp(node) && !kernel.isPaused(node));
     for (const node of nodes) {
       if (isClient(node)) {
-        simulation.changed(node, id, 'SIGTERM');
+        kernel.changed(node, id, 'SIGTERM');
         this.cluster.apps!.terminate(node);
-      } else simulation.leave(node);
+      } else kernel.leave(node);
       this.announce(step);
     }
     return { leave: { nodes } };
   }
 
   private stop(step: StepOf<'stop'>, { id }: Occurrence): Action {
-    const { simulation } = this;
+    const { kernel } = this;
     const { restartAfter } = step;
-    const nodes = this.nodesOf(step.stop, step.id).filter((node) => simulation.isUp(node));
+    const nodes = this.nodesOf(step.stop, step.id).filter((node) => kernel.isUp(node));
     for (const node of nodes) {
-      simulation.changed(node, id, 'SIGTERM');
+      kernel.changed(node, id, 'SIGTERM');
       // Each node takes its own time to exit.
       const restart = `${id}${nodes.length === 1 ? '' : ` #${node}`} restart`;
       this.cluster.deployment!.stop(node, () => {
         if (restartAfter !== undefined)
-          this.queue({ id: restart, at: simulation.now + restartAfter, start: { nodes: [node] } });
+          this.queue({ id: restart, at: kernel.now + restartAfter, start: { nodes: [node] } });
       });
     }
     return { stop: { nodes } };
   }
 
   private burst(step: StepOf<'burst'>): Action {
-    this.bursts ??= new BurstRunner(this.simulation, this.cluster.deployment!);
+    this.bursts ??= new BurstRunner(this.kernel, this.cluster.deployment!);
     this.bursts.begin(step);
     return actionOf(step);
   }
@@ -346,15 +346,15 @@ export class FaultInjector {
   /** Arms the step. Its effects add no steps to the plan, because a replay arms it again. */
   private interrupt(step: StepOf<'interrupt'>, occurrence: Occurrence): Action {
     const { id } = occurrence;
-    const { simulation, pauses } = this;
+    const { kernel, pauses } = this;
     this.cluster.apps!.interrupts.arm({
       id,
       step,
       onHit: () => this.idle.delete(occurrence.step),
       pause: (machine) => {
-        for (const node of pauses.begin(id, [machine])) simulation.pause(node);
-        simulation.at(simulation.now + step.for!, 'application', () => {
-          for (const node of pauses.end([machine], id)) simulation.resume(node);
+        for (const node of pauses.begin(id, [machine])) kernel.pause(node);
+        kernel.at(kernel.now + step.for!, 'application', () => {
+          for (const node of pauses.end([machine], id)) kernel.resume(node);
         });
       },
     });
@@ -363,12 +363,10 @@ export class FaultInjector {
 
   private pause(step: StepOf<'pause'>, occurrence: Occurrence): Action {
     const { id, at } = occurrence;
-    const { simulation } = this;
-    const nodes = this.nodesOf(step.pause, step.id).filter((node) => simulation.isUp(node));
-    for (const node of this.pauses.begin(id, nodes)) simulation.pause(node);
-    this.watchChange(id, occurrence, () =>
-      nodes.some((node) => simulation.hasDeferredEvents(node)),
-    );
+    const { kernel } = this;
+    const nodes = this.nodesOf(step.pause, step.id).filter((node) => kernel.isUp(node));
+    for (const node of this.pauses.begin(id, nodes)) kernel.pause(node);
+    this.watchChange(id, occurrence, () => nodes.some((node) => kernel.hasDeferredEvents(node)));
     if (step.for !== undefined) {
       this.queue({ id: endOf(id), at: at + step.for, resume: { nodes } });
     }
@@ -379,7 +377,7 @@ export class FaultInjector {
     const pause = this.pauses.endedBy(occurrence.id);
     const nodes = this.nodesOf(resume, id).filter((node) => this.pauses.holds(node, pause));
     for (const node of nodes) for (const held of this.pauses.of(node)) this.pollChange(held);
-    for (const node of this.pauses.end(nodes, pause)) this.simulation.resume(node);
+    for (const node of this.pauses.end(nodes, pause)) this.kernel.resume(node);
     return { resume: { nodes } };
   }
 
@@ -426,14 +424,14 @@ export class FaultInjector {
   ): void {
     const { id, at } = occurrence;
     const names = rules.map((_, i) => `${id} / ${i + 1}`);
-    const { net } = this.simulation;
+    const { net } = this.kernel;
     for (const [i, rule] of rules.entries()) {
       const name = names[i]!;
       net.addRule(name, rule);
       this.watchChange(name, occurrence, () => net.hasMatched(name));
     }
     this.changes.add(id, names);
-    this.simulation.changed(0, id, text);
+    this.kernel.changed(0, id, text);
     if (step.for !== undefined) this.queue({ id: `${id} heal`, at: at + step.for, heal: id });
   }
 
@@ -443,9 +441,9 @@ export class FaultInjector {
     for (const rule of rules) {
       this.pollChange(rule);
       this.unencountered.delete(rule);
-      this.simulation.net.removeRule(rule);
+      this.kernel.net.removeRule(rule);
     }
-    this.simulation.changed(0, id, `heal ${heal}`);
+    this.kernel.changed(0, id, `heal ${heal}`);
     return { heal };
   }
 
@@ -454,10 +452,10 @@ export class FaultInjector {
     const nodes = this.nodesOf(step.clock, step.id);
     const change = omitUndefined({ driftPpm, stepTicks });
     for (const node of nodes) {
-      const { clock } = this.simulation.machineOf(node);
-      if (driftPpm !== undefined) clock.drift(driftPpm, this.simulation.now);
+      const { clock } = this.kernel.machineOf(node);
+      if (driftPpm !== undefined) clock.drift(driftPpm, this.kernel.now);
       if (stepTicks !== undefined) clock.step(stepTicks);
-      this.simulation.changed(node, id, `clock ${JSON.stringify(change)}`);
+      this.kernel.changed(node, id, `clock ${JSON.stringify(change)}`);
     }
     return { clock: { nodes }, ...change };
   }
@@ -468,13 +466,13 @@ export class FaultInjector {
     const named = this.nodesOf(step.disk, step.id);
     const change = omitUndefined({ slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes });
     // Flips a random bit in the byte range, unless the file is missing or ends before that range.
-    const flipBit = (node: Address) => this.simulation.rot(node, rot!, bytes ?? ALL_BYTES);
+    const flipBit = (node: Address) => this.kernel.rot(node, rot!, bytes ?? ALL_BYTES);
     const offsets = new Map(rot === undefined ? [] : named.map((node) => [node, flipBit(node)]));
     const others = [slowTicks, slowSyncTicks, stallTicks, fails, full];
     const isChanged = rot === undefined || others.some((each) => each !== undefined);
     const nodes = named.filter((node) => isChanged || offsets.get(node) !== undefined);
     for (const node of nodes) {
-      const { disk } = this.simulation.machineOf(node);
+      const { disk } = this.kernel.machineOf(node);
       disk.slowTicks = slowTicks ?? disk.slowTicks;
       disk.slowSyncTicks = slowSyncTicks ?? disk.slowSyncTicks;
       disk.stallTicks = stallTicks ?? disk.stallTicks;
@@ -482,7 +480,7 @@ export class FaultInjector {
       disk.isFull = full ?? disk.isFull;
       if (fails !== undefined) this.restarts.set(node, { id, restartAfter, count: 0 });
       const details = { ...change, offset: offsets.get(node) };
-      this.simulation.changed(node, id, `disk ${JSON.stringify(details)}`);
+      this.kernel.changed(node, id, `disk ${JSON.stringify(details)}`);
       const { performed } = disk;
       this.watchChange(`${id} of ${nodeName(node)}`, occurrence, () => disk.performed > performed);
     }
@@ -505,20 +503,18 @@ export class FaultInjector {
     step: ActionWith<'ring'>,
     command: RingCommand | ForceCommand,
   ): { readonly by?: Address } {
-    const { simulation, ring } = this;
+    const { kernel, ring } = this;
     const owners = ring.current.owners.map(({ address }) => address).sort((a, b) => a - b);
-    const by = [...(step.by === undefined ? owners : [step.by])].find((node) =>
-      simulation.isUp(node),
-    );
+    const by = [...(step.by === undefined ? owners : [step.by])].find((node) => kernel.isUp(node));
     if (by === undefined) return {};
-    simulation.command(by, command);
+    kernel.command(by, command);
     return { by };
   }
 
   private nodesOf(target: Target, id: string): Address[] {
-    const { simulation, coordinators } = this;
+    const { kernel, coordinators } = this;
     const { nodes, introducers } = this.cluster;
-    const up = simulation.upNodes();
+    const up = kernel.upNodes();
     return nodesOf(target, {
       nodes,
       introducers,
@@ -536,12 +532,12 @@ export class FaultInjector {
   }
 
   private streamOf(name: string): Stream {
-    const stream = this.streams.get(name) ?? this.simulation.random.stream(name);
+    const stream = this.streams.get(name) ?? this.kernel.random.stream(name);
     this.streams.set(name, stream);
     return stream;
   }
 
   private announce({ announce }: FaultStep): void {
-    for (const line of announce ?? []) this.simulation.note(0, line);
+    for (const line of announce ?? []) this.kernel.note(0, line);
   }
 }

@@ -66,10 +66,10 @@ export class ClientRunner {
   private readonly keyNames: (string | undefined)[];
 
   constructor(
-    private readonly simulation: Kernel,
+    private readonly kernel: Kernel,
     private readonly options: ClientsOptions,
   ) {
-    const { random } = simulation;
+    const { random } = kernel;
     this.draws = {
       operation: random.keyed('client operation'),
       key: random.keyed('client key'),
@@ -79,13 +79,13 @@ export class ClientRunner {
     this.chooseKey = keyChooser(options, random);
     this.keyNames = new Array<string | undefined>(options.keys.count);
     for (let number = 1; number <= options.count; number++) this.clients.push(new Client(number));
-    simulation.subscribe({
+    kernel.subscribe({
       kinds: ['answered'],
       on: ({ data }) => {
         this.onAnswered(data);
       },
     });
-    simulation.subscribe({
+    kernel.subscribe({
       kinds: ['clientStarted'],
       on: ({ node }) => {
         const client = this.clients[clientNumber(node) - 1];
@@ -93,7 +93,7 @@ export class ClientRunner {
         client.boot++;
         client.watched = undefined;
         client.request = firstRequestOf(client.boot);
-        this.beginAt(client, Math.max(simulation.now, options.firstTick));
+        this.beginAt(client, Math.max(kernel.now, options.firstTick));
       },
     });
   }
@@ -101,15 +101,15 @@ export class ClientRunner {
   private beginAt(client: Client, tick: number): void {
     if (tick > this.options.lastTick) return;
     const { boot } = client;
-    this.simulation.at(tick, 'application', () => {
+    this.kernel.at(tick, 'application', () => {
       // Skip the request if the client has crashed since it was scheduled.
-      if (client.boot === boot && this.simulation.isUp(client.address)) this.begin(client);
+      if (client.boot === boot && this.kernel.isUp(client.address)) this.begin(client);
     });
   }
 
   private begin(client: Client): void {
     const request = client.request++;
-    this.simulation.command(client.address, this.operationOf(client, request));
+    this.kernel.command(client.address, this.operationOf(client, request));
     if (this.options.loop === 'open') this.next(client, request);
   }
 
@@ -117,7 +117,7 @@ export class ClientRunner {
     const { intervalTicks } = this.options;
     const gap = { distribution: 'exponential', floorTicks: 1, meanTicks: intervalTicks } as const;
     const ticks = delayOf(gap, drawOf(this.draws.gap, client, request));
-    this.beginAt(client, this.simulation.now + ticks);
+    this.beginAt(client, this.kernel.now + ticks);
   }
 
   private operationOf(client: Client, request: number): Operation {
@@ -148,7 +148,7 @@ export class ClientRunner {
     let draws = 0;
     const command = generateCommand(kind, {
       below: (count) => drawOf(this.draws.command, client, request, draws++) % count,
-      now: this.simulation.now,
+      now: this.kernel.now,
       value: this.valueOf(client, request),
       seen: client.values.get(key) ?? '',
       acquired: client.acquired,
@@ -160,7 +160,7 @@ export class ClientRunner {
     // A SET that does not depend on the key is a put, which can avoid a round of consensus.
     if (action !== 'set' || condition !== 'always' || returns !== 'nothing' || expiry === 'keep')
       return { ...common, operation: 'update', command };
-    const ttlTicks = expiry === 'at' ? Math.max(1, time - this.simulation.now) : time;
+    const ttlTicks = expiry === 'at' ? Math.max(1, time - this.kernel.now) : time;
     return { ...common, operation: 'put', options: operationOptions({ ttlTicks }) };
   }
 

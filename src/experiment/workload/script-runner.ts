@@ -41,17 +41,17 @@ export class ScriptRunner {
   private readonly contexts = new Map<string, StoredRecord>();
 
   constructor(
-    private readonly simulation: Kernel,
+    private readonly kernel: Kernel,
     { announcements, operations }: Script,
     private readonly options: ScriptOptions = { sendsSeenTime: false },
   ) {
     for (const { at, lines } of announcements) {
-      simulation.at(at, 'application', () => {
-        for (const line of lines) simulation.note(0, line);
+      kernel.at(at, 'application', () => {
+        for (const line of lines) kernel.note(0, line);
       });
     }
     if (options.sendsSeenTime || operations.some(({ basedOn }) => basedOn !== undefined)) {
-      simulation.subscribe({
+      kernel.subscribe({
         kinds: ['completed'],
         on: ({ data }) => {
           this.see(data);
@@ -63,18 +63,18 @@ export class ScriptRunner {
 
   /** Schedules an additional operation, for the current tick or later. */
   add(step: OperationStep): void {
-    this.simulation.at(step.at, 'application', () => {
+    this.kernel.at(step.at, 'application', () => {
       this.run(step);
     });
   }
 
   private run(step: OperationStep): void {
-    const { simulation } = this;
+    const { kernel } = this;
     const coordinator = this.coordinatorOf(step);
     const request = this.resolved.length + 1;
     const asked = step.coordinator === undefined ? {} : { asked: step.coordinator };
     this.resolved.push({ ...step, coordinator, ...asked, request });
-    for (const line of step.announce ?? []) simulation.note(0, line);
+    for (const line of step.announce ?? []) kernel.note(0, line);
     if (coordinator === undefined) return;
     const { operation, key, value, basedOn } = step;
     // A write that is based on an unfinished read has an empty context.
@@ -90,7 +90,7 @@ export class ScriptRunner {
       value,
       options,
     };
-    simulation.command(coordinator, command);
+    kernel.command(coordinator, command);
   }
 
   private see({
@@ -109,11 +109,11 @@ export class ScriptRunner {
   }
 
   private coordinatorOf(step: OperationStep): Address | undefined {
-    const { simulation } = this;
+    const { kernel } = this;
     const { id, coordinator = this.options.coordinator } = step;
-    if (coordinator !== undefined) return simulation.isUp(coordinator) ? coordinator : undefined;
-    const up = simulation.upNodes();
-    const stream = simulation.random.stream(`coordinator ${id}`);
+    if (coordinator !== undefined) return kernel.isUp(coordinator) ? coordinator : undefined;
+    const up = kernel.upNodes();
+    const stream = kernel.random.stream(`coordinator ${id}`);
     return up.length === 0 ? undefined : up[stream.below(up.length)]!;
   }
 }

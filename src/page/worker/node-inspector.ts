@@ -22,15 +22,15 @@ export class NodeInspector {
     if (this.application === undefined || eventCount < this.eventCount)
       this.application = this.restart();
     this.eventCount = eventCount;
-    const { simulation } = this.application;
+    const { kernel } = this.application;
     try {
-      if (eventCount > simulation.log.count && this.application !== this.crashed)
-        this.application.advance(eventCount - simulation.log.count);
+      if (eventCount > kernel.log.count && this.application !== this.crashed)
+        this.application.advance(eventCount - kernel.log.count);
     } catch (error) {
       // The run ends with this exception, so the state stays as the handler left it.
       if (!(error instanceof ReactorError)) throw error;
       this.crashed = this.application;
     }
-    return simulation.inspect(node);
+    return kernel.inspect(node);
   }
 }

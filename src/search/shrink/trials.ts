@@ -1,7 +1,8 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
 import { RunEvaluator } from '../../experiment/run-evaluator';
-import { Application } from '../../experiment/application';
+import type { Application } from '../../experiment/application';
+import { createApplication } from '../../experiment/create-application';
 import { digestOf } from '../../history/canonical-json';
 import type { EventSink } from '../../node/base/events';
 import type { RunRecord } from '../../history/run';
@@ -137,7 +138,7 @@ export function runAndCheck(
   let application: Application | undefined;
   try {
     const options = { hasFingerprint: false };
-    application = new Application(scenario, seed, [...evaluator.sinks, ends, ...sinks], options);
+    application = createApplication(scenario, seed, [...evaluator.sinks, ends, ...sinks], options);
     application.advance();
     const run = application.run();
     const evaluation = evaluator.finish(run);
@@ -149,7 +150,7 @@ export function runAndCheck(
     return { run, events: run.counts.events, tick, failures, keys, idle };
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;
-    const events = application?.simulation.log.count ?? 0;
+    const events = application?.kernel.log.count ?? 0;
     return { events, tick: application?.now, failures: [crashOf(error)] };
   }
 }

@@ -2,7 +2,7 @@
 
 import '../../../src/jest';
 import { Expectations } from '../../../src/analysis/checks/expectations';
-import { runScenario } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/experiment/run-scenario';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { clientAddress } from '../../../src/node/base/address';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
@@ -59,7 +59,7 @@ function loss(probability: number): Partial<NetworkOptions> {
 type Options = Partial<ClusterOptions>;
 
 function run(options: Options, seed: string) {
-  return runScenario(cluster({ nodes: 5, durationTicks: DURATION, ...options }), { seed });
+  return runAsWritten(cluster({ nodes: 5, durationTicks: DURATION, ...options }), { seed });
 }
 
 /** Returns the check's name and verdict. */

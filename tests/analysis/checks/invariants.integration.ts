@@ -5,7 +5,7 @@
  */
 
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { runScenario } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/experiment/run-scenario';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import type { FileOperation } from '../../../src/node/host/host';
 import { WalStorage } from '../../../src/node/storage/wal-storage';
@@ -102,7 +102,7 @@ function settingOf({ store = {}, ...changes }: Changes = {}) {
 
 /** Returns the invariants that a run violates. */
 function broken(changes: Changes | undefined, seed: string): string[] {
-  const { expected } = runScenario(settingOf(changes), { seed });
+  const { expected } = runAsWritten(settingOf(changes), { seed });
   return expected.flatMap(({ verdict: { check, verdict } }) => (verdict === 'fail' ? check : []));
 }
 

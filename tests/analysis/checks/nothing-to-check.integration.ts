@@ -1,6 +1,6 @@
 /** A check is undecided if nothing in the run could have failed it. */
 
-import { runScenario } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/experiment/run-scenario';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../support/yaml-files';
@@ -31,7 +31,7 @@ function expecting(file: string, ...checks: string[]): Scenario {
 }
 
 function verdictOf(file: string, check: string): string {
-  const [{ verdict } = { verdict: undefined }] = runScenario(expecting(file, check)).expected;
+  const [{ verdict } = { verdict: undefined }] = runAsWritten(expecting(file, check)).expected;
   return `${verdict?.verdict}: ${verdict?.reason}`;
 }
 
@@ -84,7 +84,7 @@ test.each(Object.entries(CASES))(
 );
 
 test('default checks pass on an idle cluster and report what they checked', () => {
-  const { verdicts } = runScenario(scenarioOf(IDLE));
+  const { verdicts } = runAsWritten(scenarioOf(IDLE));
   expect(verdicts.map(({ check, verdict, reason }) => `${check} ${verdict}: ${reason}`)).toEqual([
     'viewsAgree pass: the views of all 3 live nodes agree',
     'failedRemoved pass: no failures to check',
@@ -95,5 +95,5 @@ test('default checks pass on an idle cluster and report what they checked', () =
 
 test('an expected failure is also undecided if there is nothing to check', () => {
   const scenario = { ...expecting(IDLE), expectFailure: [{ check: 'failedRemoved' } as const] };
-  expect(runScenario(scenario).expected.map(({ result }) => result)).toEqual(['unknown']);
+  expect(runAsWritten(scenario).expected.map(({ result }) => result)).toEqual(['unknown']);
 });

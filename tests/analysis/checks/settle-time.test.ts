@@ -1,5 +1,5 @@
 import { mergeTicksOf, settleTicksOf } from '../../../src/analysis/checks/settle-time';
-import { runScenario } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/experiment/run-scenario';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 
 function settleTicks(changes: Partial<ClusterOptions> = {}): number {
@@ -48,7 +48,7 @@ function afterSplit(
   const partition = [{ nodes: [1, 2] }, { nodes: [3, 4, 5] }];
   const split = { id: 'split', at: 20_000, partition, for: 60_000 };
   const options = { nodes: 5, durationTicks: 80_000 + ticks, tickMicros: 1000, faults: [split] };
-  const { verdicts } = runScenario(cluster({ ...options, membership }));
+  const { verdicts } = runAsWritten(cluster({ ...options, membership }));
   return verdicts.find(({ check }) => check === 'viewsAgree')?.verdict;
 }
 

@@ -1,7 +1,7 @@
 /** Every failure has an explanation, which agrees with the history and omits no disruption. */
 
 import { Expectations } from '../../../src/analysis/checks/expectations';
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { ANOMALIES } from '../../support/anomalies';
 import { auditCheck } from '../../support/audit-explanation';
 import { explanationOf } from '../../support/explained-runs';
@@ -10,7 +10,7 @@ import { scenarioOf } from '../../support/yaml-files';
 function auditFailures(yaml: string, seed: string): { checks: string[]; faults: string[] } {
   const scenario = scenarioOf(yaml, seed);
   const expectations = new Expectations(scenario);
-  const results = expectations.finish(runScenario(scenario, seed, expectations.sinks));
+  const results = expectations.finish(runToEnd(scenario, seed, expectations.sinks));
   const checks = results.flatMap(({ verdict }) =>
     verdict.verdict === 'fail' ? verdict.check : [],
   );

@@ -1,6 +1,6 @@
 import { MeasureCollector } from '../../../src/analysis/measures/measures';
 import { measureRows } from '../../../src/analysis/summary/measure-rows';
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { scenarioOf } from '../../support/yaml-files';
 
 const SETTINGS = `membership: swim
@@ -16,7 +16,7 @@ cluster:
   ${settings}
 faults: [{ at: 500ms, start: n6 }, ${faults}]`);
   const measures = new MeasureCollector(scenario);
-  const { plan } = runScenario(scenario, '1', measures.sinks);
+  const { plan } = runToEnd(scenario, '1', measures.sinks);
   return measureRows(measures.finish([]), scenario, plan.faults)
     .filter(([name]) => ['unfinished', 'stuck', 'because'].includes(name))
     .map((row) => row.join(' ').replace(/\.\d+ s/, ' s'));

@@ -1,13 +1,13 @@
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { summaryLines, formatTitle } from '../../../src/analysis/summary/run-summary';
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import type { Reason } from '../../../src/node/messages/store-messages';
 import { confOf, quiet, shipped } from '../../support/course-runs';
 import { feed } from '../../support/feed-event';
 
 function summary(scenario = shipped('create'), seed = '7') {
   const outcomes = new OperationCounter();
-  const run = runScenario(scenario, seed, [outcomes]);
+  const run = runToEnd(scenario, seed, [outcomes]);
   return { run, lines: summaryLines(run, outcomes.finish(), 1.23456) };
 }
 
@@ -88,7 +88,7 @@ function countFailures(...failures: [Reason, number][]) {
 }
 
 function operationRows(...failures: [Reason, number][]): string[] {
-  const lines = summaryLines(runScenario(quiet(1, 2), '1', []), countFailures(...failures), 0);
+  const lines = summaryLines(runToEnd(quiet(1, 2), '1', []), countFailures(...failures), 0);
   return lines.filter((line) => /^(ops|key|cas) /.test(line));
 }
 

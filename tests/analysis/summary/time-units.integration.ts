@@ -1,4 +1,4 @@
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
 import { ineffectiveStepLines, summaryLines } from '../../../src/analysis/summary/run-summary';
 import { formatTime, formatDuration } from '../../../src/common/time-format';
@@ -42,7 +42,7 @@ function summaryOf(tickMicros: number | undefined): readonly string[] {
     faults: [{ id: 'p', at: 150, pause: { nodes: [2] } }],
   });
   const outcomes = new OperationCounter();
-  const run = runScenario(scenario, '1', [outcomes]);
+  const run = runToEnd(scenario, '1', [outcomes]);
   return summaryLines(run, outcomes.finish(), 1);
 }
 

@@ -1,4 +1,4 @@
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { scenarioOf } from '../../support/yaml-files';
 
@@ -12,7 +12,7 @@ faults:
 
 test('a `when` step matches only events from `from` through `to`', () => {
   const scenario = withWindow('from: 3s, to: 5s');
-  const pauses = runScenario(scenario, '1').plan.faults.filter((step) => 'pause' in step);
+  const pauses = runToEnd(scenario, '1').plan.faults.filter((step) => 'pause' in step);
   expect(pauses.map(({ at }) => at)).toEqual([3001, 4001, 5001]);
   expect(scenarioOf(toYaml(scenario))).toEqual(scenario);
 });

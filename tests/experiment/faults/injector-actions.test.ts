@@ -422,10 +422,10 @@ describe('clocks', () => {
       { id: 'f', at: 20, clock: { nodes: [2, 3] }, stepTicks: 500 },
       { id: 'g', at: 30, clock: { nodes: [2] }, stepTicks: -100 },
     ]);
-    const { simulation } = run.application;
-    const wall = (node: number) => simulation.machineOf(node).clock.wall(100);
+    const { kernel } = run.application;
+    const wall = (node: number) => kernel.machineOf(node).clock.wall(100);
     expect([1, 2, 3].map(wall)).toEqual([100, 500, 600]);
-    expect(simulation.machineOf(2).clock.monotonic(100)).toBe(100);
+    expect(kernel.machineOf(2).clock.monotonic(100)).toBe(100);
     expect(run.of('changed').map(({ node, data }) => [node, data])).toEqual([
       [2, { step: 'f', text: 'clock {"stepTicks":500}' }],
       [3, { step: 'f', text: 'clock {"stepTicks":500}' }],
@@ -438,7 +438,7 @@ describe('clocks', () => {
       { id: 'f', at: 20, clock: { nodes: [2] }, stepTicks: 500 },
       { id: 'c', at: 30, crash: { nodes: [2] }, restartAfter: 5 },
     ]);
-    expect(run.application.simulation.machineOf(2).clock.wall(100)).toBe(600);
+    expect(run.application.kernel.machineOf(2).clock.wall(100)).toBe(600);
   });
 });
 
@@ -488,7 +488,7 @@ describe('disks', () => {
       [{ ...full, at: 9 }, slow],
     ]) {
       const run = faultRun(plan);
-      const { disk } = run.application.simulation.machineOf(1);
+      const { disk } = run.application.kernel.machineOf(1);
       expect([disk.slowTicks, disk.isFull]).toEqual([4, true]);
       expect(run.of('changed').map(({ node, data }) => [node, data])).toContainEqual([
         1,

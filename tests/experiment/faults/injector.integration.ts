@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { Application } from '../../../src/experiment/application';
+import { createApplication } from '../../../src/experiment/create-application';
 import type { FaultStep, ResolvedFault, Target } from '../../../src/scenario/model/fault-plan';
 import { runScenario } from '../../../src/index';
 import { positionOfKey } from '../../../src/node/ring/placement/course-hash';
@@ -17,7 +17,7 @@ function step(id: string, at: number, crash: Target): FaultStep {
 
 function applied(plan: readonly FaultStep[], seed = '1', nodes = 10) {
   const last = Math.max(...plan.map((fault) => ('at' in fault ? fault.at : 0)));
-  const application = new Application({ ...quiet(nodes, last + 1), faults: plan }, seed);
+  const application = createApplication({ ...quiet(nodes, last + 1), faults: plan }, seed);
   application.advance();
   return { application, faults: application.run().plan.faults };
 }
@@ -58,7 +58,7 @@ test('skips nodes that are already down or have not started', () => {
 test('a crashed node records an event and stays down', () => {
   const faults = [step('a', ALL_UP, { nodes: [3, 7] })];
   const { application } = applied(faults);
-  expect(application.simulation.upNodes()).toEqual([1, 2, 4, 5, 6, 8, 9, 10]);
+  expect(application.kernel.upNodes()).toEqual([1, 2, 4, 5, 6, 8, 9, 10]);
   const { events } = runScenario({ ...quiet(10, 40), faults }, { events: 'messages' });
   const crashed = events.where({ kind: 'crashed' });
   expect(crashed).toMatchObject([
@@ -180,11 +180,11 @@ test('the resolved plan lists each rule with its result, in time order', () => {
 
 test('replaying the resolved plan gives the same run', () => {
   const drawn = { ...quiet(10, 60), faults: [step('a', 20, { draw: 'half' })] };
-  const application = new Application(drawn, '5');
+  const application = createApplication(drawn, '5');
   application.advance();
   const run = application.run();
   const faults = run.plan.faults.map(({ rule: _rule, ...fault }) => fault);
-  const again = new Application({ ...drawn, faults }, '5');
+  const again = createApplication({ ...drawn, faults }, '5');
   again.advance();
   expect(again.run().fingerprint).toBe(run.fingerprint);
 });

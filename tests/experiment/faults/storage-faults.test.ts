@@ -1,4 +1,4 @@
-import { Application } from '../../../src/experiment/application';
+import { createApplication } from '../../../src/experiment/create-application';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import type { RecordedEvent } from '../../../src/node/base/message';
@@ -52,7 +52,7 @@ function runOf(scenario: Scenario) {
     on: ({ kind, node, time, data }: EventView) =>
       told.push({ kind, node, time, data: data as RecordedEvent }),
   };
-  const application = new Application(scenario, 'seed', [sink, ...expectations.sinks]);
+  const application = createApplication(scenario, 'seed', [sink, ...expectations.sinks]);
   application.advance();
   const run = application.run();
   const of = (kind: string) => told.filter((event) => event.kind === kind);
@@ -110,7 +110,7 @@ describe('bit rot', () => {
     const { of, application, verdicts } = runOf(scenario);
     expect(of('storageDamaged').map(({ node, time }) => [node, time])).toEqual([[2, 105]]);
     expect(of('recovered').at(-1)!.data).toMatchObject({ records: 0 });
-    const { store } = application.simulation.inspect(2) as { store: { records: object } };
+    const { store } = application.kernel.inspect(2) as { store: { records: object } };
     expect(Object.keys(store.records).sort()).toEqual(['a', 'b', 'c', 'd']);
     expect(verdicts).toEqual(['pass']);
   });

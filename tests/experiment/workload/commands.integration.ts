@@ -1,7 +1,7 @@
 /** The shipped scenarios reach every kind of write. */
 
 import { readFileSync } from 'node:fs';
-import { Application } from '../../../src/experiment/application';
+import { createApplication } from '../../../src/experiment/create-application';
 import { RunEvaluator } from '../../../src/experiment/run-evaluator';
 import { generateCommand } from '../../../src/experiment/workload/commands';
 import { SCRIPTS, TRANSACTIONS } from '../../../src/experiment/workload/procedures';
@@ -20,7 +20,7 @@ function run(text: string) {
   const evaluator = new RunEvaluator(scenario);
   const answers: StoreAnsweredEvent[] = [];
   const retriers = new Set<number>();
-  const application = new Application(scenario, '1', [
+  const application = createApplication(scenario, '1', [
     ...evaluator.sinks,
     { kinds: ['answered'], on: ({ data }) => void answers.push(data as StoreAnsweredEvent) },
     {

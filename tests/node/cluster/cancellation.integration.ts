@@ -16,7 +16,7 @@ function run(cluster: ProductionCluster, commands: readonly Command[], cancelAft
       const cancel = cluster.active(1)!.submit(command, (result) => {
         if (results.push(result) === commands.length) done(results);
       })!;
-      application.simulation.at(application.now + cancelAfter, 'application', cancel);
+      application.kernel.at(application.now + cancelAfter, 'application', cancel);
     }
   });
 }

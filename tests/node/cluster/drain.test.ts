@@ -54,6 +54,6 @@ test('a drain ends at its deadline if the node never becomes idle', () => {
   };
   cluster
     .inject({ crash: { nodes: [2, 3] } })
-    .application.simulation.at(cluster.application.now + 1, 'application', write);
+    .application.kernel.at(cluster.application.now + 1, 'application', write);
   expect(drain(cluster).ticks).toBe(DRAIN_TICKS + 1);
 });

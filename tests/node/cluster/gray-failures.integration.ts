@@ -4,7 +4,7 @@ import { ProductionCluster } from '../../support/production-cluster';
 
 function observe(cluster: ProductionCluster) {
   const events: string[] = [];
-  cluster.application.simulation.subscribe({
+  cluster.application.kernel.subscribe({
     kinds: ['diskStalled', 'diskResumed', 'keyBlocked', 'keyUnblocked'],
     on: ({ kind, node }) => events.push(`${kind} n${node}`),
   });

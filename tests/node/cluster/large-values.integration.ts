@@ -69,7 +69,7 @@ class Fixture {
     const active = this.cluster.active(node)!;
     const queue = new ConnectionQueue(this.admissions[node - 1]!);
     const results: Result[] = [];
-    application.simulation.at(application.now + 1, 'application', () => {
+    application.kernel.at(application.now + 1, 'application', () => {
       for (const command of commands)
         queue.submit(commandOperation(command, active.submit.bind(active)), (result) =>
           results.push(result),
@@ -113,7 +113,7 @@ class SimulatedProxy {
       clock.now += 5;
       for (const { kind, data } of clock.dueTimers('store')) this.client.onTimer(kind, data);
       for (const read of this.readers) read();
-      application.simulation.at(application.now + 5, 'application', tick);
+      application.kernel.at(application.now + 5, 'application', tick);
     };
     tick();
     this.client.start();

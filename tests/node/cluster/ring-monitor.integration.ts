@@ -1,4 +1,4 @@
-import { Application } from '../../../src/experiment/application';
+import { createApplication } from '../../../src/experiment/create-application';
 import type { EventView, EventName } from '../../../src/node/base/events';
 import { diagnose } from '../../../src/node/ring/diagnosis';
 import { scenarioOf } from '../../support/yaml-files';
@@ -6,7 +6,7 @@ import { scenarioOf } from '../../support/yaml-files';
 function simulate(text: string, kind: EventName) {
   const events: EventView[] = [];
   const sink = { kinds: [kind], on: (event: EventView) => events.push(event.copy()) };
-  const application = new Application(scenarioOf(text), '1', [sink]);
+  const application = createApplication(scenarioOf(text), '1', [sink]);
   const queriesOf = (node: number) =>
     application.deployment!.server(node).reactor!.main.node.queries!;
   return { application, events, queriesOf };

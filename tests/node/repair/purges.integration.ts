@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { PurgeParticipant } from '../../../src/node/repair/purge-participant';
 import { TombstoneGc } from '../../../src/node/repair/tombstone-gc';
 import { StreamSessions } from '../../../src/node/streaming/sessions';
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { Expectations } from '../../../src/analysis/checks/expectations';
 import { patchMethod } from '../../support/patch-method';
 import { scenarioOf } from '../../support/yaml-files';
@@ -18,7 +18,7 @@ function run(file: string) {
   const scenario = scenarioOf(readFileSync(join(DIRECTORY, file), 'utf8'));
   const checks = new Expectations(scenario);
   let purges = 0;
-  const record = runScenario(scenario, '1', [
+  const record = runToEnd(scenario, '1', [
     ...checks.sinks,
     { kinds: ['purged'], on: () => purges++ },
   ]);

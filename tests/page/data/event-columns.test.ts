@@ -1,4 +1,4 @@
-import { runScenario } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/experiment/run-scenario';
 import { loadScenario } from '../../../src/io/load-scenario';
 import { ClusterState } from '../../../src/page/data/cluster-state';
 import { buildColumns, indexAfter, findInFlight } from '../../../src/page/data/event-columns';
@@ -7,7 +7,7 @@ import { cluster } from '../../../src/scenario/builder/cluster';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 
 const EVERYTHING = { events: 'messages' } as const;
-const run = runScenario(loadScenario('testcases/singlefailure.conf'), EVERYTHING);
+const run = runAsWritten(loadScenario('testcases/singlefailure.conf'), EVERYTHING);
 const columns = buildColumns(run.events);
 const { at, kind, kinds, cause } = columns;
 const [crash] = run.events.where({ kind: 'crashed' });
@@ -55,7 +55,7 @@ test("peerStatus counts the live nodes' views of a member", () => {
     { id: 'pause', at: 60, pause: { nodes: [3] }, for: 40 },
     { id: 'start', at: 120, start: { nodes: [2] } },
   ];
-  const told = runScenario({ ...cluster({ nodes: 5, durationTicks: 200 }), faults }, EVERYTHING);
+  const told = runAsWritten({ ...cluster({ nodes: 5, durationTicks: 200 }), faults }, EVERYTHING);
   const state = new ClusterState(buildColumns(told.events), 5);
   const up = new Set<string>();
   const views = new Map<string, string>();

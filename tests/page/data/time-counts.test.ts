@@ -1,5 +1,5 @@
 import { loadScenario } from '../../../src/io/load-scenario';
-import { runScenario } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/experiment/run-scenario';
 import { Simulation } from '../../../src/experiment/simulation';
 import { buildColumns } from '../../../src/page/data/event-columns';
 import { countByBucket } from '../../../src/page/data/time-counts';
@@ -9,7 +9,7 @@ import { scenarioOf } from '../../support/yaml-files';
 const sum = (counts: Uint32Array) => counts.reduce((total, count) => total + count);
 
 test('counts each operation and membership change once, in the bucket where it happened', () => {
-  const { events, operations } = runScenario(loadScenario('testcases/read.conf'), {
+  const { events, operations } = runAsWritten(loadScenario('testcases/read.conf'), {
     events: 'messages',
   });
   const { ok, notFound, fail, unknown, removed } = countByBucket(buildColumns(events), 100, 7);
@@ -59,7 +59,7 @@ test('counts failed comparisons apart from existing keys', () => {
 });
 
 test('counts operations that never completed as unknown, as the run summary does', () => {
-  const { events, operations } = runScenario(
+  const { events, operations } = runAsWritten(
     scenarioOf(`
       duration: 7s
       cluster: { nodes: 3, replication: {} }

@@ -1,12 +1,12 @@
 import { loadScenario } from '../../../src/io/load-scenario';
-import { runScenario, simulation } from '../../../src/experiment/run-scenario';
+import { runAsWritten, simulation } from '../../../src/experiment/run-scenario';
 import { buildColumns } from '../../../src/page/data/event-columns';
 import { KeyHoldings } from '../../../src/page/worker/key-holdings';
 import { cluster } from '../../../src/scenario/builder/cluster';
 
 const seed = '7';
 const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
-const { events } = runScenario(scenario, { seed, events: 'messages' });
+const { events } = runAsWritten(scenario, { seed, events: 'messages' });
 
 test("reports each replica's value when seeking forward and backward", () => {
   const keys = new KeyHoldings(events, scenario);

@@ -3,13 +3,13 @@ import { simulation } from '../../../src/experiment/run-scenario';
 import { clientAddress } from '../../../src/node/base/address';
 import { NodeInspector } from '../../../src/page/worker/node-inspector';
 import { cluster } from '../../../src/scenario/builder/cluster';
-import { Application } from '../../../src/experiment/application';
+import { createApplication } from '../../../src/experiment/create-application';
 
 test("returns a node's state when seeking forward and backward", () => {
   const seed = '7';
   const scenario = loadScenario('testcases/anomalies/S01-stale-read.fault.yaml', { seed });
   const sim = simulation(scenario, { seed, events: 'messages' });
-  const states = new NodeInspector(() => new Application(scenario, seed));
+  const states = new NodeInspector(() => createApplication(scenario, seed));
   const moments = [8000, 10_010].map((tick) => {
     const state = sim.runUntil(tick).node('n1').inspect();
     return { place: sim.events.length, state };
@@ -27,7 +27,7 @@ test("a client-side coordinator's state can be cloned for the page", () => {
     ring: 'operator',
     durationTicks: 100,
   });
-  const state = new NodeInspector(() => new Application(scenario, '1')).at(500, clientAddress(0));
+  const state = new NodeInspector(() => createApplication(scenario, '1')).at(500, clientAddress(0));
   expect(state).toMatchObject({ ring: { owners: expect.any(Array) as unknown } });
   expect(structuredClone(state)).toEqual(state);
 });

@@ -3,8 +3,8 @@
 import { RunChecks } from '../../../src/analysis/checks/run-checks';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
-import { runScenario } from '../../../src/experiment/application';
-import { runScenario as runInLibrary } from '../../../src/experiment/run-scenario';
+import { runToEnd } from '../../../src/experiment/create-application';
+import { runAsWritten as runInLibrary } from '../../../src/experiment/run-scenario';
 import { DetectionTracker } from '../../../src/analysis/measures/detection';
 
 const options: ClusterOptions = {
@@ -79,7 +79,7 @@ test('a large cluster skips view tracking but still measures failure detection',
   });
   const checks = new RunChecks(scenario);
   const detection = new DetectionTracker();
-  const run = runScenario(scenario, '1', [...checks.sinks, detection]);
+  const run = runToEnd(scenario, '1', [...checks.sinks, detection]);
   expect(checks.finish(run).verdicts).toEqual([]);
   const [failure] = detection.failures();
   expect(failure!.removed.missing).toBe(0);

@@ -1,4 +1,4 @@
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { seedResultOf } from '../../../src/search/results';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
@@ -21,7 +21,7 @@ test('a generated scenario has the same fingerprint after a YAML round trip', ()
   for (const seed of trialSeeds(24)) {
     const generated = generateScenario(SAFE, seed, { beyond: true });
     const again = scenarioOf(toYaml(generated));
-    expect(runScenario(again, seed).fingerprint).toBe(runScenario(generated, seed).fingerprint);
+    expect(runToEnd(again, seed).fingerprint).toBe(runToEnd(generated, seed).fingerprint);
   }
 });
 

@@ -1,4 +1,4 @@
-import { runScenario } from '../../../src/experiment/application';
+import { runToEnd } from '../../../src/experiment/create-application';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { scenarioOf } from '../../support/yaml-files';
 
@@ -14,7 +14,7 @@ workload: { clients: 2, from: 1s, thinkTime: 1s, keys: ${keys} }`);
 
 test('memory pressure makes a node reach its limit', () => {
   const on = jest.fn();
-  runScenario({ ...runsOf('')[0]!, durationTicks: 6000 }, '1', [{ kinds: ['memoryFull'], on }]);
+  runToEnd({ ...runsOf('')[0]!, durationTicks: 6000 }, '1', [{ kinds: ['memoryFull'], on }]);
   expect(on).toHaveBeenCalled();
 });
 

@@ -15,7 +15,7 @@ import {
 import type { Part } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { BaseApplication } from '../../../experiment/base-application';
+import type { Application } from '../../../experiment/application';
 import type { EventSink } from '../../../node/base/events';
 import type { SeededScenario } from '../../workers/drive-run';
 import { RunProgress, SLICE_EVENTS } from '../../workers/run-progress';
@@ -76,9 +76,9 @@ export interface Runner {
     scenario: Scenario,
     seed: string,
     sinks: readonly EventSink[],
-  ): BaseApplication | Promise<BaseApplication>;
+  ): Application | Promise<Application>;
   /** Processes about `maxEvents` events, and returns whether the run is complete. */
-  advance(application: BaseApplication, maxEvents: number): boolean | Promise<boolean>;
+  advance(application: Application, maxEvents: number): boolean | Promise<boolean>;
 }
 
 /**

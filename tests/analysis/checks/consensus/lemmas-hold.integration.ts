@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Expectations } from '../../../../src/analysis/checks/expectations';
-import { runScenario } from '../../../../src/experiment/application';
+import { runToEnd } from '../../../../src/experiment/create-application';
 import { LastWriteWins } from '../../../../src/node/conflicts/last-write-wins';
 import { Promises } from '../../../../src/node/replica/promises';
 import { APPLIED } from '../../../../src/node/requests/command';
@@ -120,7 +120,7 @@ test.each([
   const scenario = scenarioOf(RACING);
   const isReported = (seed: string) => {
     const checks = new Expectations(scenario);
-    const [result] = checks.finish(runScenario(scenario, seed, checks.sinks));
+    const [result] = checks.finish(runToEnd(scenario, seed, checks.sinks));
     return new RegExp(`the ${lemma} lemma [^;]*${problem}`).test(result!.verdict.reason);
   };
   expect(SEEDS.some(isReported)).toBe(true);

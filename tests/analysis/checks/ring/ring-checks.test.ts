@@ -1,6 +1,6 @@
 import { OneRingPerEpoch } from '../../../../src/analysis/checks/ring/one-ring-per-epoch';
 import { INITIAL_RING } from '../../../../src/analysis/checks/ring/adopted-ring';
-import { runScenario } from '../../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../../src/experiment/run-scenario';
 import { scenarioOf } from '../../../support/yaml-files';
 import { feed } from '../../../support/feed-event';
 
@@ -40,7 +40,7 @@ cluster: { nodes: 6, later: [n6], replication: {}, ring: { policy: operator, pen
 faults: [${fault}, { at: 3s, removeOwner: { node: n5, by: n1 } }]
 expect: [{ ringChangesFinish: { within: ${within} } }]
 `);
-    const { verdict, reason } = runScenario(scenario).expected[0]!.verdict;
+    const { verdict, reason } = runAsWritten(scenario).expected[0]!.verdict;
     return `${verdict}: ${reason}`;
   }
 

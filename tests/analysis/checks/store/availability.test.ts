@@ -1,5 +1,5 @@
 import { AvailabilityCheck } from '../../../../src/analysis/checks/store/availability';
-import { runScenario } from '../../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../../src/experiment/run-scenario';
 import type { Outcome } from '../../../../src/node/messages/store-events';
 import type { OperationName, Reason } from '../../../../src/node/messages/store-messages';
 import { cluster, type ClusterOptions } from '../../../../src/scenario/builder/cluster';
@@ -128,7 +128,7 @@ describe('in a run', () => {
       { id: 'one', at: 20, operation, key: 'k', value: 'v', coordinator: 1 },
       { id: 'two', at: 60, operation, key: 'k', value: 'w', coordinator: 1 },
     ];
-    const run = runScenario(
+    const run = runAsWritten(
       cluster({
         nodes: 5,
         durationTicks: 100,

@@ -1,6 +1,6 @@
 import type { FaultStep } from '../../../../src/scenario/model/fault-plan';
 import type { Expectation } from '../../../../src/scenario/model/expectation';
-import { runScenario } from '../../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../../src/experiment/run-scenario';
 import { cluster } from '../../../../src/scenario/builder/cluster';
 import type { OperationStep } from '../../../../src/scenario/parts/workload';
 
@@ -24,7 +24,7 @@ const FAULTS: readonly FaultStep[] = [
 
 /** Returns the verdict and reason of an `outcome` check. */
 function verdictOf(expectation: Outcome): string {
-  const run = runScenario(
+  const run = runAsWritten(
     cluster({
       nodes: 5,
       durationTicks: 80,
@@ -68,7 +68,7 @@ test.each<[Outcome, string]>([
 });
 
 test("a failed check cites the operation's completed event", () => {
-  const run = runScenario(
+  const run = runAsWritten(
     cluster({
       nodes: 5,
       durationTicks: 80,

@@ -1,4 +1,4 @@
-import { Application } from '../../../../src/experiment/application';
+import { createApplication } from '../../../../src/experiment/create-application';
 import { RunChecks } from '../../../../src/analysis/checks/run-checks';
 import { Ancestry } from '../../../../src/analysis/explain/trace/ancestry';
 import {
@@ -13,10 +13,10 @@ import { eventsOf } from '../../../support/course-runs';
 import { runWith } from '../../../support/random-plans';
 
 export function trailOf(scenario: Scenario, seed: string, upTo: number) {
-  const application = new Application(scenario, seed);
-  const { fingerprint } = application.simulation.log;
+  const application = createApplication(scenario, seed);
+  const { fingerprint } = application.kernel.log;
   const trail = new FingerprintTrail(fingerprint, 0, upTo);
-  application.simulation.subscribe(trail);
+  application.kernel.subscribe(trail);
   application.advance();
   return trail;
 }

@@ -1,6 +1,6 @@
 /** SWIM in large clusters and long runs. */
 
-import { Application } from '../../../../src/experiment/application';
+import { createApplication } from '../../../../src/experiment/create-application';
 import { protocolOf } from '../../../../src/node/membership/protocols';
 import {
   LIFEGUARD_LAN,
@@ -45,7 +45,7 @@ test('a long run with restarts leaks no facts in shared views', () => {
   const store = new SharedMembers(Array.from({ length: 10 }, (_, i) => i + 1));
   const views = jest.spyOn(protocolOf(scenario.cluster.membership), 'views').mockReturnValue(store);
   let most = 0;
-  const application = new Application(scenario, '1');
+  const application = createApplication(scenario, '1');
   views.mockRestore();
   for (let tick = 0; tick < scenario.durationTicks; tick += SECOND) {
     application.advanceTo(tick);

@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 
-import { Application } from '../../../../../src/experiment/application';
+import { createApplication } from '../../../../../src/experiment/create-application';
 import type { FaultStep } from '../../../../../src/scenario/model/fault-plan';
 import { SeparateMembers } from '../../../../../src/node/membership/swim/table/member-store';
 import {
@@ -165,13 +165,10 @@ describe.each(['swim', 'lifeguard'] as const)('a run of %s', (protocol) => {
             faults,
           });
           const [together, apart] = [true, false].map((sharedViews) => {
-            const application = new Application(scenario, seed, [], { sharedViews });
+            const application = createApplication(scenario, seed, [], { sharedViews });
             application.advance();
-            const { simulation } = application;
-            return [
-              application.run().fingerprint,
-              simulation.upNodes().map((n) => simulation.inspect(n)),
-            ];
+            const { kernel } = application;
+            return [application.run().fingerprint, kernel.upNodes().map((n) => kernel.inspect(n))];
           });
           expect(together).toEqual(apart);
         }),

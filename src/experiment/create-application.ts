@@ -1,0 +1,42 @@
+/** Creates an `Application` that can run any scenario. */
+
+import type { RunRecord } from '../history/run';
+import type { EventSink } from '../node/base/events';
+import { CustomStoreNode } from '../node/custom-store/custom-store-node';
+import { InvariantMonitor } from '../node/custom-store/invariant-monitor';
+import type { Scenario } from '../scenario/model/scenario';
+import { Apps } from './apps/apps';
+import { tcpMessages } from './apps/tcp';
+import { Application, type ApplicationOptions, type Extensions } from './application';
+import { Deployment } from './production/deployment';
+import { clientReactor } from './workload/client-reactors';
+import { ClientRunner } from './workload/client-runner';
+
+const EXTENSIONS: Extensions = {
+  Deployment,
+  Apps,
+  tcpMessages,
+  CustomStoreNode,
+  InvariantMonitor,
+  ClientRunner,
+  clientReactor,
+};
+
+export function createApplication(
+  scenario: Scenario,
+  seed: string,
+  sinks: readonly EventSink[] = [],
+  options: ApplicationOptions = {},
+): Application {
+  return new Application(scenario, seed, sinks, options, EXTENSIONS);
+}
+
+export function runToEnd(
+  scenario: Scenario,
+  seed: string,
+  sinks: readonly EventSink[] = [],
+): RunRecord {
+  const application = createApplication(scenario, seed, sinks);
+  application.advance();
+  return application.run();
+}
