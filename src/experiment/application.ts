@@ -303,7 +303,7 @@ function clientSettingOf(
   const starting = startingNodes(cluster);
   return {
     coordinator,
-    lone: { store, ring },
+    standalone: { store, ring },
     nodes: starting.length === 0 ? allNodes(nodes) : starting,
     clients: 'course' in workload ? undefined : workload.clients,
   };

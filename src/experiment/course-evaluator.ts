@@ -39,7 +39,7 @@ function evaluateGrade(grade: Grade): RunEvaluation {
   });
   return {
     grade,
-    result: isFull ? 'good' : 'short',
+    result: isFull ? 'pass' : 'fail',
     summary: isFull ? `earned all ${of} points` : `earned ${points} of ${of} points`,
     unmet,
   };

@@ -33,7 +33,7 @@ export interface RunEvaluation {
    * The overall result: `short` if anything failed or lost points, otherwise `unknown` if any check
    * is undecided, and otherwise `good`.
    */
-  readonly result: 'good' | 'short' | 'unknown';
+  readonly result: 'pass' | 'fail' | 'unknown';
   /** A phrase such as `earned all 3 points` or `met all 3 expectations`. */
   readonly summary: string;
   readonly unmet: readonly UnmetExpectation[];
@@ -50,6 +50,6 @@ export function pickCheckToExplain({ unmet }: RunEvaluation): UnmetExpectation |
 
 /** Returns 1 if any run failed, otherwise 3 if any run is undecided, otherwise 0. */
 export function exitCodeOf(results: readonly RunEvaluation['result'][]): number {
-  if (results.includes('short')) return 1;
+  if (results.includes('fail')) return 1;
   return results.includes('unknown') ? 3 : 0;
 }

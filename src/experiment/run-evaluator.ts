@@ -76,7 +76,7 @@ function evaluateExpectations(checks: readonly EvaluatedCheck[]): RunEvaluation 
   const open = unmet.length - failed;
   return {
     expected,
-    result: failed > 0 ? 'short' : open > 0 ? 'unknown' : 'good',
+    result: failed > 0 ? 'fail' : open > 0 ? 'unknown' : 'pass',
     summary: describeCounts(expected.length, failed, open) + describeExpectedFailures(expected),
     unmet,
   };

@@ -116,9 +116,9 @@ function problemLines(
   running: RunningTest,
 ): string[] {
   // One seed, as in a replay, need not reach a `sometimes` condition.
-  const ifMissed = seeds.length === 1 ? 'good' : found.runs < seeds.length ? 'unknown' : 'short';
+  const ifMissed = seeds.length === 1 ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
   const { result, goalLines, problems, faults } = verdictOf(found, ifMissed);
-  if (result === 'good') return [];
+  if (result === 'pass') return [];
   const undecided = found.undecided.flatMap(({ check, reason, seed }) => [
     `${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`,
     `Replay: ${replayCommand(seeds[seed]!, running)}`,

@@ -64,7 +64,6 @@ const CAUSES_MAX = 10_000;
 const STORE_STATES_MAX = 10;
 /** In a larger cluster, a failure shows the state of only the nodes involved. */
 const ALL_STATES_MAX = 5;
-const RESULTS = { good: 'pass', short: 'fail', unknown: 'unknown' } as const;
 const NO_RECORDED_STATE = {
   unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
 };
@@ -147,7 +146,7 @@ function runOnce(given: ViewerRun): void {
   const outcome: ViewerOutcome = {
     fingerprint: run.fingerprint,
     events: run.counts.events,
-    result: evaluation ? RESULTS[evaluation.result] : 'fail',
+    result: evaluation ? evaluation.result : 'fail',
     summary: evaluation?.summary ?? 'stopped with an exception',
     checks: checks.map(({ check }) => {
       return (check.event ?? 0) < history.length ? check : { ...check, event: undefined };

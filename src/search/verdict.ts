@@ -23,16 +23,16 @@ export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result'
   const { runs, unknown, failures, goals, coverage } = found;
   const failed = failures.reduce((sum, failure) => sum + failure.runs, 0);
   const conditions = goals.filter(isCondition);
-  const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'good';
+  const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'pass';
   const unreached = goals.filter((goal) => goal.runs === 0 && !conditions.includes(goal));
   const injected = injectedKinds(coverage);
   const isVacuous = injected?.length === 0 && failed === 0;
-  const hasFailed = failed > 0 || missed === 'short';
+  const hasFailed = failed > 0 || missed === 'fail';
   const isUndecided = unknown > 0 || isVacuous || unreached.length > 0;
   const problems = [
     failed + unknown > 0 && describeFailedRuns(failed, unknown, runs),
     failures.length > 1 && `There are ${failures.length} distinct failures.`,
-    missed === 'short' &&
+    missed === 'fail' &&
       'A "sometimes" check failed because the expected event did not occur in any run.',
     missed === 'unknown' && 'A "sometimes" check is undecided, because its event has not occurred.',
     unreached.length > 0 &&
@@ -40,7 +40,7 @@ export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result'
       'The search is undecided, because part of the test was never reached.',
   ];
   return {
-    result: hasFailed ? 'short' : isUndecided ? 'unknown' : missed,
+    result: hasFailed ? 'fail' : isUndecided ? 'unknown' : missed,
     passed: runs - failed - unknown,
     goalLines: [
       ...conditions.map((goal) => goalLine(goal, runs)),

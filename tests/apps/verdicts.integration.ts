@@ -42,13 +42,13 @@ test('a search is undecided only if no run tests a program', () => {
     const apps = [program(`redis.incr("${key}")`), audit('redis.get("k")')];
     const scenario = cluster({ nodes: 3, preset: 'production', ...SHORT, apps });
     results.add(1, seedResultOf(runGenerated(scenario, '1')));
-    return searchVerdictOf(results.results(), 'short');
+    return searchVerdictOf(results.results(), 'fail');
   };
   expect(add('other')).toMatchObject({
     result: 'unknown',
     goalLines: ['No run reached the point where app.mjs (c2) reads a key that was written'],
   });
-  expect(add('k').result).toBe('good');
+  expect(add('k').result).toBe('pass');
 });
 
 test.each([

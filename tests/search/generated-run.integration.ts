@@ -28,7 +28,7 @@ test('the resulting scenario reproduces the run and its verdicts', () => {
     expect(evaluation.expected).toEqual(expected);
     return evaluation.result;
   });
-  expect(results).toEqual(expect.arrayContaining(['good', 'short']));
+  expect(results).toEqual(expect.arrayContaining(['pass', 'fail']));
 });
 
 test('final reads check the writes of a workload that never reads', () => {

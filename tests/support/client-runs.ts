@@ -85,7 +85,7 @@ export class ClientRun {
     const store = isHybrid ? { ...STORE, clock: 'hybrid' as const } : STORE;
     const setting: ClientSetting = {
       coordinator: 'node',
-      lone: { store, ring: RING },
+      standalone: { store, ring: RING },
       nodes: Array.from({ length: nodes }, (_, i) => 1 + i),
       clients,
     };

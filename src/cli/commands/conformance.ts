@@ -73,8 +73,6 @@ interface FailingRun {
   readonly replay: string;
 }
 
-const RUN_RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
-
 async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
   const seeds = parseSeeds(flags.seeds);
   const cases = selectCases(flags.case);
@@ -110,7 +108,7 @@ async function conformanceCommand(flags: ArgumentsCamelCase<Flags>): Promise<num
     const chosen = flags.case === undefined ? '' : ` ${formatFlag('case', flags.case)}`;
     await printVerdict(name, summaries, `${suite}${chosen} --seeds ${flags.seeds}`);
   }
-  return exitCodeOf(summaries.map(({ result }) => RUN_RESULTS[result]));
+  return exitCodeOf(summaries.map(({ result }) => result));
 }
 
 function selectCases(name: string | undefined): readonly ConformanceCase[] {

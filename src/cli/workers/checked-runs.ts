@@ -33,7 +33,7 @@ export interface CheckedRun {
   /** The command that opens the run in the viewer, if the viewer supports it. */
   readonly view: string | undefined;
   /** Returns the command that explains a failed or undecided check, if `explain` supports it. */
-  readonly explain: (shortfall: UnmetExpectation) => string | undefined;
+  readonly explain: (unmet: UnmetExpectation) => string | undefined;
 }
 
 /** Runs each scenario with each seed, and yields every run with its check results. */

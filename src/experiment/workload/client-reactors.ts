@@ -24,7 +24,7 @@ import { LibraryClient } from '../production/library-client';
 
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;
-  readonly lone: StandaloneCoordinatorOptions;
+  readonly standalone: StandaloneCoordinatorOptions;
   /** The nodes that clients may contact. */
   readonly nodes: readonly Address[];
   /** The options of the generated client workload; undefined if all operations are scripted. */
@@ -36,14 +36,14 @@ export function clientReactor(
   setting: ClientSetting,
   deployment?: Deployment,
 ): Reactor {
-  const { coordinator, lone, clients } = setting;
+  const { coordinator, standalone, clients } = setting;
   if (clients === undefined || host.self === COORDINATOR)
-    return new StandaloneCoordinator(host, lone);
+    return new StandaloneCoordinator(host, standalone);
   if (clientNumber(host.self) <= (clients.libraryCount ?? 0)) {
     const client = new LibraryClient(
       host,
       () => deployment!.seeds(),
-      lone.store.atomic === true,
+      standalone.store.atomic === true,
       cacheOf(clients, clientNumber(host.self)),
     );
     deployment!.clients.set(host.self, client);
@@ -64,12 +64,12 @@ export function clientReactor(
     timeoutTicks,
     retries,
     backoffTicks,
-    stamps: !isGrpc && stampsWrites(clients, lone.store),
-    sendsSeenTime: hasHybridTime(lone.store),
-    retriesOnlyReads: !isGrpc && lone.store.atomic === true,
+    stamps: !isGrpc && stampsWrites(clients, standalone.store),
+    sendsSeenTime: hasHybridTime(standalone.store),
+    retriesOnlyReads: !isGrpc && standalone.store.atomic === true,
     sendsRequestIds: isGrpc,
-    sendsOnlyPuts: isGrpc && lone.store.atomic !== true,
-    marksRetries: lone.store.clock === 'vector',
-    coordinator: coordinator === 'client' ? lone : undefined,
+    sendsOnlyPuts: isGrpc && standalone.store.atomic !== true,
+    marksRetries: standalone.store.clock === 'vector',
+    coordinator: coordinator === 'client' ? standalone : undefined,
   });
 }

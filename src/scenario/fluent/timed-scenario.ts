@@ -160,14 +160,14 @@ const HEAL_TIME = duration('Time when the step is undone.').schema;
  * given time.
  */
 function withHeal(state: BuilderState, name: string, time: unknown): BuilderState {
-  const { document, ...said } = state;
+  const { document, ...options } = state;
   const built = read(state).scenarioFor(state.seed);
   const steps = document['faults'] as readonly Fields[];
   const last = steps.length - 1;
   const { [last]: step = {} } = steps;
   const action = step[name] as Fields;
   const path: Path = ['faults', last, 'heal'];
-  const values = new ValueResolver(built.tickMicros, seededSampler(said.seed));
+  const values = new ValueResolver(built.tickMicros, seededSampler(options.seed));
   values.name(['faults', last], built.faults[last]!.id);
   const parsed = HEAL_TIME.safeParse(treeOf(time, path));
   const problems = problemsOf(parsed.error?.issues ?? [], path);
@@ -180,7 +180,7 @@ function withHeal(state: BuilderState, name: string, time: unknown): BuilderStat
   if (problems.length > 0) throw toInputErrors({ place: PLACE, linesOf }, problems);
   const lasting = treeOf(`${until - at} ticks`, ['faults', last, name, 'for']);
   const faults = steps.with(last, { ...step, [name]: { ...action, for: lasting } });
-  return { document: { ...document, faults }, ...said };
+  return { document: { ...document, faults }, ...options };
 }
 
 /**

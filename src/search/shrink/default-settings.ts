@@ -35,7 +35,7 @@ export function settingsOf(scenario: Scenario) {
   const input = minimalInput(scenario);
   const paths = pathsIn(input).filter(isSetting);
   const without = (kept: readonly Path[]) => read(withoutPaths(input, paths, kept), scenario);
-  return { said: paths, without };
+  return { explicit: paths, without };
 }
 
 /** Resets the membership settings. The short intervals of a search can double a run's events. */

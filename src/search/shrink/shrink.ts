@@ -295,8 +295,8 @@ function* fewerNodes(trials: Trials): ShrinkStep<void> {
 }
 
 function* fewerSettings(trials: Trials): ShrinkStep<void> {
-  const { said, without } = settingsOf(trials.smallest);
-  yield* trials.search(minimize(said), without);
+  const { explicit, without } = settingsOf(trials.smallest);
+  yield* trials.search(minimize(explicit), without);
 }
 
 function* rounderTimes(trials: Trials): ShrinkStep<void> {

@@ -55,7 +55,7 @@ export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
   const rows = columns.flatMap((column) =>
     known.flatMap((each) => buildRow(column, each, each.predictions)),
   );
-  const met = buildShareRows('as expected', ({ result }) => result === 'good', compared);
+  const met = buildShareRows('as expected', ({ result }) => result === 'pass', compared);
   const checks = [...new Set(compared.flatMap(({ runs }) => runs.flatMap(({ unmet }) => unmet)))];
   const ofChecks = checks.flatMap((check) => {
     return buildShareRows(`${check} as expected`, ({ unmet }) => !unmet.includes(check), compared);

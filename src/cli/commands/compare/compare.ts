@@ -166,7 +166,7 @@ async function runComparison(
     if (page !== undefined) printLine(escapeControlCharacters(`Wrote the charts to ${page.path}.`));
     printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
   }
-  return exitCodeOf(runs.map(({ result }) => result ?? 'good'));
+  return exitCodeOf(runs.map(({ result }) => result ?? 'pass'));
 }
 
 function requireOneFile({ files, _: rest }: ArgumentsCamelCase<Flags>): string {
@@ -276,15 +276,15 @@ interface Verdict {
 function summarizeRuns(runs: readonly ComparedRun[], again: (index: number) => string): Verdict {
   const results = runs.map(({ result }) => result);
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
-  const [short, unknown] = [countOf('short'), countOf('unknown')];
-  if (short + unknown === 0) {
+  const [failed, unknown] = [countOf('fail'), countOf('unknown')];
+  if (failed + unknown === 0) {
     const isExpected = runs.some(({ result }) => result !== undefined);
     const text = isExpected
       ? `All ${runs.length} runs met their expectations.`
       : `All ${runs.length} runs completed; the scenario has no expectations.`;
     return { isGood: true, text, next: '' };
   }
-  const first = results.indexOf(short > 0 ? 'short' : 'unknown');
-  const text = describeFailedRuns(short, unknown, runs.length);
+  const first = results.indexOf(failed > 0 ? 'fail' : 'unknown');
+  const text = describeFailedRuns(failed, unknown, runs.length);
   return { isGood: false, text, next: ` Replay the first: ${again(first)}` };
 }

@@ -54,6 +54,6 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
 function combineResults(
   results: readonly ('pass' | 'fail' | 'unknown')[],
 ): RunEvaluation['result'] {
-  if (results.includes('fail')) return 'short';
-  return results.includes('unknown') ? 'unknown' : 'good';
+  if (results.includes('fail')) return 'fail';
+  return results.includes('unknown') ? 'unknown' : 'pass';
 }

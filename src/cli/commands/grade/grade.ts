@@ -208,7 +208,7 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
   let passed = 0;
   for await (const run of runAndCheckAll(scenarios, seeds, flags.part)) {
     runs++;
-    if (run.evaluation.result === 'good') passed++;
+    if (run.evaluation.result === 'pass') passed++;
     addRun(run, totals, lost);
   }
   const tests = [...totals.values()];

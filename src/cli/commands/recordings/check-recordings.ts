@@ -14,7 +14,6 @@ import { loadHistory, play, printHistory } from './load-history';
 import { pluralize } from '../../../common/pluralize';
 
 const JSON_VERSION = 1;
-const RESULTS = { pass: 'good', fail: 'short', unknown: 'unknown' } as const;
 
 export async function checkRecordings(
   paths: readonly string[],
@@ -30,7 +29,7 @@ export async function checkRecordings(
   const { verdict, reason, evidence } = finalizeVerdict(check.verdict(), scenario.tickMicros);
   const operations = survey.operations.count;
   const unrecordedWrites = survey.unrecordedWrites.length;
-  const exitCode = exitCodeOf([RESULTS[verdict]]);
+  const exitCode = exitCodeOf([verdict]);
   if (isJson) {
     const recordings = { paths, verdict, reason, evidence, operations, unrecordedWrites, gaps };
     printLine(formatJson({ version: JSON_VERSION, recordings }));

@@ -60,8 +60,8 @@ export const ring = command({
       );
     else for (const line of ringLines(found, load, moves)) printLine(line);
     if (picture === undefined) return 0;
-    const told = changes.map((change, i) => ({ change, move: moves[i]! }));
-    picture.write(renderRingReport(found, load, told, readViewerAsset('page.css')));
+    const steps = changes.map((change, i) => ({ change, move: moves[i]! }));
+    picture.write(renderRingReport(found, load, steps, readViewerAsset('page.css')));
     if (!json) printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
     return 0;
   },

@@ -171,10 +171,10 @@ async function runOne(
     files.commit();
     saver?.commit();
     if (!flags.json) await printReport(report, scenario, flags, saver?.summaryLines() ?? []);
-    const { evaluation, ...told } = report;
+    const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
-    const came = grade === undefined ? { expected } : { grade };
-    return { json: { ...told, ...came, logs: directory?.path }, result };
+    const outcome = grade === undefined ? { expected } : { grade };
+    return { json: { ...fields, ...outcome, logs: directory?.path }, result };
   } finally {
     files.discard();
     saver?.discard();
@@ -209,8 +209,8 @@ async function record(
 `),
   );
   const counted = counts === undefined ? [] : [counts];
-  const folds = [operations, ...measuring.sinks, ...counted];
-  const sinks = [...evaluator.sinks, ...folds, output, ...(saver?.sinks ?? [])];
+  const collectors = [operations, ...measuring.sinks, ...counted];
+  const sinks = [...evaluator.sinks, ...collectors, output, ...(saver?.sinks ?? [])];
   const application = await runner.start(scenario, seed, sinks);
   const progress = new RunProgress(scenario, isShown);
   try {
@@ -265,11 +265,11 @@ async function printReport(
     for (const { line } of failuresFirst) printLine(line);
   const { saveOptions, part, faults = 'none' } = flags;
   const view = viewCommand(report.file, scenario, report.run.seed, part);
-  if (result === 'short' && view !== undefined && saveOptions?.page === undefined && !flags.quiet) {
+  if (result === 'fail' && view !== undefined && saveOptions?.page === undefined && !flags.quiet) {
     printLine(`View: ${view}${formatFaultFlag(faults)}`);
   }
   if (report.explain !== undefined && !flags.quiet) printLine(`Explain: ${report.explain}`);
   const words = `${escapeControlCharacters(scenario.name)} ${summary}.`;
-  const verdict = result === 'good' ? color.green(words) : color.red(words);
+  const verdict = result === 'pass' ? color.green(words) : color.red(words);
   printLine(`${verdict} Replay: ${report.replay}`);
 }

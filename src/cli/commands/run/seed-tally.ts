@@ -12,7 +12,7 @@ const PRINTED_MAX = 20;
 /** One failed or undecided check of a scenario, and the number of runs it occurred in. */
 interface CheckTally {
   readonly first: CheckedRun;
-  readonly shortfall: UnmetExpectation;
+  readonly unmet: UnmetExpectation;
   runs: number;
 }
 
@@ -24,7 +24,7 @@ interface IdleStepTally extends IdleStep {
 
 export class SeedTally {
   /** Run counts for failed and undecided checks, keyed by scenario file, check index and result. */
-  private readonly shortfalls = new Map<string, CheckTally>();
+  private readonly tallies = new Map<string, CheckTally>();
   private readonly idle = new Map<string, IdleStepTally>();
   /** Number of runs per file. */
   private readonly runs = new Map<string, number>();
@@ -32,10 +32,10 @@ export class SeedTally {
   add(run: CheckedRun): void {
     const { file, evaluation, idleSteps } = run;
     this.runs.set(file, (this.runs.get(file) ?? 0) + 1);
-    for (const shortfall of evaluation.unmet) {
-      const key = JSON.stringify([file, shortfall.index, shortfall.isUndecided]);
-      const known = this.shortfalls.get(key);
-      if (known === undefined) this.shortfalls.set(key, { first: run, shortfall, runs: 1 });
+    for (const unmet of evaluation.unmet) {
+      const key = JSON.stringify([file, unmet.index, unmet.isUndecided]);
+      const known = this.tallies.get(key);
+      if (known === undefined) this.tallies.set(key, { first: run, unmet, runs: 1 });
       else known.runs++;
     }
     for (const { id, why } of idleSteps) {
@@ -59,10 +59,10 @@ export class SeedTally {
    * @param isBrief true for `--quiet`: omits the course's tests and the suggested commands
    */
   lines(isBrief: boolean): string[] {
-    const all = [...this.shortfalls.values()].filter(
+    const all = [...this.tallies.values()].filter(
       ({ first }) => !isBrief || first.evaluation.grade === undefined,
     );
-    const open = all.filter(({ shortfall }) => shortfall.isUndecided);
+    const open = all.filter(({ unmet }) => unmet.isUndecided);
     const printed = [...all.filter((one) => !open.includes(one)), ...open];
     const more = printed.length - PRINTED_MAX;
     return [
@@ -72,13 +72,13 @@ export class SeedTally {
     ];
   }
 
-  private formatTally({ first, shortfall, runs }: CheckTally, isBrief: boolean): string[] {
-    const { name, verb, reason } = shortfall;
+  private formatTally({ first, unmet, runs }: CheckTally, isBrief: boolean): string[] {
+    const { name, verb, reason } = unmet;
     const where = `${runs} of ${this.runs.get(first.file)} runs of ${first.name}`;
     const line = escapeControlCharacters(
       `${name} ${verb} in ${where} (first seed: ${first.seed}): ${reason}`,
     );
-    const explain = first.explain(shortfall);
+    const explain = first.explain(unmet);
     const why = explain === undefined ? [] : [`  Explain: ${explain}`];
     return isBrief ? [line] : [line, `  Replay: ${first.replay}`, ...why];
   }

@@ -40,7 +40,7 @@ export async function sweep(
   if (!flags.quiet && !flags.json) printLine(`${names}: ${span}; no logs are written`);
   const failing: object[] = [];
   const results: RunEvaluation['result'][] = [];
-  const firstReplay = { short: '', unknown: '' };
+  const firstReplay = { fail: '', unknown: '' };
   let firstView: string | undefined;
   let isGraded = true;
   const tally = new SeedTally();
@@ -50,15 +50,15 @@ export async function sweep(
     const { grade, expected, result } = evaluation;
     results.push(result);
     isGraded &&= grade !== undefined;
-    if (result === 'good') continue;
-    if (result === 'short' && firstReplay.short === '') firstView = view;
+    if (result === 'pass') continue;
+    if (result === 'fail' && firstReplay.fail === '') firstView = view;
     firstReplay[result] ||= run.replay;
     if (failing.length < REPORTED_MAX)
       failing.push({ ...run, ...(grade ? { grade } : { expected }) });
   }
   const runs = results.length;
   const countOf = (wanted: RunEvaluation['result']) => results.filter((r) => r === wanted).length;
-  const [passed, short, unknown] = [countOf('good'), countOf('short'), countOf('unknown')];
+  const [passed, failed, unknown] = [countOf('pass'), countOf('fail'), countOf('unknown')];
   const all = isGraded ? 'earned full points' : 'met the expectations';
   if (!flags.json) for (const line of tally.lines(flags.quiet)) printLine(line);
   if (flags.json) {
@@ -69,8 +69,8 @@ export async function sweep(
     );
   } else {
     if (firstView !== undefined && !flags.quiet) printLine(`View the first failure: ${firstView}`);
-    const verdict = color.red(describeFailedRuns(short, unknown, runs));
-    printLine(`${verdict} Replay the first: ${firstReplay.short || firstReplay.unknown}`);
+    const verdict = color.red(describeFailedRuns(failed, unknown, runs));
+    printLine(`${verdict} Replay the first: ${firstReplay.fail || firstReplay.unknown}`);
   }
   return exitCodeOf(results);
 }

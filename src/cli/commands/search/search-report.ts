@@ -70,9 +70,9 @@ export async function printSearch(
   const skipped =
     search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
   const ifMissed =
-    runs === countOf(search.seeds) ? 'short' : report.isOutOfTime ? 'unknown' : 'good';
+    runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
   const { result, passed, goalLines, problems, faults } = verdictOf(found, ifMissed);
-  const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'good']);
+  const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'pass']);
   if (isJson) {
     const withCommands = [];
     for (const failure of failures) {

@@ -89,14 +89,14 @@ async function explainFailure(
   }
   const found = await runPasses(seeded, explainCheck(seeded.scenario, check));
   if ('names' in found) return [];
-  const told = found.flatMap(({ verdict, explanation }) => {
+  const paragraphs = found.flatMap(({ verdict, explanation }) => {
     const lines = formatExplanation(explanation, seeded.scenario);
-    const said = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);
-    return ['', ...lines, ...(lines.length > 0 ? [''] : []), said];
+    const verdictLine = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);
+    return ['', ...lines, ...(lines.length > 0 ? [''] : []), verdictLine];
   });
   const [svg] = found.flatMap(({ explanation }) => renderExplanationSvg(explanation, title) ?? []);
   return [
-    [EXPLANATION, wrapText([title, ...told])],
+    [EXPLANATION, wrapText([title, ...paragraphs])],
     ...(svg === undefined ? [] : [[PICTURE, svg] as const]),
   ];
 }

@@ -35,7 +35,7 @@ function runOf(
     name: file,
     seed,
     fingerprint: '',
-    evaluation: { result: 'good', summary: '', unmet },
+    evaluation: { result: 'pass', summary: '', unmet },
     idleSteps: idle.map((id) => ({ id, why: 'no such message' })),
     replay: `run ${seed}`,
     view: undefined,
