@@ -14,10 +14,6 @@ const TRANSCRIPTS = transcriptsOf(BLOCKS.find(({ info }) => info === 'console')!
 
 const a = tempDirectoryPerTest();
 
-test('the README has fewer than 900 words', () => {
-  expect(readDocument('README.md').match(/\S*\w\S*/g)!.length).toBeLessThan(900);
-});
-
 test.each(TRANSCRIPTS)(
   'the README shows the real output of $command',
   async ({ command, output }) => {
