@@ -17,6 +17,7 @@ import { renderPlaygroundHtml } from '../../src/io/viewer-html.js';
 const SITE = 'dist/site';
 const PLAYGROUND = 'playground.html';
 const STYLE = 'site.css';
+const MERMAID = 'node_modules/@mermaid-js/tiny';
 const SCENARIO = /testcases\/([\w./-]+\.(?:yaml|conf))/g;
 
 /** Renders a Markdown document as an HTML page. `file` is relative to the repository root. */
@@ -49,9 +50,20 @@ function pageOf(file: string, text: string): string {
     <main>
 ${content}
     </main>
+${text.includes('```mermaid') ? diagramScripts(top) : ''}
   </body>
 </html>
 `;
+}
+
+/** The scripts that replace the page's Mermaid blocks with diagrams. */
+function diagramScripts(top: string): string {
+  return `    <script src="${top}mermaid/dist/mermaid.tiny.js"></script>
+    <script>
+      const theme = matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'neutral';
+      mermaid.initialize({ theme, startOnLoad: false, sequence: { mirrorActors: false } });
+      mermaid.run({ querySelector: '.language-mermaid' });
+    </script>`;
 }
 
 /**
@@ -98,4 +110,5 @@ for (const file of ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages]) {
 }
 const styles = [join('src', 'page', 'colours.css'), join('scripts', 'docs', STYLE)];
 write(STYLE, styles.map((file) => readFileSync(file, 'utf8')).join('\n'));
+cpSync(MERMAID, join(SITE, 'mermaid'), { recursive: true });
 write(PLAYGROUND, renderPlaygroundHtml('index.html'));

@@ -1,14 +1,20 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { DOCUMENTS } from '../support/documents';
+import { pathToFileURL } from 'node:url';
+import { startBrowser } from '../support/browser';
+import { describeInBrowser } from '../support/tab';
+import { codeBlocksOf, DOCUMENTS } from '../support/documents';
 import { ROOT } from '../support/cli-program';
 
 const SITE = join(ROOT, 'dist', 'site');
 
-test('the site contains every page, and all of its links resolve', () => {
+beforeAll(() => {
   // Skip the build, because other suites are using the bundles.
   execFileSync('make', ['-o', 'build', 'site'], { cwd: ROOT });
+});
+
+test('the site contains every page, and all of its links resolve', () => {
   const pages = readdirSync(SITE, { recursive: true, encoding: 'utf8' }).filter(
     (name) => name.endsWith('.html') && name !== 'playground.html',
   );
@@ -27,4 +33,24 @@ test('the site contains every page, and all of its links resolve', () => {
   });
   expect(links.length).toBeGreaterThan(100);
   expect(broken).toEqual([]);
+});
+
+describeInBrowser('in a browser', () => {
+  const diagramsIn = (page: string) => codeBlocksOf(page).filter(({ info }) => info === 'mermaid');
+
+  test.each(DOCUMENTS.filter((page) => diagramsIn(page).length > 0))(
+    'the diagrams of %s are drawn',
+    async (page) => {
+      const browser = await startBrowser();
+      try {
+        const tab = await browser.newPage();
+        await tab.goto(pathToFileURL(join(SITE, page.replace(/md$/, 'html'))).href);
+        const drawn = tab.locator('.language-mermaid svg[aria-roledescription]');
+        await drawn.nth(diagramsIn(page).length - 1).waitFor();
+        expect(await tab.locator('svg[aria-roledescription=error]').count()).toBe(0);
+      } finally {
+        await browser.close();
+      }
+    },
+  );
 });
