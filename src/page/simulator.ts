@@ -119,7 +119,7 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
 function runOnce(given: ViewerRun): void {
   const { seed } = given;
   const scenario = withCode(given);
-  states = new NodeInspector(() => createApplication(scenario, seed));
+  states = new NodeInspector((sinks) => createApplication(scenario, seed, sinks));
   const evaluator = new RunEvaluator(scenario);
   const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
     expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
@@ -250,12 +250,12 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
 }
 
 function explain(index: number): void {
-  const explanation = replayPasses(explainOneEvent(run!, index + 1), history, run!);
+  const explanation = replayPasses(explainOneEvent(run!, index + 1), history, run!, states);
   page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
 }
 
 function explainCheck(check: number): void {
-  const explanation = explainFailure(checks[check]!, history, run!);
+  const explanation = explainFailure(checks[check]!, history, run!, states);
   const { cause, sequence } = explanation;
   const { cluster } = run!.scenario;
   const involved = (sequence?.lanes ?? []).map((name) => parseAddress(name)!);

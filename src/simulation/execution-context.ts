@@ -23,6 +23,7 @@ export class Aborted extends Error {
 }
 
 export class ExecutionContext {
+  afterHandler: ((event: number, node: Address) => void) | undefined;
   /** The node whose handler is running, or 0 if there is none. */
   private node: Address = 0;
 
@@ -42,6 +43,7 @@ export class ExecutionContext {
   }
 
   exit(cause = 0): void {
+    this.afterHandler?.(this.log.cause, this.node);
     this.sent?.release();
     this.log.cause = cause;
     this.node = 0;

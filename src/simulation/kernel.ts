@@ -145,6 +145,13 @@ export class Kernel {
 
   subscribe<K extends EventName>(sink: EventSink<K>): void {
     this.log.subscribe(sink);
+    if (sink.afterHandler === undefined) return;
+    const others = this.context.afterHandler;
+    this.context.afterHandler = (event, node) => {
+      others?.(event, node);
+      const reactor = this.world.reactors[this.world.slotOf(node)];
+      if (reactor !== undefined) sink.afterHandler!(event, node, reactor);
+    };
   }
 
   /** Boots a node. Throws if it is already up. */

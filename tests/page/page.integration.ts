@@ -213,6 +213,9 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
       expect(elections).toHaveLength(2);
       for (const row of elections) expect(row).toMatch(/vote \{term: (\d+)}.*elected \(term \1\)/);
       expect(await page.locator('.slice', { hasText: 'on requestVote from' }).count()).toBe(2);
+      expect(await page.locator('.slice').first().textContent()).toContain(
+        'isLeader: false → true',
+      );
     });
 
     test('has a command that shrinks its generated faults', async () => {

@@ -28,6 +28,7 @@ import { KeyStory } from './consistency/key-story';
 import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
 import { CausalSlice } from './slice/causal-slice';
+import { findLastChanges, withStateChanges } from './slice/state-changes';
 import { explainerFor, NO_EXPLAINER, outcomeExplainer, roundsToKeep } from './select-explainer';
 import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
@@ -230,12 +231,13 @@ export function* explainWith(
   const hasSlice = event.node !== undefined && (isUnexplained || isInPlugin(event, scenario));
   const all = new CombinedExplainer([
     explainer,
-    ...(hasSlice ? [new CausalSlice(event, others)] : []),
+    ...(hasSlice ? [new CausalSlice(event, others, yield* findLastChanges(scenario, event))] : []),
   ]);
   const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
   const { trace } = builder;
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  return yield* builder.build(plan);
+  const explanation = yield* builder.build(plan);
+  return isInPlugin(event, scenario) ? yield* withStateChanges(scenario, explanation) : explanation;
 }
 
 function isInPlugin(event: SimulationEvent, { cluster }: Scenario): boolean {

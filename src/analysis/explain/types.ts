@@ -29,7 +29,11 @@ export interface Section {
 }
 
 export type Line = string | EventLine | Referral;
-export type EventLine = Moment & { readonly text: string };
+export type EventLine = Moment & {
+  readonly text: string;
+  /** IDs of the events whose handlers the line describes; by default, only its own. */
+  readonly handlers?: readonly number[];
+};
 
 /** A sentence around the option that explains another event, or any event if `event` is absent. */
 export interface Referral {

@@ -195,6 +195,8 @@ export function recordEvent(
 export interface EventSink<K extends EventName = EventName> {
   readonly kinds: readonly K[];
   on(event: EventView<K>): void;
+  /** Called when a node has handled an event. Only a live simulation calls it, not a history. */
+  afterHandler?(event: number, node: number, reactor: { inspect(): unknown }): void;
 }
 
 /** The events to which a sink subscribes. Declare its `kinds` with `as const`. */

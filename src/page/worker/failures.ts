@@ -9,6 +9,7 @@ import type { RunEvaluation } from '../../experiment/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import type { EventView } from '../../node/base/events';
+import type { NodeInspector } from './node-inspector';
 import type { FailureCause, ViewerCheck, ViewerExplanation, ViewerSection } from './protocol';
 import { buildSequence } from './sequence';
 import { buildStorySequence } from './story-sequence';
@@ -69,8 +70,13 @@ export function* explainOneEvent(run: RunRecord, id: number): Passes<Explanation
   return 'events' in found ? [] : found;
 }
 
-/** Runs an explanation on the stored events, instead of rerunning the simulation. */
-export function replayPasses<T>(passes: Passes<T>, history: History, run: RunRecord): T {
+/** Runs an explanation on the stored events. Only a pass that inspects nodes needs a rerun. */
+export function replayPasses<T>(
+  passes: Passes<T>,
+  history: History,
+  run: RunRecord,
+  states?: NodeInspector,
+): T {
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;
@@ -78,8 +84,10 @@ export function replayPasses<T>(passes: Passes<T>, history: History, run: RunRec
       for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
     };
     const all = { kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))], on };
-    for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
-      history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
+    if (sinks.some((sink) => 'afterHandler' in sink)) states?.rerun(pass.value);
+    else
+      for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
+        history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
     pass = passes.next(run);
   }
   return pass.value;
@@ -89,12 +97,13 @@ export function explainFailure(
   { check, explain }: ListedCheck,
   history: History,
   run: RunRecord,
+  states?: NodeInspector,
 ): ViewerExplanation {
   if (history.leftOut > 0) {
     const reason = 'The run is too long to explain here. Use the explain command.';
     return { reason, sections: [], report: [] };
   }
-  const explanation = replayPasses(explain!(), history, run);
+  const explanation = replayPasses(explain!(), history, run, states);
   const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const report = formatExplanation(explanation, plan);
   const diagram = sectionOf(explanation, 'diagram', 'calls');

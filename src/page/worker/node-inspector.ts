@@ -1,8 +1,11 @@
 /** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
 
+import type { Pass } from '../../analysis/explain/passes';
 import type { Application } from '../../experiment/application';
 import type { Address } from '../../node/base/address';
 import { ReactorError } from '../../simulation/execution-context';
+
+const SLICE_EVENTS = 1000;
 
 export class NodeInspector {
   private application: Application | undefined;
@@ -11,7 +14,17 @@ export class NodeInspector {
   private eventCount = 0;
 
   /** @param restart creates the simulation at its first tick */
-  constructor(private readonly restart: () => Application) {}
+  constructor(private readonly restart: (sinks?: Pass['sinks']) => Application) {}
+
+  /** Runs a pass of an explanation that needs the state of the nodes. */
+  rerun({ sinks, isEnough }: Pass): void {
+    const application = this.restart(sinks);
+    try {
+      while (!application.advance(SLICE_EVENTS) && !isEnough());
+    } catch (error) {
+      if (!(error instanceof ReactorError)) throw error;
+    }
+  }
 
   /**
    * Runs the simulation until it has logged at least `eventCount` events, and returns a node's

@@ -67,7 +67,7 @@ export class LinearizableCheck {
       // A recording gives only the shortest possible TTL, and a custom store may keep keys longer.
       lateTicks: recorded === undefined && customStore === undefined ? 0 : Infinity,
     };
-    const sinks = [
+    const sinks: EventSink[] = [
       withForgottenRequests(this.history, scenario),
       this.rules.clocks,
       this.proposals,

@@ -15,12 +15,12 @@ export function formatMessage(type: string, fields: Readonly<Record<string, unkn
   return `${type} ${text.length > FIELDS_WIDTH_MAX ? `${text.slice(0, FIELDS_WIDTH_MAX)}...}` : text}`;
 }
 
-function formatValue(value: unknown): string {
+export function formatValue(value: unknown, itemsMax = ITEMS_MAX): string {
   if (typeof value === 'string') return quoteValue(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) {
-    const rest = value.length > ITEMS_MAX ? [`${value.length - ITEMS_MAX} more`] : [];
-    return `[${[...value.slice(0, ITEMS_MAX).map(formatValue), ...rest].join(', ')}]`;
+    const rest = value.length > itemsMax ? [`${value.length - itemsMax} more`] : [];
+    return `[${[...value.slice(0, itemsMax).map((each) => formatValue(each)), ...rest].join(', ')}]`;
   }
   if ('ttlTicks' in value && 'request' in value && 'type' in value) {
     const { type, key, value: written } = value as StoreOperation;

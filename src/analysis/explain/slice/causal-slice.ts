@@ -20,12 +20,17 @@ export class CausalSlice implements Explainer {
   /** If the event is a read, the start of the latest write of the value that it returned. */
   private origin: SimulationEvent | undefined;
 
-  /** @param others the other events of the violation, most relevant first */
+  /**
+   * @param others the other events of the violation, most relevant first
+   * @param lastChanges IDs of the events that last changed the nodes of a violated invariant
+   */
   constructor(
     private readonly event: SimulationEvent,
     private readonly others: readonly SimulationEvent[],
+    private readonly lastChanges: readonly number[],
   ) {
     this.graph = new CallGraph([event, ...others].slice(0, THREADS_MAX).map(({ id }) => id));
+    this.graph.anchors.push(...lastChanges);
   }
 
   on(view: EventView, sendOrder: () => number): void {
@@ -68,7 +73,15 @@ export class CausalSlice implements Explainer {
         threads.push(threadOf(start, graph, this.event.id));
     }
     const parts = threads.map((thread) => new ThreadDescriber(thread, graph, context).section());
-    const messages = calls.flatMap(({ outputs }) => outputs);
+    const changes = this.lastChanges
+      .flatMap((id) => graph.callOf.get(id) ?? [])
+      .filter((call) => call !== graph.callOf.get(this.event.id));
+    const changed = { subject: this.event, calls: new Map(changes.map((call) => [call, 0])) };
+    const title = 'Last change to each other node involved';
+    if (changes.length > 0)
+      parts.splice(1, 0, { ...new ThreadDescriber(changed, graph, context).section(), title });
+    const inputs = changes.flatMap(({ input }) => input ?? []);
+    const messages = [...new Set([...calls.flatMap(({ outputs }) => outputs), ...inputs])];
     const marks = messages.flatMap((message) => {
       const { sender, receivers } = message;
       const isSuspect = [sender, ...receivers].some((call) => suspects.includes(call));
@@ -91,7 +104,7 @@ export class CausalSlice implements Explainer {
       why: [...hazards.map(({ text }) => text), ...fates].join(' '),
       parts: [],
       marks: [...marks, ...faultMarksOf(messages, context)],
-      nodes: [...suspects, ...calls].flatMap(({ trigger }) => trigger.node ?? []),
+      nodes: [...suspects, ...calls, ...changes].flatMap(({ trigger }) => trigger.node ?? []),
       events: effects.filter(isSignificant).map(({ id }) => id),
       slice: parts,
     };

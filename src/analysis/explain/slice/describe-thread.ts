@@ -34,22 +34,30 @@ export class ThreadDescriber {
 
   section(): Section {
     const { thread, context } = this;
-    const rows: { call: Call; text: string; nodes: string[] }[] = [];
+    const rows: { call: Call; text: string; calls: Call[] }[] = [];
     for (const call of [...thread.calls.keys()].sort((a, b) => a.trigger.id - b.trigger.id)) {
       // The replay ends before the effects of its last event.
       const effects =
         call.trigger.id === context.trace.last ? '' : `: ${this.describeEffects(call)}`;
       const text = this.describeTrigger(call) + effects;
-      const node = call.trigger.node ?? '';
       // Nodes that handle a broadcast identically share one line.
       const alike = rows.find((row) => {
         return row.text === text && call.input && row.call.input?.sender === call.input.sender;
       });
-      if (alike === undefined) rows.push({ call, text, nodes: [node] });
-      else alike.nodes.push(node);
+      if (alike === undefined) rows.push({ call, text, calls: [call] });
+      else alike.calls.push(call);
     }
-    const lines = rows.map(({ call, text, nodes }) => {
-      return { id: call.trigger.id, time: call.trigger.time, text: `${list(nodes)} ${text}` };
+    const lines = rows.map(({ call, text, calls }) => {
+      const nodes = calls.map(({ trigger }) => trigger.node ?? '');
+      const handlers = calls
+        .flatMap(({ trigger, effects }) => [trigger, ...effects.filter((e) => e.kind === 'stored')])
+        .map(({ id }) => id);
+      return {
+        id: call.trigger.id,
+        time: call.trigger.time,
+        text: `${list(nodes)} ${text}`,
+        handlers,
+      };
     });
     const { subject } = thread;
     const title =

@@ -1,0 +1,49 @@
+/** Describes how a plug-in's state changed, such as `log: 2 → 1 entries`. */
+
+import { formatValue } from './message-fields';
+
+const VALUE_WIDTH_MAX = 70;
+/** A list of this many scalars or fewer is shown in full. */
+const SHORT_LIST = 4;
+
+/** Copies a state as plain data, because `inspect()` may return objects that later change. */
+export function snapshotOf(value: unknown, parents: readonly unknown[] = []): unknown {
+  if (typeof value === 'function' || parents.includes(value)) return undefined;
+  if (!isCompound(value)) return value;
+  const path = [...parents, value];
+  const copy = (each: unknown) => snapshotOf(each, path);
+  if (!(value instanceof Map) && Symbol.iterator in value)
+    return Array.from(value as Iterable<unknown>, copy);
+  const entries: [unknown, unknown][] = value instanceof Map ? [...value] : Object.entries(value);
+  return Object.fromEntries(entries.map(([key, each]) => [String(key), copy(each)]));
+}
+
+/** Returns one phrase for each part that differs between two snapshots. */
+export function diffStates(before: unknown, after: unknown, path = ''): string[] {
+  if (Object.is(before, after)) return [];
+  const name = path || 'state';
+  const whole = () => [`${name}: ${format(before)} → ${format(after)}`];
+  if (Array.isArray(before) && Array.isArray(after)) {
+    const items = before
+      .slice(0, after.length)
+      .flatMap((each, i) => diffStates(each, after[i], `${name}[${i}]`));
+    if (before.length !== after.length)
+      items.unshift(`${name}: ${before.length} → ${after.length} entries`);
+    const isShort = (list: unknown[]) => list.length <= SHORT_LIST && !list.some(isCompound);
+    return items.length > 0 && isShort(before) && isShort(after) ? whole() : items;
+  }
+  if (!isCompound(before) || !isCompound(after)) return whole();
+  const [old, current] = [new Map(Object.entries(before)), new Map(Object.entries(after))];
+  return [...new Set([...old.keys(), ...current.keys()])].flatMap((key) =>
+    diffStates(old.get(key), current.get(key), path === '' ? key : `${path}.${key}`),
+  );
+}
+
+function isCompound(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+function format(value: unknown): string {
+  const text = value === undefined ? 'none' : formatValue(value, SHORT_LIST);
+  return text.length > VALUE_WIDTH_MAX ? `${text.slice(0, VALUE_WIDTH_MAX)}...` : text;
+}
