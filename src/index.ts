@@ -5,9 +5,9 @@
  * @packageDocumentation
  */
 
-import { limitAppTime } from './io/app-time-limit';
+import { limitHandlerTime } from './io/handler-time-limit';
 
-limitAppTime();
+limitHandlerTime();
 
 export { InputError } from './common/input-error';
 export { type BuildOptions, cluster, type Without } from './io/cluster';

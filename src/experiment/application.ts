@@ -36,6 +36,7 @@ import type { OperationStep } from '../scenario/parts/workload';
 import { appEvents } from '../scenario/model/app-events';
 import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
+import { advanceUserCode } from './run-limits';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
@@ -190,7 +191,9 @@ export class Application {
 
   /** Processes about `maxEvents` events. Returns true when all events before `endTick` are done. */
   advance(maxEvents = Infinity, endTick = this.scenario.durationTicks): boolean {
-    return (this.apps ?? this.kernel).advance(endTick - 1, maxEvents);
+    return this.userCode === undefined && this.apps === undefined
+      ? this.kernel.advance(endTick - 1, maxEvents)
+      : advanceUserCode(this, endTick - 1, maxEvents);
   }
 
   /** Starts tracking the latest handler call, unless it is already tracked. */

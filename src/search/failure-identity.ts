@@ -6,9 +6,12 @@ import type { UnmetExpectation } from '../experiment/run-evaluator';
 import type { Problem } from '../history/verdict';
 import { InvariantError } from '../node/base/invariant';
 import { ReactorError } from '../simulation/execution-context';
+import { HangError } from '../simulation/hang-error';
 
 /** The check name under which exceptions and infinite loops are reported. */
 export const CRASH = 'crash';
+/** The code of a `crash` that exceeded a limit on events or time. */
+export const HANG = 'hang';
 /** The check name under which a failure is reported if a second run of its seed differs. */
 export const NONDETERMINISM = 'nondeterminism';
 
@@ -34,7 +37,11 @@ export function crashOf(error: unknown, isHang = false): Failure {
   // The CLI wraps the exception of a plug-in in an InputError, whose text describes it.
   const [thrown, reason] =
     cause instanceof InputError ? [cause.cause ?? cause, cause.problem] : [cause, String(cause)];
-  return { check: CRASH, ...(isHang ? { code: 'hang' } : identifyThrown(thrown)), reason };
+  return {
+    check: CRASH,
+    ...(isHang || error instanceof HangError ? { code: HANG } : identifyThrown(thrown)),
+    reason,
+  };
 }
 
 function identifyThrown(thrown: unknown): Pick<Problem, 'code' | 'site'> {

@@ -25,7 +25,7 @@ export class Aborted extends Error {
 export class ExecutionContext {
   afterHandler: ((event: number, node: Address) => void) | undefined;
   /** The node whose handler is running, or 0 if there is none. */
-  private node: Address = 0;
+  node: Address = 0;
 
   /**
    * @param sent detects messages that are modified after being sent; undefined if that check is off

@@ -4,7 +4,7 @@
  * protocols that the nodes run.
  */
 
-import { type Address, clientNumber, isClient } from '../node/base/address';
+import { type Address, clientNumber, isClient, nodeName } from '../node/base/address';
 import { Digest } from '../node/base/fields';
 import type { Reactor, TimerKind } from '../node/host/host';
 import type { Message, RecordedEvent } from '../node/base/message';
@@ -14,6 +14,7 @@ import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
 import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
 import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../node/base/events';
+import { HangError } from './hang-error';
 import { withLeakGuard } from './leak-guard';
 import { Prefetcher } from './prefetch';
 import type { NodeClock } from './node-clock';
@@ -326,16 +327,31 @@ export class Kernel {
    * `Date.now` throw.
    */
   advance(limit: number, maxEvents = Infinity): boolean {
-    if (!Number.isSafeInteger(limit)) throw new RangeError(`cannot advance to tick ${limit}`);
-    if (limit < this.now) return true;
+    if (maxEvents > 0 ? this.skipTo(limit) : limit < this.now) return true;
     return withLeakGuard(() => {
       try {
         return this.run(limit, this.log.count + maxEvents);
       } catch (error) {
         throw this.context.wrapError(error);
       }
-    });
+    }, this.outputLabel);
   }
+
+  /**
+   * Advances the clock over the ticks in which nothing is due, which need no guards. Returns true if
+   * that completes tick `limit`.
+   */
+  skipTo(limit: number): boolean {
+    if (!Number.isSafeInteger(limit)) throw new RangeError(`cannot advance to tick ${limit}`);
+    if (limit >= this.now && this.scheduler.seek(limit)) return false;
+    this.log.time = this.now;
+    return true;
+  }
+
+  private readonly outputLabel = (): string => {
+    const { node } = this.context;
+    return `[${node === 0 ? '' : `${nodeName(node)}, `}tick ${this.now}]`;
+  };
 
   private run(limit: number, lastEvent: number): boolean {
     for (;;) {
@@ -367,7 +383,9 @@ export class Kernel {
       this.log.time = this.scheduler.now;
       this.eventsAtTickStart = this.log.count;
     } else if (this.log.count - this.eventsAtTickStart > EVENTS_PER_TICK_MAX) {
-      throw new Error(`more than ${EVENTS_PER_TICK_MAX} events in tick ${this.scheduler.now}`);
+      throw new HangError(
+        `more than ${EVENTS_PER_TICK_MAX} events in one tick (look for a timer that repeats with no delay)`,
+      );
     }
   }
 

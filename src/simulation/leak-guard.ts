@@ -7,6 +7,8 @@
  * `process.env`, `process.pid`, and the locale methods of arrays and big integers.
  */
 
+import { CONSOLE_METHODS, labeled, type Print, printAsCaller } from './labeled-console';
+
 /**
  * Thrown when simulated code uses a nondeterministic global. The message names the global and its
  * caller.
@@ -56,52 +58,97 @@ const CALLS = [
 const MACHINE = ['nextTick', 'hrtime', 'uptime', 'cwd', 'memoryUsage', 'cpuUsage'];
 const LOCALE = ['localeCompare', 'toLocaleLowerCase', 'toLocaleUpperCase'];
 
-interface Saved {
-  readonly owner: object;
-  readonly name: string;
-  readonly own: PropertyDescriptor | undefined;
-}
+/** In Jest's sandbox, every use of a global is slow. */
+const { defineProperty, deleteProperty, getOwnPropertyDescriptor } = Reflect;
 
-let isGuarding = false;
+type Properties = Record<string, unknown>;
+
+/** Replaces one property. It first adds to `restorers`, because a time limit can abort it. */
+type Patch = () => unknown;
+
+const PATCHES: readonly Patch[] = [
+  // Patch the real `Date` first, for code that already holds a reference to it. Fake timers replace it.
+  () => replace(Date, 'now', throwingStub('Date.now')),
+  ...forbid(globalThis, '', [...CALLS, ...OBJECTS]),
+  ...forbid(Math, 'Math.', ['random', ...APPROXIMATED]),
+  // Browsers have no `process`.
+  ...('process' in globalThis ? forbid(process, 'process.', MACHINE) : []),
+  ...forbid(String.prototype, 'String.prototype.', LOCALE),
+  ...forbid(Number.prototype, 'Number.prototype.', ['toLocaleString']),
+  ...CONSOLE_METHODS.map(allowOutput),
+];
+
+/** Empty unless the guard is active. */
+const restorers: (() => void)[] = [];
+let currentLabel: (() => string) | undefined;
 
 /**
  * Calls a function with nondeterministic globals replaced by stubs that throw. The globals are
- * always restored afterward. Replacing them is slow, so a nested call reuses the outer stubs.
+ * always restored afterward. A nested call reuses the outer stubs.
+ * @param label returns the prefix of console output
  */
-export function withLeakGuard<T>(slice: () => T): T {
-  if (isGuarding) return slice();
-  const saved: Saved[] = [];
-  const forbidAll = (owner: object, ownerName: string, names: readonly string[]) => {
-    for (const name of names) saved.push(forbid(owner, name, ownerName + name));
-  };
+export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
+  currentLabel = label;
+  if (restorers.length > 0) return slice();
   try {
-    // Patch the real `Date` first, for code that already holds a reference to it.
-    forbidAll(Date, 'Date.', ['now']);
-    forbidAll(globalThis, '', [...CALLS, ...OBJECTS]);
-    forbidAll(Math, 'Math.', ['random', ...APPROXIMATED]);
-    // Browsers have no `process`.
-    if ('process' in globalThis) forbidAll(process, 'process.', MACHINE);
-    forbidAll(String.prototype, 'String.prototype.', LOCALE);
-    forbidAll(Number.prototype, 'Number.prototype.', ['toLocaleString']);
-    isGuarding = true;
+    install();
     return slice();
   } finally {
-    isGuarding = false;
-    for (const { owner, name, own } of saved.reverse()) {
-      if (own === undefined) Reflect.deleteProperty(owner, name);
-      else Object.defineProperty(owner, name, own);
-    }
+    restore();
+    currentLabel = undefined;
   }
 }
 
-function forbid(owner: object, name: string, shown: string): Saved {
-  const own = Object.getOwnPropertyDescriptor(owner, name);
-  const stub = throwingStub(shown);
-  const original: unknown = own?.value;
-  if (typeof original === 'function') forbidStatics(stub, original, shown);
-  const instead = OBJECTS.includes(name) ? { get: stub } : { value: stub, writable: true };
-  Object.defineProperty(owner, name, { ...instead, configurable: true });
-  return { owner, name, own };
+function install(): void {
+  for (const patch of PATCHES) patch();
+}
+
+function restore(): void {
+  // A time limit can abort this loop, so each function stays listed until it has returned.
+  for (; restorers.length > 0; restorers.pop()) restorers.at(-1)!();
+}
+
+/** A console needs real clocks and timers, so it runs without the guard. */
+function allowOutput(name: string): Patch {
+  const unguarded: Print = (...values) => {
+    const wasGuarding = restorers.length > 0;
+    restore();
+    try {
+      const print = Reflect.get(console, name) as Print;
+      // A test's spy must receive the original arguments, and `dir` prints only its first.
+      const label = 'mock' in print || name === 'dir' ? undefined : currentLabel?.();
+      printAsCaller(print, console, label === undefined ? values : labeled(label, values));
+    } finally {
+      if (wasGuarding) install();
+    }
+  };
+  return () => replace(console, name, unguarded);
+}
+
+function forbid(owner: object, prefix: string, names: readonly string[]): Patch[] {
+  return names.map((name) => {
+    const stub = throwingStub(prefix + name);
+    if (OBJECTS.includes(name))
+      return () => redefine(owner, name, { get: stub, configurable: true });
+    const original: unknown = Reflect.get(owner, name);
+    if (typeof original === 'function') forbidStatics(stub, original, prefix + name);
+    return () => replace(owner, name, stub);
+  });
+}
+
+/** A run that is stepped installs the guard in every tick, and assignment is the fastest way. */
+function replace(owner: object, name: string, value: unknown): unknown {
+  const own = getOwnPropertyDescriptor(owner, name);
+  if (own?.writable !== true)
+    return redefine(owner, name, { value, writable: true, configurable: true });
+  restorers.push(() => ((owner as Properties)[name] = own.value));
+  return ((owner as Properties)[name] = value);
+}
+
+function redefine(owner: object, name: string, instead: PropertyDescriptor): boolean {
+  const own = getOwnPropertyDescriptor(owner, name);
+  restorers.push(() => (own ? defineProperty(owner, name, own) : deleteProperty(owner, name)));
+  return defineProperty(owner, name, instead);
 }
 
 /**

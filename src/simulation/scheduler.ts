@@ -18,6 +18,7 @@
  * not read until it is about to be due.
  */
 
+import { HangError } from './hang-error';
 import { PairLists } from './pair-lists';
 
 /**
@@ -205,26 +206,32 @@ export class Scheduler {
    * none, advances the clock to `limit` and returns -1.
    */
   take(limit: number): number {
-    const { lists, nearLists } = this;
-    for (;;) {
-      const list = lists.firstFilled(this.firstList, nearLists);
-      this.firstList = list;
-      if (list === nearLists) {
-        if (this.moveClock(limit)) continue;
-        return NONE;
-      }
-      const time = this.windowStart + lists.nextSecond(list);
-      if (time > limit && time > this.now) {
-        if (limit > this.now) this.stopAt(limit);
-        return NONE;
-      }
-      this.now = time;
-      const entry = lists.shift(list);
+    while (this.seek(limit)) {
+      const entry = this.lists.shift(this.firstList);
       if (this.freeIfCancelled(entry)) continue;
       this.endGeneration(entry);
       this.free[this.freed++] = entry;
       return entry;
     }
+    return NONE;
+  }
+
+  /**
+   * Advances the clock to the next entry, which may be a canceled one. If none is due by `limit`,
+   * advances the clock to `limit` and returns false.
+   */
+  seek(limit: number): boolean {
+    const { lists, nearLists } = this;
+    while ((this.firstList = lists.firstFilled(this.firstList, nearLists)) === nearLists) {
+      if (!this.moveClock(limit)) return false;
+    }
+    const time = this.windowStart + lists.nextSecond(this.firstList);
+    if (time > limit && time > this.now) {
+      if (limit > this.now) this.stopAt(limit);
+      return false;
+    }
+    this.now = time;
+    return true;
   }
 
   /**
@@ -387,7 +394,7 @@ export class Scheduler {
   }
 
   private grow(capacity: number): void {
-    if (capacity > CAPACITY_MAX) throw new RangeError(`more than ${CAPACITY_MAX} events pending`);
+    if (capacity > CAPACITY_MAX) throw new HangError(`more than ${CAPACITY_MAX} events pending`);
     const words = new Int32Array(capacity * RECORD_WORDS);
     words.set(this.words);
     this.words = words;

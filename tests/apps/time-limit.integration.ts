@@ -1,8 +1,8 @@
-import { limitAppTime } from '../../src/io/app-time-limit';
+import { limitHandlerTime } from '../../src/io/handler-time-limit';
 import { app, install, runApps } from '../support/app-runs';
 
 test('the library stops a runaway regular expression, and restores the built-in objects', () => {
-  limitAppTime(8000);
+  limitHandlerTime(8000);
   const program = app(`JSON.a = 1;\nrequire('slow')('a'.repeat(60) + 'b');`, { at: '0s' });
   install(program, 'slow', 'module.exports = (text) => /^(a+)+$/.test(text);');
   expect(() => runApps([program])).toThrow(

@@ -7,6 +7,7 @@ import { promiseHooks } from 'node:v8';
 import type { Application } from '../../experiment/application';
 import type { LastHandled } from '../../experiment/last-handled';
 import { IS_BUNDLE } from '../../io/bundle';
+import { HangError } from '../../simulation/hang-error';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { ReactorError } from '../../simulation/execution-context';
 import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
@@ -25,11 +26,6 @@ const WATCHED_EVENTS = 2000;
 const BUILT_IN_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
-
-/** Thrown when a handler of ringsim's own node code does not return. */
-class HangError extends Error {
-  override readonly name = 'HangError';
-}
 
 /** Whether an error from `advance` reports an infinite loop. */
 export function isHang(error: unknown): boolean {
@@ -94,6 +90,8 @@ async function advanceWithin(
         throw error instanceof TimeLimitError
           ? new HangError(`${error.message}, in ${where}`)
           : error;
+      if (error instanceof HangError)
+        throw new UserCodeError(userCode.origin, error.message, undefined, true);
       const thrown = error instanceof ReactorError ? error.cause : undefined;
       const problem = `${describePluginError(error)}, in ${where}`;
       throw new UserCodeError(userCode.origin, problem, thrown, error instanceof TimeLimitError);

@@ -21,12 +21,8 @@ import { ClusterAddresses } from './cluster-addresses';
 import { Interrupts } from './interrupts';
 
 const READY_POLL_TICKS = 10;
-/** The number of events that must finish within the time limit. */
-const SLICE_EVENTS = 2000;
 
 export class Apps {
-  /** The library sets this. The CLI has its own limit, and a browser cannot abort a script. */
-  static withTimeLimit: (slice: () => boolean, apps: Apps) => boolean = (slice) => slice();
   readonly interrupts: Interrupts;
   private readonly options: ReadonlyMap<Address, AppOptions>;
   private readonly context: ProcessContext;
@@ -67,18 +63,6 @@ export class Apps {
     const process = new AppProcess(host, app, this.context);
     this.processes.set(host.self, process);
     return process;
-  }
-
-  /** Like `Kernel.advance`, with the time limit. */
-  advance(limit: number, maxEvents: number): boolean {
-    const { kernel } = this;
-    const end = kernel.log.count + maxEvents;
-    const slice = () => kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
-    // A timeout skips `finally` blocks, so the guard must be outside the limit.
-    return this.withGuards(() => {
-      while (!Apps.withTimeLimit(slice, this)) if (kernel.log.count >= end) return false;
-      return true;
-    });
   }
 
   /** Like `withLeakGuard`, and also restores the built-in objects. Nested calls cost nothing. */

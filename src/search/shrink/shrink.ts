@@ -10,7 +10,7 @@ import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
 import { ClientRequestRecorder, materialize } from './materialize';
-import type { FailureIdentity } from '../failure-identity';
+import { type FailureIdentity, HANG } from '../failure-identity';
 import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf, withDefaultMembership } from './default-settings';
 import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
@@ -37,6 +37,8 @@ export function* shrink(
   failure: FailureIdentity,
   effortMax = Infinity,
 ): Generator<Scenario, boolean> {
+  // Every attempt to reproduce it would run up to the limit.
+  if (failure.code === HANG) return true;
   let trials = isolateFailingCheck(scenario, failure)
     .map((alone) => new Trials(alone, seed, failure, effortMax, false))
     .find(({ isFirst }) => isFirst);

@@ -3,6 +3,7 @@
 import { RunEvaluator } from '../../experiment/run-evaluator';
 import type { Application } from '../../experiment/application';
 import { createApplication } from '../../experiment/create-application';
+import { runLimits, withRunLimits } from '../../experiment/run-limits';
 import { digestOf } from '../../history/canonical-json';
 import type { EventSink } from '../../node/base/events';
 import type { RunRecord } from '../../history/run';
@@ -27,6 +28,14 @@ const RUNS_MAX = 3000;
 const SETUP_EVENTS = 2000;
 /** How many times more an event costs with the production preset. */
 const PRESET_COST = 3;
+/**
+ * A candidate has tighter limits than other runs, because to reject one changes no verdict. A
+ * handler of an app may have to load its packages.
+ */
+const HANDLER_MS = { plugins: 2000, apps: 10_000 };
+const eventsMax = (ofOriginal: number) => 100_000 + 10 * ofOriginal;
+/** Shrinking ends once this many candidates have exceeded a limit. */
+const HANGS_MAX = 10;
 
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type ShrinkStep<T> = Generator<Scenario, T, void>;
@@ -50,6 +59,8 @@ export class Trials {
   /** The result of running `smallest`. */
   result: Trial;
   private runs = 0;
+  private hangs = 0;
+  private readonly eventsMax: number;
   /** The work of the runs so far, in events. */
   private effort = 0;
   /** Digests of candidates that did not reproduce the failure. */
@@ -65,6 +76,7 @@ export class Trials {
   ) {
     this.smallest = scenario;
     this.result = runAndCheck(scenario, seed);
+    this.eventsMax = eventsMax(this.result.events);
   }
 
   /** Whether the failure is the first problem of `smallest`. */
@@ -74,7 +86,7 @@ export class Trials {
 
   /** Whether a limit has been reached, so that no more candidates run. */
   get isExhausted(): boolean {
-    return this.runs === RUNS_MAX || this.effort >= this.effortMax;
+    return this.runs === RUNS_MAX || this.hangs === HANGS_MAX || this.effort >= this.effortMax;
   }
 
   /**
@@ -89,7 +101,10 @@ export class Trials {
     if (this.rejected.has(digest)) return false;
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
-    const trial = runCandidate(scenario, this.seed);
+    const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
+    const { exceeded } = runLimits;
+    const trial = withRunLimits(handlerMs, this.eventsMax, () => runCandidate(scenario, this.seed));
+    if (runLimits.exceeded > exceeded) this.hangs++;
     this.effort +=
       (trial.events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
     const index = this.indexIn(trial);

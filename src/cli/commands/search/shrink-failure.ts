@@ -35,7 +35,7 @@ export async function shrinkFailure(
     return createReproducer(shrunk, formatCommand, { file, text });
   } catch (error) {
     if (!(error instanceof InputError) || out !== undefined) throw error;
-    // A plug-in can hang in a smaller scenario, which must not change the verdict of the search.
+    // An error in user code during a rerun must not change the verdict of the search.
     warn(`warning: the failure was not shrunk: ${error.message}`);
     return undefined;
   }

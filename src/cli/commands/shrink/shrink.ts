@@ -10,7 +10,8 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { command, requirePositionals, collectPositionals } from '../command';
-import type { SeededScenario } from '../../workers/drive-run';
+import { isHang } from '../../workers/advance';
+import { driveRun, type SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
 import type { ShrunkFailure } from '../../../io/reproducer';
 import { isYaml } from '../../../io/load-scenario';
@@ -20,8 +21,8 @@ import { readScenarios } from '../../files/scenario-file';
 import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { ShrinkDirectory } from './shrink-directory';
-import { yieldToEventLoop, print, printLine, printProse, Progress } from '../../terminal/terminal';
-import { flushSignals, TimeLimitError, withTimeLimit } from '../../workers/time-limit';
+import { print, printLine, printProse, Progress } from '../../terminal/terminal';
+import { flushSignals } from '../../workers/time-limit';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
@@ -31,10 +32,6 @@ import { pluralize } from '../../../common/pluralize';
 import { textFlag } from '../../flags/flag-types';
 
 const DEFAULT_OUT = 'shrunk';
-/**
- * Time limit for one run with a plug-in. A longer run is assumed to be in an infinite loop.
- */
-const RUN_MAX_MS = 30_000;
 
 export const shrink = command({
   name: 'shrink',
@@ -125,32 +122,19 @@ async function shrinkAndReport(
   return signal.aborted ? (signal.reason as number) : 0;
 }
 
-/** Executes a run and returns its failure, or undefined if it does not fail. */
-export async function findFailure({
-  scenario,
-  seed,
-}: SeededScenario): Promise<FailureIdentity | undefined> {
-  const { failureIn } = await import('../../../search/shrink/trials.js');
-  return withPluginTimeLimit(scenario, () => failureIn(scenario, seed));
-}
-
 /**
- * Calls `work`, applying a time limit if the scenario uses a plug-in. The limit is sized
- * for a single run.
+ * Executes a run and returns its failure, or undefined if it does not fail.
+ * @throws InputError if a plug-in or an app hangs
  */
-async function withPluginTimeLimit<T>(scenario: Scenario, work: () => T): Promise<T> {
-  const origin = describePlugins(scenario);
-  if (origin === undefined) return work();
-  await flushSignals();
-  try {
-    return withTimeLimit(work, RUN_MAX_MS);
-  } catch (error) {
-    if (!(error instanceof TimeLimitError)) throw error;
-    throw new InputError(
-      origin,
-      `${error.message}: use the run command to find the handler that hangs`,
-    );
+export async function findFailure(seeded: SeededScenario): Promise<FailureIdentity | undefined> {
+  const { scenario, seed } = seeded;
+  if (describePlugins(scenario) !== undefined || scenario.apps !== undefined) {
+    await driveRun(seeded, [], undefined, (error) => {
+      if (isHang(error)) throw error;
+    });
   }
+  const { failureIn } = await import('../../../search/shrink/trials.js');
+  return failureIn(scenario, seed);
 }
 
 /**
@@ -164,18 +148,21 @@ export async function findSmallest(
   effortMax = Infinity,
 ): Promise<ShrunkFailure | undefined> {
   const search = await import('../../../search/shrink/shrink.js');
+  const { limitHandlerTime } = await import('../../../io/handler-time-limit.js');
+  // The shrinker sets the limit of its candidates, and `advance` limits the other runs.
+  limitHandlerTime(Infinity);
   const size = sizeOf(scenario);
   const progress = new Progress(size, 'steps, operations and nodes removed', true);
   let smallest: Scenario | undefined;
   try {
     const smaller = search.shrink(scenario, seed, failure, effortMax);
     for (;;) {
-      const next = await withPluginTimeLimit(scenario, () => smaller.next());
+      const next = smaller.next();
       if (next.done === true)
         return smallest && { scenario: smallest, seed, isMinimal: next.value };
       smallest = next.value;
       await progress.update(Math.max(0, size - sizeOf(smallest)));
-      await yieldToEventLoop();
+      await flushSignals();
       if (signal.aborted) return { scenario: smallest, seed, isMinimal: false };
     }
   } finally {

@@ -1,0 +1,70 @@
+/** The limits that stop a run whose plug-ins or apps hang. The kernel also limits every run's events. */
+
+import { ReactorError } from '../simulation/execution-context';
+import { HangError } from '../simulation/hang-error';
+import { withLeakGuard } from '../simulation/leak-guard';
+import type { Kernel } from '../simulation/kernel';
+import type { Apps } from './apps/apps';
+import type { LastHandled } from './last-handled';
+
+/** The number of events that must finish within the time limit. */
+const SLICE_EVENTS = 10;
+
+export const runLimits = {
+  /** Commands leave this unset, because they limit CPU time themselves. */
+  handlerMs: Infinity,
+  events: Infinity,
+  /** The number of runs that have exceeded a limit. */
+  exceeded: 0,
+  /**
+   * Calls `slice` until it returns true. A browser cannot abort a script, so only Node.js sets this.
+   * @throws HangError if one call takes longer than `limitMs`
+   */
+  repeat: undefined as ((slice: () => boolean, limitMs: number) => void) | undefined,
+};
+
+/** Calls `work` with other limits for the runs in it. */
+export function withRunLimits<T>(handlerMs: number, events: number, work: () => T): T {
+  const before = { handlerMs: runLimits.handlerMs, events: runLimits.events };
+  Object.assign(runLimits, { handlerMs, events });
+  try {
+    return work();
+  } finally {
+    Object.assign(runLimits, before);
+  }
+}
+
+/** Like `Kernel.advance`. A HangError names the handler. */
+export function advanceUserCode(
+  application: { kernel: Kernel; apps: Apps | undefined; trackHandlers(): LastHandled },
+  limit: number,
+  maxEvents: number,
+) {
+  const { kernel, apps } = application;
+  if (maxEvents > 0 && kernel.skipTo(limit)) return true;
+  const { handlerMs, events, repeat } = runLimits;
+  const handled = application.trackHandlers();
+  const end = kernel.log.count + maxEvents;
+  let isDone = false;
+  const slice = () => {
+    if (kernel.log.count > events) throw new HangError(`more than ${events} events`);
+    isDone = kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
+    return isDone || kernel.log.count >= end;
+  };
+  try {
+    // A timeout skips `finally` blocks, so the guard must be outside the limit.
+    return (apps?.withGuards ?? withLeakGuard)(() => {
+      if (repeat === undefined || handlerMs === Infinity) while (!slice());
+      else repeat(slice, handlerMs);
+      return isDone;
+    });
+  } catch (error) {
+    const hang = error instanceof ReactorError ? error.cause : error;
+    if (!(hang instanceof HangError)) throw error;
+    runLimits.exceeded++;
+    throw (
+      apps?.timeoutError(hang.message) ??
+      new HangError(`${hang.message}, in ${handled.description}`)
+    );
+  }
+}
