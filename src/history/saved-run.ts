@@ -122,6 +122,7 @@ const verdict = object<Verdict>({
   sometimes: optional(list(object({ name: text, hasHeld: flag }))),
   assertions: optional(list(object({ source: text, wasReached: flag }))),
   milestones: optional(list(object({ name: text, wasReached: flag }))),
+  waiting: optional(list(text)),
 });
 const anything: Validator = () => undefined;
 const savedRunValidator = (protocols: Protocols): Validator =>

@@ -19,6 +19,8 @@ export interface Verdict {
   readonly assertions?: readonly { readonly source: string; readonly wasReached: boolean }[];
   /** For `appsPass`, what each program must do in some run to count as tested. */
   readonly milestones?: readonly { readonly name: string; readonly wasReached: boolean }[];
+  /** For `appsPass`, where programs were still waiting at the end, as `file:line`, if any. */
+  readonly waiting?: readonly string[];
 }
 
 /**

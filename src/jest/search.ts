@@ -78,7 +78,9 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
       const deadline = process.uptime() + maxMs / 1000;
       for (const [index, seed] of list.entries()) {
         const runSeed = () => {
-          const run = runSeedSync({ scenario: scenarioFor({ seed }), seed }, mode);
+          const run = runSeedSync({ scenario: scenarioFor({ seed }), seed }, mode, {
+            checksAll: true,
+          });
           if (run.result.failure !== undefined) fail(failureLines(run, seed, shrink, running()));
           results.add(index, run.result);
         };

@@ -49,6 +49,8 @@ export class GeneratedRun {
    * shortened to the tick at which the run ended.
    */
   scenario: Scenario;
+  /** The added checks that the finished run could not decide. */
+  dropped: readonly string[] = [];
   /** The event listeners to attach to the simulation. */
   readonly sinks: readonly EventSink[];
   private readonly kinds: GeneratedScenario['kinds'];
@@ -65,7 +67,7 @@ export class GeneratedRun {
   constructor(
     private readonly written: Scenario,
     seed: string,
-    options?: GenerateOptions,
+    private readonly options?: GenerateOptions,
   ) {
     ({
       scenario: this.scenario,
@@ -97,7 +99,9 @@ export class GeneratedRun {
     const purgeTicks =
       (cluster.store?.graceTicks ?? 0) + RETRIES * (cluster.store?.offerRetryTicks ?? Infinity);
     const pollTicks = Math.ceil(Math.min(purgeTicks, settleTicksOf(this.scenario) / 4));
-    const phases = [this.readAllKeys.bind(this), this.probe.bind(this)];
+    const phases = this.options?.isFixed
+      ? []
+      : [this.readAllKeys.bind(this), this.probe.bind(this)];
     let wasSettled = false;
     let tick = this.written.durationTicks + pollTicks;
     while (tick < durationTicks) {
@@ -218,6 +222,7 @@ export class GeneratedRun {
         return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
       })
       .map(({ name }) => name);
+    this.dropped = dropped;
     const expect = this.scenario.expect.filter(({ check }) => !dropped.includes(check));
     this.scenario = endingAt({ ...this.scenario, expect }, end);
     return {

@@ -8,6 +8,7 @@ import type { RunEvaluation } from '../experiment/run-evaluator';
 import type { Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
+import { type Caveat, caveatsOf } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
 
@@ -16,17 +17,10 @@ import { type Failure, failureOf, identityKey } from './failure-identity';
  * runs in which it occurred.
  */
 export interface Goal {
+  /** Missing a `sometimes` condition fails a search. Missing another goal leaves it undecided. */
+  readonly isCondition: boolean;
   readonly goal: string;
   readonly runs: number;
-}
-
-/** Starts the goal of reaching an assertion in a program. Its `file:line` follows. */
-const ASSERTION_GOAL = 'the assertion at ';
-const MILESTONE_GOAL = 'the point where ';
-
-/** Whether a goal is a `sometimes` condition. Missing any other goal leaves a search undecided. */
-export function isCondition({ goal }: Goal): boolean {
-  return !goal.startsWith(ASSERTION_GOAL) && !goal.startsWith(MILESTONE_GOAL);
 }
 
 /** The details of a run that threw an exception or did not return from a handler. */
@@ -36,23 +30,29 @@ export interface Crash {
   readonly isHang: boolean;
 }
 
+interface Finding extends Failure {
+  readonly crash?: Crash | undefined;
+  /** True if it occurred without generated faults, although the search generates them. */
+  readonly isAsWritten?: boolean | undefined;
+}
+
 export interface SeedResult {
   /** The run's first failure, if any. */
-  readonly failure?: (Failure & { readonly crash?: Crash }) | undefined;
+  readonly failure?: Finding | undefined;
   /** The first undecided check, if no check failed. */
-  readonly undecided?: Failure | undefined;
+  readonly undecided?: Finding | undefined;
   readonly goals: readonly Goal[];
+  readonly caveats?: readonly Caveat[];
   readonly coverage?: Coverage | undefined;
 }
 
 /** Runs that failed the same check, or left it undecided, with the same code and site. */
-export interface FailureGroup extends Failure {
+export interface FailureGroup extends Finding {
   readonly runs: number;
   /** The lowest seed in the group. */
   readonly seed: number;
   /** Equals `reason`, except that format version 2 abridged `reason`, and version 1 lacks this. */
   readonly example?: string | undefined;
-  readonly crash?: Crash | undefined;
 }
 
 export interface SearchResults {
@@ -63,6 +63,7 @@ export interface SearchResults {
   /** The groups of undecided runs, ordered by their lowest seed. */
   readonly undecided: readonly FailureGroup[];
   readonly goals: readonly Goal[];
+  readonly caveats: readonly Caveat[];
   /** Empty unless the search generates faults. */
   readonly coverage: Coverage;
 }
@@ -73,6 +74,7 @@ export const NO_RESULTS: SearchResults = {
   failures: [],
   undecided: [],
   goals: [],
+  caveats: [],
   coverage: { faults: [], events: [] },
 };
 
@@ -83,30 +85,36 @@ export function seedResultOf({
 }: Pick<RunEvaluation, 'expected' | 'unmet'>): SeedResult {
   const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return appGoals(verdict);
-    return [{ goal: formatGoal(expectation), runs: verdict.evidence.length > 0 ? 1 : 0 }];
+    const runs = Number(verdict.evidence.length > 0);
+    return [{ goal: formatGoal(expectation), isCondition: true, runs }];
   });
+  const waiting = expected.flatMap(({ verdict }) => verdict.waiting ?? []);
+  const caveats = expected.length === 0 ? caveatsOf('noChecks') : caveatsOf('waiting', waiting);
   const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
-  if (first === undefined) return { goals };
+  if (first === undefined) return { goals, caveats };
   const failure = failureOf(first);
-  if (!first.isUndecided) return { failure, goals };
+  if (!first.isUndecided) return { failure, goals, caveats };
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
   return unmet.length === 1 && failure.code === UNREACHED
-    ? { goals }
-    : { undecided: failure, goals };
+    ? { goals, caveats }
+    : { undecided: failure, goals, caveats };
 }
 
 function appGoals({ sometimes = [], assertions = [], milestones = [] }: Verdict): Goal[] {
   return [
     ...sometimes.map(({ name, hasHeld }) => ({
       goal: `sometimes(${name})`,
+      isCondition: true,
       runs: Number(hasHeld),
     })),
     ...assertions.map(({ source, wasReached }) => ({
-      goal: ASSERTION_GOAL + source,
+      goal: `the assertion at ${source}`,
+      isCondition: false,
       runs: Number(wasReached),
     })),
     ...milestones.map(({ name, wasReached }) => ({
-      goal: MILESTONE_GOAL + name,
+      goal: `the point where ${name}`,
+      isCondition: false,
       runs: Number(wasReached),
     })),
   ];
@@ -126,6 +134,7 @@ export class ResultAccumulator {
   private readonly failures = new Map<string, FailureGroup>();
   private readonly undecided = new Map<string, FailureGroup>();
   private readonly goals = new Map<string, Goal>();
+  private readonly caveats = new Map<string, Caveat>();
   private readonly faults = new Map<string, KindCount>();
   private readonly events = new Map<string, KindCount>();
 
@@ -135,7 +144,7 @@ export class ResultAccumulator {
 
   add(
     seed: number,
-    { failure, undecided, goals, coverage = NO_RESULTS.coverage }: SeedResult,
+    { failure, undecided, goals, caveats = [], coverage = NO_RESULTS.coverage }: SeedResult,
   ): void {
     const groups = (finding?: Failure) =>
       finding ? [{ ...finding, example: finding.reason, runs: 1, seed }] : [];
@@ -145,17 +154,19 @@ export class ResultAccumulator {
       failures: groups(failure),
       undecided: groups(undecided),
       goals,
+      caveats,
       coverage,
     });
   }
 
   /** Merges in the results of a range of seeds that follows all the seeds added so far. */
-  addAll({ runs, unknown, failures, undecided, goals, coverage }: SearchResults): void {
+  addAll({ runs, unknown, failures, undecided, goals, caveats, coverage }: SearchResults): void {
     this.runs += runs;
     this.unknown += unknown;
     addRuns(this.failures, failures, identityKey);
     addRuns(this.undecided, undecided, identityKey);
     addRuns(this.goals, goals, ({ goal }) => goal);
+    addRuns(this.caveats, caveats, ({ kind, subject }) => `${kind} ${subject}`);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
   }
@@ -167,6 +178,7 @@ export class ResultAccumulator {
       failures: [...this.failures.values()],
       undecided: [...this.undecided.values()],
       goals: [...this.goals.values()],
+      caveats: [...this.caveats.values()],
       coverage: { faults: [...this.faults.values()], events: [...this.events.values()] },
     };
   }

@@ -7,6 +7,7 @@ import { runAsWritten } from '../experiment/run-scenario';
 import type { SimulationOptions } from '../experiment/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
+import { isDecidedUnderFaults, withOmittedChecks } from './generate/checks';
 import { faultModeOf, type FaultOptions } from './options';
 import { runSeedSync } from './seed-run';
 
@@ -15,7 +16,8 @@ export interface RunOptions extends SimulationOptions, FaultOptions {}
 
 /**
  * Runs a scenario from its first tick to its last. With `faults: true`, the run is that of
- * `run --faults`, and its `scenario` includes the generated faults and checks.
+ * `run --faults`, and its `scenario` includes the generated faults and checks. A listed check that
+ * they would invalidate is evaluated without them, and appears in `expected` unless it passes.
  * @throws InputError if an option is invalid
  */
 export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
@@ -26,5 +28,17 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
   // The first run finds out when the cluster converges, which decides the length and the final reads.
-  return runAsWritten(runSeedSync({ scenario: written, seed }, mode).scenario, { ...others, seed });
+  const generated = runSeedSync({ scenario: written, seed }, mode).scenario;
+  const run = runAsWritten(generated, { ...others, seed });
+  const omitted = withOmittedChecks(written, generated);
+  if (omitted === undefined) return run;
+  const unmet = runAsWritten(omitted, { seed }).expected.flatMap((each) => {
+    const { result, verdict } = each;
+    if (result === 'pass' || (result === 'unknown' && isDecidedUnderFaults(each, written)))
+      return [];
+    // The evidence belongs to the other run.
+    const reason = `without generated faults, ${verdict.reason}`;
+    return { ...each, verdict: { ...verdict, reason, evidence: [] } };
+  });
+  return Object.assign(run, { expected: [...run.expected, ...unmet] });
 }

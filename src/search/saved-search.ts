@@ -14,6 +14,7 @@ import {
   type ValidatorOf,
   text,
 } from '../common/validators';
+import { type Caveat, CAVEAT_KINDS } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSION } from './generate/generator-version';
 import {
@@ -26,7 +27,7 @@ import {
 } from './results';
 
 const FORMAT = 'ringsim search';
-const VERSION = 3;
+const VERSION = 4;
 /** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
 export const UNCLASSIFIED = 'unclassified';
 
@@ -91,6 +92,7 @@ const groups = list(
     seed: count,
     example: optional(text),
     crash: optional(object<Crash>({ event: count, isHang: flag })),
+    isAsWritten: optional(flag),
   }),
 );
 const kinds = list(object<KindCount>({ kind: text, runs: count }));
@@ -120,7 +122,8 @@ const validateSearchFile = object<SearchFile>({
     failures: groups,
     undecided: groups,
     coverage: object<Coverage>({ faults: kinds, events: kinds }),
-    goals: list(object<Goal>({ goal: text, runs: count })),
+    goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),
+    caveats: list(object<Caveat>({ kind: oneOf(...CAVEAT_KINDS), subject: text, runs: count })),
   }),
 });
 
@@ -151,17 +154,25 @@ interface UnvalidatedFile {
 function upgraded(file: UnvalidatedFile): object {
   if (file.version === VERSION) return file;
   const generator = file.version > 1 || file.search?.faults === 'none' ? {} : { generator: 1 };
-  const { failures, undecided = [], coverage = NO_RESULTS.coverage } = file.found ?? {};
+  const { failures, goals, undecided = [], coverage = NO_RESULTS.coverage } = file.found ?? {};
   const identify = (group: FailureGroup | null) => ({
     ...group,
     code: UNCLASSIFIED,
     site: group?.reason,
   });
-  const upgrade = (all: unknown) => (Array.isArray(all) ? all.map(identify) : all);
+  const upgrade = (all: unknown) =>
+    file.version < 3 && Array.isArray(all) ? all.map(identify) : all;
+  // Before version 4, only its wording distinguished a goal from a condition.
+  const classify = (goal: Goal | null) => ({
+    ...goal,
+    isCondition: !/^the (assertion at|point where) /.test(goal?.goal ?? ''),
+  });
   const found = {
     ...file.found,
     failures: upgrade(failures),
     undecided: upgrade(undecided),
+    goals: Array.isArray(goals) ? goals.map(classify) : goals,
+    caveats: [],
     coverage,
   };
   return { ...file, version: VERSION, search: { ...file.search, ...generator }, found };

@@ -10,8 +10,10 @@ import type { EventSink } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { UnsupportedError } from '../simulation/execution-context';
-import { crashOf, NONDETERMINISM } from './failure-identity';
-import { GeneratedRun } from './generated-run';
+import { caveatsOf } from './caveats';
+import { crashOf, failureOf, NONDETERMINISM } from './failure-identity';
+import { isDecidedUnderFaults, withOmittedChecks } from './generate/checks';
+import { GeneratedRun, type SearchEvaluation } from './generated-run';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 
@@ -19,6 +21,8 @@ export interface SeedRun {
   /** A scenario that reproduces the run with the same seed. */
   readonly scenario: Scenario;
   readonly result: SeedResult;
+  /** Undefined if the run crashed. */
+  readonly evaluation?: SearchEvaluation;
   /** The tick at which a handler threw or hung, if one did. */
   readonly crashTick?: number | undefined;
   /** Computed only for a finished run with apps. */
@@ -34,9 +38,20 @@ type SeedStep =
 type SeedSteps = Generator<SeedStep, SeedRun, Application>;
 type IsHang = (error: unknown) => boolean;
 
+export interface SeedOptions {
+  /** Whether to add nothing but faults to the scenario. */
+  readonly isFixed?: boolean;
+  /** Whether a second run evaluates the listed checks that generated faults would invalidate. */
+  readonly checksAll?: boolean;
+}
+
 /** Runs a seed without a time limit. */
-export function runSeedSync(seeded: SeededScenario, mode: FaultMode): SeedRun {
-  const steps = seedSteps(seeded, mode, () => false);
+export function runSeedSync(
+  seeded: SeededScenario,
+  mode: FaultMode,
+  options?: SeedOptions,
+): SeedRun {
+  const steps = seedSteps(seeded, mode, () => false, options);
   let next = steps.next();
   while (next.done !== true) {
     const step = next.value;
@@ -50,11 +65,40 @@ export function runSeedSync(seeded: SeededScenario, mode: FaultMode): SeedRun {
   return next.value;
 }
 
+export function* seedSteps(
+  seeded: SeededScenario,
+  mode: FaultMode,
+  isHang: IsHang,
+  { isFixed = false, checksAll = false }: SeedOptions = {},
+): SeedSteps {
+  const run = yield* runConfirmed(seeded, mode, isHang, isFixed);
+  if (!checksAll || mode === 'none' || run.result.failure !== undefined) return run;
+  const scenario = withOmittedChecks(seeded.scenario, run.scenario);
+  if (scenario === undefined) return run;
+  const plain = yield* runConfirmed({ ...seeded, scenario }, 'none', isHang, isFixed);
+  const { expected = [], unmet = [] } = plain.evaluation ?? {};
+  const open = unmet.find(({ index }) => !isDecidedUnderFaults(expected[index!]!, seeded.scenario));
+  const checks = (isDecided: boolean) =>
+    expected.flatMap(({ result, verdict }) =>
+      (result !== 'unknown') === isDecided ? verdict.check : [],
+    );
+  const caveats = [
+    ...run.result.caveats!.filter(({ kind }) => kind !== 'noChecks' || checks(true).length === 0),
+    ...caveatsOf('asWritten', checks(true)),
+    ...caveatsOf('undecidedAsWritten', checks(false)),
+  ];
+  const { undecided = open && { ...failureOf(open), isAsWritten: true }, ...result } = run.result;
+  const { failure } = plain.result;
+  return failure === undefined
+    ? { ...run, result: { ...result, caveats, undecided } }
+    : { ...plain, result: { ...result, caveats, failure: { ...failure, isAsWritten: true } } };
+}
+
 /** A failure of apps is run twice, because their code may not be deterministic. */
-export function* seedSteps(seeded: SeededScenario, mode: FaultMode, isHang: IsHang): SeedSteps {
-  const first = yield* runOnce(seeded, mode, isHang);
+function* runConfirmed(...args: Parameters<typeof runOnce>): SeedSteps {
+  const first = yield* runOnce(...args);
   if (first.fingerprint === undefined || first.result.failure === undefined) return first;
-  if ((yield* runOnce(seeded, mode, isHang)).fingerprint === first.fingerprint) return first;
+  if ((yield* runOnce(...args)).fingerprint === first.fingerprint) return first;
   const reason =
     'two runs of this seed differ: a program probably keeps state on a built-in object';
   const failure = { check: NONDETERMINISM, code: 'fingerprintsDiffer', reason };
@@ -62,9 +106,15 @@ export function* seedSteps(seeded: SeededScenario, mode: FaultMode, isHang: IsHa
 }
 
 /** An exception becomes the run's failure. */
-function* runOnce({ scenario, seed }: SeededScenario, mode: FaultMode, isHang: IsHang): SeedSteps {
+function* runOnce(
+  { scenario, seed }: SeededScenario,
+  mode: FaultMode,
+  isHang: IsHang,
+  isFixed: boolean,
+): SeedSteps {
   const options = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
-  const generated = mode === 'none' ? undefined : new GeneratedRun(scenario, seed, options);
+  const generated =
+    mode === 'none' ? undefined : new GeneratedRun(scenario, seed, { ...options, isFixed });
   const run = generated ?? plainRun(scenario);
   const hasFingerprint = scenario.apps !== undefined;
   let application: Application | undefined;
@@ -74,9 +124,21 @@ function* runOnce({ scenario, seed }: SeededScenario, mode: FaultMode, isHang: I
     const ticks = run.direct(application);
     let next = ticks.next();
     for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };
+    const result = seedResultOf(next.value);
+    const idle = application
+      .idleSteps()
+      .flatMap(({ id }) => (scenario.faults.some((step) => step.id === id) ? id : []));
+    const isIdle = mode === 'none' && idle.length > 0 && idle.length === scenario.faults.length;
+    const caveats = [
+      ...result.caveats!,
+      ...caveatsOf('unevaluated', generated?.dropped ?? []),
+      ...caveatsOf('idleStep', idle),
+      ...(isIdle ? caveatsOf('noSteps') : []),
+    ];
     return {
       scenario: run.scenario,
-      result: { ...seedResultOf(next.value), coverage: generated?.coverage(application) },
+      evaluation: next.value,
+      result: { ...result, caveats, coverage: generated?.coverage(application) },
       ...(hasFingerprint && { fingerprint: application.run().fingerprint }),
     };
   } catch (error) {

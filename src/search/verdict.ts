@@ -1,14 +1,17 @@
 /** Decides whether a search passed, failed or is undecided. */
 
 import { describeFailedRuns, type RunEvaluation } from '../experiment/run-evaluator';
+import { type CaveatKind, caveatLines } from './caveats';
 import { describeInjected, injectedKinds } from './coverage-report';
-import { type Goal, isCondition, type SearchResults } from './results';
+import type { Goal, SearchResults } from './results';
 
 export interface SearchVerdict {
   readonly result: RunEvaluation['result'];
   readonly passed: number;
   /** One line for each `sometimes` condition and each assertion that no run reached. */
   readonly goalLines: readonly string[];
+  /** One line for each kind of caveat. */
+  readonly notes: readonly string[];
   /** Sentences that say why the runs do not amount to a pass. */
   readonly problems: readonly string[];
   /** A sentence about the faults that took effect, if the search generated any. */
@@ -17,27 +20,34 @@ export interface SearchVerdict {
 
 /**
  * @param ifMissed the result if a `sometimes` condition occurred in no run, which is a failure only
- * after all seeds have run
+ * after all seeds have run; `pass` for a shard or a replay, which need not test everything
  */
 export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result']): SearchVerdict {
-  const { runs, unknown, failures, goals, coverage } = found;
+  const { runs, unknown, failures, goals, caveats, coverage } = found;
   const failed = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  const conditions = goals.filter(isCondition);
+  const conditions = goals.filter(({ isCondition }) => isCondition);
   const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'pass';
-  const unreached = goals.filter((goal) => goal.runs === 0 && !conditions.includes(goal));
+  const unreached = goals.filter((goal) => goal.runs === 0 && !goal.isCondition);
   const injected = injectedKinds(coverage);
   const isVacuous = injected?.length === 0 && failed === 0;
   const hasFailed = failed > 0 || missed === 'fail';
-  const isUndecided = unknown > 0 || isVacuous || unreached.length > 0;
+  const always = (kind: CaveatKind) =>
+    ifMissed !== 'pass' &&
+    !hasFailed &&
+    caveats.some((each) => each.kind === kind && each.runs === runs);
+  const gaps = [
+    unreached.length > 0 && !hasFailed && 'part of the test was never reached',
+    always('noChecks') && 'it evaluated no check; list some under expect',
+    always('noSteps') && 'none of its fault steps had an effect',
+  ].filter((gap) => gap !== false);
+  const isUndecided = unknown > 0 || isVacuous || gaps.length > 0;
   const problems = [
     failed + unknown > 0 && describeFailedRuns(failed, unknown, runs),
     failures.length > 1 && `There are ${failures.length} distinct failures.`,
     missed === 'fail' &&
       'A "sometimes" check failed because the expected event did not occur in any run.',
     missed === 'unknown' && 'A "sometimes" check is undecided, because its event has not occurred.',
-    unreached.length > 0 &&
-      !hasFailed &&
-      'The search is undecided, because part of the test was never reached.',
+    ...gaps.map((gap) => `The search is undecided, because ${gap}.`),
   ];
   return {
     result: hasFailed ? 'fail' : isUndecided ? 'unknown' : missed,
@@ -46,6 +56,7 @@ export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result'
       ...conditions.map((goal) => goalLine(goal, runs)),
       ...unreached.map(({ goal }) => `No run reached ${goal}`),
     ],
+    notes: caveatLines(caveats, runs),
     problems: problems.filter((problem) => problem !== false),
     faults: isVacuous || injected?.length ? [describeInjected(coverage)] : [],
   };

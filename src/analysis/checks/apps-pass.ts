@@ -149,6 +149,7 @@ export class AppsPass implements EventSink {
       milestones: this.activity.milestones().map(({ name, wasReached }) => ({ name, wasReached })),
       ...(sometimes.length > 0 && { sometimes }),
       ...(assertions.length > 0 && { assertions }),
+      ...(this.waits.size > 0 && { waiting: [...this.waits.keys()] }),
     };
   }
 

@@ -1,14 +1,18 @@
 /** Runs one seed of a search with fresh plug-in modules and a time limit for each handler. */
 
 import type { FaultMode } from '../../search/saved-search';
-import { type SeedRun, seedSteps } from '../../search/seed-run';
+import { type SeedOptions, type SeedRun, seedSteps } from '../../search/seed-run';
 import { advanceTo, isHang } from './advance';
 import type { SeededScenario } from './drive-run';
 import { startRun } from './start-run';
 import { SuspendedError } from './time-limit';
 
-export async function runSeed(seeded: SeededScenario, mode: FaultMode): Promise<SeedRun> {
-  const steps = seedSteps(seeded, mode, isHang);
+export async function runSeed(
+  seeded: SeededScenario,
+  mode: FaultMode,
+  options?: SeedOptions,
+): Promise<SeedRun> {
+  const steps = seedSteps(seeded, mode, isHang, options);
   let next = steps.next();
   while (next.done !== true) {
     const step = next.value;

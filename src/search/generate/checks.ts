@@ -1,10 +1,12 @@
 /** Selects the checks of a run with generated faults. */
 
 import { settleTicksOf } from '../../analysis/checks/settle-time';
+import { canonicalJson } from '../../history/canonical-json';
+import type { ExpectationResult } from '../../history/verdict';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { RunShape } from './run-shape';
+import { promisesAvailability, type RunShape } from './run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
 import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';
@@ -40,12 +42,39 @@ export function withAvailabilityChecks(
   return [...kept, { check: 'healthyQuorumServes' }];
 }
 
-/** Returns the names of the scenario's checks that a search with generated faults does not evaluate. */
+/** Returns the names of the scenario's checks that no run with generated faults evaluates. */
 export function skippedChecks(scenario: Scenario): string[] {
   const { expect, expectFailure } = scenario;
-  const checked = checksOf(scenario).map(({ check }) => check);
+  const checked = checksOf(scenario)
+    .map(({ check }) => check)
+    .filter(
+      (check) =>
+        check !== 'healthyQuorumServes' ||
+        scenario.apps !== undefined ||
+        promisesAvailability(scenario),
+    );
   const names = new Set([...expect, ...expectFailure].map(({ check }) => check));
   return [...names].filter((check) => !checked.includes(check));
+}
+
+/** Returns the written scenario with only the checks that a generated one omits or relaxes, if any. */
+export function withOmittedChecks(written: Scenario, generated: Scenario): Scenario | undefined {
+  const kept = generated.expect.map((each) => canonicalJson(each));
+  const expect = written.expect.filter((each) => !kept.includes(canonicalJson(each)));
+  return expect.length + written.expectFailure.length === 0 ? undefined : { ...written, expect };
+}
+
+/**
+ * Whether a listed check may stay undecided on the scenario as written, which can be too short or
+ * lack a crash. Generated runs decide it, unless they ignore the user's deadline.
+ */
+export function isDecidedUnderFaults(
+  { expectation, isToFail }: ExpectationResult,
+  written: Scenario,
+): boolean {
+  const hasDeadline =
+    expectation.check === 'failedRemoved' && expectation.withinTicks !== undefined;
+  return !isToFail && !hasDeadline && !skippedChecks(written).includes(expectation.check);
 }
 
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */

@@ -15,7 +15,7 @@ import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
 import { auditTickOf, generateAppFaults } from './app-faults';
 import { withGeneratedCache } from './cache';
-import { checksOf, withAvailabilityChecks } from './checks';
+import { checksOf, skippedChecks, withAvailabilityChecks } from './checks';
 import { isClockJump, withTtls } from './clock-jump';
 import { promisesAvailability, type RunShape, runShapeOf } from './run-shape';
 import { withGeneratedWorkload, withLibraryClient } from './workload';
@@ -40,6 +40,8 @@ export interface GenerateOptions {
   readonly beyond?: boolean;
   /** The only kinds of fault to generate, whether or not the cluster tolerates them. */
   readonly kinds?: readonly FaultKindName[] | undefined;
+  /** Whether to keep the nodes, settings and workload, on which a user's assertion may depend. */
+  readonly isFixed?: boolean;
 }
 
 export interface GeneratedScenario {
@@ -74,11 +76,12 @@ export function generateScenario(
 export function generate(
   scenario: Scenario,
   seed: string,
-  { beyond = false, kinds: named }: GenerateOptions = {},
+  { beyond = false, kinds: named, isFixed = false }: GenerateOptions = {},
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
   if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named);
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
+  if (isFixed) return generateFaultsOnly(scenario, random, beyond, tolerance);
   const drawn = runShapeOf(scenario, random);
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)
@@ -114,6 +117,48 @@ export function generate(
   return { scenario: generated, kinds, shape };
 }
 
+/** Adds no checks, because they rely on the settings and requests that a search normally adds. */
+function generateFaultsOnly(
+  scenario: Scenario,
+  random: RandomRoot,
+  beyond: boolean,
+  tolerated: FaultTolerance,
+): GeneratedScenario {
+  const shape = 'recovery';
+  const toleratesSkew = beyond || withLongerGrace(scenario, [], 0) === scenario.cluster;
+  const allowed =
+    tolerated.kinds ?? FAULT_KINDS.filter((kind) => kind !== 'clock' || toleratesSkew);
+  const tolerance = { ...tolerated, kinds: allowed.filter((kind) => kind !== 'load') };
+  const { steps, kinds } = faultsFor(
+    scenario,
+    scenario,
+    random,
+    { beyond, shape, tolerance },
+    { newcomer: undefined },
+  );
+  const skipped = skippedChecks(scenario);
+  const expect = checksOf(scenario).filter(
+    ({ check }) => !skipped.includes(check) && scenario.expect.some((each) => each.check === check),
+  );
+  return { scenario: withFaults(scenario, steps, expect), kinds, shape };
+}
+
+/** Lengthens the run only if a check needs the cluster to converge. */
+function withFaults(
+  scenario: Scenario,
+  steps: readonly FaultStep[],
+  expect: Scenario['expect'],
+): Scenario {
+  const converges = expect.some(({ check }) => isConvergenceCheck(check));
+  return {
+    ...scenario,
+    durationTicks: scenario.durationTicks + (converges ? convergenceTicksOf(scenario) : 0),
+    faults: [...scenario.faults, ...steps],
+    expect,
+    expectFailure: [],
+  };
+}
+
 /**
  * Tests the programs instead of the store, so the run gets no extra settings, clients or checks. A
  * third of the runs also have faults in the cluster, which would otherwise let few calls succeed.
@@ -135,15 +180,7 @@ function generateForApps(
     (aimed.kinds.size === 0 || random.stream('search: cluster faults').below(3) === 0)
       ? faultsFor(scenario, scenario, random, { beyond, shape, tolerance: { ...tolerated, kinds } })
       : { steps: [], kinds: [] };
-  const expect = checksOf(scenario);
-  const converges = expect.some(({ check }) => isConvergenceCheck(check));
-  const generated: Scenario = {
-    ...scenario,
-    durationTicks: scenario.durationTicks + (converges ? convergenceTicksOf(scenario) : 0),
-    faults: [...scenario.faults, ...aimed.steps, ...ofCluster.steps],
-    expect,
-    expectFailure: [],
-  };
+  const generated = withFaults(scenario, [...aimed.steps, ...ofCluster.steps], checksOf(scenario));
   return { scenario: generated, kinds: new Map([...aimed.kinds, ...ofCluster.kinds]), shape };
 }
 
@@ -183,6 +220,7 @@ function faultsFor(
   limited: Scenario,
   random: RandomRoot,
   { beyond, shape, tolerance }: { beyond: boolean; shape: RunShape; tolerance: FaultTolerance },
+  excluded?: { newcomer: undefined },
 ): GeneratedFaults {
   const { cluster, expect, apps } = scenario;
   const { membership, nodes, store } = limited.cluster;
@@ -218,7 +256,11 @@ function faultsFor(
   return generateFaults(random, {
     prefix: prefixFor(scenario.faults),
     shape,
-    targets: { ...(shape === 'liveness' ? withOutsiders(targets, random) : targets), shortTicks },
+    targets: {
+      ...(shape === 'liveness' ? withOutsiders(targets, random) : targets),
+      shortTicks,
+      ...excluded,
+    },
     tolerance,
     mayStartNodes,
     required: expect.some(({ check }) => check === 'failedRemoved')

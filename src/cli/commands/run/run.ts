@@ -17,6 +17,7 @@ import { parseSeed, parseSeeds } from '../../flags/seeds';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
+import { warn } from '../../terminal/terminal';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import type { FaultMode } from '../../../search/saved-search';
 import { switchFlag, textFlag } from '../../flags/flag-types';
@@ -134,7 +135,16 @@ async function runCommand(flags: RunFlags): Promise<number> {
     );
   }
   return runAndReport(scenarios, flags, {
-    prepare: (seeded) => withGeneratedFaults(seeded, flags.faults),
+    prepare: async (seeded) => {
+      if (flags.faults === 'none') return seeded;
+      const generated = await withGeneratedFaults(seeded, flags.faults);
+      const { withOmittedChecks } = await import('../../../search/generate/checks.js');
+      const { expect = [], expectFailure = [] } =
+        withOmittedChecks(seeded.scenario, generated.scenario) ?? {};
+      for (const { check } of [...expect, ...expectFailure])
+        warn(`warning: this run omits or relaxes ${check}; use search to check it`);
+      return generated;
+    },
     createSaver: (seeded, files) => new RunSaver(seeded, flags.saveOptions, files, flags.files),
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
     start: startRun,

@@ -66,12 +66,12 @@ export async function printSearch(
   next = formatRerunHint(report),
 ): Promise<number> {
   const { search, found, missing } = report;
-  const { runs, unknown, failures, undecided, goals, coverage } = found;
+  const { runs, unknown, failures, undecided, goals, caveats, coverage } = found;
   const skipped =
     search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
   const ifMissed =
     runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
-  const { result, passed, goalLines, problems, faults } = verdictOf(found, ifMissed);
+  const { result, passed, goalLines, notes, problems, faults } = verdictOf(found, ifMissed);
   const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'pass']);
   if (isJson) {
     const withCommands = [];
@@ -82,9 +82,8 @@ export async function printSearch(
     const injected = injectedKinds(coverage);
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
     const groups = { failures: withCommands, undecided: open };
-    printLine(
-      formatJson({ runs, passed, unknown, ...groups, goals, missing, skipped, injected, coverage }),
-    );
+    const tested = { goals, missing, skipped, caveats, injected, coverage };
+    printLine(formatJson({ runs, passed, unknown, ...groups, ...tested }));
     return code;
   }
   let answer: Reproducer | undefined;
@@ -106,8 +105,8 @@ export async function printSearch(
   if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
   if (hasOtherGenerator(search))
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
-  if (skipped.length > 0) printProse(`Not checked under generated faults: ${skipped.join(', ')}`);
-  for (const line of coverageLines(coverage)) printProse(escapeControlCharacters(line));
+  for (const line of [...notes, ...coverageLines(coverage)])
+    printProse(escapeControlCharacters(line));
   for (const line of goalLines) printLine(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   if (answer !== undefined) {
@@ -158,10 +157,17 @@ function formatRunFlags(search: Search): string {
   return formatFaultFlag(search.faults) + formatPluginFlags(search);
 }
 
-function replayOnly({ seed }: FailureGroup, search: Search): Commands {
+/** Returns the parameters that repeat the first run of a group. */
+function searchOf({ isAsWritten }: FailureGroup, search: Search): Search {
+  return isAsWritten === true ? { ...search, faults: 'none' } : search;
+}
+
+function replayOnly(group: FailureGroup, whole: Search): Commands {
+  const search = searchOf(group, whole);
   if (hasOtherGenerator(search)) return {};
   return {
-    replay: replayCommand(search.file, String(seed), undefined) + formatRunFlags(search) + NO_LOGS,
+    replay:
+      replayCommand(search.file, String(group.seed), undefined) + formatRunFlags(search) + NO_LOGS,
   };
 }
 
@@ -170,12 +176,12 @@ function buildCommands(
   report: PrintableSearch,
   reproducer: Reproducer | undefined,
 ): Commands {
-  const { search, scenarioFor } = report;
+  const search = searchOf(failure, report.search);
   if (hasOtherGenerator(search) || failure.check === NONDETERMINISM)
     return replayOnly(failure, search);
   const { file, faults } = search;
   const seed = String(failure.seed);
-  const scenario = scenarioFor(seed);
+  const scenario = report.scenarioFor(seed);
   const commandFor = (name: string) =>
     `${formatCommand(name, file)} ${formatFlag('seed', seed)}${formatRunFlags(search)}`;
   const subject = formatExplainFlag(failure, scenario, search);
@@ -216,7 +222,9 @@ async function reproduce(
   if (signal.aborted || (directory === undefined && number > 1)) return undefined;
   if (failure.check === NONDETERMINISM || failure.crash?.isHang === true) return undefined;
   const seed = String(failure.seed);
-  const seeded = await withGeneratedFaults({ scenario: scenarioFor(seed), seed }, search.faults);
+  const written = scenarioFor(seed);
+  const { faults } = searchOf(failure, search);
+  const seeded = await withGeneratedFaults({ scenario: written, seed }, faults);
   const { shrinkFailure } = await import('./shrink-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
   return shrinkFailure(seeded, failure, signal, out);

@@ -30,7 +30,8 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
     return async (piece) => {
       const seed = String(searched.firstSeed + piece);
       try {
-        return (await runSeed({ scenario: scenarioFor(seed), seed }, searched.faults)).result;
+        const seeded = { scenario: scenarioFor(seed), seed };
+        return (await runSeed(seeded, searched.faults, { checksAll: true })).result;
       } catch (error) {
         if (error instanceof InputError) return { problem: error.message };
         throw error;

@@ -46,7 +46,9 @@ test('the report names undecided checks, skipped checks and what was never reach
       stdout,
     )!;
   expect((await runCliCommand(a.here, replay)).code).toBe(3);
-  expect(stdout).toContain('Not checked under generated faults: noFalseRemovals\n');
+  expect(stdout).toContain(
+    'Undecided on the scenario as written: failedRemoved, noFalseRemovals\n',
+  );
   expect(stdout).toMatch(
     /^Faults ruled out by the scenario, `tolerates` or --fault-kinds:[^:]*power-failure/m,
   );

@@ -1,0 +1,41 @@
+/** What a search left untested, which its report states even if every run passed. */
+
+export const CAVEAT_KINDS = [
+  'asWritten',
+  'undecidedAsWritten',
+  'unevaluated',
+  'idleStep',
+  'waiting',
+  'noChecks',
+  'noSteps',
+] as const;
+export type CaveatKind = (typeof CAVEAT_KINDS)[number];
+
+export interface Caveat {
+  readonly kind: CaveatKind;
+  /** The check, step or source location. Empty if the caveat concerns the whole run. */
+  readonly subject: string;
+  readonly runs: number;
+}
+
+/** Returns the caveats of one run. */
+export function caveatsOf(kind: CaveatKind, subjects: readonly string[] = ['']): Caveat[] {
+  return Array.from(new Set(subjects), (subject) => ({ kind, subject, runs: 1 }));
+}
+
+/** @param all the number of runs in the search */
+export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
+  const line = (title: string, wanted: CaveatKind, minRuns = 1) => {
+    const subjects = caveats
+      .filter(({ kind, runs }) => kind === wanted && runs >= minRuns)
+      .map(({ subject, runs }) => subject + (runs < all ? ` (${runs} of ${all} runs)` : ''));
+    return subjects.length === 0 ? [] : [`${title}: ${subjects.join(', ')}`];
+  };
+  return [
+    ...line('Checked on the scenario as written, without generated faults', 'asWritten'),
+    ...line('Undecided on the scenario as written', 'undecidedAsWritten'),
+    ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
+    ...line('Steps that had no effect in any run', 'idleStep', all),
+    ...line('Programs that were still waiting at the end', 'waiting'),
+  ];
+}
