@@ -55,16 +55,21 @@ const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {
   unknown: 'undecided',
 };
 
+export function describeResult({
+  verdict: { check, verdict, reason },
+  isToFail,
+}: Pick<ExpectationResult, 'verdict' | 'isToFail'>): string {
+  const note = isToFail ? ' (expected to fail)' : '';
+  return escapeControlCharacters(`${check}: ${VERDICT_LABELS[verdict]}${note}: ${reason}`);
+}
+
 function evaluateExpectations(checks: readonly EvaluatedCheck[]): RunEvaluation {
   const expected = checks.map(([result]) => result);
   const unmet = checks.flatMap(
     ([{ verdict, isToFail, result }, found], index): UnmetExpectation[] => {
       if (result === 'pass') return [];
       const { check: name, reason } = verdict;
-      const suggestion = isToFail ? ' (expected to fail)' : '';
-      const line = escapeControlCharacters(
-        `${name}: ${VERDICT_LABELS[verdict.verdict]}${suggestion}: ${reason}`,
-      );
+      const line = describeResult({ verdict, isToFail });
       const isUndecided = result === 'unknown';
       const verb = isUndecided ? 'is undecided' : isToFail ? 'passed unexpectedly' : 'failed';
       const problems = verdict.verdict === 'pass' ? [{ code: UNEXPECTED_PASS }] : found;

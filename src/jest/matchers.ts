@@ -1,6 +1,7 @@
 /** All matchers, in the form that `expect.extend` accepts. */
 
 import { toHaveEventsInOrder } from './event-matchers';
+import { toMeetExpectations } from './expectations-matcher';
 import { toBeLinearizable } from './linearizable-matcher';
 import type { MatcherContext, MatcherResult } from './matcher';
 import { toHaveFalseRemovals, toHaveJoined, toHaveRemoved } from './membership-matchers';
@@ -41,6 +42,7 @@ type Matcher = (this: MatcherContext, received: unknown, ...args: never[]) => Ma
 
 /** Each matcher with the number of arguments that it takes. */
 const ALL: Readonly<Record<string, readonly [Matcher, number]>> = {
+  toMeetExpectations: [toMeetExpectations, 0],
   toHaveJoined: [toHaveJoined, 2],
   toHaveRemoved: [toHaveRemoved, 2],
   toHaveFalseRemovals: [toHaveFalseRemovals, 0],

@@ -4,6 +4,7 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import { ReplicaTracker } from '../analysis/checks/trackers/replica-tracker';
 import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
+import type { ViewFor } from '../node/base/events';
 import type { Outcome } from '../node/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';
 import { count, oneOf, text, type Validator } from '../common/validators';
@@ -27,8 +28,8 @@ import type { TicksOrDuration } from '../scenario/parts/ticks';
 /** Options for `toReplicate`. */
 export interface Replication {
   /**
-   * Number of replicas that must hold the key. Defaults to the scenario's replication factor, or to
-   * 3 if the scenario does not configure a key-value store.
+   * Number of live replicas that must hold the key. Defaults to the scenario's replication factor,
+   * or to the number of live nodes if that is lower.
    */
   readonly copies?: number;
   /**
@@ -37,6 +38,8 @@ export interface Replication {
    */
   readonly within?: TicksOrDuration;
 }
+
+const STILL_OWNER = '`ring: operator` does not re-replicate until the owner is removed';
 
 export function toReplicate(
   this: MatcherContext,
@@ -55,14 +58,19 @@ export function toReplicate(
   const { copies: wanted = cluster.store?.replicas ?? 3 } = replication;
   requireNumber(wanted, 'copies', 1);
   const within = ticksWithin(replication.within, run);
-  const copies = run.events.replayInto(new ReplicaTracker(wanted, ringPlan(cluster)));
+  const copies = new ReplicaTracker(wanted, ringPlan(cluster));
+  const required = () => replication.copies ?? Math.max(1, Math.min(wanted, copies.liveCount));
+  const isShort = () =>
+    copies.liveReplicas(key).length - copies.liveReplicasLacking(key).length < required();
+  const longest = longestPeriod(run, copies, (time) => {
+    const state = copies.keys.get(key);
+    return state?.isWritten === true && time < state.expiresAt && isShort();
+  });
   const state = copies.keys.get(key);
   const holders = copies.holders(key);
   const lacking = copies.liveReplicasLacking(key);
+  const down = copies.replicasOf(key).filter((node) => !copies.liveReplicas(key).includes(node));
   const isWritten = state?.isWritten === true;
-  const shortNow =
-    state?.underReplicatedSince === undefined ? 0 : run.now - state.underReplicatedSince;
-  const longest = Math.max(state?.longestUnderReplication ?? 0, shortNow);
   const isInTime = within === undefined || longest <= within;
   const limit =
     within === undefined
@@ -74,18 +82,38 @@ export function toReplicate(
     'toReplicate',
     [key, isEmpty(replication) ? undefined : replication],
     {
-      pass: isWritten && lacking.length === 0 && isInTime,
-      expected: `${wanted} ${wanted === 1 ? 'copy' : 'copies'} of ${JSON.stringify(key)} on its replicas${limit}`,
+      pass: isWritten && !isShort() && isInTime,
+      expected: `${required()} ${required() === 1 ? 'copy' : 'copies'} of ${JSON.stringify(key)} on its replicas${limit}`,
       received: isWritten
         ? [
             `${holders.length} ${holders.length === 1 ? 'copy' : 'copies'}${holders.length === 0 ? '' : `, on ${names(holders)}`}`,
             ...(lacking.length === 0 ? [] : [`missing on ${names(lacking)}`]),
+            ...(down.length === 0 ? [] : [`down: ${names(down)}`, STILL_OWNER]),
             `longest under-replicated period: ${formatRunDuration(longest, run)}`,
           ]
         : ['the key has no acknowledged value'],
       toExplain: () => (isWritten && this.isNot !== true ? state.writtenBy : undefined),
     },
   );
+}
+
+/** Replays a run into the tracker, and returns the longest time for which a condition held. */
+function longestPeriod(
+  run: ObservedRun,
+  tracker: ReplicaTracker,
+  holds: (time: number) => boolean,
+): number {
+  let longest = 0;
+  let since = Infinity;
+  run.events.replayInto({
+    kinds: tracker.kinds,
+    on(event: ViewFor<ReplicaTracker>) {
+      tracker.on(event);
+      longest = Math.max(longest, event.time - since);
+      since = holds(event.time) ? Math.min(since, event.time) : Infinity;
+    },
+  });
+  return Math.max(longest, run.now - since);
 }
 
 const OUTCOMES: readonly string[] = ['ok', 'fail', 'unknown'] satisfies Outcome[];

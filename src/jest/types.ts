@@ -37,6 +37,11 @@ export type CheckMatchers<R> = {
  */
 export interface RingsimMatchers<R> extends CheckMatchers<R> {
   /**
+   * Asserts that a finished run passes the checks in its scenario's `expect` list, and fails those
+   * in `expectFailure`. An undecided result fails with or without `.not`.
+   */
+  toMeetExpectations(): R;
+  /**
    * Asserts that the other nodes added `node` to their membership views. Without `node`, checks
    * every node that started. A later failure or removal does not affect the result.
    * @param node `n3`, `3:0` or `3.0.0.0:0`
@@ -53,8 +58,8 @@ export interface RingsimMatchers<R> extends CheckMatchers<R> {
    */
   toHaveFalseRemovals(): R;
   /**
-   * Asserts that a key's last acknowledged value is on its replicas: the first N live nodes from
-   * its position on the ring.
+   * Asserts that a key's last acknowledged value is on its first N replicas. A replica that is
+   * down does not count as a copy.
    */
   toReplicate(key: string, replication?: Replication): R;
   /**

@@ -89,7 +89,9 @@ describe('a matcher', () => {
     expect(run).detectionTime({ all: `${ms}ms` });
     expect(run).not.detectionTime({ all: `${ms - 10}ms` });
     expect(run).toHaveJoined(undefined, { within: '5s' });
-    expect(run).toReplicate('k', { within: '30s' });
+    expect(() => {
+      expect(run).toReplicate('k', { within: '30s' });
+    }).toThrow('for more than 30 s');
     expect(run).availability({ atLeast: 1, from: '1s', to: '6s' });
   });
 

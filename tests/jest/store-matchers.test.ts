@@ -1,5 +1,5 @@
 import '../../src/jest';
-import type { ClientOperation } from '../../src/index';
+import { type ClientOperation, cluster, simulation } from '../../src/index';
 import { history, messageOf, observation } from '../support/observations';
 
 /**
@@ -88,13 +88,31 @@ describe('toReplicate', () => {
     ).toContain('Received: 0 copies\n          missing on n1, n2\n');
   });
 
-  test('agrees with the `replicated` check', () => {
+  test('counts only live copies', () => {
+    const two = observation(written().at(60).crashes(1, 2, 3).at(70));
+    expect(two).not.toReplicate('k', { copies: 3 });
+    expect(two).toReplicate('k');
+    expect(observation(written().at(60).crashes(1, 2, 3, 4, 5))).not.toReplicate('k');
+  });
+
+  test("counts the time for which a replica on an operator's ring is down", () => {
+    const sim = simulation(cluster({ duration: '20s', nodes: 5, replication: {} }));
+    sim.runUntil('5s').node('n1').put('k', 'v');
+    const { node } = sim.runUntil('6s').events.where({ kind: 'served' })[0]!;
+    sim.crash(node);
+    expect(() => {
+      expect(sim.runUntil('8s')).toReplicate('k');
+    }).toThrow('`ring: operator` does not re-replicate');
+    sim.restart(node);
+    expect(sim.runUntil('20s')).toReplicate('k', { copies: 3 });
+    expect(sim).not.toReplicate('k', { copies: 3, within: '1s' });
+  });
+
+  test('agrees with the `replicated` check while enough nodes are up', () => {
     const stories = [
       written().at(40),
       written().at(60).crashes(3).at(400),
       written().at(60).crashes(3).at(75).copies(1, 'k', 4).at(400),
-      written().at(60).crashes(1, 2, 4).at(400),
-      written().at(60).crashes(2, 3, 4, 5).at(400),
     ];
     const passes = (assert: () => void) => {
       try {

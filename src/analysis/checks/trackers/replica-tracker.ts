@@ -126,6 +126,10 @@ export class ReplicaTracker implements EventSink {
     }
   }
 
+  get liveCount(): number {
+    return this.up.size;
+  }
+
   /** The live nodes that hold the key's acknowledged value, in ascending order. */
   holders(key: string): Address[] {
     const copies = this.keys.get(key);

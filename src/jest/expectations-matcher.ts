@@ -1,0 +1,29 @@
+/** The `toMeetExpectations` matcher. */
+
+import type { Run } from '../experiment/run';
+import { describeResult } from '../experiment/run-evaluator';
+import { isExplainable } from '../history/verdict';
+import type { MatcherContext, MatcherResult } from './matcher';
+import { requireRun } from './observation';
+import { buildResult } from './result';
+
+const NAME = 'toMeetExpectations';
+
+export function toMeetExpectations(this: MatcherContext, received: unknown): MatcherResult {
+  const run = requireRun(received, NAME);
+  const { expected } = run as Partial<Run>;
+  if (expected === undefined)
+    throw new TypeError(`${NAME} requires the Run that runScenario or finish returns`);
+  if (expected.length === 0)
+    throw new TypeError(`${NAME} has nothing to check; add an \`expect\` list to the scenario`);
+  const failed = expected.filter(({ result }) => result === 'fail');
+  const unmet = [...failed, ...expected.filter(({ result }) => result === 'unknown')];
+  return buildResult(this, run, NAME, [], {
+    // An undecided run fails the assertion both with and without `.not`.
+    pass: (this.isNot === true ? failed : unmet).length === 0,
+    expected: 'every expectation to be met',
+    negated: 'an expectation to fail',
+    received: (unmet.length > 0 ? unmet : expected).map(describeResult),
+    toExplain: () => unmet.find(({ verdict }) => isExplainable(verdict)),
+  });
+}
