@@ -1,6 +1,7 @@
 /** The merged history of a real cluster, as `loadRecording` returns it. */
 
 import type { Passes } from '../analysis/explain/passes';
+import { type EventList, eventListOf } from '../history/event-list';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import type { RunRecord } from '../history/run';
@@ -15,7 +16,7 @@ const SLICE_STEPS = 10_000;
 /** The history of a real cluster. The matchers accept it like a simulated run. */
 export class RecordedRun implements Observation {
   /** The recorded events, in causal order. */
-  readonly events: History;
+  readonly events: EventList;
   /**
    * Client operations, in invocation order. Writes that reads have seen but that were not recorded
    * are listed at tick 0.
@@ -40,8 +41,9 @@ export class RecordedRun implements Observation {
     /** The first difference in each recording that the current code does not reproduce. */
     readonly differences: readonly string[],
   ) {
-    this.events = new History(level, undefined, history.scenario);
-    const playback = new Playback(history, [this.events]);
+    const packed = new History(level, undefined, history.scenario);
+    this.events = eventListOf(packed);
+    const playback = new Playback(history, [packed]);
     playback.advance(Infinity);
     this.plain = playback.record();
     this.scenario = this.plain.scenario;

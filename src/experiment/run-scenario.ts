@@ -16,7 +16,7 @@ import { Simulation, type SimulationOptions } from './simulation';
  * ```
  *
  * @param scenario from `loadScenario`, `readConf` or `cluster`
- * @throws InputError if the seed is not a string
+ * @throws InputError if the seed is neither a string nor an integer
  */
 export function simulation(scenario: Scenario, options: SimulationOptions = {}): Simulation {
   return new Simulation(scenario, options);

@@ -7,13 +7,13 @@ import type { Grade } from '../course/grade/grade';
 import type { Measures } from '../analysis/measures/measures';
 import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../course/dbg-log';
 import { type AppCall, callsOf } from '../history/app-call';
-import type { History } from '../history/history';
+import type { EventList } from '../history/event-list';
 import { type ClientOperation, operationsOf } from '../history/operation';
 
 /** The state that test matchers can inspect, in a finished run or a simulation in progress. */
 export interface Observation {
   /** The recorded events. */
-  readonly events: History;
+  readonly events: EventList;
   /** Client operations, in invocation order. */
   readonly operations: readonly ClientOperation[];
   /** Fault steps that have had no effect so far, with the reasons. */
@@ -33,7 +33,7 @@ export class Run implements Observation {
   constructor(
     private readonly plain: RunRecord,
     /** The recorded events. */
-    readonly events: History,
+    readonly events: EventList,
     /**
      * Verdicts of the default checks, which are evaluated whether or not the scenario lists them.
      */

@@ -20,6 +20,7 @@ import { resolveSeed } from '../scenario/model/seeding';
 import type { EventSink } from '../node/base/events';
 import type { NodeStatus } from '../node/node';
 import type { OperationStep } from '../scenario/parts/workload';
+import { type EventList, eventListOf } from '../history/event-list';
 import { type EventLevel, History } from '../history/history';
 import { type ClientOperation, operationsOf } from '../history/operation';
 import { type Observation, Run } from './run';
@@ -31,10 +32,10 @@ import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
 /** Options for running a scenario. */
 export interface SimulationOptions {
   /**
-   * The random seed: any string, so `'007'` and `'7'` differ. It also samples the scenario's ranges,
-   * unless the scenario was built with a seed. Default: that seed, or else `'1'`.
+   * The random seed: any string or integer. `7` means `'7'`, but `'007'` differs. It also samples the
+   * scenario's ranges, unless the scenario was built with a seed. Default: that seed, or else `'1'`.
    */
-  readonly seed?: string;
+  readonly seed?: string | number;
   /** Which events to record. This does not affect the run. Default: `outcomes`. */
   readonly events?: EventLevel;
 }
@@ -70,7 +71,7 @@ export class Simulation implements Observation {
   readonly scenario: Scenario;
   readonly seed: string;
   /** The events recorded so far. */
-  readonly events: History;
+  readonly events: EventList;
   private readonly application: Application;
   private readonly checks: RunChecks;
   private readonly measuring: MeasureCollector;
@@ -93,15 +94,13 @@ export class Simulation implements Observation {
     requireKnownOptions('simulation', options, ['seed', 'events']);
     const { events = 'outcomes' } = options;
     const { scenario, seed = '1' } = resolveSeed(built, options.seed);
-    // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different
-    // runs.
-    if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
     this.scenario = scenario;
     this.seed = seed;
-    this.events = new History(events, undefined, scenario);
+    const history = new History(events, undefined, scenario);
+    this.events = eventListOf(history);
     this.checks = new RunChecks(scenario);
     this.measuring = new MeasureCollector(scenario);
-    const sinks: EventSink[] = [this.events, ...this.measuring.sinks, ...this.checks.sinks];
+    const sinks: EventSink[] = [history, ...this.measuring.sinks, ...this.checks.sinks];
     if (isCourseScenario(scenario)) {
       const grader = new Grader(scenario);
       this.grader = grader;

@@ -9,7 +9,7 @@ export interface AppCall extends AppCalledEvent {
   readonly replied: AppRepliedEvent | undefined;
 }
 
-export function callsOf(events: History): AppCall[] {
+export function callsOf(events: Pick<History, 'where'>): AppCall[] {
   const replies = new Map(events.where({ kind: 'appReplied' }).map((event) => [event.call, event]));
   return events
     .where({ kind: 'appCalled' })

@@ -5,17 +5,24 @@
 
 import { InputError, quoteInput } from '../common/input-error';
 import { nearestWord, suggestName } from '../common/nearest-word';
+import { requireKnownOptions } from '../common/options';
 import { nodeName, parseAddress } from '../node/base/address';
 import { ByteReader, ByteWriter, type Field } from '../node/base/fields';
 import type { Catalog } from '../node/base/message';
 import { storeBehind } from '../node/custom-store/attached-store';
 import type { Scenario } from '../scenario/model/scenario';
+import { ticksOf } from '../scenario/parts/ticks';
 import { describeMissingHost } from '../scenario/validate/hosts';
 import { NODE_FIELDS } from './event';
 import { eventFieldsOf } from './event-fields';
 
 /** Some fields of an event. Values may be asymmetric matchers. */
 export type Pattern = Readonly<Record<string, unknown>>;
+
+/** A matcher of a test framework, such as `expect.any(Number)`. */
+export interface AsymmetricMatcher {
+  readonly asymmetricMatch: (actual: unknown) => boolean;
+}
 
 export interface PatternContext {
   /** The kinds of event that the pattern may match. */
@@ -45,6 +52,7 @@ export function resolvePattern(pattern: Pattern, context: PatternContext): Patte
       throw new InputError(PLACE, problem);
     }
     if (value === undefined || isAsymmetric(value)) return [name, value];
+    if (name === 'time') return [name, resolveTime(value, context.scenario)];
     const isNode = isNodeField(name, value);
     const problems = types.map((type) => problemOf(value, type, isNode));
     if (!problems.includes(undefined)) throw new InputError(PLACE, `${name}: ${problems[0]!}`);
@@ -70,10 +78,7 @@ export function containsPattern(actual: unknown, expected: unknown): boolean {
   return Object.entries(expected).every(([name, value]) => containsPattern(actual[name], value));
 }
 
-/** Whether the value is a matcher of a test framework, such as `expect.any(Number)`. */
-export function isAsymmetric(
-  value: unknown,
-): value is { readonly asymmetricMatch: (actual: unknown) => boolean } {
+export function isAsymmetric(value: unknown): value is AsymmetricMatcher {
   return isObject(value) && typeof value['asymmetricMatch'] === 'function';
 }
 
@@ -88,6 +93,24 @@ export function resolveNode(place: string, name: string, scenario: Scenario | un
   const problem = scenario && describeMissingHost(address, scenario);
   if (problem !== undefined) throw new InputError(place, problem);
   return nodeName(address);
+}
+
+/** Converts a time to a tick, or a window to a matcher of ticks. */
+function resolveTime(time: unknown, scenario: Scenario | undefined): number | AsymmetricMatcher {
+  const place = `${PLACE}: time`;
+  const tickOf = (given: unknown) => {
+    const tick = ticksOf(place, given, scenario?.tickMicros);
+    if (typeof tick === 'number' && !Number.isNaN(tick)) return tick;
+    throw new InputError(place, "expected a tick, a time such as '10s', or { from, to }");
+  };
+  if (!isObject(time) || Array.isArray(time)) return tickOf(time);
+  requireKnownOptions(place, time, ['from', 'to']);
+  const { from = 0, to = Infinity } = time;
+  const [first, last] = [tickOf(from), tickOf(to)];
+  if (first > last) throw new InputError(place, 'the window ends before it starts');
+  if (first >= (scenario?.durationTicks ?? Infinity))
+    throw new InputError(place, 'the window starts after the last tick of the run');
+  return { asymmetricMatch: (tick) => first <= Number(tick) && Number(tick) <= last };
 }
 
 function isNodeField(name: string, value: unknown): boolean {

@@ -1,6 +1,5 @@
 /** Stores a run's events compactly in typed arrays, for iteration and queries. */
 
-import type { NodeName } from '../node/base/address';
 import { InputError } from '../common/input-error';
 import { nearestWord } from '../common/nearest-word';
 import {
@@ -19,7 +18,12 @@ import {
   toSimulationEvent,
   type SimulationEvent,
 } from './event';
-import { containsPattern, type Pattern, resolvePattern } from './event-pattern';
+import {
+  type AsymmetricMatcher,
+  containsPattern,
+  type Pattern,
+  resolvePattern,
+} from './event-pattern';
 import { omitUndefined } from '../common/omit-undefined';
 import { APP_EVENT_KINDS } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
@@ -32,18 +36,20 @@ import { clusterNodeEvents } from '../node/cluster/catalogs';
  */
 export type EventLevel = 'outcomes' | 'protocol' | 'messages';
 
-/** A filter for {@link History.where}. An event must match every field that is set, and objects match if they have the given fields. */
+/** A filter for {@link EventList.where}. An event must match every field that is set, and objects match if they have the given fields. */
 export interface EventFilter<K extends EventKind = EventKind> extends Readonly<
   Partial<Record<EventField, unknown>>
 > {
   /** The event kind or kinds to match. */
   readonly kind?: K | readonly K[];
+  /** A time, or an inclusive window such as `{ from: '10s', to: '25s' }`. Numbers are ticks. */
+  readonly time?: unknown;
   /** The node on which the event happened. */
-  readonly node?: NodeName;
+  readonly node?: string | AsymmetricMatcher;
   /** The key that the event refers to. */
-  readonly key?: string;
+  readonly key?: string | AsymmetricMatcher;
   /** The node that the event is about, such as the one that was removed. */
-  readonly member?: NodeName;
+  readonly member?: string | AsymmetricMatcher;
 }
 
 const OUTCOMES: EventName[] = [
@@ -69,7 +75,7 @@ const NUMBERS_PER_EVENT = 8;
 const CHUNK_EVENTS = 1024;
 
 /** The recorded events of a run, oldest first. */
-export class History implements EventSink, Iterable<SimulationEvent> {
+export class History implements EventSink {
   /**
    * The event kinds that this history records.
    * @internal
@@ -142,46 +148,7 @@ export class History implements EventSink, Iterable<SimulationEvent> {
     return index >= 0 && index < this.length ? toSimulationEvent(this.view(index)) : undefined;
   }
 
-  /** The events in the order in which they happened. */
-  *[Symbol.iterator](): Generator<SimulationEvent> {
-    for (let i = 0; i < this.length; i++) yield toSimulationEvent(this.view(i));
-  }
-
-  /** Like an array's `filter`. `where` is faster, and rejects misspelled kinds and fields. */
-  filter(callback: (event: SimulationEvent, index: number) => unknown): SimulationEvent[] {
-    return [...this].filter(callback);
-  }
-
-  /** Like an array's `find`. */
-  find(callback: (event: SimulationEvent, index: number) => unknown): SimulationEvent | undefined {
-    return [...this].find(callback);
-  }
-
-  /** Like an array's `some`. */
-  some(callback: (event: SimulationEvent, index: number) => unknown): boolean {
-    return [...this].some(callback);
-  }
-
-  /** Like an array's `every`. */
-  every(callback: (event: SimulationEvent, index: number) => unknown): boolean {
-    return [...this].every(callback);
-  }
-
-  /** Like an array's `forEach`. */
-  forEach(callback: (event: SimulationEvent, index: number) => void): void {
-    [...this].forEach(callback);
-  }
-
-  /** Like an array's `map`. For the other methods of arrays, use `[...events]`. */
-  map<T>(callback: (event: SimulationEvent, index: number) => T): T[] {
-    return [...this].map(callback);
-  }
-
-  /**
-   * Returns the events that match a filter, in order. `{}` matches all events.
-   * @throws InputError if the filter names a kind that this history does not keep, a field that no
-   * such event has, or a node that the run does not have
-   */
+  /** Returns the events that match a filter, in order. */
   where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[] {
     // A JavaScript caller may pass a kind or a predicate instead.
     if (typeof filter !== 'object' || Array.isArray(filter))
@@ -225,7 +192,10 @@ export class History implements EventSink, Iterable<SimulationEvent> {
         'events',
         `unknown kind ${JSON.stringify(missing)}, did you mean ${nearest}?`,
       );
-    const fix = `use one of ${this.kinds.join(', ')}, or create the simulation with events: 'messages'`;
+    const fix =
+      nearest === missing
+        ? "create the simulation with events: 'messages'"
+        : `use one of ${this.kinds.join(', ')}`;
     throw new InputError('events', `${JSON.stringify(missing)} events are not recorded; ${fix}`);
   }
 

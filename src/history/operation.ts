@@ -53,7 +53,10 @@ export interface ClientOperation {
 }
 
 /** The operations of a run so far, in the order in which they were issued. */
-export function operationsOf({ plan }: RunRecord, events: History): ClientOperation[] {
+export function operationsOf(
+  { plan }: RunRecord,
+  events: Pick<History, 'replayInto'>,
+): ClientOperation[] {
   const payload = events.replayInto(new OperationEvents());
   const ofSteps = plan.operations.map(({ id, request, operation, key, value, coordinator, at }) => {
     const end = payload.completed.get(requestKey({ client: 0, request }));

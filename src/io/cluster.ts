@@ -2,7 +2,7 @@
 
 import { cluster as clusterInTicks, type ClusterOptions } from '../scenario/builder/cluster';
 import { type FluentScenario, type Steps, withHiddenMethods } from '../scenario/fluent/fluent';
-import { InputError, InputErrors } from '../common/input-error';
+import { InputErrors } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import {
   FILE_SYNTAX_EQUIVALENTS,
@@ -16,7 +16,7 @@ import {
   type PluginOptions,
   type Plugins,
 } from '../scenario/builder/plugins';
-import { withSeeding } from '../scenario/model/seeding';
+import { seedOf, withSeeding } from '../scenario/model/seeding';
 import { programLoader } from './app-programs';
 import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
@@ -29,7 +29,7 @@ export interface BuildOptions extends PluginOptions {
    * The seed that samples ranges such as `1ms..20ms`, and the default seed of the scenario's runs.
    * Without it, the seed of each run samples the ranges.
    */
-  readonly seed?: string;
+  readonly seed?: string | number;
 }
 
 /** An object type that forbids the given keys. */
@@ -89,6 +89,12 @@ type TickKeys = Exclude<keyof ClusterOptions, Common>;
  * @throws InputError naming the invalid option and its allowed values
  */
 export function cluster(
+  options: TimedOptions & Without<Exclude<TickKeys, FileKeys>>,
+  building?: BuildOptions,
+): FluentScenario;
+/** Builds a scenario that may set only `name`, `nodes` and `ring`. */
+export function cluster(
+  // eslint-disable-next-line @typescript-eslint/unified-signatures -- TypeScript mistypes options with a spread against this union
   options:
     | (TimedOptions & Without<Exclude<TickKeys, FileKeys>>)
     | (Pick<ClusterOptions, Common> & Without<TickKeys | FileKeys>),
@@ -108,10 +114,8 @@ export function cluster(
   building: BuildOptions = {},
 ): FluentScenario {
   requireKnownOptions('cluster', building, ['seed', ...PLUGIN_OPTIONS]);
-  const { seed, ...given } = building;
-  // Reject a numeric seed from JavaScript callers, because `7` and `'7'` would give different runs.
-  if (seed !== undefined && typeof seed !== 'string')
-    throw new InputError('seed', "must be a string, such as '7'");
+  const { seed: option, ...given } = building;
+  const seed = seedOf(option);
   const plugins = { ...createPlugins(given), loadProgram: programLoader('.') };
   if (isTimed(options)) return timedScenario(options, seed, plugins);
   const scenario = tickScenario(options, plugins);

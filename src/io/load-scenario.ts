@@ -20,7 +20,7 @@ import { InputError } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
 import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
-import { withSeeding } from '../scenario/model/seeding';
+import { seedOf, withSeeding } from '../scenario/model/seeding';
 import { describeSystemError } from './system-error';
 import { programLoader } from './app-programs';
 import type { Override } from '../scenario/formats/yaml/overrides';
@@ -49,7 +49,7 @@ export interface LoadOptions extends PluginOptions {
    * The seed that samples the ranges of a YAML file, and the default seed of its runs. Without it,
    * the seed of each run samples the ranges, and the file's `seed` is the default.
    */
-  readonly seed?: string;
+  readonly seed?: string | number;
 }
 
 /**
@@ -61,9 +61,8 @@ export function loadScenario(file: `${string}.conf`, options?: LoadOptions): Cou
 export function loadScenario(file: string, options?: LoadOptions): Scenario;
 export function loadScenario(file: string, options: LoadOptions = {}): Scenario {
   requireKnownOptions('loadScenario', options, ['seed', 'part', ...PLUGIN_OPTIONS]);
-  const { part, seed: given, protocols = [] } = options;
-  if (given !== undefined && typeof given !== 'string')
-    throw new InputError('seed', "must be a string, such as '7'");
+  const { part, protocols = [] } = options;
+  const given = seedOf(options.seed);
   const parsed = readScenarioFile(file, part, createPlugins(options));
   const { scenarioFor, drawnFor, warnings } = parsed;
   if (protocols.length > 0 && !isYaml(file)) {

@@ -468,9 +468,9 @@ test.each<[string, () => unknown, string[]]>([
     ['faults[0].heal: cannot be combined with `for`'],
   ],
   [
-    'a seed that is not a string',
-    () => wild({ nodes: 5 }, { seed: 7 }),
-    ["seed: must be a string, such as '7'"],
+    'a fractional seed',
+    () => wild({ nodes: 5 }, { seed: 7.5 }),
+    ['seed: must be a string or an integer'],
   ],
   [
     'an unknown check',

@@ -386,9 +386,9 @@ describe('throws an InputError for', () => {
       'scenario: must not be a file name; pass loadScenario(file)',
     ],
     [
-      'a seed that is not a string',
-      () => simulation(STORE, { seed: 7 as never }),
-      "seed: must be a string, such as '7'",
+      'a fractional seed',
+      () => simulation(STORE, { seed: 7.5 }),
+      'seed: must be a string or an integer',
     ],
     [
       'an unknown event level',

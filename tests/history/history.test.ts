@@ -100,12 +100,10 @@ describe('where', () => {
     const { events } = runs.get('outcomes')!;
     for (const kind of ['lost', ['joined', 'timer'], 'vanished'] as never[]) {
       expect(() => events.where({ kind })).toThrow(InputError);
-      expect(() => events.where({ kind })).toThrow(
-        'events are not recorded; use one of started, crashed, stopped,',
-      );
+      expect(() => events.where({ kind })).toThrow('events are not recorded; ');
     }
     expect(() => events.where({ kind: 'lost' })).toThrow(
-      "or create the simulation with events: 'messages'",
+      "create the simulation with events: 'messages'",
     );
   });
 
@@ -171,7 +169,7 @@ describe('the event limit', () => {
     expect([all6.length, all6.leftOut]).toEqual([6, 0]);
     const bounded = history(4);
     expect([bounded.length, bounded.leftOut]).toEqual([4, 2]);
-    expect([...bounded]).toEqual([...all6].slice(0, 4));
+    expect(bounded.where({})).toEqual(all6.where({}).slice(0, 4));
   });
 
   test('does not count kinds that the level excludes', () => {

@@ -74,7 +74,7 @@ describe('toHaveEventsInOrder', () => {
 
   test('rejects an event kind that is not recorded, with and without `not`', () => {
     for (const kind of ['lost', 'timer', 'vanished']) {
-      const problem = `${JSON.stringify(kind)} events are not recorded; use one of started, crashed,`;
+      const problem = `${JSON.stringify(kind)} events are not recorded; `;
       expect(() => {
         expect(run).toHaveEventsInOrder([{ kind: 'crashed' }, { kind }]);
       }).toThrow(problem);

@@ -50,7 +50,7 @@ function audit(explained: ExplainedVerdict, history: History, scenario: Scenario
   // The load of a whole run has no single event, so its explanation is a table.
   if (verdict.check === 'messageLoad') return text.includes('By type') ? [] : ['no table'];
   if (diagram === undefined) return ['no event is explained'];
-  const events = [...history].slice(0, diagram.last);
+  const events = history.where({}).slice(0, diagram.last);
   const headline = sectionOf(explanation, 'headline')!.text;
   const hasReason = /\. \S/.test(headline);
   return [

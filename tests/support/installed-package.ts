@@ -128,7 +128,6 @@ for (const event of run.events) {
   const any: SimulationEvent = event;
   if (any.kind === 'completed') { const outcome: 'ok' | 'fail' | 'unknown' = any.outcome; void outcome; }
 }
-// @ts-expect-error a seed must be a string
 simulation(cluster({ nodes: 5 }), { seed: 7 });
 void member;
 `;

@@ -2,6 +2,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { createApplication } from '../../src/experiment/create-application';
+import { eventListOf } from '../../src/history/event-list';
 import { History } from '../../src/history/history';
 import type { ClientOperation } from '../../src/history/operation';
 import type { ObservedRun } from '../../src/jest/observation';
@@ -17,13 +18,21 @@ export function history(keptMax?: number): HistoryBuilder<History> {
 
 /** Builds the matchers' view of a run from an event history. */
 export function observation(
-  { sink: events, now }: HistoryBuilder<History>,
+  { sink, now }: HistoryBuilder<History>,
   nodes = 5,
   operations: readonly ClientOperation[] = [],
 ): ObservedRun {
   const scenario = cluster({ nodes, name: 'told' });
   const record = () => createApplication(scenario, SEED).run();
-  return { scenario, seed: SEED, events, now, operations, idleSteps: [], record };
+  return {
+    scenario,
+    seed: SEED,
+    events: eventListOf(sink),
+    now,
+    operations,
+    idleSteps: [],
+    record,
+  };
 }
 
 /** Returns an assertion's failure message, without colors or the trailing commands. */

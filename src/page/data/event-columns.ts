@@ -68,7 +68,9 @@ const BLOCK = 1024;
 const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'] as const;
 const OPERATIONS = ['asked', 'invoked', 'answered', 'completed'] as const;
 
-export function buildColumns(history: History): EventColumns {
+export function buildColumns(
+  history: Pick<History, 'kinds' | 'length' | 'replayInto'>,
+): EventColumns {
   const { length, kinds } = history;
   const numbers = () => new Int32Array(length);
   const [node, cause, peer, key] = [numbers(), numbers(), numbers(), numbers()];

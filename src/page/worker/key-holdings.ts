@@ -54,7 +54,7 @@ export class KeyHoldings {
   private place = 0;
 
   constructor(
-    private readonly history: History,
+    private readonly history: Pick<History, 'at' | 'replayInto'>,
     private readonly scenario: Scenario,
   ) {
     this.copies = this.emptyCopies();

@@ -25,16 +25,20 @@ export function withSeeding<T extends Scenario>(scenario: T, seeding: Seeding): 
 }
 
 /** Returns the scenario and the seed to run. A scenario that was built with a seed keeps its values. */
-export function resolveSeed(scenario: Scenario, given: string | undefined) {
+export function resolveSeed(scenario: Scenario, option: string | number | undefined) {
   if (typeof scenario === 'string')
     throw new InputError('scenario', 'must not be a file name; pass loadScenario(file)');
   const { seed, sample } = (scenario as { readonly [SEEDING]?: Seeding })[SEEDING] ?? {};
-  const isSampled = sample !== undefined && typeof given === 'string';
-  // A null seed must reach the caller's validation.
-  return {
-    scenario: isSampled ? sample(given) : scenario,
-    seed: seed === undefined ? given : (given ?? seed),
-  };
+  const given = seedOf(option);
+  const isSampled = sample !== undefined && given !== undefined;
+  return { scenario: isSampled ? sample(given) : scenario, seed: given ?? seed };
+}
+
+/** Validates a `seed` option. An integer gives the same run as it does on the command line. */
+export function seedOf(option: string | number | undefined): string | undefined {
+  if (option === undefined || typeof option === 'string') return option;
+  if (Number.isSafeInteger(option)) return String(option);
+  throw new InputError('seed', 'must be a string or an integer');
 }
 
 const SEED_LENGTH_MAX = 200;

@@ -115,7 +115,9 @@ workload: { clients: 1, from: 3s, keys: 1, mix: { change: 100% }, thinkTime: 10s
 faults: [{ at: 2s, pause: { nodes: [n2, n3] } }]`);
   const history = new History('messages');
   runWith(scenario, '1', [history]);
-  const response = [...history].find((event) => event.kind === 'sent' && event.type === 'answer')!;
+  const response = history
+    .where({})
+    .find((event) => event.kind === 'sent' && event.type === 'answer')!;
   expect(unwrap(explained(scenario, '1', response.id))).toMatch(
     /reported reason was "no quorum".* No node heard from n2 and n3 about the key/,
   );
@@ -146,7 +148,7 @@ expect: [storageKeepsAcknowledged]`;
     const history = new History('messages');
     runWith(scenario, '1', [history]);
     return unwrap(
-      explained(scenario, '1', [...history].findLast(({ kind }) => kind === 'completed')!.id),
+      explained(scenario, '1', history.where({}).findLast(({ kind }) => kind === 'completed')!.id),
     );
   };
 

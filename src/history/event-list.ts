@@ -1,0 +1,137 @@
+/** Presents a packed history as a read-only array. Test frameworks accept nothing less as a list. */
+
+import type { EventKind, EventOf, SimulationEvent } from './event';
+import { containsPattern } from './event-pattern';
+import { EVENT_LEVELS, type EventFilter, type History } from './history';
+
+/** Has one member for each kind, without which TypeScript cannot infer a type guard. */
+type SingleKindEvent = { [K in EventKind]: EventOf<K> }[EventKind];
+type Rest = [index: number, all: readonly SimulationEvent[]];
+
+/** The signatures of `filter` and `find`. */
+interface Selector<Count extends 'all' | 'one'> {
+  <S extends SingleKindEvent>(
+    guard: (event: SingleKindEvent, ...rest: Rest) => event is S,
+  ): { all: S[]; one: S | undefined }[Count];
+  <S extends SimulationEvent>(
+    guard: (event: SimulationEvent, ...rest: Rest) => event is S,
+  ): { all: S[]; one: S | undefined }[Count];
+  (
+    predicate: (event: SingleKindEvent, ...rest: Rest) => unknown,
+  ): { all: SimulationEvent[]; one: SimulationEvent | undefined }[Count];
+}
+
+/**
+ * The recorded events of a run, oldest first, as a read-only array. By default, **messages, timers
+ * and commands are not recorded**. Select events with `where`, which rejects an unrecorded kind.
+ */
+export interface EventList extends ReadonlyArray<SimulationEvent> {
+  /** The number of events discarded because the list had reached its limit of 10 million. */
+  readonly leftOut: number;
+  /**
+   * Returns the events that match a filter, in order. `{}` matches all events.
+   * @throws InputError if the filter names a kind that is not recorded, a field that no such event
+   * has, or a node or a time window that the run does not have
+   */
+  where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[];
+  readonly filter: Selector<'all'>;
+  readonly find: Selector<'one'>;
+  readonly findLast: Selector<'one'>;
+  /** @internal */
+  readonly kinds: History['kinds'];
+  /** @internal */
+  readonly replayInto: History['replayInto'];
+  /** @internal */
+  readonly resolveKinds: History['resolveKinds'];
+  /** @internal */
+  readonly resolvePattern: History['resolvePattern'];
+}
+
+/** The longest list or selection whose events stay unpacked once they have been read. */
+export const RETAINED_MAX = 20_000;
+
+/** The array methods that select events, or that take a predicate. */
+const QUERIES = [
+  ...(['at', 'slice', 'filter', 'find', 'findLast'] as const),
+  ...(['findIndex', 'findLastIndex', 'some', 'every'] as const),
+];
+
+/** Returns an array that unpacks events as they are read, and grows with the history. */
+export function eventListOf(history: History): EventList {
+  // `indexOf` and `toContain` compare by identity, so a second read must return the same object.
+  const retained = new Map<number, SimulationEvent>();
+  const intern = (event: SimulationEvent, selected: number): SimulationEvent => {
+    const known = retained.get(event.id);
+    // The caller may have modified the object.
+    if (known && containsPattern(known, event) && containsPattern(event, known)) return known;
+    if (selected <= RETAINED_MAX) retained.set(event.id, event);
+    return event;
+  };
+  const internAll = (events: SimulationEvent[]) =>
+    events.map((event) => intern(event, events.length));
+
+  const query =
+    (name: (typeof QUERIES)[number]) =>
+    (...args: unknown[]): unknown => {
+      const found: unknown = Reflect.apply(Array.prototype[name], list, args);
+      if (Array.isArray(found) && found.length > 0) return internAll(found as SimulationEvent[]);
+      if (!Array.isArray(found) && typeof found === 'object')
+        return intern(found as SimulationEvent, 1);
+      const isEmpty = Array.isArray(found) || found === undefined || found === -1;
+      if (isEmpty || found === (name === 'every')) history.resolveKinds(kindsIn(args[0], name));
+      return found;
+    };
+
+  const members = {
+    ...Object.fromEntries(QUERIES.map((name) => [name, query(name)])),
+    where: (filter: EventFilter) => internAll(history.where(filter)),
+    kinds: history.kinds,
+    replayInto: history.replayInto.bind(history),
+    resolveKinds: history.resolveKinds.bind(history),
+    resolvePattern: history.resolvePattern.bind(history),
+    // Node.js bypasses a proxy's traps when it prints. It only counts the events beyond its limit.
+    [Symbol.for('nodejs.util.inspect.custom')]: (_: number, shown: { maxArrayLength?: number }) =>
+      Object.assign(list.slice(0, shown.maxArrayLength ?? Infinity), { length: history.length }),
+  };
+  const target: SimulationEvent[] = [];
+  for (const key of Reflect.ownKeys(members))
+    Object.defineProperty(target, key, { value: Reflect.get(members, key), configurable: true });
+
+  const isIndex = (key: string | symbol) =>
+    typeof key === 'string' && /^(0|[1-9]\d*)$/.test(key) && Number(key) < history.length;
+  const get = (_: unknown, key: string | symbol): unknown => {
+    if (key === 'length' || key === 'leftOut') return history[key];
+    if (!isIndex(key)) return Reflect.get(target, key);
+    return intern(history.at(Number(key))!, history.length);
+  };
+  const list = new Proxy(target, {
+    get,
+    has: (_, key) => isIndex(key) || key === 'leftOut' || key in target,
+    ownKeys: () => [...Array.from({ length: history.length }, (_, i) => String(i)), 'length'],
+    getOwnPropertyDescriptor: (_, key) => {
+      const isEvent = isIndex(key);
+      if (!isEvent && key !== 'length') return undefined;
+      return { value: get(_, key), writable: true, enumerable: isEvent, configurable: isEvent };
+    },
+    set: rejectChange,
+    defineProperty: rejectChange,
+    deleteProperty: rejectChange,
+    preventExtensions: rejectChange,
+  }) as unknown as EventList;
+  return list;
+}
+
+/**
+ * Returns the kinds that a predicate visibly looks for. Finding none of them proves nothing if they
+ * were not recorded. Calling the predicate with made-up events could have side effects.
+ */
+function kindsIn(predicate: unknown, method: string): string[] {
+  const comparison =
+    method === 'every' ? /\bkind\s*!==?\s*['"](\w+)/g : /\bkind\s*===?\s*['"](\w+)/g;
+  const named = Array.from(String(predicate).matchAll(comparison), ([, kind]) => kind);
+  return EVENT_LEVELS.messages.filter((kind) => named.includes(kind));
+}
+
+function rejectChange(): never {
+  throw new TypeError('the events are read-only; change a copy, such as [...run.events]');
+}
