@@ -7,7 +7,7 @@ import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../page/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { CRASH } from '../search/failure-identity';
+import { ASSERTION } from '../search/failure-identity';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from './system-error';
@@ -29,6 +29,8 @@ export interface Reproducer {
   /** The scenario as YAML. */
   readonly scenario: string;
   readonly isMinimal: boolean;
+  /** What the search and shrinking changed in the user's scenario. */
+  readonly changes: readonly string[];
   readonly cause: readonly string[];
   /** The command that opens the viewer, if it can show the run. */
   readonly view: string | undefined;
@@ -52,11 +54,11 @@ export function reproducerYaml({ scenario, seed }: SeededScenario, directory: st
  * @param saved the scenario file, if the caller has already written it
  */
 export function createReproducer(
-  shrunk: ShrunkFailure & Pick<Reproducer, 'cause'>,
+  shrunk: ShrunkFailure & Pick<Reproducer, 'cause' | 'changes'> & { readonly check: string },
   commandFor: (name: string, file: string) => string,
-  saved: SavedScenario = save(shrunk),
+  saved: SavedScenario = save(shrunk, shrunk.check),
 ): Reproducer {
-  const { scenario, isMinimal, cause } = shrunk;
+  const { scenario, isMinimal, changes, cause, check } = shrunk;
   const { file, text, problem } = saved;
   const notes = pluginSourcesOf(scenario)
     .filter(({ path }) => path === undefined)
@@ -64,10 +66,13 @@ export function createReproducer(
       ({ kind }) => `To run the file, set its \`${kind}\` to a module with that default export.`,
     );
   if (problem !== undefined) notes.push(problem);
-  if (!isMinimal && file !== undefined) notes.push(`Shrink further: ${commandFor('shrink', file)}`);
+  if (check === ASSERTION)
+    notes.push('The file repeats the run, but does not contain the assertion.');
+  else if (!isMinimal && file !== undefined)
+    notes.push(`Shrink further: ${commandFor('shrink', file)}`);
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
-  return { file, scenario: text, isMinimal, cause, view, notes };
+  return { file, scenario: text, isMinimal, changes, cause, view, notes };
 }
 
 interface SavedScenario {
@@ -77,9 +82,8 @@ interface SavedScenario {
 }
 
 /** Names the file after its contents, so that concurrent tests never overwrite each other's. */
-function save(shrunk: SeededScenario): SavedScenario {
+function save(shrunk: SeededScenario, check: string): SavedScenario {
   const text = reproducerYaml(shrunk, DIRECTORY);
-  const check = shrunk.scenario.expectFailure[0]?.check ?? CRASH;
   const file = `${DIRECTORY}/${check}-${digestOf(text).slice(0, 6)}.yaml`;
   try {
     mkdirSync(DIRECTORY, { recursive: true });
@@ -92,10 +96,11 @@ function save(shrunk: SeededScenario): SavedScenario {
 }
 
 export function reproducerLines(reproducer: Reproducer): string[] {
-  const { file, scenario, isMinimal, cause, view, notes } = reproducer;
+  const { file, scenario, isMinimal, changes, cause, view, notes } = reproducer;
   const yaml = scenario.trimEnd().split('\n');
   const isShown = yaml.length <= SHOWN_MAX || file === undefined;
   return [
+    ...(changes.length === 0 ? [] : [...changes, '']),
     `${isMinimal ? 'Minimal' : 'Partly shrunk'} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
     ...(isShown ? yaml : [`(${yaml.length} lines)`]).map((line) => `  ${line}`),
     '',

@@ -1,24 +1,37 @@
-/** `test.search`: runs a scenario with many seeds and shrinks the first failure. */
+/** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
 
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
 import { UNEXPECTED_PASS } from '../experiment/run-evaluator';
+import { runAsWritten } from '../experiment/run-scenario';
+import type { SimulationOptions } from '../experiment/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
+import { type Assertion, evaluateAssertion } from '../search/assertion';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
-import { ResultAccumulator, type SearchResults } from '../search/results';
+import { ResultAccumulator, type SearchResults, type SeedResult } from '../search/results';
 import { runSeedSync, type SeedRun } from '../search/seed-run';
+import type { AssertedRun } from '../search/shrink/shrink-assertion';
 import { verdictOf } from '../search/verdict';
 import { requireOptions } from './observation';
-import { type AddTest, replayCommand, type SeedContext, seedsOf, withReplay } from './seeds';
-import type { RunningTest } from './test-command';
+import {
+  type AddTest,
+  appendToError,
+  isReplay,
+  listOf,
+  replayCommand,
+  type SeedContext,
+  seedsOf,
+  withReplay,
+} from './seeds';
+import { runningScript, type RunningTest } from './test-command';
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
 const NO_TIMEOUT_MS = 0x7fff_ffff;
 
-/** Options for `test.search`. */
-export interface SearchOptions extends FaultOptions {
+/** Options for `test.search` and {@link searchScenario}. */
+export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'events'> {
   /** A list of seeds, or a count N (at most 1,000,000) for the seeds '1' to 'N'. */
   readonly seeds: number | readonly string[];
   /** Whether to shrink and explain a failure, and save it in `shrunk/`. Default: true. */
@@ -35,11 +48,9 @@ export interface SearchingTest {
    * command that opens the viewer. An undecided search fails too. If `RINGSIM_SEED` is set, only
    * that seed runs.
    * @param scenario the scenario, or a function that builds one for each seed
+   * @param assertion checks each finished run; the search then adds nothing but faults
    */
-  search: (
-    scenario: Scenario | ((context: SeedContext) => Scenario),
-    options: SearchOptions,
-  ) => void;
+  search: typeof searchScenario;
 }
 
 /**
@@ -48,83 +59,148 @@ export interface SearchingTest {
  * @param running returns the currently running test
  */
 export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
-  return function addSearch(given, options) {
-    requireOptions(options, ['seeds', 'faults', 'beyond', 'shrink', 'maxTime']);
-    const { shrink = true } = options;
-    if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
-    const maxMs = parseMaxTime('maxTime', options.maxTime);
-    const list = seedsOf(options.seeds);
-    const scenarioFor = (context: SeedContext) =>
-      resolveSeed(typeof given === 'function' ? given(context) : given, context.seed).scenario;
-    const first = scenarioFor({ seed: list[0]! });
-    const { name, expect, expectFailure } = first;
-    const mode = faultModeOf(options, first);
-    if (mode === 'none' && expect.length + expectFailure.length === 0) {
-      throw new RangeError(
-        `test.search requires a scenario with checks, but ${name} has no expect or expectFailure`,
-      );
-    }
-    const site = { stack: '' };
-    Error.captureStackTrace(site, addSearch);
-    // The test runner shows the source at the top of the stack, which must be the user's call.
-    const fail = (lines: readonly string[]) => {
-      const error = new Error(lines.join('\n'));
-      error.stack = site.stack.replace(/.*/, () => String(error));
-      throw error;
-    };
-    const search = () => {
-      const results = new ResultAccumulator();
-      // Unlike the other clocks, `uptime` keeps running under fake timers.
-      const deadline = process.uptime() + maxMs / 1000;
-      for (const [index, seed] of list.entries()) {
-        const runSeed = () => {
-          const run = runSeedSync({ scenario: scenarioFor({ seed }), seed }, mode, {
-            checksAll: true,
-          });
-          if (run.result.failure !== undefined) fail(failureLines(run, seed, shrink, running()));
-          results.add(index, run.result);
-        };
-        withReplay(runSeed, seed, running);
-        if (process.uptime() >= deadline) break;
-      }
-      const problems = problemLines(name, results.results(), list, running());
-      if (problems.length > 0) fail(problems);
-    };
+  return function addSearch(...args) {
+    const { name, search } = prepareSearch(addSearch, running, ...args);
     add(`${name}: meets its expectations with every seed`, search, NO_TIMEOUT_MS);
   };
 }
 
+/**
+ * Runs the search of `test.search` at once, for `node:test` and other test runners.
+ * @param scenario the scenario, or a function that builds one for each seed
+ * @param assertion checks each finished run; the search then adds nothing but faults
+ * @throws Error with the report, if the search fails or is undecided
+ */
+export function searchScenario(
+  scenario: Scenario | ((context: { readonly seed: string }) => Scenario),
+  options: SearchOptions,
+  assertion?: Assertion,
+): void {
+  prepareSearch(searchScenario, runningScript, scenario, options, assertion).search();
+}
+
+/** Validates the arguments that the user passed to `caller`. */
+function prepareSearch(
+  caller: typeof searchScenario,
+  running: () => RunningTest,
+  ...[given, options, third]: Parameters<typeof searchScenario>
+) {
+  requireOptions(options, ['seeds', 'faults', 'beyond', 'shrink', 'maxTime', 'events']);
+  const { shrink = true, events = 'outcomes' } = options;
+  if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
+  // `test` takes a timeout here, which a search does not need.
+  const assertion = typeof third === 'number' ? undefined : third;
+  const isFixed = assertion !== undefined;
+  if (isFixed && typeof assertion !== 'function')
+    throw new InputError('assertion', 'must be a function of the run');
+  const maxMs = parseMaxTime('maxTime', options.maxTime);
+  const list = seedsOf(options.seeds);
+  const scenarioFor = (context: SeedContext) =>
+    resolveSeed(typeof given === 'function' ? given(context) : given, context.seed).scenario;
+  // A replay selects the test by its name, which must therefore not depend on the replayed seed.
+  const first = scenarioFor({ seed: listOf(options.seeds)[0]! });
+  const { name, expect, expectFailure } = first;
+  const mode = faultModeOf(options, first);
+  if (isFixed && Array.isArray(mode) && mode.includes('load'))
+    throw new InputError('faults', 'load would change the workload of the assertion; remove it');
+  if (mode === 'none' && !isFixed && expect.length + expectFailure.length === 0) {
+    throw new RangeError(
+      `a search requires checks or an assertion, but ${name} has no expect or expectFailure`,
+    );
+  }
+  const site = { stack: '' };
+  Error.captureStackTrace(site, caller);
+  // The test runner shows the source at the top of the stack, which must be the user's call.
+  const fail = (lines: readonly string[]) => {
+    const error = new Error(lines.join('\n'));
+    error.stack = site.stack.replace(/.*/, () => String(error));
+    throw error;
+  };
+  const runSeed = ({ seed }: SeedContext): SeedResult => {
+    const written = scenarioFor({ seed });
+    const run = runSeedSync({ scenario: written, seed }, mode, { isFixed, checksAll: true });
+    const { scenario, result } = run;
+    if (result.failure !== undefined) fail(failureLines(written, run, seed, shrink, running()));
+    if (!isFixed) return result;
+    requireAssertion(
+      { written, scenario, options: { seed, events }, assertion },
+      shrink,
+      running(),
+    );
+    return { ...result, caveats: result.caveats!.filter(({ kind }) => kind !== 'noChecks') };
+  };
+  const search = () => {
+    const results = new ResultAccumulator();
+    // Unlike the other clocks, `uptime` keeps running under fake timers.
+    const deadline = process.uptime() + maxMs / 1000;
+    for (const [index, seed] of list.entries()) {
+      results.add(index, withReplay(runSeed, seed, running) as SeedResult);
+      if (process.uptime() >= deadline) break;
+    }
+    const { hasPassed, lines } = summarize(name, results.results(), list, running());
+    if (!hasPassed) fail(lines);
+    if (lines.length > 0) console.info([`${escapeControlCharacters(name)}:`, ...lines].join('\n'));
+  };
+  return { name, search };
+}
+
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
+const loadShrinker = () => require('./shrink-failure') as typeof import('./shrink-failure');
+
+function prose(text: string): string[] {
+  return wrapLine(escapeControlCharacters(text));
+}
+
+/** Rethrows the assertion's own error, so that the test runner shows its diff and source line. */
+function requireAssertion(
+  asserted: AssertedRun,
+  shrinks: boolean,
+  { testPath }: RunningTest,
+): void {
+  const { scenario, options, assertion } = asserted;
+  const failure = evaluateAssertion(assertion, runAsWritten(scenario, options));
+  if (failure === undefined) return;
+  const { thrown, lines } = shrinks
+    ? loadShrinker().shrinkFailedAssertion(asserted, failure, testPath)
+    : { ...failure, lines: [] };
+  const title = prose(`${scenario.name}, seed ${options.seed}: ${failure.reason}`);
+  throw appendToError(thrown, [...title, ...lines].join('\n'));
+}
+
 function failureLines(
+  written: Scenario,
   { scenario, result }: SeedRun,
   seed: string,
   shrinks: boolean,
   { testPath }: RunningTest,
 ): string[] {
   const failure = result.failure!;
-  const { check, code, reason } = failure;
+  const { check, code, reason, isAsWritten } = failure;
   const verdict = code === UNEXPECTED_PASS ? 'passed (expected to fail)' : 'failed';
-  const title = `${scenario.name}, seed ${seed}: ${check}: ${verdict}: ${reason}`;
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
-  const load = () => require('./shrink-failure') as typeof import('./shrink-failure');
-  const report = shrinks ? load().shrinkFailure({ scenario, seed }, failure, testPath) : [];
-  return [...wrapLine(escapeControlCharacters(title)), ...report];
+  const where = isAsWritten === true ? ' without generated faults' : '';
+  const report = shrinks
+    ? loadShrinker().shrinkFailure(written, { scenario, seed }, failure, testPath)
+    : [];
+  return [
+    ...prose(`${scenario.name}, seed ${seed}${where}: ${check}: ${verdict}: ${reason}`),
+    ...report,
+  ];
 }
 
 /** @param found the results of runs of which none failed, with indexes in place of the seeds */
-function problemLines(
+function summarize(
   name: string,
   found: SearchResults,
   seeds: readonly string[],
   running: RunningTest,
-): string[] {
-  // One seed, as in a replay, need not reach a `sometimes` condition.
-  const ifMissed = seeds.length === 1 ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
-  const { result, goalLines, problems, faults } = verdictOf(found, ifMissed);
-  if (result === 'pass') return [];
+) {
+  const ifMissed = isReplay() ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
+  const { result, goalLines, notes, problems, faults } = verdictOf(found, ifMissed);
+  if (result === 'pass') return { hasPassed: true, lines: notes.flatMap(prose) };
   const undecided = found.undecided.flatMap(({ check, reason, seed }) => [
-    `${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`,
+    ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),
     `Replay: ${replayCommand(seeds[seed]!, running)}`,
   ]);
-  const lines = [...undecided, ...goalLines, ...wrapLine([...problems, ...faults].join(' '))];
-  return lines.map(escapeControlCharacters);
+  const others = [...goalLines, ...notes, [...problems, ...faults].join(' ')];
+  return { hasPassed: false, lines: [...undecided, ...others.flatMap(prose)] };
 }

@@ -56,11 +56,14 @@ function nameFor(name: string, seed: string): string {
 /** Returns the seeds to run. `RINGSIM_SEED` overrides the argument. */
 export function seedsOf(seeds: number | readonly string[]): readonly string[] {
   const list = listOf(seeds);
-  const only = process.env[VARIABLE] ?? '';
-  return only === '' ? list : [only];
+  return isReplay() ? [process.env[VARIABLE]!] : list;
 }
 
-function listOf(seeds: number | readonly string[]): readonly string[] {
+export function isReplay(): boolean {
+  return (process.env[VARIABLE] ?? '') !== '';
+}
+
+export function listOf(seeds: number | readonly string[]): readonly string[] {
   // A string would run one test per character.
   if (typeof seeds === 'object' && seeds.length > 0) return seeds;
   if (typeof seeds === 'number' && Number.isInteger(seeds) && seeds >= 1 && seeds <= SEEDS_MAX) {
@@ -78,8 +81,10 @@ export function withReplay(
   seed: string,
   running: () => RunningTest,
 ): unknown {
+  // By the time a concurrent test fails, another may have started.
+  const test = { ...running() };
   const fail = (error: unknown): never => {
-    throw appendToError(error, `Replay: ${replayCommand(seed, running())}`);
+    throw appendToError(error, `Replay: ${replayCommand(seed, test)}`);
   };
   try {
     const done = body({ seed });
@@ -103,7 +108,7 @@ export function seedVariable(seed: string, { currentTestName = '' }: RunningTest
 }
 
 /** Appends a line to an error's message and to its stack, because jest prints the stack. */
-function appendToError(thrown: unknown, line: string): unknown {
+export function appendToError(thrown: unknown, line: string): unknown {
   // Use `isNativeError` as well, because errors thrown by Node.js itself fail `instanceof Error`
   // inside jest's sandbox.
   const isError = types.isNativeError(thrown) || thrown instanceof Error;
@@ -112,6 +117,8 @@ function appendToError(thrown: unknown, line: string): unknown {
   if (Object.isFrozen(error)) return new Error(`${error.message}\n\n${line}`, { cause: error });
   const { message, stack = '' } = error;
   error.message = `${message}\n\n${line}`;
+  // Jest replaces the message of `node:assert` unless the user wrote it.
+  if ('generatedMessage' in error) error.generatedMessage = false;
   // Look for the first stack frame only after the error message, which may itself contain lines
   // that look like frames.
   const end = stack.indexOf(message) + message.length;

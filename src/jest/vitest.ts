@@ -3,7 +3,7 @@
  * exports vitest's `test`, extended with `seeds` and `search`.
  */
 
-import { expect, test as vitestTest } from 'vitest';
+import { expect, test as vitestTest, type TestContext } from 'vitest';
 import { loadTesting } from './core.js';
 import type { SearchingTest } from './search';
 import type { AddTest, SeededTest } from './seeds';
@@ -38,10 +38,18 @@ expect.extend(matchers);
  * function on every access to a variant such as `test.only`.
  */
 function withSeeds<T extends AddTest>(add: T): T {
+  // The global state names the test that started last, which may be a concurrent one.
+  const addNamed: AddTest = (name, body, timeoutMs) => {
+    const run = ({ expect: own }: TestContext) => {
+      expect.setState({ currentTestName: own.getState().currentTestName ?? name });
+      return body();
+    };
+    add(name, run as () => unknown, timeoutMs);
+  };
   return new Proxy(add, {
     get: (target, name) => {
-      if (name === 'seeds') return seededTest(add, () => expect.getState());
-      if (name === 'search') return searchingTest(add, () => expect.getState());
+      if (name === 'seeds') return seededTest(addNamed, () => expect.getState());
+      if (name === 'search') return searchingTest(addNamed, () => expect.getState());
       const value: unknown = Reflect.get(target, name);
       const isVariant = name === 'only' || name === 'skip' || name === 'fails';
       return isVariant ? withSeeds(value as AddTest) : value;

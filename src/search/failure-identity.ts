@@ -14,6 +14,8 @@ export const CRASH = 'crash';
 export const HANG = 'hang';
 /** The check name under which a failure is reported if a second run of its seed differs. */
 export const NONDETERMINISM = 'nondeterminism';
+/** The check name of the assertion that a test passes to a search. */
+export const ASSERTION = 'assertion';
 
 export interface FailureIdentity extends Pick<Problem, 'code' | 'site'> {
   /** The name of the failed check or course test, or `crash` if the run threw an exception. */

@@ -11,4 +11,5 @@ test.todo('five nodes all join');
 test.todo('every node removes a crashed node');
 
 // Fails, with a minimal scenario and its cause, until the protocol is complete.
-test.search(loadScenario('scenario.yaml', { protocol }), { seeds: 20, faults: true });
+const scenario = loadScenario(`${__dirname}/scenario.yaml`, { protocol });
+test.search(scenario, { seeds: 20, faults: true });

@@ -13,4 +13,5 @@ test.todo('another node reads the key');
 test.todo('the key survives the crash of a replica');
 
 // Fails, with a minimal scenario and its cause, until the store is complete.
-test.search(loadScenario('scenario.yaml', { store }), { seeds: 20, faults: true });
+const scenario = loadScenario(`${__dirname}/scenario.yaml`, { store });
+test.search(scenario, { seeds: 20, faults: true });

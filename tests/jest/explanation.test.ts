@@ -37,10 +37,11 @@ const APART: Scenario = {
 test('a failure ends with commands to explain and view the run', () => {
   const lines = lastLines(() => {
     expect(runScenario(APART)).noFalseRemovals();
-  }, 2);
+  }, 3);
   const test = '^a failure ends with commands to explain and view the run$';
   expect(lines).toEqual([
-    `Explain: RINGSIM_EXPLAIN=yes npx jest tests/jest/explanation.test.ts -t '${test}'`,
+    'Explain: RINGSIM_EXPLAIN=yes npx jest tests/jest/explanation.test.ts \\',
+    `  -t '${test}'`,
     'View: run the same command with RINGSIM_EXPLAIN=run.html',
   ]);
 });
@@ -73,7 +74,7 @@ test('a failure with nothing to explain still offers the viewer', () => {
     },
   ];
   for (const fail of failures) {
-    const [before, last] = lastLines(fail, 2);
+    const [before, last] = lastLines(fail, 3);
     expect(before).toBe('');
     expect(last).toMatch(/^View: RINGSIM_EXPLAIN=run.html npx jest /);
   }

@@ -90,7 +90,9 @@ test('only the failing seed is reported as failed', () => {
 test('the replay command runs only that seed and reproduces the failure', () => {
   const name = 'loss.test.js: all join, seed seven';
   const line = lastLine(name);
-  expect(line).toBe("Replay: RINGSIM_SEED=seven npx jest loss.test.js -t '^all join, seed seven$'");
+  expect(line).toBe(
+    "Replay: RINGSIM_SEED=seven npx jest loss.test.js \\\n  -t '^all join, seed seven$'",
+  );
   const again = project.shell(line.replace('Replay: ', ''));
   expect([...again.keys()]).toEqual([name]);
   const [failure] = again.get(name)!.failureMessages;
@@ -100,7 +102,7 @@ test('the replay command runs only that seed and reproduces the failure', () => 
 
 test('the explain command runs only that seed and prints an explanation', () => {
   const name = 'loss.test.js: all join, seed seven';
-  const why = /^Explain: (.*)\n.*\n\nReplay: (.*)$/m;
+  const why = /^Explain: (.*\n.*)\n.*\n\nReplay: (.*\n.*)$/m;
   const [, command = '', replay] = why.exec(ends.get(name)!.failureMessages[0]!) ?? [];
   expect(command).toBe(`RINGSIM_EXPLAIN=yes ${replay}`);
   const again = project.shell(command);

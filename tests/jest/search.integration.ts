@@ -11,6 +11,10 @@ const a = tempDirectoryPerTest();
 const HERE = { testPath: 'x.test.ts', currentTestName: 'x' };
 const QUIET = cluster({ name: 'quiet', nodes: 3, duration: '9s', expect: ['noFalseRemovals'] });
 
+afterEach(() => {
+  delete process.env['RINGSIM_SEED'];
+});
+
 /** Runs the test that `test.search` registers. Returns its name and its failure message, if any. */
 function messageOf(
   scenario: Parameters<ReturnType<typeof searchingTest>>[0],
@@ -61,7 +65,7 @@ test('test.search fails on an undecided check and rejects a scenario without che
   expect(messageOf(early, 1).message).toMatch(/^early, seed 1: failedRemoved: undecided: /);
   const { expect: _, ...rest } = QUIET;
   expect(() => messageOf({ ...rest, expect: [] }, 1)).toThrow(
-    'test.search requires a scenario with checks, but quiet has no expect or expectFailure',
+    'a search requires checks or an assertion, but quiet has no expect or expectFailure',
   );
 });
 
@@ -69,7 +73,14 @@ test('test.search fails if a `sometimes` event never occurs', () => {
   const rare = { ...QUIET, expect: [{ check: 'sometimes', kind: 'removed' } as const] };
   expect(messageOf(rare, 2).message).toMatch(/^removed never happened\n.* check failed/);
   expect(messageOf(rare, 2, { maxTime: '1us' }).message).toContain('check is undecided');
-  expect(messageOf(rare, 1).message).toBeUndefined();
+  expect(messageOf(rare, 1).message).toContain('check failed');
+  process.env['RINGSIM_SEED'] = '2';
+  expect(messageOf(rare, 2).message).toBeUndefined();
+});
+
+test('a replay has the name of the whole search', () => {
+  process.env['RINGSIM_SEED'] = '2';
+  expect(messageOf(({ seed }) => ({ ...QUIET, name: seed }), 3).name).toMatch(/^1: /);
 });
 
 test.each<[FaultOptions, string[]]>([

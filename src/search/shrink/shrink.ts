@@ -13,7 +13,14 @@ import { ClientRequestRecorder, materialize } from './materialize';
 import { type FailureIdentity, HANG } from '../failure-identity';
 import { minimize, bisect } from '../../common/delta-debugging';
 import { settingsOf, withDefaultMembership } from './default-settings';
-import { endingAt, roundingUnitsOf, unevenTimes, withoutLateEnds, withRoundTimes } from './times';
+import {
+  endingAt,
+  roundingUnitsOf,
+  type TimeField,
+  unevenTimes,
+  withoutLateEnds,
+  withRoundTimes,
+} from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import { withNodes } from './remove-nodes';
@@ -180,7 +187,7 @@ function* fewerActions(trials: Trials): ShrinkStep<void> {
   }
 }
 
-function* fewerSteps(trials: Trials): ShrinkStep<void> {
+export function* fewerSteps(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   yield* trials.search(minimize(whole.faults), (faults) => ({ ...whole, faults }));
 }
@@ -275,7 +282,7 @@ function* fewerMessageKinds(trials: Trials): ShrinkStep<void> {
   }
 }
 
-function* fewerOperations(trials: Trials): ShrinkStep<void> {
+export function* fewerOperations(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { workload } = whole;
   if (!('operations' in workload)) return;
@@ -301,10 +308,13 @@ function* fewerSettings(trials: Trials): ShrinkStep<void> {
   yield* trials.search(minimize(explicit), without);
 }
 
-function* rounderTimes(trials: Trials): ShrinkStep<void> {
+export function* rounderTimes(
+  trials: Trials,
+  mayRound: (time: TimeField) => boolean = () => true,
+): ShrinkStep<void> {
   for (const grain of roundingUnitsOf(trials.smallest)) {
     const whole = trials.smallest;
-    const uneven = unevenTimes(whole, grain);
+    const uneven = unevenTimes(whole, grain).filter(mayRound);
     yield* trials.search(minimize(uneven), (kept) => {
       const rounded = uneven.filter((place) => !kept.includes(place));
       return withRoundTimes(whole, rounded, grain);

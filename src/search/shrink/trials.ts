@@ -40,7 +40,7 @@ const HANGS_MAX = 10;
 /** Yields the smallest scenario after each run, so that the caller can report progress or stop. */
 export type ShrinkStep<T> = Generator<Scenario, T, void>;
 
-interface Trial {
+export interface Trial {
   /** Undefined if the run threw an exception. */
   readonly run?: RunRecord;
   readonly events: number;
@@ -73,9 +73,10 @@ export class Trials {
     private readonly failure: FailureIdentity,
     private readonly effortMax = Infinity,
     private readonly isStrict = true,
+    private readonly evaluate = (candidate: Scenario) => runAndCheck(candidate, seed),
   ) {
     this.smallest = scenario;
-    this.result = runAndCheck(scenario, seed);
+    this.result = evaluate(scenario);
     this.eventsMax = eventsMax(this.result.events);
   }
 
@@ -103,7 +104,9 @@ export class Trials {
     this.runs++;
     const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
     const { exceeded } = runLimits;
-    const trial = withRunLimits(handlerMs, this.eventsMax, () => runCandidate(scenario, this.seed));
+    const trial = withRunLimits(handlerMs, this.eventsMax, () =>
+      runCandidate(scenario, this.evaluate),
+    );
     if (runLimits.exceeded > exceeded) this.hangs++;
     this.effort +=
       (trial.events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
@@ -182,9 +185,9 @@ export function failureIn(scenario: Scenario, seed: string): Failure | undefined
 }
 
 /** A candidate in which a program cannot be simulated does not reproduce the failure. */
-function runCandidate(scenario: Scenario, seed: string): Trial {
+function runCandidate(scenario: Scenario, evaluate: (scenario: Scenario) => Trial): Trial {
   try {
-    return runAndCheck(scenario, seed);
+    return evaluate(scenario);
   } catch (error) {
     if (error instanceof UnsupportedError) return { events: 0, failures: [] };
     throw error;

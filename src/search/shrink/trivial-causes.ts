@@ -12,6 +12,7 @@ import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { ResolvedOperation } from '../../scenario/parts/workload';
+import { ASSERTION } from '../failure-identity';
 import { guaranteedChecks } from '../guaranteed-checks';
 import { faultToleranceOf, losesData } from '../fault-tolerance';
 
@@ -38,7 +39,8 @@ type Plan = RunRecord['plan'];
  * Counts the steps that would make a check fail with any protocol, such as faults that never heal.
  */
 export function trivialCauses(check: string, { faults, operations }: Plan): number {
-  if (isConvergenceCheck(check)) return countActiveFaults(faults);
+  // A user's assertion may be about convergence too.
+  if (isConvergenceCheck(check) || check === ASSERTION) return countActiveFaults(faults);
   // An operation on a key that was never written always fails.
   return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
 }

@@ -31,6 +31,7 @@ export class UnansweredOperations {
    * earliest ones. The very first is omitted, because the caller explains it in full.
    */
   lines(tickLength: TickLength): Line[] {
+    if (this.count === 0) return [];
     const where = [...this.byNode].sort(([, a], [, b]) => b - a);
     const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
     const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];

@@ -227,5 +227,5 @@ async function reproduce(
   const seeded = await withGeneratedFaults({ scenario: written, seed }, faults);
   const { shrinkFailure } = await import('./shrink-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
-  return shrinkFailure(seeded, failure, signal, out);
+  return shrinkFailure(written, seeded, failure, signal, out);
 }

@@ -2,7 +2,9 @@
 
 import { InputError } from '../../../common/input-error';
 import { createReproducer, type Reproducer, reproducerYaml } from '../../../io/reproducer';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { causeOf } from '../../../search/cause';
+import { changeLines } from '../../../search/changes';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { UNCLASSIFIED } from '../../../search/saved-search';
 import { SEARCH_EFFORT } from '../../../search/shrink/shrink';
@@ -17,6 +19,7 @@ import { ShrinkDirectory } from '../shrink/shrink-directory';
  * @param out a directory for all the files of `shrink`, which also lifts the limit on the effort
  */
 export async function shrinkFailure(
+  written: Scenario,
   seeded: SeededScenario,
   found: FailureIdentity,
   signal: AbortSignal,
@@ -28,7 +31,8 @@ export async function shrinkFailure(
     const effortMax = out === undefined ? SEARCH_EFFORT : Infinity;
     const smallest = await findSmallest(seeded, failure, signal, effortMax);
     if (smallest === undefined) return undefined;
-    const shrunk = { ...smallest, cause: causeOf(smallest) };
+    const changes = changeLines(written, seeded.scenario, smallest.scenario);
+    const shrunk = { ...smallest, check: found.check, changes, cause: causeOf(smallest) };
     if (out === undefined) return createReproducer(shrunk, formatCommand);
     const text = reproducerYaml(shrunk, out);
     const { file } = await new ShrinkDirectory(out, []).write(shrunk, failure, text);

@@ -1,0 +1,196 @@
+import assert from 'node:assert';
+import { cluster, loadScenario, type Run, runScenario } from '../../src/index';
+import { searchScenario } from '../../src/jest/search';
+import { generateScenario } from '../../src/search/generate/generate-scenario';
+import { readSearch } from '../../src/search/saved-search';
+import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { runCli, runCliCommand } from '../support/run-cli';
+import { scenarioOf } from '../support/yaml-files';
+
+const a = tempDirectoryPerTest();
+const THREE = 'duration: 40s\ncluster: { nodes: 3 }\n';
+const CRASH = `${THREE}faults: [{ at: 5s, crash: n3 }]\n`;
+const STORE = 'duration: 5s\ncluster: { nodes: 3, replication: { r: 3, w: 3 } }\n';
+const PARTITIONS = { seeds: 20, faults: ['partition'] } as const;
+
+/** Returns the error of a search or, after "passed", what it printed. */
+function reportOf(...args: Parameters<typeof searchScenario>): string {
+  const info = jest.spyOn(console, 'info').mockImplementation();
+  process.chdir(a.here.path);
+  try {
+    searchScenario(...args);
+    return ['passed', ...info.mock.calls.map(String)].join(' ');
+  } catch (error) {
+    return (error as Error).message;
+  } finally {
+    process.chdir(ROOT);
+    info.mockRestore();
+  }
+}
+
+const savedIn = (report: string) => loadScenario(a.here.at(/shrunk\/\S+yaml/.exec(report)![0]));
+const removals = (run: Run) => run.events.where({ kind: 'removed' });
+
+describe('an assertion', () => {
+  test('runs once for each seed, with the requested events', () => {
+    const seeds: string[] = [];
+    const report = reportOf(scenarioOf(THREE), { seeds: 3, events: 'messages' }, (run) => {
+      if (run.events.where({ kind: 'sent' }).length > 0) seeds.push(run.seed);
+    });
+    expect([report, seeds]).toEqual(['passed', ['1', '2', '3']]);
+  });
+
+  test('gets the settings, workload and duration as written', () => {
+    const written = { ...loadScenario(`${ROOT}/testcases/production.yaml`), expect: [] };
+    for (let seed = 1; seed <= 100; seed++) {
+      const generated = generateScenario(written, String(seed), { isFixed: true });
+      expect({ ...generated, faults: [] }).toEqual({ ...written, faults: [] });
+      expect(generated.faults.filter((step) => 'burst' in step)).toEqual([]);
+    }
+    const converging = scenarioOf(`${STORE}workload: { clients: 1 }\nexpect: [viewsAgree]`);
+    const report = reportOf(converging, { seeds: 3, faults: true }, (run) => {
+      expect(run.scenario.workload).toEqual(converging.workload);
+    });
+    expect(report).toBe('passed');
+  });
+
+  test('fails with its own message, a minimal scenario and the events', () => {
+    const report = reportOf(scenarioOf(THREE), PARTITIONS, (run) => {
+      expect(removals(run)).toHaveLength(0);
+    });
+    expect(report).toMatch(/Expected length.*Minimal scenario.*Replay: RINGSIM_SEED=/s);
+    const shrunk = savedIn(report);
+    expect(shrunk.faults).toHaveLength(1);
+    const { id, node, member } = removals(runScenario(shrunk))[0]!;
+    expect(report).toContain(`(event ${id}), ${node} removed ${member}`);
+  });
+
+  test('does not shrink to the failure of another assertion', () => {
+    const report = reportOf(scenarioOf(THREE), PARTITIONS, (run) => {
+      assert(run.scenario.faults.length === 0, 'some faults');
+      assert.fail('no faults');
+    });
+    expect(report).toMatch(/^some faults.*Minimal/s);
+  });
+
+  test('keeps the operations that it is about, and loses the other steps', () => {
+    const scenario = scenarioOf(`${STORE}workload:
+  operations:
+    - { at: 2s, operation: put, key: other, value: x, coordinator: n1 }
+    - { at: 2s, operation: put, key: k, value: x, coordinator: n1 }
+    - { at: 3123ms, operation: read, key: k, coordinator: n1 }
+faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
+    const report = reportOf(scenario, { seeds: 1 }, ({ operations }) =>
+      operations.some(({ operation, outcome }) => operation === 'read' && outcome === 'ok'),
+    );
+    expect(savedIn(report)).toMatchObject({
+      durationTicks: 5000,
+      faults: [{ crash: { nodes: [3] } }],
+      workload: { operations: [{ key: 'k' }, { at: 3123 }] },
+    });
+  });
+
+  test('keeps the step that it is about', () => {
+    const report = reportOf(scenarioOf(CRASH), { seeds: 1 }, (run) => removals(run).length === 5);
+    expect(savedIn(report).faults).toHaveLength(1);
+  });
+
+  test.each([
+    [() => Promise.reject(new Error('late')), 'must not be async'],
+    ['viewsAgree', 'must be a function'],
+  ])('%p is rejected', (assertion, message) => {
+    expect(reportOf(scenarioOf(THREE), { seeds: 1 }, assertion as never)).toContain(message);
+  });
+});
+
+describe('a listed check', () => {
+  test.each([
+    'expect: [{ detectionTime: { all: 1ms } }]',
+    'expect: [{ failedRemoved: { within: 1ms } }]',
+    'expectFailure: [noFalseRemovals]',
+  ])('fails despite generated faults: %s', async (checks) => {
+    const scenario = scenarioOf(CRASH + checks);
+    const report = reportOf(scenario, { seeds: 1, faults: true, shrink: false });
+    expect(report).toContain('seed 1 without generated faults');
+    expect(runScenario(scenario, { faults: true }).expected.at(-1)!.result).toBe('fail');
+    a.here.write('x.yaml', CRASH + checks);
+    const flags = ['--faults', '--seeds', '1', '--no-shrink', '--out', 'x.json'];
+    expect((await runCli(a.here, 'search', 'x.yaml', ...flags)).code).toBe(1);
+    const { stdout } = await runCli(a.here, 'search', '--merge', 'x.json', '--no-shrink');
+    expect((await runCliCommand(a.here, /Replay: (.*)/.exec(stdout)![1]!)).code).toBe(1);
+    expect((await runCli(a.here, 'run', 'x.yaml', '--faults')).stderr).toContain(
+      'omits or relaxes',
+    );
+  });
+
+  test('is named if only the scenario as written can evaluate it', () => {
+    const scenario = scenarioOf(`duration: 14s
+cluster: { nodes: 3, preset: production, replication: { atomic: false } }
+workload: { clients: 1, ratePerClient: 2/s, from: 11s }
+expect: [healthyQuorumServes]`);
+    expect(reportOf(scenario, { seeds: 1, faults: ['loss'] })).toMatch(
+      /^passed.*without generated faults:\s+healthyQuorumServes/s,
+    );
+  });
+
+  test('is undecided if nothing tests its deadline', () => {
+    const report = (check: string) =>
+      reportOf(scenarioOf(`${THREE}expect: [${check}]`), { seeds: 1, faults: true });
+    expect(report('{ failedRemoved: { within: 1ms } }')).toContain('failedRemoved: undecided');
+    expect(report('failedRemoved')).toMatch(/^passed.*Undecided on the scenario as written/s);
+  });
+
+  test('of writes is undecided if there are only reads', () => {
+    const scenario = scenarioOf(`${STORE}expect: [acknowledgedWritesSurvive]
+workload: { operations: [{ at: 2s, operation: read, key: k }] }`);
+    expect(reportOf(scenario, { seeds: 1 })).toContain('undecided');
+  });
+});
+
+test('a step without effect is reported, and is undecided if it is the only one', () => {
+  const idle = cluster({ nodes: 3, duration: '9s', expect: ['noFalseRemovals'] })
+    .when({ event: 'removed' })
+    .crash('n1');
+  expect(reportOf(idle, { seeds: 2 })).toContain('none of its fault steps had an effect');
+  expect(reportOf(idle.at('8s').crash('n2'), { seeds: 2 })).toMatch(/^passed.*had no effect/s);
+});
+
+test('a search without checks is undecided', async () => {
+  a.here.write('x.yaml', THREE);
+  const { code, lastLine } = await runCli(a.here, 'search', 'x.yaml', '--seeds', '1');
+  expect([code, lastLine]).toEqual([3, expect.stringContaining('it evaluated no check')]);
+});
+
+test('an undecided availability check lists no unanswered operations', async () => {
+  a.here.write('x.yaml', `${STORE}expect: [{ availability: { atLeast: 50% } }]`);
+  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--check', 'availability');
+  expect(stdout).toContain('no operations finished');
+  expect(stdout).not.toContain('not answered');
+});
+
+test('the report says what the search and shrinking changed', () => {
+  const scenario = scenarioOf(`duration: 10s
+cluster: { nodes: 3, replication: { r: 1, w: 1 } }
+workload: { clients: 1, ratePerClient: 5/s, keys: 1 }
+expect: [acknowledgedWritesSurvive]`);
+  expect(reportOf(scenario, PARTITIONS)).toMatch(
+    /The search changed.*faults 0 → \d+.*Shrinking changed.*workload.clients 1 → unset/s,
+  );
+});
+
+test('the goals of format version 3 keep their meaning', () => {
+  const seeds = { first: 1, last: 1 };
+  const goals = ['removed', 'the assertion at a.js:1'].map((goal) => ({ goal, runs: 0 }));
+  const failures = [{ check: 'crash', code: 'hang', reason: '', runs: 1, seed: 1 }];
+  const file = {
+    format: 'ringsim search',
+    version: 3,
+    search: { ringsim: '0.6.0', file: 'x.yaml', digest: '', faults: 'none', seeds },
+    part: seeds,
+    found: { runs: 1, unknown: 0, failures, goals },
+  };
+  expect(readSearch('x.json', JSON.stringify(file)).found).toMatchObject({
+    failures,
+    goals: [{ isCondition: true }, { isCondition: false }],
+  });
+});
