@@ -18,6 +18,8 @@ export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/
 export { simulation } from './experiment/run-scenario';
 export { type RunOptions, runScenario } from './search/run-scenario';
 export type { FaultOptions } from './search/options';
+export { type SearchOptions, searchScenario } from './jest/search';
+export type { Assertion } from './search/assertion';
 export { fields } from './node/custom-store/field-types';
 export {
   type ValidatedProtocol,

@@ -70,7 +70,7 @@ function lastLine(name: string): string {
   const [failure] = ends.get(name)!.failureMessages;
   return failure!
     .split(/\n +at /)[0]!
-    .split('\n')
+    .split(/(?<!\\)\n/)
     .at(-1)!;
 }
 

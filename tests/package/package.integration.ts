@@ -304,7 +304,7 @@ test("vitest runs the testing guide's example and the replay command of a failur
     `import { describe, expect } from 'vitest';
     import { test } from 'ringsim/vitest';
     import { cluster, runScenario } from 'ringsim';
-    describe('in > a group', () => {
+    describe.concurrent('in > a group', () => {
       test.seeds(3)("it's (odd)", ({ seed }) => {
         const run = runScenario(cluster({ nodes: 3, durationTicks: seed === '2' ? 1 : 50 }), { seed });
         expect(run).toHaveJoined();
@@ -318,7 +318,7 @@ test("vitest runs the testing guide's example and the replay command of a failur
   expect(stdout).toMatch(
     /^ +Tests +1 failed \| 25 passed \| 1 expected fail \| 1 skipped \(28\)$/m,
   );
-  const [, replay = ''] = /^Replay: (.*)$/m.exec(stderr) ?? [];
+  const [, replay = ''] = /^Replay: (.*\n.*)$/m.exec(stderr) ?? [];
   expect(stderr).toContain(`\nExplain: RINGSIM_EXPLAIN=yes ${replay}\n`);
   const again = project.run('sh', '-c', replay);
   expect(again.stdout).toMatch(/^ +Tests +1 failed \| 3 skipped \(4\)$/m);
