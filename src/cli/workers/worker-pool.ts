@@ -154,7 +154,10 @@ export function serveTasks(kinds: readonly WorkerJob<never, unknown>[]): void {
     }
   };
   parentPort?.on('message', (task: number) => {
-    void answer(task).then((answered) => {
+    void answer(task).then(async (answered) => {
+      // The last result ends this thread, which would lose a plug-in's buffered output.
+      for (const stream of [process.stdout, process.stderr])
+        if (stream.writableLength > 0) await new Promise((done) => stream.write('', done));
       parentPort?.postMessage(answered);
     });
   });
