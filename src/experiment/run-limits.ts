@@ -9,6 +9,9 @@ import type { LastHandled } from './last-handled';
 
 /** The number of events that must finish within the time limit. */
 const SLICE_EVENTS = 10;
+/** The kernel's limits take many seconds and gigabytes to reach, so a warning comes long before. */
+const WARNING_LOAD = 2_000_000;
+const warned = new WeakSet<Kernel>();
 
 export const runLimits = {
   /** Commands leave this unset, because they limit CPU time themselves. */
@@ -49,6 +52,12 @@ export function advanceUserCode(
   const slice = () => {
     if (kernel.log.count > events) throw new HangError(`more than ${events} events`);
     isDone = kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
+    if (kernel.load > WARNING_LOAD && !warned.has(kernel)) {
+      warned.add(kernel);
+      const problem = `more than ${WARNING_LOAD} events are pending or have run in this tick`;
+      // eslint-disable-next-line no-restricted-globals -- Output cannot affect the run.
+      console.warn(`warning: the run may not end: ${problem}, in ${handled.description}`);
+    }
     return isDone || kernel.log.count >= end;
   };
   try {

@@ -130,6 +130,12 @@ export class Kernel {
     return this.scheduler.now;
   }
 
+  /** The larger of the two counts that have a limit: the events in this tick, and those pending. */
+  get load(): number {
+    const inTick = this.log.count - this.eventsAtTickStart;
+    return inTick > this.scheduler.pending ? inTick : this.scheduler.pending;
+  }
+
   isUp(node: Address): boolean {
     return this.reactorOf(node) !== undefined;
   }

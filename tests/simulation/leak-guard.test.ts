@@ -208,3 +208,14 @@ function nameOfThrown(action: () => unknown): string {
 function fetchByName(): unknown {
   return fetch('http://localhost');
 }
+
+test('the console runs without the guard, which then resumes', () => {
+  const log = jest.spyOn(console, 'log').mockImplementation(() => Date.now());
+  const { message } = leakOf(() => {
+    console.log('line');
+    return Math.random();
+  });
+  expect(message).toContain('Math.random');
+  expect(log.mock.calls).toEqual([['line']]);
+  log.mockRestore();
+});

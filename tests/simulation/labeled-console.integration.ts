@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+
+const a = tempDirectoryPerTest();
+const LINES = ['[n1, tick 70] 2 keys', '[n1, tick 70] { a: 1 }'];
+const RUN = `const { loadScenario, runScenario } = require(${JSON.stringify(join(ROOT, 'dist/index.js'))});
+test('logs', () => { runScenario(loadScenario('mine.yaml')); console.log('[n] after'); });`;
+
+beforeEach(() => {
+  a.here.write(
+    'store.ts',
+    `import { keyValueStore } from 'ringsim';
+    export default keyValueStore({ name: 'mine', messages: { ping: { fields: {} } }, create(host) {
+      host.setTimer(70, () => { console.log('%d keys', 2); console.info({ a: 1 }); });
+      return { onOperation() {}, onMessage() {} };
+    } });`,
+  );
+  a.here.write(
+    'mine.yaml',
+    'store: ./store.ts\nduration: 1s\ncluster: { nodes: 1, replication: { n: 1 } }\nexpect: [noFalseRemovals]',
+  );
+  a.here.write('package.json', '{ "jest": { "transform": {} } }');
+  a.here.write('mine.test.js', RUN);
+});
+
+const linesOf = (output: string) => output.match(/\[n.*/g);
+const runTests = (command: string) =>
+  a.here.shell(`NO_COLOR=1 '${ROOT}'/node_modules/.bin/${command} 2>&1`).stdout;
+
+test.each(['run --no-logs', 'search --seeds 1'])("%s prints a plug-in's lines", (command) => {
+  expect(linesOf(a.here.run(...command.split(' '), 'mine.yaml').stdout)).toEqual(LINES);
+});
+
+test('Vitest prints them, and later lines too', () => {
+  const output = runTests('vitest run --globals --reporter=default');
+  expect(linesOf(output)).toEqual([...LINES, '[n] after']);
+});
+
+test('Jest prints them with their source line', () => {
+  const output = runTests('jest');
+  expect(linesOf(output)).toEqual([...LINES, '[n] after']);
+  expect(output).toMatch(/2 keys\s+at .*store\.ts:3:\d+/);
+});
