@@ -17,22 +17,27 @@ export function changeLines(written: Scenario, generated: Scenario, shrunk: Scen
     }) as Fields;
     return { ...(cluster as Fields), ...others };
   };
-  const paragraph = (who: string, from: Scenario, to: Scenario) => {
-    const changes = differences(fieldsOf(from), fieldsOf(to), '');
-    const words = changes.map((change, i) => change + (i < changes.length - 1 ? ', ' : '.'));
-    return words.length === 0
-      ? []
-      : wrapWords([`${who} changed `, ...words], WIDTH, { indent: '  ', splitsLongWords: true });
-  };
+  const [own, searched] = [fieldsOf(written), fieldsOf(generated)];
+  const all = differences(searched, fieldsOf(shrunk));
+  const undone = differences(searched, own);
+  const others = all.filter((change) => !undone.includes(change));
+  const count = all.length - others.length;
   return [
-    ...paragraph('The search', written, generated),
-    ...paragraph('Shrinking', generated, shrunk),
+    ...sentence('The search changed ', differences(own, searched)),
+    ...(count === 0 ? [] : [`Shrinking reverted ${count} of these changes.`]),
+    ...sentence('Shrinking changed ', others),
   ];
+}
+
+function sentence(start: string, changes: readonly string[]): string[] {
+  if (changes.length === 0) return [];
+  const words = changes.map((change, i) => change + (i < changes.length - 1 ? ', ' : '.'));
+  return wrapWords([start, ...words], WIDTH, { indent: '  ', splitsLongWords: true });
 }
 
 type Fields = Readonly<Record<string, unknown>>;
 
-function differences(before: Fields, after: Fields, prefix: string): string[] {
+function differences(before: Fields, after: Fields, prefix = ''): string[] {
   // The other settings of a workload come and go with its clients.
   const keys =
     'clients' in before === 'clients' in after

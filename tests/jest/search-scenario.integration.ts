@@ -55,7 +55,7 @@ describe('an assertion', () => {
   });
 
   test('fails with its own message, a minimal scenario and the events', () => {
-    const report = reportOf(scenarioOf(THREE), PARTITIONS, (run) => {
+    const report = reportOf(cluster({ nodes: 3, durationTicks: 200 }), PARTITIONS, (run) => {
       expect(removals(run)).toHaveLength(0);
     });
     expect(report).toMatch(/Expected length.*Minimal scenario.*Replay: RINGSIM_SEED=/s);

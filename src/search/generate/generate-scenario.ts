@@ -24,6 +24,7 @@ import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './fault-targets
 import { withEpisodes } from './episodes';
 import { maxClockSkew } from './clock-skew';
 import { fillsMemory, withMemoryLimit, withoutRetention } from './memory-pressure';
+import { oneOf } from './random-choice';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
 import {
@@ -134,13 +135,15 @@ function generateFaultsOnly(
     scenario,
     random,
     { beyond, shape, tolerance },
-    { newcomer: undefined },
+    true,
   );
   const skipped = skippedChecks(scenario);
   const expect = checksOf(scenario).filter(
     ({ check }) => !skipped.includes(check) && scenario.expect.some((each) => each.check === check),
   );
-  return { scenario: withFaults(scenario, steps, expect), kinds, shape };
+  // Some kinds send requests of their own.
+  const faults = steps.filter((step) => !('burst' in step));
+  return { scenario: withFaults(scenario, faults, expect), kinds, shape };
 }
 
 /** Lengthens the run only if a check needs the cluster to converge. */
@@ -220,7 +223,7 @@ function faultsFor(
   limited: Scenario,
   random: RandomRoot,
   { beyond, shape, tolerance }: { beyond: boolean; shape: RunShape; tolerance: FaultTolerance },
-  excluded?: { newcomer: undefined },
+  isFixed = false,
 ): GeneratedFaults {
   const { cluster, expect, apps } = scenario;
   const { membership, nodes, store } = limited.cluster;
@@ -247,8 +250,12 @@ function faultsFor(
     },
   );
   const timeoutsTicks = TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity);
-  // A scenario with `apps` keeps its slow failure detector, so few faults of that scale would fit.
-  const maxTicks = apps ? Math.ceil((targets.lastTick - targets.firstTick) / 2) : Infinity;
+  // These scenarios keep their slow failure detector, so few faults of that scale would fit.
+  const parts = isFixed ? oneOf(random.stream('search: scale'), [1, 2, 4, 8, 16]) : 2;
+  const maxTicks =
+    apps || isFixed
+      ? Math.ceil(Math.max(1, targets.lastTick - targets.firstTick) / parts)
+      : Infinity;
   const shortTicks = Math.min(
     targets.shortTicks,
     isFinite(auditTickOf(scenario)) ? maxTicks : Infinity,
@@ -259,7 +266,7 @@ function faultsFor(
     targets: {
       ...(shape === 'liveness' ? withOutsiders(targets, random) : targets),
       shortTicks,
-      ...excluded,
+      ...(isFixed && { newcomer: undefined }),
     },
     tolerance,
     mayStartNodes,
