@@ -77,3 +77,4 @@ export type {
   /** @deprecated */ ParameterSpec as ParameterWords,
   /** @deprecated */ CustomMembershipSpec as UsersMembershipWords,
 } from './scenario/parts/membership-input-types';
+export type { /** @deprecated */ EventList as History } from './history/event-list';

@@ -254,7 +254,8 @@ export type {
   TimerEvent,
   TornTailEvent,
 } from './history/event';
-export type { EventFilter, EventLevel, History } from './history/history';
+export type { EventList } from './history/event-list';
+export type { EventFilter, EventLevel } from './history/history';
 export type { FieldRange } from './scenario/parts/field-ranges';
 export type {
   Action,

@@ -93,7 +93,8 @@ export function eventListOf(history: History): EventList {
     [Symbol.for('nodejs.util.inspect.custom')]: (_: number, shown: { maxArrayLength?: number }) =>
       Object.assign(list.slice(0, shown.maxArrayLength ?? Infinity), { length: history.length }),
   };
-  const target: SimulationEvent[] = [];
+  // `node:assert` and `console.dir` print the bare target, which would look like an empty list.
+  const target = Object.assign([], { packed: 'use [...events] to print the events' });
   for (const key of Reflect.ownKeys(members))
     Object.defineProperty(target, key, { value: Reflect.get(members, key), configurable: true });
 

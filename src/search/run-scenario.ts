@@ -1,6 +1,5 @@
 /** The library's `runScenario`, which can generate faults. */
 
-import { InputError } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
 import type { Run } from '../experiment/run';
 import { runAsWritten } from '../experiment/run-scenario';
@@ -26,7 +25,6 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const mode = faultModeOf(options, scenario);
   if (mode === 'none') return runAsWritten(scenario, others);
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
-  if (typeof seed !== 'string') throw new InputError('seed', "must be a string, such as '7'");
   // The first run finds out when the cluster converges, which decides the length and the final reads.
   const generated = runSeedSync({ scenario: written, seed }, mode).scenario;
   const run = runAsWritten(generated, { ...others, seed });
