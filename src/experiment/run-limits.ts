@@ -2,7 +2,7 @@
 
 import { ReactorError } from '../simulation/execution-context';
 import { HangError } from '../simulation/hang-error';
-import { withLeakGuard } from '../simulation/leak-guard';
+import { liftLeakGuard, withLeakGuard } from '../simulation/leak-guard';
 import type { Kernel } from '../simulation/kernel';
 import type { Apps } from './apps/apps';
 import type { LastHandled } from './last-handled';
@@ -20,10 +20,12 @@ export const runLimits = {
   /** The number of runs that have exceeded a limit. */
   exceeded: 0,
   /**
-   * Calls `slice` until it returns true. A browser cannot abort a script, so only Node.js sets this.
+   * Calls `slice` until it returns true. A browser cannot abort a script, so only Node.js adds the limit.
    * @throws HangError if one call takes longer than `limitMs`
    */
-  repeat: undefined as ((slice: () => boolean, limitMs: number) => void) | undefined,
+  repeat: ((slice) => {
+    while (!slice());
+  }) as (slice: () => boolean, limitMs: number) => void,
 };
 
 /** Calls `work` with other limits for the runs in it. */
@@ -34,6 +36,23 @@ export function withRunLimits<T>(handlerMs: number, events: number, work: () => 
     return work();
   } finally {
     Object.assign(runLimits, before);
+  }
+}
+
+/** Calls a test's assertion. It gets more time than a handler, because a matcher may replay the run. */
+export function limitAssertion(assertion: () => unknown): void {
+  const { handlerMs, repeat } = runLimits;
+  const slice = () => {
+    assertion();
+    return true;
+  };
+  try {
+    repeat(slice, 2 * handlerMs);
+  } catch (error) {
+    if (!(error instanceof HangError)) throw error;
+    liftLeakGuard();
+    runLimits.exceeded++;
+    throw new HangError(`${error.message}, in the assertion`);
   }
 }
 
@@ -63,8 +82,7 @@ export function advanceUserCode(
   try {
     // A timeout skips `finally` blocks, so the guard must be outside the limit.
     return (apps?.withGuards ?? withLeakGuard)(() => {
-      if (repeat === undefined || handlerMs === Infinity) while (!slice());
-      else repeat(slice, handlerMs);
+      repeat(slice, handlerMs);
       return isDone;
     });
   } catch (error) {

@@ -25,7 +25,8 @@ export function limitHandlerTime(limitMs = 60_000): void {
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- it would slow the start of every program
     inspector ??= require('node:inspector') as NonNullable<typeof inspector>;
     // A handler may wait at a breakpoint for any time.
-    const options = { displayErrors: false, ...(inspector.url() === undefined && { timeout }) };
+    const isLimited = timeout < Infinity && inspector.url() === undefined;
+    const options = { displayErrors: false, ...(isLimited && { timeout }) };
     try {
       while (script.runInContext(context, options) === false);
     } catch (error) {

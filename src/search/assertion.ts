@@ -2,7 +2,9 @@
 
 import { InputError } from '../common/input-error';
 import type { Run } from '../experiment/run';
+import { limitAssertion } from '../experiment/run-limits';
 import type { SimulationEvent } from '../history/event';
+import { HangError } from '../simulation/hang-error';
 import { ASSERTION, type Failure } from './failure-identity';
 
 /** Checks a finished run, and fails by throwing or by returning false. It must be synchronous. */
@@ -35,8 +37,9 @@ export function evaluateAssertion(assertion: Assertion, run: Run): AssertionFail
   };
   let returned: unknown;
   try {
-    returned = assertion(Object.assign(run, { events }));
+    limitAssertion(() => (returned = assertion(Object.assign(run, { events }))));
   } catch (thrown) {
+    if (thrown instanceof HangError) throw thrown;
     return failure('thrown', thrown, framesOf(thrown));
   }
   if (returned === false) return failure('false', new Error('The assertion returned false.'));

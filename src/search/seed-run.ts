@@ -1,6 +1,6 @@
 /**
  * Runs one seed of a search, with or without generated faults. The run is a generator of steps,
- * because the library executes them synchronously, and the CLI asynchronously with a time limit.
+ * because the library executes them synchronously, and the CLI asynchronously.
  */
 
 import type { Application, ApplicationOptions } from '../experiment/application';
@@ -45,7 +45,7 @@ export interface SeedOptions {
   readonly checksAll?: boolean;
 }
 
-/** Runs a seed without a time limit. */
+/** Runs a seed with the library's time limit. */
 export function runSeedSync(
   seeded: SeededScenario,
   mode: FaultMode,

@@ -94,7 +94,7 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
     install();
     return slice();
   } finally {
-    restore();
+    liftLeakGuard();
     currentLabel = undefined;
   }
 }
@@ -103,7 +103,8 @@ function install(): void {
   for (const patch of PATCHES) patch();
 }
 
-function restore(): void {
+/** Restores the globals. A caller that has aborted `withLeakGuard` must do this for it. */
+export function liftLeakGuard(): void {
   // A time limit can abort this loop, so each function stays listed until it has returned.
   for (; restorers.length > 0; restorers.pop()) restorers.at(-1)!();
 }
@@ -112,7 +113,7 @@ function restore(): void {
 function allowOutput(name: string): Patch {
   const unguarded: Print = (...values) => {
     const wasGuarding = restorers.length > 0;
-    restore();
+    liftLeakGuard();
     try {
       const print = Reflect.get(console, name) as Print;
       // A test's spy must receive the original arguments, and `dir` prints only its first.

@@ -2,9 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createApplication } from '../../src/experiment/create-application';
 import { runLimits, withRunLimits } from '../../src/experiment/run-limits';
-import { loadScenario, runScenario, simulation } from '../../src/index';
+import { cluster, loadScenario, runScenario, searchScenario, simulation } from '../../src/index';
 import { runSeedSync } from '../../src/search/seed-run';
 import { shrink } from '../../src/search/shrink/shrink';
+import { withLeakGuard } from '../../src/simulation/leak-guard';
 import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../support/cli-program';
 
 const a = tempDirectoryPerTest();
@@ -47,6 +48,20 @@ test('the library stops a handler that hangs, names it, and does not shrink it',
   const failure = run.result.failure!;
   expect(failure.reason).toMatch(/timed out after 1 s, in event \d+: n1 ran its timer period/);
   expect([...shrink(scenario, '1', failure)]).toEqual([]);
+  expect(() => Date.now()).not.toThrow();
+});
+
+test('a search stops an assertion that hangs, even during a replay', () => {
+  const assertion = () =>
+    withLeakGuard(() => {
+      for (;;);
+    });
+  const search = () => {
+    searchScenario(cluster({ nodes: 1 }), { seeds: 1 }, assertion);
+  };
+  expect(() => {
+    withRunLimits(100, Infinity, search);
+  }).toThrow(/timed out after 0.2 s, in the assertion/);
   expect(() => Date.now()).not.toThrow();
 });
 

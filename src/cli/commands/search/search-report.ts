@@ -34,6 +34,8 @@ import { pluralize } from '../../../common/pluralize';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
+/** `explain` would keep the cause of every event of a runaway run in memory. */
+const EXPLAINED_MAX = 10_000_000;
 
 export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
@@ -205,7 +207,10 @@ function formatExplainFlag(
   scenario: Scenario,
   search: Search,
 ): string | undefined {
-  if (crash !== undefined) return crash.event === 0 ? undefined : `--event ${crash.event}`;
+  if (crash !== undefined)
+    return crash.event === 0 || (crash.isHang && crash.event > EXPLAINED_MAX)
+      ? undefined
+      : `--event ${crash.event}`;
   // A check that passed unexpectedly has no cause to explain.
   const mustPass = search.faults !== 'none' || scenario.expect.some((each) => each.check === check);
   return mustPass ? formatFlag('check', check) : undefined;
