@@ -172,7 +172,13 @@ test.each([
   ['done(process.getBuiltinModule("events").once(redis, "never"))', true],
   ['setTimeout(done, 1500), setInterval(() => redis.incr("k"), 100)', false],
 ])('a pass says whether a promise that runs %s still waits', (code, isListed) => {
-  expect(verdictOf(runApps([{ ...PROMISE, args: [code] }], { duration: '3s' }))).toMatch(
+  const run = runApps([{ ...PROMISE, args: [code] }], { duration: '3s' });
+  const results = new ResultAccumulator();
+  results.add(1, seedResultOf({ expected: run.expected, unmet: [] }));
+  expect(searchVerdictOf(results.results(), 'fail').notes).toEqual(
+    isListed ? ['Programs that were still waiting at the end: app.mjs:6'] : [],
+  );
+  expect(verdictOf(run)).toMatch(
     isListed ? /^pass: .*; c1 is still waiting after 1\.9\d* s \(app.mjs:6\)$/ : /^pass: [^;]*$/,
   );
 });

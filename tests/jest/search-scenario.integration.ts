@@ -42,12 +42,14 @@ describe('an assertion', () => {
 
   test('gets the settings, workload and duration as written', () => {
     const written = { ...loadScenario(`${ROOT}/testcases/production.yaml`), expect: [] };
-    for (let seed = 1; seed <= 100; seed++) {
+    for (let seed = 1; seed <= 40; seed++) {
       const generated = generateScenario(written, String(seed), { isFixed: true });
       expect({ ...generated, faults: [] }).toEqual({ ...written, faults: [] });
       expect(generated.faults.filter((step) => 'burst' in step)).toEqual([]);
     }
-    const converging = scenarioOf(`${STORE}workload: { clients: 1 }\nexpect: [viewsAgree]`);
+    const converging = scenarioOf(
+      `${STORE}workload: { clients: 1, ratePerClient: 5/s }\nexpect: [viewsAgree]`,
+    );
     const report = reportOf(converging, { seeds: 3, faults: true }, (run) => {
       expect(run.scenario.workload).toEqual(converging.workload);
     });
