@@ -51,7 +51,7 @@ const TEMPLATES = {
     name: 'my-app',
     readme: APP_README,
     scripts: { search: `ringsim search ${SCENARIO} --faults --seeds 100` },
-    packages: ['@types/node', 'ioredis'],
+    packages: ['ioredis'],
   },
 } satisfies Record<string, Template>;
 
@@ -66,20 +66,20 @@ const COMPILER_OPTIONS = {
   isolatedModules: true,
   skipLibCheck: true,
   noEmit: true,
+  types: ['jest', 'node'],
 };
 
-const TOOLS = ['@types/jest', 'jest', 'ts-jest', 'typescript'];
+const TOOLS = ['@types/jest', '@types/node', 'jest', 'ts-jest', 'typescript'];
 
 /** Returns the text of each file by its name. */
 export function projectFiles(name: TemplateName): Map<string, string> {
   const directory = join(PACKAGE_ROOT, 'templates', name);
   const json = (value: object) => `${JSON.stringify(value, null, 2)}\n`;
   const template: Template = TEMPLATES[name];
-  const types = template.packages.includes('@types/node') ? ['jest', 'node'] : ['jest'];
   const files = new Map([
     ['README.md', `${template.readme}\n${LOCATION_NOTE}`],
     ['package.json', json(manifest(template))],
-    ['tsconfig.json', json({ compilerOptions: { ...COMPILER_OPTIONS, types } })],
+    ['tsconfig.json', json({ compilerOptions: COMPILER_OPTIONS })],
     ['.gitignore', 'node_modules\n*.log\n*.run.html\nshrunk\n'],
   ]);
   for (const file of readdirSync(directory).sort())
