@@ -4,7 +4,7 @@ export type {
   /** @deprecated */ ValidatedProtocol as KnownProtocol,
   /** @deprecated */ CustomProtocolOptions as UsersOptions,
   /** @deprecated */ CustomProtocol as UsersProtocol,
-} from './scenario/builder/custom-protocol';
+} from './scenario/builder/legacy-protocol';
 export type {
   /** @deprecated */ CustomMessage as UsersMessage,
 } from './scenario/builder/plugin-definition';

@@ -21,19 +21,22 @@ export type { FaultOptions } from './search/options';
 export { type SearchOptions, searchScenario } from './jest/search';
 export type { Assertion } from './search/assertion';
 export { fields } from './node/custom-store/field-types';
-export {
-  type ValidatedProtocol,
-  membershipProtocol,
-  type CustomProtocolOptions,
-  type CustomProtocol,
-} from './scenario/builder/custom-protocol';
+export { membershipProtocol, type ProtocolDefinition } from './scenario/builder/custom-protocol';
+export type {
+  CustomProtocol,
+  CustomProtocolOptions,
+  ValidatedProtocol,
+} from './scenario/builder/legacy-protocol';
 export type { FaultKindName } from './common/fault-kinds';
 export { type CustomStore, keyValueStore } from './scenario/builder/custom-store';
 export type {
+  Conditions,
   CustomMessage,
   CustomMessages,
   MessageDeclarations,
   MessageOf,
+  OptionsOf,
+  PluginDefinition,
 } from './scenario/builder/plugin-definition';
 export type {
   AtomicResult,
@@ -41,12 +44,21 @@ export type {
   Invariant,
   MembershipChange,
   Respond,
-  StoreDisk,
   StoreHost,
   StoreNode,
   StoreOperation,
   StoreResult,
 } from './node/custom-store/store-api';
+export type {
+  Assumption,
+  PluginHost,
+  PluginNode,
+  Property,
+  ProposedFault,
+  RunContext,
+  StoreDisk,
+} from './node/custom-store/plugin-api';
+export type { Measurement } from './analysis/measures/custom-measures';
 export type { WithOptional } from './node/custom-store/field-types';
 export type { TicksOrDuration } from './scenario/parts/ticks';
 export type { CrashOptions, PartitionHandle } from './experiment/simulation';
@@ -236,6 +248,8 @@ export type {
   StoredEvent,
   StoreEvent,
   InvariantViolatedEvent,
+  MeasuredEvent,
+  PropertyChangedEvent,
   AppEvent,
   AppStartedEvent,
   AppWaitingEvent,

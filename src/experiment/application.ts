@@ -10,7 +10,7 @@ import type { FaultStep } from '../scenario/model/fault-plan';
 import { isClient } from '../node/base/address';
 import type { Host } from '../node/host/host';
 import type { ViewStore } from '../node/membership/core/membership-protocol';
-import { protocolOf, customProtocolOf } from '../node/membership/protocols';
+import { protocolOf } from '../node/membership/protocols';
 import { Catalog } from '../node/base/message';
 import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
 import { Node, nodeMessages } from '../node/node';
@@ -40,9 +40,10 @@ import { advanceUserCode } from './run-limits';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
-import { storeBehind } from '../node/custom-store/attached-store';
 import type { CustomStoreNode } from '../node/custom-store/custom-store-node';
-import type { InvariantMonitor } from '../node/custom-store/invariant-monitor';
+import type { PluginMonitors } from './plugin-monitors';
+import { pluginsIn, serves } from '../scenario/model/cluster-plugins';
+import type { ProposedFault } from '../node/custom-store/plugin-api';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -60,13 +61,13 @@ export interface ApplicationOptions {
   readonly hasFingerprint?: boolean;
 }
 
-/** The code for the production preset, apps, custom stores and clients. */
+/** The code for the production preset, apps, plug-ins and clients. */
 export interface Extensions {
   readonly Deployment: typeof Deployment;
   readonly Apps: typeof Apps;
   readonly tcpMessages: Catalog;
   readonly CustomStoreNode: typeof CustomStoreNode;
-  readonly InvariantMonitor: typeof InvariantMonitor;
+  readonly PluginMonitors: typeof PluginMonitors;
   readonly ClientRunner: typeof ClientRunner;
   readonly clientReactor: typeof clientReactor;
 }
@@ -86,6 +87,7 @@ export class Application {
   readonly apps: Apps | undefined;
   private readonly messages: Catalog;
   private readonly warnings: readonly Error[][];
+  private readonly monitors: PluginMonitors | undefined;
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
   private readonly faults: FaultInjector;
@@ -105,27 +107,23 @@ export class Application {
     const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
     const views = this.viewStore();
     const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
-    const store = storeBehind(cluster.customStore);
+    const plugins = pluginsIn(cluster);
     const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
-    const protocol = customProtocolOf(cluster.membership);
-    this.warnings = [protocol?.warnings ?? [], store?.messages.warnings ?? []];
+    this.warnings = plugins.map(({ messages }) => messages.warnings);
     this.messages = [
       scenario.apps && extensions!.tcpMessages,
-      protocol?.messages,
-      store?.messages.catalog,
+      ...plugins.map(({ messages }) => messages.catalog),
     ].reduce<Catalog>(
       (all, plugin) => (plugin === undefined ? all : all.withPlugin(plugin)),
       builtIn,
     );
-    const custom = store && {
-      definition: store,
-      nodes: Object.freeze(allNodes(cluster.nodes)),
-      monitor: store.invariants && new extensions!.InvariantMonitor(store.invariants),
+    const createNode = (host: Host) => {
+      const store = this.monitors?.of('store');
+      const shared = this.monitors?.of('protocol') ?? views;
+      return store === undefined
+        ? new Node(host, nodeOptions, shared)
+        : new extensions!.CustomStoreNode(host, store, nodeOptions, shared);
     };
-    const createNode = (host: Host) =>
-      custom === undefined
-        ? new Node(host, nodeOptions, views)
-        : new extensions!.CustomStoreNode(host, custom, nodeOptions, views);
     const reactor = {
       messages: this.messages,
       events: EVENTS,
@@ -156,7 +154,7 @@ export class Application {
     });
     this.deployment = cluster.preset && new extensions!.Deployment(this.kernel, scenario);
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
-    if (custom?.monitor !== undefined) this.kernel.subscribe(custom.monitor);
+    if (plugins.length > 0) this.monitors = new extensions!.PluginMonitors(this.kernel, cluster);
     if (views !== undefined) {
       const on = ({ node }: EventView) => {
         views.discardView(node);
@@ -168,7 +166,14 @@ export class Application {
     this.apps = scenario.apps && new extensions!.Apps(this.kernel, this.deployment!, scenario);
     this.timeline = this.resolveTimeline();
     const { introducers } = cluster.membership;
-    const known = { nodes, introducers, ring: plan, deployment: this.deployment, apps: this.apps };
+    const known = {
+      nodes,
+      introducers,
+      ring: plan,
+      deployment: this.deployment,
+      apps: this.apps,
+      assumptions: this.monitors,
+    };
     this.faults = new FaultInjector(this.kernel, known, this.timeline.faults);
     const { coordinator = 'node' } = cluster;
     this.script = new ScriptRunner(this.kernel, this.timeline, {
@@ -176,7 +181,8 @@ export class Application {
       sendsSeenTime: hasHybridTime(cluster.store ?? {}),
     });
     const { clients } = this.timeline;
-    if (clients !== undefined) new extensions!.ClientRunner(this.kernel, clients);
+    if (clients !== undefined)
+      new extensions!.ClientRunner(this.kernel, clients, serves(cluster, 'create'));
     for (const client of clientsOf(coordinator, clients)) {
       this.kernel.at(0, 'application', () => {
         // Skip a client that a fault step has already started.
@@ -210,6 +216,11 @@ export class Application {
     this.advance(Infinity, tick);
   }
 
+  /** Whether the plug-ins' assumptions allow a fault now. If so, the caller must inject it. */
+  allows(fault: ProposedFault): boolean {
+    return this.monitors?.allows(fault) ?? true;
+  }
+
   /** Schedules a fault step. Its tick must not have been processed yet. */
   addFault(step: FaultStep): void {
     this.faults.add(step);
@@ -239,6 +250,7 @@ export class Application {
   /** Returns the run so far as plain data, without its events. */
   run(): RunRecord {
     const { commandsDropped, log, net } = this.kernel;
+    const skipped = [...(this.monitors?.skipped ?? [])];
     return {
       version: RUN_VERSION,
       scenario: this.scenario,
@@ -251,6 +263,7 @@ export class Application {
       counts: {
         events: log.count,
         commandsDropped,
+        ...(skipped.length > 0 && { faultsSkipped: Object.fromEntries(skipped) }),
         network: { ...net.counts, dropped: { ...net.counts.dropped } },
       },
       fingerprint: log.fingerprint.toString(),

@@ -3,7 +3,6 @@
 import type { RunRecord } from '../history/run';
 import type { EventSink } from '../node/base/events';
 import { CustomStoreNode } from '../node/custom-store/custom-store-node';
-import { InvariantMonitor } from '../node/custom-store/invariant-monitor';
 import type { Scenario } from '../scenario/model/scenario';
 import { Apps } from './apps/apps';
 import { tcpMessages } from './apps/tcp';
@@ -11,13 +10,14 @@ import { Application, type ApplicationOptions, type Extensions } from './applica
 import { Deployment } from './production/deployment';
 import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
+import { PluginMonitors } from './plugin-monitors';
 
 const EXTENSIONS: Extensions = {
   Deployment,
   Apps,
   tcpMessages,
   CustomStoreNode,
-  InvariantMonitor,
+  PluginMonitors,
   ClientRunner,
   clientReactor,
 };

@@ -50,6 +50,7 @@ const UNDECLARED: Readonly<Record<string, EventFields>> = {
   served: OUTCOME,
   completed: OUTCOME,
   storeEvent: { fields: details },
+  measured: { sample: counter },
   asked: { change: details },
   answered: { change: details },
 };

@@ -9,12 +9,12 @@ import { requireKnownOptions } from '../common/options';
 import { nodeName, parseAddress } from '../node/base/address';
 import { ByteReader, ByteWriter, type Field } from '../node/base/fields';
 import type { Catalog } from '../node/base/message';
-import { storeBehind } from '../node/custom-store/attached-store';
 import type { Scenario } from '../scenario/model/scenario';
 import { ticksOf } from '../scenario/parts/ticks';
 import { describeMissingHost } from '../scenario/validate/hosts';
 import { NODE_FIELDS } from './event';
 import { eventFieldsOf } from './event-fields';
+import { pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 
 /** Some fields of an event. Values may be asymmetric matchers. */
 export type Pattern = Readonly<Record<string, unknown>>;
@@ -61,12 +61,18 @@ export function resolvePattern(pattern: Pattern, context: PatternContext): Patte
   const { kinds, messages, scenario } = context;
   if (messages !== undefined)
     requireDeclared('message', pattern['type'], pattern['message'], messages);
-  const store = storeBehind(scenario?.cluster.customStore);
+  const plugins = scenario === undefined ? [] : pluginsIn(scenario.cluster);
   // `name` is also a field of other events.
-  if (store !== undefined && kinds.every((kind) => kind === 'storeEvent'))
-    requireDeclared('store event', pattern['name'], pattern['fields'], store.events.catalog);
-  if (store !== undefined && kinds.every((kind) => kind === 'invariantViolated'))
-    requireInvariant(pattern['name'], Object.keys(store.invariants ?? {}));
+  const isOnly = (only: string) => plugins.length > 0 && kinds.every((kind) => kind === only);
+  if (isOnly('storeEvent')) {
+    const declaring = plugins.find(({ events }) =>
+      events.names.includes(pattern['name'] as string),
+    );
+    const { catalog } = (declaring ?? plugins.at(-1)!).events;
+    requireDeclared('store event', pattern['name'], pattern['fields'], catalog);
+  }
+  if (isOnly('invariantViolated'))
+    requireInvariant(pattern['name'], propertiesOf(scenario!.cluster, 'invariants'));
   return Object.fromEntries(entries) as Pattern;
 }
 

@@ -615,10 +615,10 @@ export interface SnapshotEvent extends NodeEvent {
   readonly records: number;
 }
 
-/** A custom store recorded one of the events that it declares. */
+/** A plug-in recorded one of the events that it declares. */
 export interface StoreEvent extends NodeEvent {
   readonly kind: 'storeEvent';
-  /** The kind that the store gave the event, such as `elected`. */
+  /** The kind that the plug-in gave the event, such as `elected`. */
   readonly name: string;
   /** The event's declared fields, with nodes given by name. */
   readonly fields: Readonly<Record<string, unknown>>;
@@ -626,13 +626,30 @@ export interface StoreEvent extends NodeEvent {
   readonly key?: string;
 }
 
-/** A handler on `node` violated an invariant of a custom store for the first time. */
+/** A handler on `node` violated an invariant of a plug-in for the first time. */
 export interface InvariantViolatedEvent extends NodeEvent {
   readonly kind: 'invariantViolated';
   /** The name of the invariant. */
   readonly name: string;
   /** The description that the invariant returned; empty if it returned false. */
   readonly detail: string;
+}
+
+/** An eventual property of a plug-in had its first result, or a different one than before. */
+export interface PropertyChangedEvent extends EventBase {
+  readonly kind: 'propertyChanged';
+  readonly node: undefined;
+  readonly name: string;
+  readonly holds: boolean;
+  /** The description that the property returned; empty if it returned true or false. */
+  readonly detail: string;
+}
+
+/** A plug-in called `host.measure`. */
+export interface MeasuredEvent extends NodeEvent {
+  readonly kind: 'measured';
+  readonly name: string;
+  readonly sample: number;
 }
 
 /** A process started to run a program. */
@@ -756,6 +773,8 @@ export type SimulationEvent =
   | DiskFailedEvent
   | StoreEvent
   | InvariantViolatedEvent
+  | PropertyChangedEvent
+  | MeasuredEvent
   | SnapshotEvent
   | AppEvent;
 

@@ -27,8 +27,8 @@ import {
 import { omitUndefined } from '../common/omit-undefined';
 import { APP_EVENT_KINDS } from '../scenario/model/app-events';
 import type { Scenario } from '../scenario/model/scenario';
-import { storeBehind } from '../node/custom-store/attached-store';
 import { clusterNodeEvents } from '../node/cluster/catalogs';
+import { pluginEventsOf } from '../scenario/model/cluster-plugins';
 
 /**
  * Which events a history keeps. `outcomes` keeps node, membership and operation events. `protocol`
@@ -183,8 +183,7 @@ export class History implements EventSink {
     const kinds = named.map(String).map((kind) => RENAMED_EVENTS[kind] ?? (kind as EventName));
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
     if (missing === undefined) return kinds;
-    const store = storeBehind(this.scenario?.cluster.customStore);
-    if (store?.events.names.includes(missing) === true)
+    if (this.scenario && pluginEventsOf(this.scenario.cluster).includes(missing))
       throw new InputError('events', `select it with { kind: 'storeEvent', name: '${missing}' }`);
     const nearest = nearestWord(missing, [...this.kinds, ...EVENT_LEVELS.messages]);
     if (nearest !== undefined && nearest !== missing)

@@ -30,6 +30,8 @@ export interface RunRecord {
      * Number of client requests that paused nodes dropped because their queue of 10,000 was full.
      */
     readonly commandsDropped: number;
+    /** Number of faults that each assumption of a plug-in ruled out; undefined if none did. */
+    readonly faultsSkipped?: Readonly<Record<string, number>>;
   };
   /** A hash of all events, as 16 hexadecimal digits. Identical runs have the same fingerprint. */
   readonly fingerprint: string;

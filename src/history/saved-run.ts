@@ -141,6 +141,7 @@ const savedRunValidator = (protocols: Protocols): Validator =>
       events: count,
       network: table(anything),
       commandsDropped: count,
+      faultsSkipped: optional(table(count)),
     }),
     fingerprint,
     checkPoints: list(object({ events: count, time: natural, fingerprint })),

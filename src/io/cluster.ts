@@ -47,6 +47,7 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
   nodeOrder: true,
   membership: true,
   store: true,
+  parameters: true,
   network: true,
   storage: true,
   disk: true,

@@ -13,6 +13,7 @@ import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
 import { ticksOf } from '../scenario/parts/ticks';
+import { pluginEventsOf } from '../scenario/model/cluster-plugins';
 
 /** Returns the name that scenario files use for a time parameter. Other names stay as they are. */
 function fileKeyOf(field: string): string {
@@ -38,8 +39,11 @@ export function expectationOf(
   object(checks[check])(inTicks, check);
   const expectation = { check, ...inTicks } as Expectation;
   requireExpectation(check, expectation, scenario);
-  // The name of a custom store's event is not an event kind.
-  if (expectation.check === 'sometimes' && scenario.cluster.customStore === undefined) {
+  // The name of a plug-in's event is not an event kind.
+  if (
+    expectation.check === 'sometimes' &&
+    !pluginEventsOf(scenario.cluster).includes(expectation.kind)
+  ) {
     const { kind, member, key } = expectation;
     const pattern = omitUndefined({ member: mapDefined(member, nodeName), key });
     events.resolvePattern(pattern, [RENAMED_EVENTS[kind] ?? kind]);

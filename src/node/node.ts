@@ -202,7 +202,7 @@ export class Node implements Reactor {
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
-    this.store?.onDisk(token, result);
+    if (this.membership.onDisk?.(token, result) !== true) this.store?.onDisk(token, result);
   }
 
   onCommand(command: Message): void {

@@ -4,11 +4,12 @@ import type { Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { APP_KINDS } from './generate/app-faults';
 import { GENERATED_KINDS } from './generate/fault-schedule';
+import { pluralize } from '../common/pluralize';
 
 /** The kinds that apply to a cluster's nodes. */
 const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset');
 
-export function coverageLines({ faults, events }: Coverage): string[] {
+export function coverageLines({ faults, events, skipped = [] }: Coverage): string[] {
   if (events.length === 0) return [];
   const unreached = (counts: readonly KindCount[]) =>
     counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
@@ -20,6 +21,9 @@ export function coverageLines({ faults, events }: Coverage): string[] {
   const lists = {
     'Faults ruled out by the scenario, `tolerates` or --fault-kinds': hasApps ? [] : excluded,
     'Faults that never took effect': unreached(hasApps ? inApps : faults),
+    'Assumptions that ruled out faults': skipped.map(
+      ({ kind, runs }) => `${kind} (${pluralize(runs, 'run')})`,
+    ),
     'Events that never occurred': unreached(events),
   };
   return Object.entries(lists).flatMap(([title, names]) =>

@@ -9,6 +9,7 @@ import { ringEvents } from '../node/ring/consensus/ring-events';
 import { storageEvents } from '../node/storage/storage-events';
 import { storeEvents } from '../node/messages/store-events';
 import type { Scenario } from '../scenario/model/scenario';
+import { ownerOf } from '../scenario/model/cluster-plugins';
 
 /** A kind of fault or event, and the number of runs in which it occurred. */
 export interface KindCount {
@@ -20,6 +21,8 @@ export interface KindCount {
 export interface Coverage {
   readonly faults: readonly KindCount[];
   readonly events: readonly KindCount[];
+  /** The assumptions that ruled out a fault; undefined if none did. */
+  readonly skipped?: readonly KindCount[];
 }
 
 /** A search of `apps` tests little unless these occur. */
@@ -30,7 +33,8 @@ export class EventCoverage implements EventSink {
   private readonly seen = new Set<string>();
 
   /** Watches the events of the components that the scenario's cluster runs, or of its `apps`. */
-  constructor({ cluster: { store, customStore, storage, ring, preset, start }, apps }: Scenario) {
+  constructor({ cluster, apps }: Scenario) {
+    const { store, customStore, storage, ring, preset, start } = cluster;
     const catalogs = [
       membershipEvents,
       ...(store === undefined || customStore !== undefined ? [] : [storeEvents]),
@@ -39,7 +43,7 @@ export class EventCoverage implements EventSink {
       ...(store?.clockGuard === true ? [clockEvents] : []),
       ...(preset === undefined ? [] : [clusterEvents]),
     ];
-    const kinds = catalogs.flatMap(eventNamesOf);
+    const kinds: EventName[] = ownerOf(cluster) ? ['started'] : catalogs.flatMap(eventNamesOf);
     // A scenario cannot change its storage engine, so it never migrates.
     const impossible: EventName[] = ['migrating'];
     if (start !== 'converged') impossible.push('knewAll');

@@ -13,6 +13,7 @@ import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-trait
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
+import { hasPluginDisk } from '../scenario/model/cluster-plugins';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
@@ -147,7 +148,7 @@ function toleranceOfSettings(scenario: Scenario): FaultTolerance {
     const lostNodes = stopsNodes ? 0 : maxLostNodes(nodes);
     return {
       classes: new Set(FAULT_CLASSES),
-      lostDisks: store === undefined ? 0 : nodes,
+      lostDisks: store === undefined && !hasPluginDisk(cluster) ? 0 : nodes,
       lostNodes,
     };
   }

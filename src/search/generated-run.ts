@@ -23,6 +23,7 @@ import {
   type GenerateOptions,
 } from './generate/generate-scenario';
 import { endingAt } from './shrink/times';
+import { serves } from '../scenario/model/cluster-plugins';
 
 /**
  * Number of re-replication retry intervals to wait, in addition to the tombstone grace period, for
@@ -125,7 +126,9 @@ export class GeneratedRun {
     const faults = [...this.kinds].map(([kind, ids]) => {
       return { kind, runs: Number(ids.some((id) => !idle.has(id))) };
     });
-    return { faults, events: this.events.counts() };
+    const { faultsSkipped } = application.run().counts;
+    const skipped = Object.keys(faultsSkipped ?? {}).map((kind) => ({ kind, runs: 1 }));
+    return { faults, events: this.events.counts(), ...(faultsSkipped && { skipped }) };
   }
 
   /**
@@ -134,7 +137,7 @@ export class GeneratedRun {
    */
   private *readAllKeys(application: Application, at: number): Phase {
     const { workload, cluster } = this.scenario;
-    if ('course' in workload) return at;
+    if ('course' in workload || !serves(cluster, 'read')) return at;
     const isHealthy = this.health?.healthyDespite(this.health.lasting(application.run()));
     const coordinator =
       this.shape === 'liveness' ? startingNodes(cluster).find(isHealthy!) : undefined;

@@ -136,6 +136,7 @@ export class ResultAccumulator {
   private readonly goals = new Map<string, Goal>();
   private readonly caveats = new Map<string, Caveat>();
   private readonly faults = new Map<string, KindCount>();
+  private readonly skipped = new Map<string, KindCount>();
   private readonly events = new Map<string, KindCount>();
 
   constructor(before: SearchResults = NO_RESULTS) {
@@ -168,6 +169,7 @@ export class ResultAccumulator {
     addRuns(this.goals, goals, ({ goal }) => goal);
     addRuns(this.caveats, caveats, ({ kind, subject }) => `${kind} ${subject}`);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
+    addRuns(this.skipped, coverage.skipped ?? [], ({ kind }) => kind);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
   }
 
@@ -179,7 +181,11 @@ export class ResultAccumulator {
       undecided: [...this.undecided.values()],
       goals: [...this.goals.values()],
       caveats: [...this.caveats.values()],
-      coverage: { faults: [...this.faults.values()], events: [...this.events.values()] },
+      coverage: {
+        faults: [...this.faults.values()],
+        events: [...this.events.values()],
+        ...(this.skipped.size > 0 && { skipped: [...this.skipped.values()] }),
+      },
     };
   }
 }

@@ -121,7 +121,7 @@ const validateSearchFile = object<SearchFile>({
     unknown: count,
     failures: groups,
     undecided: groups,
-    coverage: object<Coverage>({ faults: kinds, events: kinds }),
+    coverage: object<Coverage>({ faults: kinds, events: kinds, skipped: optional(kinds) }),
     goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),
     caveats: list(object<Caveat>({ kind: oneOf(...CAVEAT_KINDS), subject: text, runs: count })),
   }),

@@ -46,6 +46,7 @@ import { viewsAgree } from './membership/views-agree';
 import { notApplicable } from './applicability';
 import { AppsPass } from './apps-pass';
 import { Invariants } from './invariants';
+import { Eventually } from './eventually';
 
 /**
  * Evaluates a check after its event listeners have observed the run. `now` is the tick at which the
@@ -159,6 +160,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     return (run) => outcomes.verdict(run, options);
   },
   invariants: (sinks, scenario) => verdictOf(sinks.add(new Invariants(scenario))),
+  eventually: (sinks, scenario) => verdictOf(sinks.add(new Eventually(scenario))),
   appsPass: (sinks, scenario) => {
     const apps = sinks.add(new AppsPass(scenario));
     return (_run, now) => apps.verdict(now);

@@ -1,4 +1,4 @@
-/** Checks that the invariants of a custom store held throughout a run. */
+/** Checks that the invariants of a plug-in held throughout a run. */
 
 import {
   nothingToCheck,
@@ -9,8 +9,8 @@ import {
 } from '../../history/verdict';
 import { nodeName } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
-import { storeBehind } from '../../node/custom-store/attached-store';
 import type { Scenario } from '../../scenario/model/scenario';
+import { propertiesOf } from '../../scenario/model/cluster-plugins';
 
 const CHECK = 'invariants';
 
@@ -32,8 +32,8 @@ export class Invariants implements EventSink {
   verdict(): RawVerdict {
     const { problems, evidence, scenario } = this;
     if (problems.length > 0) return reportProblems(CHECK, 'fail', problems, evidence);
-    const names = Object.keys(storeBehind(scenario.cluster.customStore)?.invariants ?? {});
-    if (names.length === 0) return nothingToCheck(CHECK, 'custom store with invariants');
+    const names = propertiesOf(scenario.cluster, CHECK);
+    if (names.length === 0) return nothingToCheck(CHECK, 'plug-in with invariants');
     return pass(CHECK, `${names.join(', ')} always held`);
   }
 }

@@ -12,6 +12,7 @@ import {
 } from '../../history/verdict';
 import { SinkRegistry } from './sink-registry';
 import { type CheckEvaluator, createEvaluator } from './evaluators';
+import { ownerOf } from '../../scenario/model/cluster-plugins';
 
 const MEMBERSHIP_CHECKS: readonly Expectation[] = [
   { check: 'viewsAgree' },
@@ -29,7 +30,8 @@ export class RunChecks {
   constructor(private readonly scenario: Scenario) {
     const { store, nodes } = scenario.cluster;
     const membershipChecks = nodes > PAIRS_NODES_MAX ? [] : MEMBERSHIP_CHECKS;
-    const checks = store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
+    const all = store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
+    const checks = ownerOf(scenario.cluster) === undefined ? all : [];
     const registry = new SinkRegistry(scenario.cluster);
     this.common = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
     this.own = new Expectations(scenario);

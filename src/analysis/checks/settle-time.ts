@@ -5,6 +5,7 @@ import { protocolOf } from '../../node/membership/protocols';
 import { BACKOFF_EXPONENT_MAX } from '../../node/ring/consensus/ring-consensus';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
+import { eventualTimesOf, noticeTicksOf } from '../../scenario/model/cluster-plugins';
 
 /**
  * Returns the extra ticks allowed for diverged membership views to merge, for example after a
@@ -17,8 +18,8 @@ export function mergeTicksOf({ cluster }: Scenario): number {
 
 /** Ticks that the cluster may take to stabilize after a start, a failure or a false removal. */
 export function settleTicksOf({ cluster, network, disk }: Scenario): number {
-  const { membership, nodes } = cluster;
-  const noticeTicks = protocolOf(membership).noticeTicks(membership, nodes);
+  const { membership } = cluster;
+  const noticeTicks = Math.max(noticeTicksOf(cluster), eventualTimesOf(cluster).settleTicks);
   // Default to 0, because a custom membership protocol may not define `joinRetryTicks`.
   const joinRetryTicks = Number(parameterOf(membership, 'joinRetryTicks') ?? 0);
   const exchange = typicalTicks(network.delay) + disk.latencyTicks;

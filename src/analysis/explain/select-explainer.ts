@@ -75,6 +75,7 @@ export function explainerFor(
     }
     case 'storeEvent':
     case 'invariantViolated':
+    case 'propertyChanged':
       return new StoreEventExplainer(event);
     case 'lost':
     case 'dropped':

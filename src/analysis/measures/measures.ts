@@ -6,6 +6,8 @@ import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
 import { type KindCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
+import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { CustomMeasureCollector, type Measurement } from './custom-measures';
 
 /** The measurements of a run. Times are in ticks. */
 export interface Measures {
@@ -26,6 +28,8 @@ export interface Measures {
   readonly store?: StoreMeasures;
   /** Measurements of the clients' read caches; undefined unless `workload.cache` is set. */
   readonly cache?: CacheMeasures;
+  /** What plug-ins passed to `host.measure`, by name; undefined if they measured nothing. */
+  readonly custom?: Readonly<Record<string, Measurement>>;
 }
 
 export class MeasureCollector {
@@ -33,6 +37,7 @@ export class MeasureCollector {
   readonly sinks: readonly EventSink[];
   private readonly detection = new DetectionTracker();
   private readonly upTime = new UpTime();
+  private readonly custom = new CustomMeasureCollector();
   private readonly store: StoreMeasureCollector | undefined;
   private readonly cache: CacheMeasureCollector | undefined;
 
@@ -43,7 +48,9 @@ export class MeasureCollector {
         : new StoreMeasureCollector(scenario.cluster);
     this.cache = CacheMeasureCollector.of(scenario);
     this.sinks = [
-      this.detection,
+      // A partial view omits live nodes by design, so it does not show failure detection.
+      ...(ownerOf(scenario.cluster) === undefined ? [this.detection] : []),
+      this.custom,
       this.upTime,
       ...(this.store?.sinks ?? []),
       ...(this.cache ? [this.cache] : []),
@@ -57,6 +64,7 @@ export class MeasureCollector {
    */
   finish(sent: readonly KindCount[], now = this.scenario.durationTicks): Measures {
     const { detection, upTime, store, scenario } = this;
+    const custom = this.custom.finish();
     return {
       failures: detection.failures(),
       failuresLeftOut: detection.untracked,
@@ -65,6 +73,7 @@ export class MeasureCollector {
       load: computeMessageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
       ...(store && { store: store.finish() }),
       ...(this.cache && { cache: this.cache.finish() }),
+      ...(custom && { custom }),
     };
   }
 }

@@ -131,7 +131,7 @@ function classifyFailure(reason: Reason): FailureKind {
  * Computes p50, p95 and p99 from a latency histogram, or returns undefined if it is empty.
  * @param histogram `[latency, count]` pairs in ascending order, whose counts add up to `total`
  */
-function percentiles(
+export function percentiles(
   histogram: readonly (readonly [number, number])[],
   total: number,
 ): Latency | undefined {

@@ -5,7 +5,13 @@ import type { MeasuredFailure } from './detection';
 import { medianOf } from './confidence-intervals';
 
 export type MetricUnit =
-  'ticks' | 'times' | 'a node and second' | '% of operations' | '% of reads' | '% of prefetches';
+  | 'ticks'
+  | 'times'
+  | 'mean'
+  | 'a node and second'
+  | '% of operations'
+  | '% of reads'
+  | '% of prefetches';
 
 interface RunMetric {
   readonly name: string;

@@ -10,6 +10,7 @@ import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../node/membership/protocols';
 import { pluralize } from '../../common/pluralize';
+import { ownerOf } from '../../scenario/model/cluster-plugins';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
 export function formatTitle({ name, cluster }: Scenario): string {
@@ -19,7 +20,8 @@ export function formatTitle({ name, cluster }: Scenario): string {
       ? 'membership'
       : `custom protocol ${membership.protocol}`;
   const storeName = customStore === undefined ? 'store' : `custom store ${customStore.name}`;
-  const parts = store === undefined ? protocol : `${protocol} and ${storeName}`;
+  const withStore = ownerOf(cluster) === undefined ? `${protocol} and ${storeName}` : storeName;
+  const parts = store === undefined ? protocol : withStore;
   return `${name}: ${pluralize(cluster.nodes, 'node')}, ${parts}`;
 }
 
@@ -37,6 +39,10 @@ export function summaryLines(
     ['virtual time', formatDuration(durationTicks, scenario.tickMicros)],
     ['messages', describeMessages(run)],
     ...commandRows(run),
+    ...Object.entries(counts.faultsSkipped ?? {}).map(([name, count]): [string, string] => [
+      'skipped',
+      `${pluralize(count, 'fault')} that would break ${name}`,
+    ]),
     ...operationRows(operations, scenario),
     ...(measures === undefined ? [] : measureRows(measures, scenario, run.plan.faults)),
     ['events', `${counts.events}`],

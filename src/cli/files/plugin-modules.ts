@@ -19,6 +19,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { flushSignals, withTimeLimit } from '../workers/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../workers/user-code-error';
 import { importModule } from './import-module';
+import { pluginBehind } from '../../scenario/model/cluster-plugins';
 
 /** @throws InputError if a module cannot be loaded or does not export a valid plug-in */
 export async function loadPlugins(paths: PluginPaths, load = loadDefinition): Promise<Plugins> {
@@ -30,7 +31,10 @@ export async function loadPlugins(paths: PluginPaths, load = loadDefinition): Pr
   }
   const plugins = createPlugins(definitions, paths);
   const { protocols, protocol = '', store } = plugins;
-  printWarnings(paths.protocol ?? '', protocols.get(protocol)?.warnings?.splice(0) ?? []);
+  printWarnings(
+    paths.protocol ?? '',
+    pluginBehind(protocols.get(protocol))?.messages.warnings.splice(0) ?? [],
+  );
   printWarnings(paths.store ?? '', store?.messages.warnings.splice(0) ?? []);
   return plugins;
 }

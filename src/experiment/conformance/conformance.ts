@@ -18,6 +18,8 @@ import {
   checkSelfJoined,
   Unsuspected,
 } from './incarnation-checks';
+import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { InputError } from '../../common/input-error';
 
 const NODES = 5;
 /** The fraction of messages dropped in the conformance case that tests message loss. */
@@ -58,6 +60,11 @@ export function scenarioOfCase(
   const membership = { protocol, ...(introducers === undefined ? {} : { introducers }) };
   const common = { ...cluster, membership, name: `${name} of ${protocol}` };
   const shortest = timedScenario({ duration: '1s', ...common }, seed, { protocols });
+  if (ownerOf(shortest.cluster) !== undefined)
+    throw new InputError(
+      protocol,
+      'declares `ownsNode`, but the conformance suite needs a complete view; use search --faults',
+    );
   const { promised, pace } = timingOf(shortest);
   const { last, faults } = conformanceCase;
   const words = {

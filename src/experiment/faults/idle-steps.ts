@@ -7,6 +7,7 @@ import { hasEffect, kindOf } from '../../scenario/model/fault-traits';
 export type IdleReason =
   | 'it never came to it'
   | 'no node to act on'
+  | 'it would break an assumption'
   | 'no such message'
   | 'no such call'
   | 'nothing to heal'

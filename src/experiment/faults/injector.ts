@@ -27,9 +27,11 @@ import {
 } from '../../scenario/model/fault-plan';
 import { omitUndefined } from '../../common/omit-undefined';
 import type { Faults } from '../../scenario/generated/validators';
-import { type ActionWith, hasEffect, kindOf } from '../../scenario/model/fault-traits';
+import { type ActionWith, hasEffect, kindOf, takesDown } from '../../scenario/model/fault-traits';
 import { nodesOf } from './targets';
 import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
+import type { ProposedFault } from '../../node/custom-store/plugin-api';
+import { type NodeFault, nodeFault } from '../../node/custom-store/property-monitor';
 
 export interface InjectorContext {
   readonly nodes: number;
@@ -41,6 +43,7 @@ export interface InjectorContext {
    */
   readonly deployment?: Deployment | undefined;
   readonly apps?: Apps | undefined;
+  readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
 }
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
@@ -91,6 +94,8 @@ export class FaultInjector {
    * timer or disk operation.
    */
   private readonly unencountered = new Map<string, Change>();
+  /** Whether an assumption has ruled out any part of the step that is being executed. */
+  private wasRuledOut = false;
 
   /**
    * Schedules the fault steps. Each step has its own random stream, so adding or removing one does
@@ -202,9 +207,10 @@ export class FaultInjector {
 
   private apply(occurrence: Occurrence): void {
     const { id, at, step, drawn } = occurrence;
+    this.wasRuledOut = false;
     const action = this.execute(drawn, occurrence);
     this.updateIdleSteps(step, action);
-    // The step is a heal that found no active fault, so there is nothing to record.
+    // The step was skipped, or is a heal that found no active fault, so there is nothing to record.
     if (action === undefined) return;
     const { announce } = step;
     const details = announce === undefined ? {} : { announce };
@@ -218,7 +224,26 @@ export class FaultInjector {
   private updateIdleSteps(step: FaultStep, action: Action | undefined): void {
     const why = idleReasonOf(action);
     if (why === undefined) this.idle.delete(step);
-    else if (this.idle.has(step)) this.idle.set(step, why);
+    else if (this.idle.has(step))
+      this.idle.set(step, this.wasRuledOut ? 'it would break an assumption' : why);
+  }
+
+  private allows(fault: ProposedFault): boolean {
+    const isAllowed = this.cluster.assumptions?.allows(fault) !== false;
+    this.wasRuledOut ||= !isAllowed;
+    return isAllowed;
+  }
+
+  /**
+   * Returns the nodes on which the assumptions allow a fault. It is injected on each of them before
+   * the next is considered, because two failures can break an assumption that neither breaks alone.
+   */
+  private allowed(kind: NodeFault['kind'], nodes: Address[], inject?: (node: Address) => void) {
+    return nodes.filter((node) => {
+      if (!isClient(node) && !this.allows(nodeFault(kind, node))) return false;
+      inject?.(node);
+      return true;
+    });
   }
 
   /**
@@ -282,11 +307,11 @@ export class FaultInjector {
 
   private crash(step: StepOf<'crash'>, { id, at }: Occurrence): Action {
     const { restartAfter, wipe, unsynced } = step;
-    const nodes = this.nodesOf(step.crash, step.id).filter((node) => this.kernel.isUp(node));
-    for (const node of nodes) {
+    const up = this.nodesOf(step.crash, step.id).filter((node) => this.kernel.isUp(node));
+    const nodes = this.allowed('crash', up, (node) => {
       this.crashNode(node, unsynced);
       this.announce(step);
-    }
+    });
     const wiped = wipe === undefined ? {} : { wipe };
     const lost = unsynced === undefined ? {} : { unsynced };
     if (restartAfter !== undefined) {
@@ -310,14 +335,14 @@ export class FaultInjector {
   private leave(step: StepOf<'leave'>, { id }: Occurrence): Action {
     const { kernel } = this;
     const all = this.nodesOf(step.leave, step.id);
-    const nodes = all.filter((node) => kernel.isUp(node) && !kernel.isPaused(node));
-    for (const node of nodes) {
+    const running = all.filter((node) => kernel.isUp(node) && !kernel.isPaused(node));
+    const nodes = this.allowed('leave', running, (node) => {
       if (isClient(node)) {
         kernel.changed(node, id, 'SIGTERM');
         this.cluster.apps!.terminate(node);
       } else kernel.leave(node);
       this.announce(step);
-    }
+    });
     return { leave: { nodes } };
   }
 
@@ -364,7 +389,8 @@ export class FaultInjector {
   private pause(step: StepOf<'pause'>, occurrence: Occurrence): Action {
     const { id, at } = occurrence;
     const { kernel } = this;
-    const nodes = this.nodesOf(step.pause, step.id).filter((node) => kernel.isUp(node));
+    const up = this.nodesOf(step.pause, step.id).filter((node) => kernel.isUp(node));
+    const nodes = this.allowed('pause', up);
     for (const node of this.pauses.begin(id, nodes)) kernel.pause(node);
     this.watchChange(id, occurrence, () => nodes.some((node) => kernel.hasDeferredEvents(node)));
     if (step.for !== undefined) {
@@ -381,7 +407,7 @@ export class FaultInjector {
     return { resume: { nodes } };
   }
 
-  private partition(step: StepOf<'partition'>, occurrence: Occurrence): Action {
+  private partition(step: StepOf<'partition'>, occurrence: Occurrence): Action | undefined {
     const { oneWay = false } = step;
     const taken = new Set<Address>();
     // If several sides of the partition select the same node, assign the node to the first of them.
@@ -390,7 +416,9 @@ export class FaultInjector {
       for (const node of group) taken.add(node);
       return group;
     });
-    const text = groups.map((group) => group.map(nodeName).join(' ')).join(' | ');
+    const names = groups.map((group) => group.map(nodeName));
+    if (!this.allows({ kind: 'partition', groups: names })) return undefined;
+    const text = names.map((group) => group.join(' ')).join(' | ');
     this.changeLinks(
       cutBetween(groups, oneWay),
       step,
@@ -401,10 +429,12 @@ export class FaultInjector {
     return { partition, ...(step.oneWay === undefined ? {} : { oneWay }) };
   }
 
-  private link(step: StepOf<'link'>, occurrence: Occurrence): Action {
+  private link(step: StepOf<'link'>, occurrence: Occurrence): Action | undefined {
     const { link, from, to, id } = step;
     const senders = from === undefined ? undefined : this.nodesOf(from, id);
     const receivers = to === undefined ? undefined : this.nodesOf(to, id);
+    const ends = { from: senders?.map(nodeName), to: receivers?.map(nodeName) };
+    if (!this.allows({ kind: 'link', ...ends })) return undefined;
     const filter = filterOf(step);
     const rule: LinkRule = { ...link, from: senders ?? 'all', to: receivers ?? 'all', ...filter };
     this.changeLinks([rule], step, occurrence, `links ${JSON.stringify(rule)}`);
@@ -463,7 +493,8 @@ export class FaultInjector {
   private disk(step: StepOf<'disk'>, occurrence: Occurrence): Action {
     const { id } = occurrence;
     const { slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes, restartAfter } = step;
-    const named = this.nodesOf(step.disk, step.id);
+    const all = this.nodesOf(step.disk, step.id);
+    const named = takesDown(step) || full === true ? this.allowed('disk-error', all) : all;
     const change = omitUndefined({ slowTicks, slowSyncTicks, stallTicks, fails, full, rot, bytes });
     // Flips a random bit in the byte range, unless the file is missing or ends before that range.
     const flipBit = (node: Address) => this.kernel.rot(node, rot!, bytes ?? ALL_BYTES);

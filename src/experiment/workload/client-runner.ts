@@ -68,6 +68,7 @@ export class ClientRunner {
   constructor(
     private readonly kernel: Kernel,
     private readonly options: ClientsOptions,
+    private readonly mayCreate = true,
   ) {
     const { random } = kernel;
     this.draws = {
@@ -183,7 +184,7 @@ export class ClientRunner {
     const key = `k${number + 1}`;
     this.keyNames[number] = key;
     // This is the first use of the key, so create it. Keep a put, which also creates the key.
-    return { operation: drawn === 'put' ? 'put' : 'create', key };
+    return { operation: drawn === 'put' || !this.mayCreate ? drawn : 'create', key };
   }
 
   private drawOperation(client: Client, request: number): Kind {
@@ -225,7 +226,7 @@ export class ClientRunner {
       if (outcome === 'fail' || command?.name === 'unlock') client.acquired = undefined;
       else if (outcome === 'ok' && command?.name === 'lock') client.acquired = command.change;
     }
-    if (operation === 'update' && outcome === 'fail' && command === undefined)
+    if (operation === 'update' && outcome === 'fail' && command === undefined && this.mayCreate)
       client.toCreate.push(key);
     if (this.options.loop === 'closed') this.next(client, request);
   }

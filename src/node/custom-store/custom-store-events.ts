@@ -1,6 +1,6 @@
-/** The events that carry a custom store's own events and the violations of its invariants. */
+/** The events that carry a plug-in's own events, its measurements and the results of its properties. */
 
-import { json, maybe, text } from '../base/fields';
+import { flag, json, maybe, text } from '../base/fields';
 import { Catalog } from '../base/message';
 
 export interface RecordedStoreEvent {
@@ -17,11 +17,27 @@ export interface RecordedViolation {
   readonly detail: string;
 }
 
+export interface RecordedPropertyChange {
+  readonly kind: 'propertyChanged';
+  readonly name: string;
+  readonly holds: boolean;
+  readonly detail: string;
+}
+
+interface RecordedMeasurement {
+  readonly kind: 'measured';
+  readonly name: string;
+  readonly sample: number;
+}
+
 const anyText = text(0xffff);
 
-export type CustomStoreEvent = RecordedStoreEvent | RecordedViolation;
+export type CustomStoreEvent =
+  RecordedStoreEvent | RecordedViolation | RecordedPropertyChange | RecordedMeasurement;
 
 export const customStoreEvents = Catalog.of<CustomStoreEvent>({
   storeEvent: { number: 180, fields: { name: anyText, fields: json(), key: maybe(anyText) } },
   invariantViolated: { number: 181, fields: { name: anyText, detail: anyText } },
+  propertyChanged: { number: 182, fields: { name: anyText, holds: flag, detail: anyText } },
+  measured: { number: 183, fields: { name: anyText, sample: json() } },
 });

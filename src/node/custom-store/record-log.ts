@@ -1,5 +1,5 @@
 /**
- * A custom store's records, in one append-only file. Each record is framed by its length and a
+ * A plug-in's records, in one append-only file. Each record is framed by its length and a
  * checksum, so recovery stops at a torn write.
  */
 
@@ -8,7 +8,6 @@ import type { DiskResult, DiskToken, FileOperation, Host } from '../host/host';
 import { crc32 } from '../storage/crc32';
 import { recordEvent } from '../base/events';
 
-const file = 'log';
 const HEADER_BYTES = 8;
 
 type Then = (bytes: Uint8Array | undefined) => void;
@@ -22,10 +21,12 @@ export class RecordLog {
   constructor(
     private readonly host: Host,
     private readonly records: Catalog,
+    private readonly file: string,
   ) {}
 
   /** Recovers the records of earlier boots, and makes them durable. */
   open(then: (recovered: Kinded[]) => void): void {
+    const { file } = this;
     this.submit({ kind: 'readFile', file }, (bytes = new Uint8Array(0)) => {
       const { recovered, size } = this.parse(bytes);
       // Creates the file if it is missing.
@@ -47,11 +48,15 @@ export class RecordLog {
     header.setUint32(0, body.length);
     header.setInt32(4, crc32(body));
     bytes.set(body, HEADER_BYTES);
-    this.submit({ kind: 'append', file, bytes });
+    this.submit({ kind: 'append', file: this.file, bytes });
   }
 
   sync(then: () => void): void {
-    this.submit({ kind: 'fsync', file }, then);
+    this.submit({ kind: 'fsync', file: this.file }, then);
+  }
+
+  isWaitingFor(token: DiskToken): boolean {
+    return this.pending.has(token);
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
@@ -61,7 +66,7 @@ export class RecordLog {
       then?.(result.bytes);
       return;
     }
-    recordEvent(this.host, { kind: 'diskFailed', operation, file, code: result.code });
+    recordEvent(this.host, { kind: 'diskFailed', operation, file: this.file, code: result.code });
     this.host.abort();
   }
 

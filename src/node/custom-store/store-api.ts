@@ -1,9 +1,9 @@
 /** The interface between a user-defined key-value store and the node that runs it. */
 
 import type { Address, NodeName } from '../base/address';
-import type { Host, TimerId } from '../host/host';
 import type { AnyKinded, Kinded, Message } from '../base/message';
 import type { OperationName } from '../messages/store-messages';
+import type { PluginHost, PluginNode } from './plugin-api';
 
 /** A client's operation, as a custom store receives it. */
 export interface StoreOperation {
@@ -60,25 +60,6 @@ export interface CustomStoreOptions {
 }
 
 /**
- * A node's append-only log on its simulated disk. If a disk operation fails, the node exits.
- * @typeParam R the records of the store
- */
-export interface StoreDisk<R extends Kinded = AnyKinded> {
-  /** The records of earlier boots, oldest first. They are all durable. */
-  readonly recovered: readonly R[];
-  /**
-   * Appends a record. Until a `sync` completes, a crash or power failure can lose it and all later
-   * records. A record is never recovered in part.
-   */
-  append(record: R): void;
-  /**
-   * Calls `callback` once all records appended so far are durable. Callbacks run in order, and never
-   * before `sync` returns.
-   */
-  sync(callback: () => void): void;
-}
-
-/**
  * The environment of a custom store on one node.
  * @typeParam M the messages of the store
  * @typeParam E its events
@@ -88,18 +69,7 @@ export interface StoreHost<
   M extends Message = AnyKinded,
   E extends Kinded = AnyKinded,
   R extends Kinded = AnyKinded,
-> extends Pick<
-  Host<M>,
-  'self' | 'boot' | 'monotonicNow' | 'wallNow' | 'random' | 'send' | 'cancel'
-> {
-  /** The only state that survives a restart. The store must declare its `records`. */
-  readonly disk: StoreDisk<R>;
-  /** Adds one of the store's declared `events` to the run's history, as a `storeEvent`. */
-  record(event: E): void;
-  /** Calls `callback` after `delay` ticks (0 or more), unless the timer is canceled. */
-  setTimer(delay: number, callback: () => void): TimerId;
-  /** Returns the members in this node's view, including itself. */
-  members(): Address[];
+> extends PluginHost<M, E, R> {
   /**
    * Returns the members that should store a key, primary first. The course's tests, and faults that
    * target a key's replicas, assume this placement.
@@ -126,23 +96,18 @@ export interface MembershipChange {
  * @typeParam M the messages of the store
  * @typeParam State the result of `inspect`
  */
-export interface StoreNode<M extends Message = Message, State = unknown> {
+export interface StoreNode<M extends Message = Message, State = unknown> extends PluginNode<
+  M,
+  State
+> {
   /** Coordinates a client's operation. */
   onOperation(operation: StoreOperation, respond: Respond<AtomicResult>): void;
-  /** Handles one of the store's own messages. */
-  onMessage(from: Address, message: M): void;
   /** Called after the view has changed. `members` and `replicasOf` already reflect the change. */
   onMembershipChange?(change: MembershipChange): void;
-  /** Returns the store's state as plain data, for invariants, the viewer and tests. */
-  inspect?(): State;
 }
 
-/**
- * A condition on the `inspect()` results of all running nodes. It is evaluated after every handler.
- * Returns true if it holds, and otherwise false or a description of the violation.
- */
+/** A `Property` that needs only the states of the nodes. */
 export type Invariant<State = unknown> = {
-  // A method's parameter is bivariant, so every store remains assignable to `CustomStore`.
   /** Evaluates the condition. */
   holds(nodes: ReadonlyMap<NodeName, State>): boolean | string;
 }['holds'];

@@ -19,7 +19,12 @@ import {
   requireAtomicChecks,
   requireAtomicSettings,
 } from '../validate/atomic';
-import { membershipOptions, requireMembership } from './membership';
+import {
+  membershipOptions,
+  requireMembership,
+  parameterDefaults,
+  requireStoreParameters,
+} from './membership';
 import { requireOwnerChanges } from '../validate/owner-changes';
 import {
   NEEDS_STORE,
@@ -44,10 +49,11 @@ import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
-import { referenceTo } from '../../node/custom-store/attached-store';
-import { requireCustomStore } from '../validate/custom-store';
+import { referenceTo, type StoreReference } from '../../node/custom-store/attached-store';
+import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 import { TICKS_MAX } from '../parts/ticks';
+import { propertiesOf } from '../model/cluster-plugins';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -85,6 +91,8 @@ export interface ClusterOptions {
    * default, nodes run only the membership protocol.
    */
   readonly store?: boolean | Partial<StoreOptions>;
+  /** The parameters that the custom store declares. Default: their declared defaults. */
+  readonly parameters?: StoreReference['parameters'];
   /**
    * Network settings. Default: a delay of 1 tick, no loss, 3983 bytes per message, and a limit of
    * 30,000 messages in flight (or 4 per node if that is more).
@@ -140,9 +148,13 @@ export function cluster(
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS, apps = [] } = options;
   requireInteger('nodes', nodes, 1, NODES_MAX);
   requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
-  const store = storeOptions(options.store, defaultReplicas(presetOf(options.ring)));
+  const store = storeOptions(
+    options.store ?? plugins.store?.ownsNode,
+    defaultReplicas(presetOf(options.ring)),
+  );
   const ring = ringSettings(options.ring);
-  const scenario: Scenario = {
+  const customStore = customStoreOf(options, plugins);
+  const written: Scenario = {
     name,
     tickMicros: options.tickMicros,
     durationTicks,
@@ -157,7 +169,7 @@ export function cluster(
       nodeOrder: options.nodeOrder ?? 'arrival',
       membership: membershipOptions(options.membership, plugins.protocols, plugins.protocol),
       store: store && options.preset ? withDerivedDefaults(store, ring) : store,
-      ...(plugins.store === undefined ? {} : { customStore: referenceTo(plugins.store) }),
+      ...(customStore && { customStore }),
       storage: storageOptions(options.storage),
       ring,
       ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
@@ -173,10 +185,11 @@ export function cluster(
     workload: options.workload ?? { announcements: [], operations: [] },
     ...(apps.length === 0 ? {} : { apps }),
     faults: options.faults ?? [],
-    expect: withImpliedChecks(options, plugins, apps.length > 0),
+    expect: options.expect ?? [],
     expectFailure: options.expectFailure ?? [],
     rubric: undefined,
   };
+  const scenario = { ...written, expect: withImpliedChecks(written) };
   expectations(scenario.expect, 'expect');
   expectations(scenario.expectFailure, 'expectFailure');
   requirePluginsUsed(scenario, plugins);
@@ -186,16 +199,26 @@ export function cluster(
   return scenario;
 }
 
+function customStoreOf({ parameters }: ClusterOptions, { store }: Plugins) {
+  if (store === undefined && parameters !== undefined)
+    throw new InputError('parameters', "needs a custom store; a protocol's go under `membership`");
+  return store && referenceTo(store, { ...parameterDefaults(store.parameters), ...parameters });
+}
+
 /** Adds the checks of the assertions in users' code, so that no violation goes unnoticed. */
-function withImpliedChecks(
-  { expect = [], expectFailure = [], workload }: ClusterOptions,
-  { store }: Plugins,
-  hasApps: boolean,
-): readonly Expectation[] {
+function withImpliedChecks({
+  cluster: built,
+  expect,
+  expectFailure,
+  workload,
+  apps,
+}: Scenario): readonly Expectation[] {
   const implied: Expectation[] = [];
-  if (store?.invariants !== undefined && !(workload && 'course' in workload))
-    implied.push({ check: 'invariants' });
-  if (hasApps) implied.push({ check: 'appsPass' });
+  for (const check of ['invariants', 'eventually'] as const) {
+    const isDeclared = propertiesOf(built, check).length > 0;
+    if (isDeclared && !('course' in workload)) implied.push({ check });
+  }
+  if (apps !== undefined) implied.push({ check: 'appsPass' });
   if (implied.length === 0) return expect;
   const listed = [...expect, ...expectFailure].map(({ check }) => check);
   return [...expect, ...implied.filter(({ check }) => !listed.includes(check))];
@@ -234,7 +257,9 @@ export function validateScenario(scenario: Scenario): void {
     scenario.tickMicros,
   );
   requireStart(built);
+  requireSoleOwner(built);
   requireCustomStore(scenario);
+  requireStoreParameters(built);
   requirePreset(scenario);
   if (built.store !== undefined) requireStore(built.store);
   requireStorage(built);

@@ -1,114 +1,107 @@
 /** Defines and validates user-supplied membership protocols. */
 
-import type { Address } from '../../node/base/address';
-import type { Host } from '../../node/host/host';
-import { siteSuffix } from '../../common/failure-site';
-import { CheckedMembership } from '../../node/membership/checked-membership';
-import type { Membership, MembershipListener } from '../../node/membership/core/membership';
-import type { Guarantees, ParameterProblem } from '../../node/membership/core/membership-protocol';
-import type { Parameter, ParameterValue } from '../../node/membership/core/parameters';
+import type { Parameter } from '../../node/membership/core/parameters';
 import {
   type AnyProtocol,
   PROTOCOLS,
   type CustomProtocolName,
 } from '../../node/membership/protocols';
-import type { Message } from '../../node/base/message';
-import type { DeclarationTable } from '../../node/custom-store/declarations';
-import { PluginMessages } from '../../node/custom-store/plugin-messages';
-import { nodeMessages } from '../../node/node';
 import { InputError } from '../../common/input-error';
-import { fileKeyOf, requireParameter, parameterDefault } from './membership';
+import { fileKeyOf } from './membership';
 import {
-  type CustomMessage,
   type CustomMessages,
   type MessageOf,
   type Reject,
-  callSiteOf,
+  type Members,
+  type MessageDeclarations,
+  type OptionsOf,
+  type PluginDefinition,
   noteCallSite,
   rejecter,
-  requireDeclarations,
   requireDefinition,
-  tableOf,
-  toleratedBy,
-  unknownKeys,
-  unknownKeysIn,
 } from './plugin-definition';
+import { adaptPlugin, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
+import {
+  type CustomProtocol,
+  type CustomProtocolOptions,
+  isLegacy,
+  legacyFactory,
+  requireNumbers,
+  type ValidatedProtocol,
+} from './legacy-protocol';
+import type { PluginHost, PluginNode } from '../../node/custom-store/plugin-api';
+import { PluginMembership } from '../../node/custom-store/plugin-membership';
+import { PluginView } from '../../node/custom-store/plugin-view';
+import type { PropertyMonitor } from '../../node/custom-store/property-monitor';
 
 /**
- * The options that a custom protocol receives: its parameters, with times in ticks, and the
- * introducers (seed nodes).
+ * A custom membership protocol. `create` returns one instance per node. The instance must do all I/O
+ * through its host, finish its work before each handler returns, and use no global state.
  */
-export type CustomProtocolOptions = Readonly<Record<string, ParameterValue>> & {
-  readonly introducers: readonly Address[];
-};
-
-/**
- * A custom membership protocol. `create` returns one instance per node, and ringsim calls the
- * instance's handlers for each event. The instance must do all I/O through the `Host` that it is
- * given, finish its work before each handler returns, and use no global state.
- */
-export interface CustomProtocol<
-  Options = CustomProtocolOptions,
-  Messages extends CustomMessages = CustomMessages,
-> extends Guarantees<Options> {
-  /** The name that scenarios use: up to 31 letters, digits and dashes, starting with a letter. */
-  readonly name: string;
-  /** Message kinds by name. */
-  readonly messages: Messages;
-  /**
-   * The protocol's parameters by name. Scenario files write each name without its `Ticks` suffix.
-   */
-  readonly parameters: Readonly<Record<string, Parameter>>;
-  /**
-   * Checks the options for conflicts between parameters. Returns the conflict, or undefined if
-   * there is none.
-   */
-  problem?(options: Options, nodes: number): ParameterProblem | undefined;
+export interface ProtocolDefinition<
+  Messages extends MessageDeclarations = MessageDeclarations,
+  Events extends MessageDeclarations = MessageDeclarations,
+  Records extends MessageDeclarations = MessageDeclarations,
+  State = unknown,
+  Declared = unknown,
+  Memory = unknown,
+> extends PluginDefinition<
+  Messages,
+  Events,
+  Records,
+  State,
+  Declared,
+  Memory,
+  OptionsOf<Declared>
+> {
+  /** Maximum ticks for the sides of a healed partition to merge. Default: `noticeTicks`. */
+  mergeTicks?(options: OptionsOf<Declared>, nodes: number): number;
   /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
-  pauseToleranceTicks?(options: Options, nodes: number): number;
+  pauseToleranceTicks?(options: OptionsOf<Declared>, nodes: number): number;
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossTolerance?: number;
   /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
   readonly minMessageBytes?: number;
-  /** Former name of `minMessageBytes`, kept as an alias. */
-  readonly leastMessageBytes?: number;
-  /** Creates a node's membership instance. Called on every boot. */
+  /** Starts the protocol on a node. Called on every boot, after the records have been recovered. */
   create(
-    host: Host<MessageOf<Messages>>,
-    options: Options,
-    listener: MembershipListener,
-  ): Membership<MessageOf<Messages>>;
+    host: PluginHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>>,
+    options: OptionsOf<Declared>,
+  ): PluginNode<MessageOf<Messages>, State>;
 }
 
-/** A custom protocol that has passed validation. */
-export interface ValidatedProtocol<
-  Options = CustomProtocolOptions,
-  Messages extends CustomMessages = CustomMessages,
-> extends CustomProtocol<Options, Messages> {
-  readonly name: CustomProtocolName;
-}
-
-const NUMBER_MIN = 224;
-const NUMBER_MAX = 255;
-const PLACE = 'protocol';
 const FORMER_NAMES = {
   pauseToleranceTicks: 'patienceTicks',
   lossTolerance: 'lossStood',
   minMessageBytes: 'leastMessageBytes',
 };
-const KEYS = [
-  'name',
-  'messages',
-  'parameters',
-  'create',
-  'problem',
-  'tolerates',
-  'noticeTicks',
-  'mergeTicks',
-  ...Object.entries(FORMER_NAMES).flat(),
-];
-const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
+const KEYS = ['mergeTicks', ...Object.entries(FORMER_NAMES).flat()];
+const FORM: PluginForm = {
+  kind: 'protocol',
+  keys: [...SHARED_KEYS, ...KEYS],
+  firstNumber: 224,
+  handlers: ['onMessage'],
+  optionalHandlers: ['onLeave'],
+};
+const LEGACY_FORM: PluginForm = {
+  ...FORM,
+  keys: [
+    'name',
+    'messages',
+    'parameters',
+    'create',
+    'problem',
+    'tolerates',
+    'noticeTicks',
+    ...KEYS,
+  ],
+  firstNumber: undefined,
+};
 
+/** Validates a protocol in the form of release 0.5, whose messages have numbers. */
+export function membershipProtocol<
+  Options = CustomProtocolOptions,
+  Messages extends CustomMessages = CustomMessages,
+>(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages>;
 /**
  * Validates a custom protocol and infers its message types from their declarations. Pass the result
  * to `loadScenario` or `cluster` as `protocol`, or export it from a module for `--protocol`.
@@ -116,13 +109,21 @@ const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCou
  * @throws InputError if a required member is missing or invalid
  */
 export function membershipProtocol<
-  Options = CustomProtocolOptions,
-  Messages extends CustomMessages = CustomMessages,
->(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages> {
-  requireProtocol(protocol, PLACE);
-  toleratedBy(protocol, PLACE);
+  Messages extends MessageDeclarations = MessageDeclarations,
+  Events extends MessageDeclarations = MessageDeclarations,
+  Records extends MessageDeclarations = MessageDeclarations,
+  State = unknown,
+  const Declared extends { readonly [K in keyof Declared]: Parameter } = object,
+  Memory = unknown,
+>(
+  protocol: ProtocolDefinition<Messages, Events, Records, State, Declared, Memory>,
+): ProtocolDefinition<Messages, Events, Records, State, Declared, Memory> & {
+  readonly name: CustomProtocolName;
+};
+export function membershipProtocol(protocol: object): object {
+  adaptProtocol(protocol);
   noteCallSite(protocol);
-  return protocol as ValidatedProtocol<Options, Messages>;
+  return protocol;
 }
 
 /**
@@ -131,130 +132,43 @@ export function membershipProtocol<
  * @throws InputError if a required member is missing or invalid
  */
 export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
-  const origin = path ?? PLACE;
-  const messages = new PluginMessages('protocol', requireProtocol(given, origin), [nodeMessages]);
+  const origin = path ?? FORM.kind;
+  const isOld = isLegacy(requireProtocol(given, rejecter(origin)));
+  const plugin = adaptPlugin(given, isOld ? LEGACY_FORM : FORM, path);
+  const { name, messages, parameters, definedAt, problem, noticeTicks, tolerates } = plugin;
+  for (const [parameter, declared] of Object.entries(parameters))
+    requireCompatibleKind(`${origin}: parameters.${parameter}`, parameter, declared);
   const protocol = given as CustomProtocol<unknown>;
-  const { name, parameters } = protocol;
-  messages.warnings.push(
-    ...unknownKeys(given, KEYS),
-    ...unknownKeysIn(given, 'messages', ['number', 'fields']),
-    ...unknownKeysIn(given, 'parameters', PARAMETER_KEYS),
-  );
-  /**
-   * Calls a function of the custom protocol during setup, and converts any exception to an
-   * `InputError`.
-   */
-  const callUserCode = <T>(part: string, ask: () => T): T => {
-    try {
-      return ask();
-    } catch (error) {
-      throw new InputError(`${origin}: ${part}`, `threw ${String(error)}${siteSuffix(error)}`);
-    }
-  };
-  const ticksOf = (
-    part: 'noticeTicks' | 'pauseToleranceTicks' | 'patienceTicks' | 'mergeTicks',
-    options: unknown,
-    nodes: number,
-  ): number => {
-    const ticks: unknown = callUserCode(part, () => protocol[part]?.(options, nodes) ?? 0);
-    if (Number.isSafeInteger(ticks) && Number(ticks) >= 0) return Number(ticks);
-    const allowed = 'expected a non-negative integer number of ticks';
-    throw new InputError(`${origin}: ${part}`, `returned ${String(ticks)}: ${allowed}`);
-  };
   const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
   const known = {
+    ...{ parameters, path, definedAt, problem, noticeTicks, tolerates, plugin },
     messages: messages.catalog,
-    warnings: messages.warnings,
-    parameters,
-    path,
-    definedAt: callSiteOf(given),
-    problem: (options: unknown, nodes: number) =>
-      callUserCode('problem', () => protocol.problem?.(options, nodes)),
-    noticeTicks: (options: unknown, nodes: number) => ticksOf('noticeTicks', options, nodes),
-    patienceTicks: (options: unknown, nodes: number) => ticksOf(pauseTolerance, options, nodes),
-    mergeTicks: (options: unknown, nodes: number) => ticksOf('mergeTicks', options, nodes),
-    tolerates: toleratedBy(given, origin),
+    patienceTicks: ticksOf(given, origin, pauseTolerance),
+    mergeTicks: ticksOf(given, origin, 'mergeTicks'),
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
-    create: (host: Host, options: unknown, listener: MembershipListener) =>
-      new CheckedMembership(
-        protocol.create(hostFor(host, messages), options, listener),
-        (message) => messages.fromWire(message),
-      ),
+    create: isOld ? legacyFactory(given, messages) : createMembership,
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
   return [name, known as unknown as AnyProtocol];
 }
 
-/** Returns a host that checks and qualifies the messages that a custom protocol sends. */
-function hostFor(host: Host, messages: PluginMessages): Host {
-  const { self, boot, storageId, maxMessageBytes, random } = host;
-  return {
-    ...{ self, boot, storageId, maxMessageBytes, random },
-    get disk() {
-      return host.disk;
-    },
-    monotonicNow: () => host.monotonicNow(),
-    wallNow: () => host.wallNow(),
-    send: (to: Address, message: Message) => {
-      host.send(to, messages.toWire(to, message));
-    },
-    setTimer: (delay, kind, data) => host.setTimer(delay, kind, data),
-    cancel: (timer) => {
-      host.cancel(timer);
-    },
-    abort: () => host.abort(),
-    reboot: () => host.reboot!(),
-    record: (event) => {
-      host.record(event);
-    },
-  };
-}
+const createMembership: AnyProtocol['create'] = (host, _options, listener, monitor) =>
+  new PluginMembership(host, monitor as PropertyMonitor, new PluginView(host, listener));
 
-/** Validates a custom protocol and returns its message declarations. */
-function requireProtocol(given: unknown, origin: string): DeclarationTable {
-  const reject: Reject = rejecter(origin);
-  const { name, messages, parameters, ...rest } = requireDefinition(given, 'protocol', reject);
+function requireProtocol(given: unknown, reject: Reject): Members {
+  const members = requireDefinition(given, 'protocol', reject);
+  const { name, messages, noticeTicks, ownsNode } = members;
   if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
-  if (rest['noticeTicks'] === undefined)
+  if (noticeTicks === undefined && ownsNode !== true)
     reject('noticeTicks', 'is required in a membership protocol; if this is a store, use --store');
-  for (const method of ['noticeTicks', 'create']) {
-    if (typeof rest[method] !== 'function') reject(method, 'must be a function');
-  }
   for (const [current, former] of Object.entries(FORMER_NAMES)) {
-    if (current in rest && former in rest)
+    if (current in members && former in members)
       reject(former, `is the former name of ${current}; remove it`);
   }
-  for (const [parameter, declared] of Object.entries(tableOf(parameters, 'parameters', reject))) {
-    if (['protocol', 'introducers', 'preset'].includes(parameter)) {
-      reject(`parameters.${parameter}`, 'this name is reserved');
-    }
-    const place = `${origin}: parameters.${parameter}`;
-    requireDeclared(place, declared as Parameter);
-    requireCompatibleKind(place, parameter, declared as Parameter);
-  }
-  requireNumbers(messages, reject);
-  return requireDeclarations('messages', messages, reject);
-}
-
-const KINDS: readonly string[] = ['time', 'count', 'number', 'flag', 'word'];
-
-/** Validates a parameter declaration, including its default. */
-function requireDeclared(place: string, declared: Parameter): void {
-  const { kind, what } = (declared as Partial<Parameter> | undefined) ?? {};
-  if (kind === undefined || !KINDS.includes(kind)) {
-    throw new InputError(`${place}.kind`, `must be one of ${KINDS.join(', ')}`);
-  }
-  if (typeof what !== 'string')
-    throw new InputError(`${place}.what`, 'must be a string that describes the parameter');
-  if (declared.kind === 'word' && !Array.isArray(declared.words)) {
-    throw new InputError(`${place}.words`, 'must be a list of the allowed values');
-  }
-  for (const limit of limitsOf(declared)) {
-    if (!Number.isFinite(limit)) throw new InputError(place, 'min and max must be numbers');
-  }
-  requireParameter(`${place}.default`, parameterDefault(declared), declared);
+  if (isLegacy(members)) requireNumbers(messages, reject);
+  return members;
 }
 
 /**
@@ -278,22 +192,4 @@ function requireCompatibleKind(place: string, parameter: string, declared: Param
 function isSameKind(known: Parameter, declared: Parameter): boolean {
   if (known.kind !== 'word' || declared.kind !== 'word') return known.kind === declared.kind;
   return known.words.join() === declared.words.join();
-}
-
-function limitsOf(declared: Parameter): readonly unknown[] {
-  if (declared.kind === 'time') return [declared.min];
-  return 'min' in declared ? [declared.min, declared.max] : [];
-}
-
-function requireNumbers(messages: Readonly<Record<string, unknown>>, reject: Reject): void {
-  const numbers = new Set<unknown>();
-  for (const [kind, declared] of Object.entries(messages)) {
-    const { number } = (declared as Partial<CustomMessage> | null) ?? {};
-    const isInRange = Number.isInteger(number) && number! >= NUMBER_MIN && number! <= NUMBER_MAX;
-    if (!isInRange || numbers.has(number)) {
-      const allowed = `expected a unique integer from ${NUMBER_MIN} to ${NUMBER_MAX}`;
-      reject(`messages.${kind}.number`, `cannot be ${String(number)}: ${allowed}`);
-    }
-    numbers.add(number);
-  }
 }

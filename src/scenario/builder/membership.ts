@@ -4,7 +4,6 @@ import type { Address } from '../../node/base/address';
 import {
   type MembershipOptions,
   type Parameter,
-  parameterOf,
   type ParameterValue,
 } from '../../node/membership/core/parameters';
 import {
@@ -21,6 +20,9 @@ import { suggestName } from '../../common/nearest-word';
 import { requireNodes, requireInteger } from '../validate/assertions';
 import { parseTime } from '../parts/quantities';
 import { TICKS_MAX } from '../parts/ticks';
+import { storeBehind } from '../../node/custom-store/attached-store';
+import { optionsOf } from '../model/cluster-plugins';
+import type { Scenario } from '../model/scenario';
 
 const DEFAULT_PROTOCOL = 'heartbeat';
 
@@ -49,11 +51,14 @@ export function membershipOptions(
 ): MembershipOptions {
   const { protocol = defaultProtocol, introducers = [1] } = given;
   const { parameters } = customProtocolOf(given) ?? protocolNamed(protocol, protocols);
-  const defaults = Object.entries<Parameter>(parameters).map(([name, parameter]) => {
-    return [name, parameterDefault(parameter)] as const;
-  });
-  const options = { protocol, ...Object.fromEntries(defaults), ...given, introducers };
+  const options = { protocol, ...parameterDefaults(parameters), ...given, introducers };
   return withProtocol(options, protocols);
+}
+
+export function parameterDefaults(parameters: Readonly<Record<string, Parameter>>) {
+  return Object.fromEntries(
+    Object.entries(parameters).map(([name, each]) => [name, parameterDefault(each)]),
+  );
 }
 
 /**
@@ -90,23 +95,41 @@ export function requireMembership(
   roundTripTicks: number,
   tickMicros?: number,
 ): void {
-  const { protocol: name, introducers } = options;
+  const { protocol: name, introducers, ...values } = options;
   const protocol = customProtocolOf(options) ?? protocolNamed(name, PROTOCOLS);
   if (introducers.length === 0)
     throw new InputError(fieldAt('membership', 'introducers'), 'needs at least one node');
   requireNodes(fieldAt('membership', 'introducers'), introducers, nodes);
-  for (const given of Object.keys(options)) {
-    if (given === 'protocol' || given === 'introducers' || given in protocol.parameters) continue;
-    const hint = suggestName(given, Object.keys(protocol.parameters));
-    throw new InputError(fieldAt('membership', given), `${name} has no such parameter, ${hint}`);
-  }
-  for (const [parameter, declared] of Object.entries<Parameter>(protocol.parameters)) {
-    requireParameter(fieldAt('membership', parameter), parameterOf(options, parameter), declared);
-  }
+  requireValues('membership', name, values, protocol.parameters);
   const roundTripText = formatDuration(roundTripTicks, tickMicros);
   const problem = protocol.problem(options, nodes, roundTripTicks, roundTripText);
   if (problem === undefined) return;
   throw new InputError(fieldAt('membership', problem.parameter), problem.text);
+}
+
+/** @throws InputError for the first invalid parameter of the cluster's custom store */
+export function requireStoreParameters(cluster: Scenario['cluster']): void {
+  const store = storeBehind(cluster.customStore);
+  if (store === undefined) return;
+  requireValues('parameters', store.name, cluster.customStore!.parameters ?? {}, store.parameters);
+  const problem = store.problem(optionsOf(store, cluster), cluster.nodes);
+  if (problem !== undefined)
+    throw new InputError(fieldAt('parameters', problem.parameter), problem.text);
+}
+
+function requireValues(
+  section: string,
+  owner: string,
+  values: Readonly<Record<string, unknown>>,
+  parameters: Readonly<Record<string, Parameter>>,
+): void {
+  for (const given of Object.keys(values)) {
+    if (given in parameters) continue;
+    const hint = suggestName(given, Object.keys(parameters));
+    throw new InputError(fieldAt(section, given), `${owner} has no such parameter, ${hint}`);
+  }
+  for (const [name, declared] of Object.entries(parameters))
+    requireParameter(fieldAt(section, name), values[name], declared);
 }
 
 /** @throws InputError if the value does not match the parameter's declaration */

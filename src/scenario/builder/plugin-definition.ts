@@ -1,12 +1,16 @@
-/** The parts of a definition that custom protocols and stores share: a name and messages. */
+/** The parts of a definition that custom protocols and stores share. */
 
-import { type FaultKindName, requireFaultKinds } from '../../common/fault-kinds';
+import { type FaultKindName } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import type { Field } from '../../node/base/fields';
 import type { AnyKinded } from '../../node/base/message';
 import type { DeclarationTable } from '../../node/custom-store/declarations';
 import type { WithOptional } from '../../node/custom-store/field-types';
+import type { Address } from '../../node/base/address';
+import type { Parameter } from '../../node/membership/core/parameters';
+import type { ParameterProblem } from '../../node/membership/core/membership-protocol';
+import type { Assumption, Property } from '../../node/custom-store/plugin-api';
 
 /** Declares a message kind of a custom protocol. */
 export interface CustomMessage {
@@ -29,7 +33,7 @@ export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'f
  * The union of the message, event or record types that `Declarations` declares.
  *
  * ```ts
- * const messages = { ping: { number: 224, fields: { round: fields.counter } } };
+ * const messages = { ping: { fields: { round: fields.counter } } };
  * type Ping = MessageOf<typeof messages>; // { kind: 'ping'; round: number }
  * ```
  */
@@ -42,6 +46,72 @@ export type MessageOf<Declarations extends MessageDeclarations> = string extends
         >;
       }>;
     }[keyof Declarations & string];
+
+/** Parameter declarations by name. Scenario files write each name without its `Ticks` suffix. */
+export type ParameterDeclarations = Readonly<Record<string, Parameter>>;
+
+/** The options of a plug-in that declares the given parameters. Times are in ticks. */
+export type OptionsOf<Declared> = {
+  readonly [K in keyof Declared]: Declared[K] extends { readonly words: readonly (infer Word)[] }
+    ? Word
+    : Declared[K] extends { readonly kind: 'flag' }
+      ? boolean
+      : number;
+} & {
+  /** Every node of the scenario in ascending order, whether it is up or not. */
+  readonly nodes: readonly Address[];
+  /** The nodes to contact when joining, which may include this node. */
+  readonly introducers: readonly Address[];
+};
+
+/** Conditions by name, or a function that selects them according to the options. */
+export type Conditions<Condition, Options> =
+  | Readonly<Record<string, Condition>>
+  | {
+      /** Returns the conditions of a run. */
+      select(options: Options): Readonly<Record<string, Condition>>;
+    }['select'];
+
+/** The members that the definitions of protocols and stores have in common. */
+export interface PluginDefinition<Messages, Events, Records, State, Declared, Memory, Options> {
+  /** Up to 31 letters, digits and dashes, starting with a letter. */
+  readonly name: string;
+  /** The fields of each message kind, for at most 32 kinds. */
+  readonly messages: Messages;
+  /** The fields of each kind of event that the plug-in passes to `host.record`. */
+  readonly events?: Events;
+  /** The fields of each kind of record that the plug-in appends to `host.disk`. */
+  readonly records?: Records;
+  /** The settings that a scenario can change. */
+  readonly parameters?: Declared;
+  /** Returns a conflict between the parameters or with the cluster's size, if there is one. */
+  problem?(options: Options, nodes: number): ParameterProblem | undefined;
+  /**
+   * Whether the plug-in is the only code on a node. It then needs no complete view, and gets no
+   * built-in membership, checks or clients. Default: false.
+   */
+  readonly ownsNode?: boolean;
+  /**
+   * The faults that `search --faults` injects. Default: all kinds for a protocol, and `loss`,
+   * `delay` and `crash` for a store.
+   */
+  readonly tolerates?: readonly FaultKindName[];
+  /** Creates the `memory` that the properties share during one run. Default: an empty object. */
+  memory?(): Memory;
+  /** Conditions by name that must hold after every handler. */
+  readonly invariants?: Conditions<Property<State, Options, Memory>, Options>;
+  /** Conditions by name that must hold from `settleTicks` after the last fault or start. */
+  readonly eventually?: Conditions<Property<State, Options, Memory>, Options>;
+  /** Conditions on faults by name. A fault that would break one is skipped and counted. */
+  readonly assumptions?: Conditions<Assumption<State, Options, Memory>, Options>;
+  /** Maximum ticks that the cluster needs to recover. Required with `eventually`. */
+  settleTicks?(options: Options, nodes: number): number;
+  /**
+   * Maximum ticks to detect a failure, which also sets the length of generated faults. Required in
+   * a protocol with a complete view. With `ownsNode`, it defaults to `settleTicks`, or else 1,000.
+   */
+  noticeTicks?(options: Options, nodes: number): number;
+}
 
 /** Throws an `InputError` about one part of a definition, or about all of it if `part` is empty. */
 export type Reject = (part: string, problem: string) => never;
@@ -61,7 +131,7 @@ export function rejecter(origin: string): Reject {
   };
 }
 
-type Members = Readonly<Record<string, unknown>>;
+export type Members = Readonly<Record<string, unknown>>;
 
 /** Validates the name of a plug-in, and that it has a table of messages. */
 export function requireDefinition(
@@ -94,12 +164,6 @@ export function unknownKeysIn(given: unknown, member: string, known: readonly st
   return Object.entries((given as Members)[member] ?? {}).flatMap(([name, declared]) =>
     unknownKeys(declared, known, `${member}.${name}.`),
   );
-}
-
-/** Validates the `tolerates` member of a plug-in. Returns undefined if there is none. */
-export function toleratedBy(given: unknown, origin: string): FaultKindName[] | undefined {
-  const { tolerates } = given as Members;
-  return tolerates === undefined ? undefined : requireFaultKinds(`${origin}: tolerates`, tolerates);
 }
 
 /**

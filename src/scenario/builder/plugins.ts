@@ -10,7 +10,7 @@ import {
 } from '../../node/membership/protocols';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
-import { adaptProtocol, type CustomProtocol, membershipProtocol } from './custom-protocol';
+import { adaptProtocol, type ProtocolDefinition, membershipProtocol } from './custom-protocol';
 import { fieldAt } from '../../common/field-location';
 import {
   type AdaptedStore,
@@ -19,6 +19,7 @@ import {
 } from '../../node/custom-store/attached-store';
 import { type ProgramLoader, programOf } from './programs';
 import { adaptStore, type CustomStore, keyValueStore } from './custom-store';
+import type { CustomProtocol } from './legacy-protocol';
 
 /** Options that run a scenario with your own code. */
 export interface PluginOptions {
@@ -26,11 +27,12 @@ export interface PluginOptions {
    * The membership protocol to run, as with `--protocol`. It is an error if the scenario names a
    * different protocol.
    */
-  readonly protocol?: CustomProtocol<never>;
+  readonly protocol?:
+    CustomProtocol<never> | (Omit<ProtocolDefinition, 'create'> & Record<'create', object>);
   /** The store to run in place of the built-in one, as with `--store`. */
   readonly store?: Omit<CustomStore, 'create'> & Record<'create', object>;
   /** Membership protocols that run only if the scenario selects them by name. */
-  readonly protocols?: readonly CustomProtocol<never>[];
+  readonly protocols?: readonly NonNullable<PluginOptions['protocol']>[];
 }
 
 /** The validated plug-ins that are available while a scenario is read. */
@@ -178,7 +180,9 @@ export function attachPlugins(scenario: Scenario, { protocols, store }: Plugins)
   const { cluster } = scenario;
   const membership = withProtocol(cluster.membership, protocols);
   const isNamed = store !== undefined && store.name === cluster.customStore?.name;
-  const attached = isNamed ? { customStore: referenceTo(store) } : {};
+  const attached = isNamed
+    ? { customStore: referenceTo(store, cluster.customStore.parameters) }
+    : {};
   return { ...scenario, cluster: { ...cluster, membership, ...attached } };
 }
 

@@ -77,6 +77,7 @@ export const CHECK_TRAITS = {
   falseSuspicions: row('counts', 'performance', 'effect', []),
   outcome: row('clients', 'performance', 'effect', []),
   invariants: row('counts', 'safety', 'effect', []),
+  eventually: row('counts', 'convergence', 'effect', []),
   appsPass: row('counts', 'safety', 'effect', []),
   sometimes: row('counts', 'safety', 'effect', []),
 } satisfies Record<keyof CheckOptions, ReturnType<typeof row>>;

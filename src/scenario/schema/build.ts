@@ -24,6 +24,8 @@ import type { ScenarioDocument } from './schema';
 import type { BuildContext } from './core/build-context';
 import type { ValueResolver } from './core/value-resolver';
 import type { Plugins } from '../builder/plugins';
+import { storeParameters } from './keys/store-parameters';
+import { pluginEventsOf } from '../model/cluster-plugins';
 
 /**
  * Builds a `Scenario` from a parsed scenario file.
@@ -44,25 +46,35 @@ export function buildScenario(
     expect = [],
     expectFailure = [],
   } = document;
-  const { nodes: nodeCount, membership, ...others } = clusterSection;
+  const { store } = plugins;
+  const {
+    nodes: nodeCount,
+    membership: selected,
+    parameters = store && {},
+    ...others
+  } = clusterSection;
+  if (store?.ownsNode === true) others.replication ??= {};
   const { ring, replication } = others;
   const durationTicks = values.ticks(document.duration);
   const nodes = values.count(nodeCount);
+  const membership = buildMembership(selected, values, nodes, plugins);
   const nodesOnly: BuildContext = {
     values,
     nodes,
     clients: [],
     durationTicks,
     hasStore: replication !== undefined,
-    hasCustomStore: plugins.store !== undefined,
-    storeEvents: plugins.store?.events.names,
+    hasCustomStore: store !== undefined,
+    storeEvents: [...pluginEventsOf({ membership }), ...(store?.events.names ?? [])],
     ringPreset: typeof ring === 'object' ? ring.preset : undefined,
   };
   const options: ClusterOptions = {
     name: document.name ?? name,
     nodes,
     durationTicks,
-    membership: buildMembership(membership, values, nodes, plugins) as MembershipInput,
+    membership: membership as MembershipInput,
+    parameters:
+      parameters && storeParameters(store).build(parameters, nodesOnly, ['cluster', 'parameters']),
     ...clusterKeys.build(others, nodesOnly, ['cluster']),
   };
   const workload = mapDefined(document.workload, (found) => {

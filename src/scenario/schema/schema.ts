@@ -12,12 +12,14 @@ import { expectationSchema } from './expectations';
 import { type JsonSchema, withSharedDefinitions } from './json-schema';
 import { stepSchema } from './step-schema';
 import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
+import type { AdaptedStore } from '../../node/custom-store/attached-store';
+import type { Plugins } from '../builder/plugins';
 
-const schemaOf = (protocols: Protocols) =>
+const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
   map(
     {
       duration: duration('Length of the run.').schema,
-      cluster: clusterWith(protocols).schema,
+      cluster: clusterWith(protocols, store).schema,
     },
     {
       name: text('Scenario name.', { default: 'the file name' }).schema,
@@ -47,8 +49,10 @@ const schemaOf = (protocols: Protocols) =>
 /** The schema of scenario files that use only the built-in membership protocols. */
 export const scenarioSchema = schemaOf(PROTOCOLS);
 
-export function scenarioSchemaWith(protocols: Protocols): typeof scenarioSchema {
-  return protocols === PROTOCOLS ? scenarioSchema : schemaOf(protocols);
+export function scenarioSchemaWith({ protocols, store }: Plugins): typeof scenarioSchema {
+  return protocols === PROTOCOLS && store === undefined
+    ? scenarioSchema
+    : schemaOf(protocols, store);
 }
 
 /**

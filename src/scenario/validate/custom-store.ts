@@ -1,10 +1,11 @@
-/** Rejects settings that a custom store would ignore. */
+/** Rejects settings that a plug-in would ignore. */
 
 import { hasWal } from '../../node/storage/storage-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { storeBehind } from '../../node/custom-store/attached-store';
 import type { Scenario } from '../model/scenario';
+import { ownerOf, serves } from '../model/cluster-plugins';
 
 /** The replication settings that a custom store receives. */
 const PASSED = [
@@ -14,6 +15,17 @@ const PASSED = [
   'operationTimeoutTicks',
   'offerRetryTicks',
 ];
+
+/** @throws InputError if a plug-in owns the node, but the scenario selects another component */
+export function requireSoleOwner(cluster: Scenario['cluster']): void {
+  const owner = ownerOf(cluster);
+  if (owner === undefined) return;
+  const problem = `would not run, because ${owner.name} declares \`ownsNode\`; remove it`;
+  if (owner.kind === 'protocol' && cluster.store !== undefined)
+    throw new InputError('store', problem);
+  if (owner.kind === 'store' && cluster.membership.protocol !== 'heartbeat')
+    throw new InputError('membership', problem);
+}
 
 /** @throws InputError if the scenario has a custom store but cannot run it as written */
 export function requireCustomStore({ cluster, workload }: Scenario): void {
@@ -26,6 +38,21 @@ export function requireCustomStore({ cluster, workload }: Scenario): void {
   if (store === undefined)
     throw new InputError('store', `is not enabled in this scenario, so ${name} would not run`);
   const clients = 'clients' in workload ? workload.clients : undefined;
+  const unserved = [
+    ...Object.entries(clients?.mix ?? {}).flatMap(([operation, share]) =>
+      share > 0 ? operation : [],
+    ),
+    ...('course' in workload
+      ? ['create', workload.course]
+      : workload.operations.map(({ operation }) => operation)),
+  ].find((operation) => !serves(cluster, operation));
+  if (unserved !== undefined) {
+    const served = `${name} serves only ${code.operations!.join(', ')}`;
+    throw new InputError(
+      'workload',
+      `uses ${unserved}, but ${served}; change its operations or mix`,
+    );
+  }
   const builtInOnly = [
     ...Object.entries(store)
       .filter(([key, value]) => !PASSED.includes(key) && value !== undefined)

@@ -7,7 +7,7 @@ import type { Expectation } from '../model/expectation';
 import type { Scenario } from '../model/scenario';
 import { describeMissingHost } from './hosts';
 import { eventKindsOf } from '../model/event-pattern';
-import { storeBehind } from '../../node/custom-store/attached-store';
+import { pluginEventsOf } from '../model/cluster-plugins';
 
 /** @throws InputError if a structurally valid check has nothing to test, or names an unknown thing */
 export function requireExpectation(
@@ -29,7 +29,7 @@ function problemOf(expectation: Expectation, scenario: Scenario): string | undef
   if (expectation.check === 'noFalseRemovals') return unknownHost(expectation.except ?? []);
   if (expectation.check === 'sometimes') {
     const { kind, node, member } = expectation;
-    const known = eventKindsOf(storeBehind(scenario.cluster.customStore)?.events.names);
+    const known = eventKindsOf(pluginEventsOf(scenario.cluster));
     if (known.includes(kind)) return unknownHost([node, member]);
     return `unknown event ${quoteInput(kind)}, ${suggestName(kind, known)}`;
   }

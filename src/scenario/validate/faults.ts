@@ -34,6 +34,7 @@ import type { Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
 import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
 import { TICKS_MAX } from '../parts/ticks';
+import { hasPluginDisk, pluginEventsOf } from '../model/cluster-plugins';
 
 interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
@@ -165,8 +166,8 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
   }
 }
 
-function requireEvent(place: ErrorLocation, kind: string, { customStore }: Limits): void {
-  const known = eventKindsOf(storeBehind(customStore)?.events.names);
+function requireEvent(place: ErrorLocation, kind: string, limits: Limits): void {
+  const known = eventKindsOf(pluginEventsOf(limits));
   if (known.includes(kind)) return;
   throw new InputError(place, `unknown event ${quoteInput(kind)}, ${suggestName(kind, known)}`);
 }
@@ -240,8 +241,9 @@ function requireOwnerChange(
 function requireFiles(
   place: ErrorLocation,
   step: Extract<Action, { readonly crash: Target } | { readonly disk: Target }>,
-  { storage, customStore }: Limits,
+  limits: Limits,
 ): void {
+  const { storage, customStore } = limits;
   const ofFiles =
     'crash' in step
       ? { unsynced: step.unsynced }
@@ -251,11 +253,11 @@ function requireFiles(
           fails: step.fails?.find((error) => error === 'sync'),
         };
   const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
-  if (customStore !== undefined) {
+  if (customStore !== undefined || (hasPluginDisk(limits) && !hasWal(storage))) {
     if (asked?.[0] === 'rot')
       throw new InputError(withDetail(place, 'rot'), 'applies only to the built-in store');
-    if (asked !== undefined && storeBehind(customStore)?.records === undefined) {
-      const why = `needs a disk, but the custom store ${customStore.name} declares no \`records\``;
+    if (asked !== undefined && !hasPluginDisk(limits)) {
+      const why = `needs a disk, but the custom store ${customStore!.name} declares no \`records\``;
       throw new InputError(withDetail(place, asked[0]), why);
     }
   } else if (asked !== undefined && !hasWal(storage)) {

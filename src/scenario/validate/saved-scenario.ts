@@ -26,6 +26,7 @@ import {
   selectByKey,
   optional,
   type Validator,
+  table,
   text,
   selectByTag,
 } from '../../common/validators';
@@ -163,7 +164,8 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
       nodeOrder: oneOf('arrival', 'falling'),
       membership: membershipValidator(protocols),
       store: optional(object(store)),
-      customStore: optional(object({ name: text })),
+      // `validateScenario` checks the values against the store's declarations.
+      customStore: optional(object({ name: text, parameters: optional(table(() => undefined)) })),
       storage: optional(storage),
       coordinator: optional(oneOf('node', 'client', 'server')),
       redis: optional(object({ scripting: optional(flag), multiKeyTransactions: optional(flag) })),

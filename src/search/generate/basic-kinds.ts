@@ -45,19 +45,19 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'crash after an event': {
     needs: ['restart'],
-    steps: (draw, span, { nodes, firstFaultTick, custom }) => {
+    steps: (draw, span, { nodes, firstFaultTick, pluginEvents }) => {
       const node = oneOf(draw, nodes);
       const action = { crash: { nodes: [node] }, restartAfter: span.ticks };
       const since = Math.max(span.since, firstFaultTick);
-      return [triggeredStep(draw, { ...span, since }, node, action, custom?.events)];
+      return [triggeredStep(draw, { ...span, since }, node, action, pluginEvents)];
     },
   },
   'partition after an event': {
     needs: ['partition'],
-    steps: (draw, span, { nodes, custom }) => {
+    steps: (draw, span, { nodes, pluginEvents }) => {
       const node = oneOf(draw, nodes);
       const partition = isolating(node, nodes);
-      return [triggeredStep(draw, span, node, { partition, for: span.ticks }, custom?.events)];
+      return [triggeredStep(draw, span, node, { partition, for: span.ticks }, pluginEvents)];
     },
     appliesTo: ({ nodes }) => nodes.length > 1,
   },
@@ -326,8 +326,7 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'corrupt snapshot': {
     needs: ['disk-loss'],
-    appliesTo: ({ wipeable, hasLog, custom }) =>
-      hasLog && custom === undefined && wipeable.length > 0,
+    appliesTo: ({ wipeable, hasWal }) => hasWal && wipeable.length > 0,
     steps: (draw, { id, at, ticks }, { wipeable }) => {
       const node = oneNode(draw, wipeable);
       return [

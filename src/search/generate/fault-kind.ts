@@ -36,9 +36,10 @@ export interface FaultTargets {
   readonly membershipMessages: readonly string[];
   /** The message kinds that the store declares, whether it is built in or custom. */
   readonly storeMessages: readonly string[];
-  /** The message kinds and the events of a custom store; undefined for the built-in store. */
-  readonly custom:
-    { readonly messages: readonly string[]; readonly events: readonly string[] } | undefined;
+  /** The events that the custom protocol and store declare. */
+  readonly pluginEvents: readonly string[];
+  /** The message kinds of a custom store; undefined for the built-in store. */
+  readonly custom: { readonly messages: readonly string[] } | undefined;
   /**
    * For a custom store, the time that it gets to re-replicate after a crash, and the ticks of the
    * scenario's own crashes in ascending order.
@@ -52,6 +53,8 @@ export interface FaultTargets {
   /** Whether `slow-disk` is among the selected kinds. */
   readonly maySlowDisks: boolean;
   readonly hasLog: boolean;
+  /** Whether that log is the built-in store's. */
+  readonly hasWal: boolean;
   /** Whether the nodes use `lsm` storage. */
   readonly hasTable: boolean;
   readonly isProduction: boolean;

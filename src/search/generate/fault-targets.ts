@@ -5,7 +5,7 @@ import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
 import { healthyBandwidthOf } from '../../analysis/state/impairments';
 import { hasWal } from '../../node/storage/storage-options';
 import { storeBehind } from '../../node/custom-store/attached-store';
-import { customProtocolOf, protocolOf } from '../../node/membership/protocols';
+import { protocolOf } from '../../node/membership/protocols';
 import type { Address } from '../../node/base/address';
 import { storeMessages } from '../../node/messages/store-messages';
 import { atomicMessages } from '../../node/requests/linearizable/messages';
@@ -21,6 +21,12 @@ import { lastingFaultsOf } from '../lasting-faults';
 import { survivesClockJumps } from './clock-jump';
 import type { FaultTargets } from './fault-kind';
 import { oneOf, someOf } from './random-choice';
+import {
+  hasPluginDisk,
+  noticeTicksOf,
+  pluginEventsOf,
+  pluginsIn,
+} from '../../scenario/model/cluster-plugins';
 
 /**
  * Maximum number of nodes that generated faults can target. This keeps the node lists in fault
@@ -68,9 +74,10 @@ export function faultTargetsOf(
   const introducer = isProduction ? undefined : membership.introducers[0];
   const mayGrow = cluster.nodes < TARGETS_MAX && (mayChangeRing || !hasOperatorRing);
   const custom = storeBehind(cluster.customStore);
-  const isPlugin = custom !== undefined || customProtocolOf(membership) !== undefined;
+  const isPlugin = pluginsIn(cluster).length > 0;
+  const ownsNode = custom?.ownsNode === true;
   const isMild = isPlugin && kinds?.includes('partition') === false;
-  const noticeTicks = protocolOf(membership).noticeTicks(membership, cluster.nodes);
+  const noticeTicks = noticeTicksOf(cluster);
   const crashTicks = faults.flatMap((step) => (takesDown(step) && 'at' in step ? step.at : []));
   const builtIn = store?.atomic === true ? [storeMessages, atomicMessages] : [storeMessages];
   const catalogs = custom === undefined ? builtIn : [custom.messages.catalog];
@@ -89,23 +96,27 @@ export function faultTargetsOf(
     keyOn: (node, prefix) => keyOn(node, prefix, cluster),
     newcomer: mayGrow ? cluster.nodes + 1 : undefined,
     keys: store === undefined ? [] : keys,
-    membershipMessages: protocolOf(membership)
-      .messages.kinds()
+    membershipMessages: (ownsNode ? custom.messages.catalog : protocolOf(membership).messages)
+      .kinds()
       .map(({ name }) => name),
     storeMessages: catalogs.flatMap((catalog) => catalog.kinds().map(({ name }) => name)),
     custom: custom && {
       messages: custom.messages.catalog.kinds().map(({ name }) => name),
-      events: custom.events.names,
     },
-    spacing: custom && {
-      gapTicks: settleTicksOf(scenario),
-      taken: crashTicks.sort((a, b) => a - b),
-    },
+    pluginEvents: pluginEventsOf(cluster),
+    spacing:
+      custom === undefined || ownsNode
+        ? undefined
+        : {
+            gapTicks: settleTicksOf(scenario),
+            taken: crashTicks.sort((a, b) => a - b),
+          },
     mildDelayTicks: isMild ? Math.ceil(noticeTicks / DELAYS_PER_DETECTION) : undefined,
     testsStore: store !== undefined && scenario.apps === undefined,
     writeQuorum: store?.writeQuorum ?? 0,
     maySlowDisks: kinds?.includes('slow-disk') !== false,
-    hasLog: hasWal(cluster.storage) || custom?.records !== undefined,
+    hasLog: hasWal(cluster.storage) || hasPluginDisk(cluster),
+    hasWal: hasWal(cluster.storage),
     hasTable: cluster.storage?.kind === 'lsm',
     isProduction,
     mayLimitMemory: store?.maxMemoryBytes === undefined && store?.clock !== 'vector',

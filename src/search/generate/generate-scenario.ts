@@ -8,7 +8,6 @@ import {
   settleTicksOf,
 } from '../../analysis/checks/settle-time';
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
-import { protocolOf } from '../../node/membership/protocols';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
@@ -35,6 +34,7 @@ import {
   maxLostNodes,
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
+import { noticeTicksOf, ownerOf } from '../../scenario/model/cluster-plugins';
 
 export interface GenerateOptions {
   /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */
@@ -210,6 +210,8 @@ function keepsAvailability(written: Scenario, { cluster: { store } }: Scenario):
 
 function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunShape): Scenario {
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
+  // Only the plug-in knows which of its timeouts and limits are safe to lower.
+  if (ownerOf(scenario.cluster) !== undefined) return loaded;
   const served = shape === 'recovery' || shape === 'episodes' ? loaded : withLibraryClient(loaded);
   return withoutRepair(withSmallLimits(served, random, roundTripTicksOf(scenario), shape), random);
 }
@@ -226,8 +228,8 @@ function faultsFor(
   isFixed = false,
 ): GeneratedFaults {
   const { cluster, expect, apps } = scenario;
-  const { membership, nodes, store } = limited.cluster;
-  const detectionTicks = protocolOf(membership).noticeTicks(membership, nodes);
+  const { nodes, store } = limited.cluster;
+  const detectionTicks = noticeTicksOf(limited.cluster);
   const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
   // Bootstrap needs every node, so faults during it would often keep the cluster from forming.
   const disturbsBootstrap =

@@ -10,6 +10,7 @@ import type { RandomRoot } from '../../simulation/random';
 import { exceedsTolerance, isSafe, losesData } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
 import { oneOf } from './random-choice';
+import { allowsGeneratedOperations } from './workload';
 
 export type RunShape =
   /** Any node can have any fault, and temporary faults end before the run does. */
@@ -37,6 +38,7 @@ export function promisesAvailability(scenario: Scenario): boolean {
 function allowsEpisodes(scenario: Scenario): boolean {
   const { cluster, workload } = scenario;
   if (cluster.store === undefined || 'course' in workload) return false;
+  if (!allowsGeneratedOperations(cluster)) return false;
   if (startingNodes(cluster).length < 2 || exceedsTolerance(scenario)) return false;
   return isSafe(scenario) || (workload.clients?.count ?? 0) > 1;
 }

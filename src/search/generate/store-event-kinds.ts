@@ -1,5 +1,5 @@
 /**
- * Generated faults that hit the node on which a custom store has just recorded an event, such as a
+ * Generated faults that hit the node on which a plug-in has just recorded an event, such as a
  * newly elected leader. They repeat, because many bugs need several interrupted steps in a row.
  */
 
@@ -10,7 +10,7 @@ import { logUniform, oneOf, someOf } from './random-choice';
 
 const TIMES_MAX = 30;
 
-const hasEvents = ({ custom }: FaultTargets) => (custom?.events.length ?? 0) > 0;
+const hasEvents = ({ pluginEvents }: FaultTargets) => pluginEvents.length > 0;
 const AFTER_EVENT = { timing: 'once', appliesTo: hasEvents } satisfies Partial<FaultKind>;
 
 export const STORE_EVENT_KINDS: FaultKinds = {
@@ -64,10 +64,10 @@ export const STORE_EVENT_KINDS: FaultKinds = {
 function triggered(
   draw: Stream,
   { id, since, at, ticks }: Span,
-  { custom, shortTicks }: FaultTargets,
+  { pluginEvents, shortTicks }: FaultTargets,
   actionOn: (node: Target, ticks: number) => Action,
 ): FaultStep[] {
-  const kind = oneOf(draw, custom!.events);
+  const kind = oneOf(draw, pluginEvents);
   const limit = Math.min(shortTicks, Math.floor((at + ticks - since) / 3));
   const after = draw.below(2) === 0 ? 1 : logUniform(draw, 1, Math.ceil(limit / 4));
   const length = logUniform(draw, 1, limit);

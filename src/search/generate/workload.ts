@@ -9,6 +9,7 @@ import {
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { oneOf } from './random-choice';
+import { storeBehind } from '../../node/custom-store/attached-store';
 
 /**
  * The fraction of reads in a write-heavy workload. Some reads remain so that read consistency can
@@ -39,10 +40,17 @@ export function withGeneratedWorkload(scenario: Scenario, random: RandomRoot): S
   const clients = {
     ...workload.clients,
     keys: { ...keys, count: oneOf(draw, [keys.count, draw.integer(1, 2), draw.integer(16, 48)]) },
-    mix: draw.below(2) === 0 ? mix : mostlyWrites(mix),
+    mix:
+      draw.below(2) === 0 || !allowsGeneratedOperations(scenario.cluster) ? mix : mostlyWrites(mix),
     intervalTicks: intervalTicks * oneOf(draw, slowdowns),
   };
   return { ...scenario, workload: { ...workload, clients: withTransactions(clients, random) } };
+}
+
+/** Whether a search may send kinds of operation that the scenario's workload does not have. */
+export function allowsGeneratedOperations(cluster: Scenario['cluster']): boolean {
+  const store = storeBehind(cluster.customStore);
+  return store?.ownsNode !== true && store?.operations === undefined;
 }
 
 /**
@@ -75,7 +83,7 @@ export function withLibraryClient(scenario: Scenario): Scenario {
  * operations fail, which would leave the store checks nothing to examine.
  */
 function defaultClients({ cluster, durationTicks }: Scenario): { clients?: ClientsOptions } {
-  if (cluster.store === undefined) return {};
+  if (cluster.store === undefined || !allowsGeneratedOperations(cluster)) return {};
   const clients: ClientsOptions = {
     count: 1,
     loop: 'closed',

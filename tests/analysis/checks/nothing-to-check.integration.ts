@@ -37,9 +37,12 @@ function verdictOf(file: string, check: string): string {
 
 /**
  * `outcome` always has an operation to check, a single run cannot decide `sometimes`, and only a
- * custom store has `invariants`. tests/apps covers `appsPass`.
+ * plug-in has `invariants` and `eventually`. tests/apps covers `appsPass`.
  */
-type Check = Exclude<Expectation['check'], 'outcome' | 'sometimes' | 'invariants' | 'appsPass'>;
+type Check = Exclude<
+  Expectation['check'],
+  'outcome' | 'sometimes' | 'invariants' | 'eventually' | 'appsPass'
+>;
 
 /** For each check: a scenario with nothing to check, what it lacks, and a scenario that passes. */
 const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>> = {

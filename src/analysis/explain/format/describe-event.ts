@@ -270,6 +270,12 @@ function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
       return `recorded ${describeStoreEvent(event)}`;
     case 'invariantViolated':
       return `violated the invariant ${event.name}${event.detail === '' ? '' : `: ${event.detail}`}`;
+    case 'propertyChanged': {
+      const detail = event.detail === '' ? '' : `: ${event.detail}`;
+      return ['', `the property ${event.name} ${event.holds ? 'held' : 'did not hold'}${detail}`];
+    }
+    case 'measured':
+      return `measured ${event.name} ${event.sample}`;
     case 'snapshotBegun':
       return 'began writing a snapshot';
     case 'snapshotTaken':

@@ -6,6 +6,7 @@ import { type Predictions, predictMetrics } from '../../../analysis/measures/pre
 import type { Latency } from '../../../analysis/measures/operation-counts';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ComparedRun } from './compared-run';
+import { ownerOf } from '../../../scenario/model/cluster-plugins';
 
 /** All runs of one combination of settings. The runs differ only in their seed. */
 export interface ComparedRuns {
@@ -50,8 +51,16 @@ interface Column {
 
 /** Builds the result rows, ordered by metric so that the settings being compared are adjacent. */
 export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
-  const columns = [...figureColumns(), ...OPERATIONS, ...kindColumns(compared)];
-  const known = compared.map((each) => ({ ...each, predictions: predictMetrics(each.scenario) }));
+  const columns = [
+    ...customColumns(compared),
+    ...figureColumns(),
+    ...OPERATIONS,
+    ...kindColumns(compared),
+  ];
+  const known = compared.map((each) => ({
+    ...each,
+    predictions: ownerOf(each.scenario.cluster) ? {} : predictMetrics(each.scenario),
+  }));
   const rows = columns.flatMap((column) =>
     known.flatMap((each) => buildRow(column, each, each.predictions)),
   );
@@ -61,6 +70,19 @@ export function compareRows(compared: readonly ComparedRuns[]): CompareRow[] {
     return buildShareRows(`${check} as expected`, ({ unmet }) => !unmet.includes(check), compared);
   });
   return [...rows, ...met, ...ofChecks];
+}
+
+function customColumns(compared: readonly ComparedRuns[]): Column[] {
+  const names = compared.flatMap(({ runs }) =>
+    runs.flatMap(({ custom = {} }) => Object.keys(custom)),
+  );
+  const taken = [...figureColumns(), ...OPERATIONS].map(({ figure }) => figure);
+  return [...new Set(names)].map((name) => ({
+    figure: taken.includes(name) ? `custom ${name}` : name,
+    unit: 'mean',
+    of: ({ custom }) => custom?.[name]?.mean,
+    predictedBy: () => undefined,
+  }));
 }
 
 function figureColumns(): Column[] {

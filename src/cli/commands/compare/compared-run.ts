@@ -4,17 +4,19 @@ import { AvailabilityCheck } from '../../../analysis/checks/store/availability';
 import { Expectations } from '../../../analysis/checks/expectations';
 import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
 import { RUN_METRICS } from '../../../analysis/measures/run-metrics';
-import { MeasureCollector } from '../../../analysis/measures/measures';
+import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { advance } from '../../workers/advance';
 import { startRun } from '../../workers/start-run';
 import type { RunEvaluation } from '../../../experiment/run-evaluator';
+import { ownerOf } from '../../../scenario/model/cluster-plugins';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */
 export interface ComparedRun {
   /** The value of each metric in `RUN_METRICS`, in the same order. */
   readonly figures: readonly (number | undefined)[];
+  readonly custom?: Measures['custom'];
   /** Traffic sent per node per second, keyed by message type. */
   readonly load: Readonly<Record<string, PerNodeSecond>>;
   /** Latency of successful operations; undefined if none succeeded. */
@@ -39,8 +41,13 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
   const expected = expectations.finish(application.run());
   const results = expected.map(({ result }) => result);
   const unmet = expected.filter(({ result }) => result !== 'pass');
+  // Only false alarms are counted in `times`.
+  const hasDetector = ownerOf(scenario.cluster) === undefined;
   return {
-    figures: RUN_METRICS.map(({ of }) => of(measures)),
+    figures: RUN_METRICS.map(({ of, unit }) =>
+      unit === 'times' && !hasDetector ? undefined : of(measures),
+    ),
+    custom: measures.custom,
     load: Object.fromEntries(
       measures.load.kinds.map(({ kind, perNodeSecond }) => [kind, perNodeSecond]),
     ),

@@ -67,8 +67,6 @@ export interface MembershipProtocol<
   readonly path?: string | undefined;
   /** Has the stack trace of the call that defined the plug-in, if that is known. */
   readonly definedAt?: Error | undefined;
-  /** For a user-defined protocol, the warnings about its code that have not been reported yet. */
-  readonly warnings?: Error[];
   /**
    * Checks for conflicts between parameters. Returns the first conflict, or undefined if there is
    * none.

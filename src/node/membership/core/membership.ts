@@ -1,7 +1,7 @@
 /** The interface between a membership protocol and the rest of a node. */
 
 import type { Address } from '../../base/address';
-import type { TimerKind } from '../../host/host';
+import type { DiskResult, DiskToken, TimerKind } from '../../host/host';
 import type { Message } from '../../base/message';
 
 /** A member's state as seen by one node. Removed members are remembered but are not in the view. */
@@ -46,6 +46,11 @@ export interface Membership<M extends Message = Message> {
   onMessage(from: Address, message: M): boolean;
   /** Handles an expired timer. `kind` and `data` are the values passed to `Host.setTimer`. */
   onTimer(kind: TimerKind, data: number): void;
+  /**
+   * Returns false if the protocol did not submit this disk operation.
+   * @internal
+   */
+  onDisk?(token: DiskToken, result: DiskResult): boolean;
   /**
    * Optional optimization: reads state that the next event will need, to warm the CPU cache. Must
    * have no side effects. The result is ignored.

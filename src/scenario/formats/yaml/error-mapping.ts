@@ -25,6 +25,7 @@ const CLUSTER_FIELDS = [
   'starts',
   'later',
   'membership',
+  'parameters',
   'ring',
   'coordinator',
   'storage',

@@ -62,7 +62,7 @@ export interface ScenarioTemplate {
  */
 export function readTree(written: TreeSource): ScenarioTemplate {
   const source = { ...written, tree: withPreset(written.tree) };
-  const schema = scenarioSchemaWith(source.plugins.protocols);
+  const schema = scenarioSchemaWith(source.plugins);
   const read = schema.safeParse(source.tree);
   const issues = read.error?.issues ?? [];
   const problems = dropExplainedProblems([...source.problems, ...problemsOf(issues)]);

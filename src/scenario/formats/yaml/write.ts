@@ -15,6 +15,8 @@ import { writeAction } from '../../schema/actions';
 import { writeExpectation } from '../../schema/expectations';
 import { omitUndefined } from '../../../common/omit-undefined';
 import { formatDurationLiteral } from '../../parts/quantities';
+import { storeParameters } from '../../schema/keys/store-parameters';
+import { storeBehind } from '../../../node/custom-store/attached-store';
 
 /** Maps and lists up to this length are written on one line. */
 const LINE_MAX = 96;
@@ -35,6 +37,7 @@ export function toFileObject(scenario: Scenario): object {
   const { network, disk, workload, faults } = scenario;
   const ticks = (count: number) => formatDurationLiteral(count, tickMicros);
   const written = clusterKeys.write(built, ticks) as { readonly replication?: object };
+  const parameters = built.customStore?.parameters;
   return omitUndefined({
     name,
     tick: tickMicros === undefined ? 'course' : formatDurationLiteral(1, tickMicros),
@@ -42,6 +45,9 @@ export function toFileObject(scenario: Scenario): object {
     cluster: {
       nodes: built.nodes,
       membership: writeMembership(built.membership, ticks),
+      ...(parameters && {
+        parameters: storeParameters(storeBehind(built.customStore)).write(parameters, ticks),
+      }),
       ...written,
       // Write `none` explicitly, or the preset would enable repair that the scenario disables.
       ...(built.preset && { replication: { ...NO_REPAIR, ...written.replication } }),

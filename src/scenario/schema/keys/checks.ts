@@ -245,7 +245,10 @@ export const CHECKS = {
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
     { value: text('Value that the operation must have read or written.') },
   ),
-  invariants: check('The invariants of a custom store always hold.'),
+  invariants: check('The invariants of a plug-in always hold. Added automatically.'),
+  eventually: check(
+    'The eventual properties of a plug-in hold once faults have stopped. Added automatically.',
+  ),
   appsPass: check(
     'No app violates an assertion, fails with an error, or has a call that never settles, and those with `mustFinish` exit. Added automatically.',
   ),

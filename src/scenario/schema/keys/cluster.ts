@@ -9,6 +9,8 @@ import { redis } from './redis';
 import { replication } from './replication';
 import { ring } from './ring';
 import { storage } from './storage';
+import { storeParameters } from './store-parameters';
+import type { AdaptedStore } from '../../../node/custom-store/attached-store';
 
 const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: NODES_MAX });
 
@@ -54,12 +56,13 @@ const commonKeys = {
   ),
 };
 
-export const CLUSTER_KEYS = ['nodes', 'membership', ...Object.keys(commonKeys)];
+export const CLUSTER_KEYS = ['nodes', 'membership', 'parameters', ...Object.keys(commonKeys)];
 
 /** The keys that do not depend on the available membership protocols. */
 export const cluster = map('Nodes and their settings (required).', {}, commonKeys);
 
 /** Returns the complete `cluster` section, whose `membership` key accepts the given protocols. */
-export function clusterWith(protocols: Protocols) {
-  return map(cluster.description, { nodes }, { membership: membership(protocols), ...commonKeys });
+export function clusterWith(protocols: Protocols, store?: AdaptedStore) {
+  const ofPlugins = { membership: membership(protocols), parameters: storeParameters(store) };
+  return map(cluster.description, { nodes }, { ...ofPlugins, ...commonKeys });
 }

@@ -50,7 +50,7 @@ function usesByKey(protocols: Protocols): ReadonlyMap<string, ParameterUses> {
   return found;
 }
 
-function fieldOf(uses: ParameterUses): z.ZodType {
+export function fieldOf(uses: ParameterUses): z.ZodType {
   const { parameter } = uses[0]!;
   const description = describeParameter(uses);
   const limits = { ...defaultOf(uses), ...limitsOf(uses) };

@@ -5,7 +5,6 @@ import { type Address, nodeName } from '../../../node/base/address';
 import {
   type MembershipOptions,
   type Parameter,
-  parameterOf,
   type ParameterValue,
 } from '../../../node/membership/core/parameters';
 import {
@@ -22,6 +21,7 @@ import type { Time } from '../../parts/quantities';
 import type { Located, Ranged, ValueResolver } from '../core/value-resolver';
 import type { TickFormatter, ValueKind } from '../core/value-kind';
 import type { Plugins } from '../../builder/plugins';
+import type { ParameterDeclarations } from '../../builder/plugin-definition';
 
 const PATH: Path = ['cluster', 'membership'];
 /** Keys that are not protocol parameters. */
@@ -48,12 +48,37 @@ export function membership(protocols: Protocols): ValueKind<ParsedMembership, Me
 
 export function writeMembership(options: MembershipOptions, inWords: TickFormatter): object {
   const { protocol, introducers } = options;
-  const { parameters } = protocolOf(options);
-  const written = Object.entries<Parameter>(parameters).map(([name, { kind }]) => {
-    const value = parameterOf(options, name);
-    return [fileKeyOf(name), kind === 'time' ? inWords(Number(value)) : value] as const;
+  const written = writeParameters(protocolOf(options).parameters, { ...options }, inWords);
+  return { protocol, introducers: introducers.map(nodeName), ...written };
+}
+
+export function writeParameters(
+  declared: ParameterDeclarations,
+  values: ParsedKeys,
+  inWords: TickFormatter,
+): object {
+  const written = Object.entries(declared).map(([name, { kind }]) => {
+    return [
+      fileKeyOf(name),
+      kind === 'time' ? inWords(Number(values[name])) : values[name],
+    ] as const;
   });
-  return { protocol, introducers: introducers.map(nodeName), ...Object.fromEntries(written) };
+  return Object.fromEntries(written);
+}
+
+export function buildParameters(
+  declared: ParameterDeclarations,
+  given: ParsedKeys,
+  path: Path,
+  values: ValueResolver,
+  preset: ParsedKeys = {},
+) {
+  const built = Object.entries(declared).map(([name, each]) => {
+    const word = fileKeyOf(name);
+    const byDefault = preset[name] ?? each.default;
+    return [name, buildParameter(given[word], each, byDefault, [...path, word], values)] as const;
+  });
+  return Object.fromEntries(built);
 }
 
 export function buildMembership(
@@ -68,18 +93,9 @@ export function buildMembership(
   const protocol = protocols.get(name)!;
   rejectForeignKeys(given, name, protocol, values);
   const introducers = given['introducers'] as readonly Located<Address>[] | undefined;
-  const preset = presetOf(given, protocol);
-  const parameters = Object.entries<Parameter>(protocol.parameters).map(([parameter, declared]) => {
-    const word = fileKeyOf(parameter);
-    const byDefault = preset[parameter] ?? declared.default;
-    return [
-      parameter,
-      buildParameter(given[word], declared, byDefault, [...PATH, word], values),
-    ] as const;
-  });
   const options = {
     protocol: name,
-    ...Object.fromEntries(parameters),
+    ...buildParameters(protocol.parameters, given, PATH, values, presetOf(given, protocol)),
     introducers: introducers?.map((each) => values.node(each, nodes)) ?? [1],
   };
   const problem = protocol.problem(options, nodes, 0);

@@ -1,0 +1,64 @@
+/** Connects the properties and assumptions of a run's plug-ins to its kernel. */
+
+import { customStoreEvents } from '../node/custom-store/custom-store-events';
+import type { ProposedFault } from '../node/custom-store/plugin-api';
+import { PropertyMonitor } from '../node/custom-store/property-monitor';
+import type { PluginKind } from '../scenario/builder/plugins';
+import {
+  eventualTimesOf,
+  optionsOf,
+  pluginsIn,
+  propertiesOf,
+} from '../scenario/model/cluster-plugins';
+import type { Scenario } from '../scenario/model/scenario';
+import type { Kernel } from '../simulation/kernel';
+
+export class PluginMonitors {
+  readonly faults: (ProposedFault & { readonly at: number })[] = [];
+  /** Number of faults that each assumption has ruled out. */
+  readonly skipped = new Map<string, number>();
+  private readonly all: readonly PropertyMonitor[];
+
+  constructor(
+    private readonly kernel: Kernel,
+    cluster: Scenario['cluster'],
+  ) {
+    this.all = pluginsIn(cluster).map(
+      (each) => new PropertyMonitor(each, optionsOf(each, cluster), this),
+    );
+    kernel.subscribe({
+      kinds: ['crashed', 'stopped'],
+      on: ({ node }) => {
+        for (const monitor of this.all) monitor.discardView(node);
+      },
+    });
+    if (propertiesOf(cluster, 'eventually').length > 0)
+      this.sampleEvery(eventualTimesOf(cluster).sampleTicks);
+  }
+
+  get now(): number {
+    return this.kernel.now;
+  }
+
+  of(kind: PluginKind): PropertyMonitor | undefined {
+    return this.all.find(({ plugin }) => plugin.kind === kind);
+  }
+
+  /** Records no event, because a replay omits the faults that were skipped. */
+  allows(fault: ProposedFault): boolean {
+    const [broken] = this.all.flatMap((monitor) => monitor.brokenBy(fault) ?? []);
+    if (broken === undefined) this.faults.push({ ...fault, at: this.now });
+    else this.skipped.set(broken, (this.skipped.get(broken) ?? 0) + 1);
+    return broken === undefined;
+  }
+
+  private sampleEvery(ticks: number): void {
+    this.kernel.at(this.now + ticks, 'application', () => {
+      for (const event of this.all.flatMap((monitor) => monitor.sample())) {
+        const kind = customStoreEvents.numberOf(event.kind);
+        this.kernel.log.emit(kind, 0, 0, 0, 0, event, Number(event.holds), 0);
+      }
+      this.sampleEvery(ticks);
+    });
+  }
+}

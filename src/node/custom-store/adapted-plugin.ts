@@ -1,0 +1,34 @@
+/** The validated form of a custom protocol or store. */
+
+import type { FaultKindName } from '../../common/fault-kinds';
+import type { ParameterProblem } from '../membership/core/membership-protocol';
+import type { Parameter } from '../membership/core/parameters';
+import type { Declarations } from './declarations';
+import type { Assumption, PluginHost, PluginNode, Property } from './plugin-api';
+import type { PluginMessages } from './plugin-messages';
+
+export interface AdaptedPlugin {
+  readonly kind: 'protocol' | 'store';
+  readonly name: string;
+  /** The path of the module that the plug-in was loaded from, if any. */
+  readonly path: string | undefined;
+  /** Has the stack trace of the call that defined the plug-in, if that is known. */
+  readonly definedAt?: Error | undefined;
+  readonly messages: PluginMessages;
+  readonly events: Declarations;
+  /** Undefined if the plug-in does not use the disk. */
+  readonly records: Declarations | undefined;
+  /** Undefined if the plug-in does not declare the faults that it tolerates. */
+  readonly tolerates: readonly FaultKindName[] | undefined;
+  readonly parameters: Readonly<Record<string, Parameter>>;
+  readonly ownsNode: boolean;
+  readonly invariants: (options: object) => Map<string, Property>;
+  readonly eventually: (options: object) => Map<string, Property>;
+  readonly assumptions: (options: object) => Map<string, Assumption>;
+  readonly memory: () => unknown;
+  readonly problem: (options: object, nodes: number) => ParameterProblem | undefined;
+  readonly noticeTicks: (options: object, nodes: number) => number;
+  /** Returns 0 if the plug-in declares no such time. */
+  readonly settleTicks: (options: object, nodes: number) => number;
+  readonly create: (host: PluginHost, options: object) => PluginNode;
+}

@@ -1,0 +1,79 @@
+/** Looks up the custom protocol and the custom store of a cluster. */
+
+import type { AdaptedPlugin } from '../../node/custom-store/adapted-plugin';
+import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
+import { type AnyProtocol, customProtocolOf, protocolOf } from '../../node/membership/protocols';
+import { allNodes, type Scenario } from './scenario';
+
+type Cluster = Scenario['cluster'];
+type Selection = Pick<Cluster, 'membership'> & {
+  readonly customStore?: StoreReference | undefined;
+};
+
+const SAMPLES_PER_SETTLE_TIME = 20;
+
+/** Returns undefined for a built-in protocol. */
+export function pluginBehind(protocol: AnyProtocol | undefined): AdaptedPlugin | undefined {
+  return (protocol as { readonly plugin?: AdaptedPlugin } | undefined)?.plugin;
+}
+
+export function pluginsIn({ membership, customStore }: Selection): AdaptedPlugin[] {
+  return [pluginBehind(customProtocolOf(membership)), storeBehind(customStore)].filter(
+    (each) => each !== undefined,
+  );
+}
+
+/** Returns the plug-in that is the only code on the nodes, if there is one. */
+export function ownerOf(cluster: Selection): AdaptedPlugin | undefined {
+  return pluginsIn(cluster).find(({ ownsNode }) => ownsNode);
+}
+
+export function pluginEventsOf(cluster: Selection): string[] {
+  return pluginsIn(cluster).flatMap(({ events }) => events.names);
+}
+
+export function propertiesOf(cluster: Cluster, check: 'invariants' | 'eventually'): string[] {
+  return pluginsIn(cluster).flatMap((plugin) => [
+    ...plugin[check](optionsOf(plugin, cluster)).keys(),
+  ]);
+}
+
+export function hasPluginDisk(cluster: Selection): boolean {
+  return pluginsIn(cluster).some(({ records }) => records !== undefined);
+}
+
+/** Whether clients may send an operation to the cluster's store. */
+export function serves({ customStore }: Selection, operation: string): boolean {
+  return storeBehind(customStore)?.operations?.includes(operation) !== false;
+}
+
+/** Returns the options that a plug-in's `create` receives. */
+export function optionsOf({ kind }: AdaptedPlugin, cluster: Cluster): object {
+  const { membership, store, customStore } = cluster;
+  const nodes = Object.freeze(allNodes(cluster.nodes));
+  if (kind === 'protocol') return { nodes, ...membership };
+  const {
+    replicas,
+    operationTimeoutTicks: timeoutTicks,
+    offerRetryTicks: retryTicks,
+  } = store ?? {};
+  const { introducers } = membership;
+  return { nodes, introducers, replicas, timeoutTicks, retryTicks, ...customStore!.parameters };
+}
+
+/** Returns the maximum ticks until the nodes have detected a failure. */
+export function noticeTicksOf(cluster: Cluster): number {
+  const { membership, nodes } = cluster;
+  const owner = ownerOf(cluster);
+  if (owner === undefined) return protocolOf(membership).noticeTicks(membership, nodes);
+  return owner.noticeTicks(optionsOf(owner, cluster), nodes);
+}
+
+/** Returns the time after which eventual properties must hold, and their sampling interval. */
+export function eventualTimesOf(cluster: Cluster) {
+  const all = pluginsIn(cluster).map((each) =>
+    each.settleTicks(optionsOf(each, cluster), cluster.nodes),
+  );
+  const settleTicks = Math.max(0, ...all);
+  return { settleTicks, sampleTicks: Math.ceil(settleTicks / SAMPLES_PER_SETTLE_TIME) || 1 };
+}
