@@ -115,7 +115,7 @@ test('a signal stops a shrink whose candidate hangs, and the failure is printed'
 
 test('stepping starts the time limit only in the ticks that have events', () => {
   const sim = simulation(scenarioWith('')).runUntil(900);
-  const repeat = jest.spyOn(runLimits as { repeat: () => void }, 'repeat');
+  const repeat = jest.spyOn(runLimits, 'repeat');
   while (sim.now < 1100) sim.runUntil(sim.now + 1);
   expect(repeat).toHaveBeenCalledTimes(1);
 });
