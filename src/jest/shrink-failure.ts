@@ -24,7 +24,7 @@ import type { FailureIdentity } from '../search/failure-identity';
 import { SEARCH_EFFORT, shrink } from '../search/shrink/shrink';
 import { type AssertedRun, shrinkAssertion } from '../search/shrink/shrink-assertion';
 
-const EVENTS_MAX = 5;
+const EVENTS_MAX = 8;
 
 /** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
 export function shrinkFailure(
@@ -64,11 +64,14 @@ export function shrinkFailedAssertion(
 }
 
 function eventLines({ events, plan, scenario }: Run, { selected }: AssertionFailure): string[] {
-  const faults = ['crashed', 'stopped', 'paused', 'resumed', 'changed'] as const;
+  const kind = ['crashed', 'stopped', 'paused', 'resumed', 'changed', 'completed'] as const;
+  const steps = events
+    .where({ kind })
+    .filter((event) => event.kind !== 'completed' || event.client === 0);
   const [title, all] =
     selected.length > 0
       ? ['Events that the assertion last selected:', selected]
-      : ['Fault events:', events.where({ kind: faults })];
+      : ['Faults and scripted operations:', steps];
   if (all.length === 0) return ['The assertion selected no events.'];
   const timed = { ...plan, tickMicros: scenario.tickMicros };
   return [
