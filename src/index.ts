@@ -91,6 +91,7 @@ export type {
 } from './scenario/parts/workload';
 export type { ExpectationResult } from './history/verdict';
 export type { AppCall } from './history/app-call';
+export type { Schedule, ScheduleStep } from './scenario/parts/schedule';
 export type { AppOptions } from './scenario/parts/apps';
 export type { ClusterOptions } from './scenario/builder/cluster';
 export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';
@@ -151,6 +152,7 @@ export type {
   OperationSpec,
   ReplicationSpec,
   RingSpec,
+  ScheduleSpec,
   StorageSpec,
   WhenSpec,
   WorkloadSpec,

@@ -5,6 +5,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { PROTOCOLS } from '../../src/node/membership/protocols';
+import { schedule } from '../../src/scenario/schema/keys/schedule';
 import { app } from '../../src/scenario/schema/keys/apps';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';
 import { clusterWith } from '../../src/scenario/schema/keys/cluster';
@@ -55,6 +56,7 @@ const PARTS: Readonly<Record<string, ValueKind>> = {
   OperationSpec: operation,
   WorkloadSpec: workload,
   AppSpec: app,
+  ScheduleSpec: schedule,
   ClusterSpec: clusterWith(PROTOCOLS),
   EventPatternSpec: event,
 };
@@ -121,6 +123,7 @@ function validatorsSource(): string {
     fieldValidators('ring', 'NamedRing', ring),
     fieldValidators('clients', "Omit<ClientsOptions, 'loop' | 'intervalTicks'>", clients),
     fieldValidators('app', "Omit<AppOptions, 'digest'>", app),
+    fieldValidators('schedule', 'Schedule', schedule),
     fieldValidators('operation', 'OperationStep', operation),
     declaration(
       'The fields of each fault action in a `Scenario`. Times are in whole ticks.',
@@ -154,6 +157,7 @@ function validatorsSource(): string {
     "import type { AppOptions } from '../parts/apps';",
     "import type { ClientsOptions } from '../parts/clients';",
     "import type { NamedRing } from '../parts/ring-options';",
+    "import type { Schedule } from '../parts/schedule';",
     "import type { OperationStep } from '../parts/workload';",
     "import type { FieldsOf } from '../../common/validators';",
     "import type { Target } from '../parts/target';",

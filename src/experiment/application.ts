@@ -37,6 +37,7 @@ import { appEvents } from '../scenario/model/app-events';
 import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
 import { advanceUserCode } from './run-limits';
+import type { ScheduleRunner } from './schedule/schedule-runner';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
@@ -69,6 +70,7 @@ export interface Extensions {
   readonly CustomStoreNode: typeof CustomStoreNode;
   readonly PluginMonitors: typeof PluginMonitors;
   readonly ClientRunner: typeof ClientRunner;
+  readonly ScheduleRunner: typeof ScheduleRunner;
   readonly clientReactor: typeof clientReactor;
 }
 
@@ -85,6 +87,7 @@ export class Application {
    */
   readonly deployment: Deployment | undefined;
   readonly apps: Apps | undefined;
+  readonly schedule: ScheduleRunner | undefined;
   private readonly messages: Catalog;
   private readonly warnings: readonly Error[][];
   private readonly monitors: PluginMonitors | undefined;
@@ -189,6 +192,7 @@ export class Application {
         if (!this.kernel.isUp(client)) this.kernel.start(client);
       });
     }
+    this.schedule = scenario.schedule && new extensions!.ScheduleRunner(this, scenario.schedule);
   }
 
   get now(): number {
@@ -238,7 +242,7 @@ export class Application {
 
   /** Returns the fault steps that have had no effect so far. */
   idleSteps(): IdleStep[] {
-    return this.faults.idleSteps();
+    return [...(this.schedule?.idle ?? []), ...this.faults.idleSteps()];
   }
 
   /** Returns the number and encoded size of the messages sent so far, by message kind. */

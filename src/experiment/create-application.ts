@@ -8,6 +8,7 @@ import { Apps } from './apps/apps';
 import { tcpMessages } from './apps/tcp';
 import { Application, type ApplicationOptions, type Extensions } from './application';
 import { Deployment } from './production/deployment';
+import { ScheduleRunner } from './schedule/schedule-runner';
 import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
 import { PluginMonitors } from './plugin-monitors';
@@ -19,6 +20,7 @@ const EXTENSIONS: Extensions = {
   CustomStoreNode,
   PluginMonitors,
   ClientRunner,
+  ScheduleRunner,
   clientReactor,
 };
 

@@ -5,6 +5,7 @@ import { isClient } from '../node/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
+import { isScheduled } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
 
 /**
@@ -15,7 +16,9 @@ import type { SeededScenario } from '../scenario/model/seeding';
 export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 'plan'>): Scenario {
   const { workload } = scenario;
   const clients = 'clients' in workload ? { clients: workload.clients } : {};
-  const operations = plan.operations.map((operation): OperationStep => {
+  // A schedule runs its own operations and faults again.
+  const isListed = (step: { id: string }) => !(scenario.schedule && isScheduled(step));
+  const operations = plan.operations.filter(isListed).map((operation): OperationStep => {
     const { request: _request, coordinator: found, asked, ...step } = operation;
     // The operation has no actual coordinator if no suitable node was up. In that case, keep the
     // coordinator that the original step asked for, if any. A step cannot name the standalone
@@ -23,7 +26,7 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
     const coordinator = found === undefined || isClient(found) ? asked : found;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });
-  const faults = plan.faults.map(({ rule: _rule, ...step }): FaultStep => step);
+  const faults = plan.faults.filter(isListed).map(({ rule: _rule, ...step }): FaultStep => step);
   return {
     ...scenario,
     workload: { announcements: plan.announcements, operations, ...clients },

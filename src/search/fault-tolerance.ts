@@ -49,7 +49,7 @@ const CLASS_OF: Readonly<Record<FaultKindName, FaultClass | undefined>> = {
 
 /** Whether every part of a generated fault is both selected and tolerated. */
 export function isTolerated(
-  { needs, faultClass }: FaultKind,
+  { needs, faultClass }: Pick<FaultKind, 'needs' | 'faultClass'>,
   { classes, kinds }: FaultTolerance,
 ): boolean {
   const allows = (each?: FaultClass) => each === undefined || classes.has(each);

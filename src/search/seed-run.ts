@@ -14,8 +14,12 @@ import { caveatsOf } from './caveats';
 import { crashOf, failureOf, NONDETERMINISM } from './failure-identity';
 import { isDecidedUnderFaults, withOmittedChecks } from './generate/checks';
 import { GeneratedRun, type SearchEvaluation } from './generated-run';
+import { type OrderRun, orderRuns } from './order/order-run';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
+
+/** Starting and checking a run costs about as much as this many events. */
+const SETUP_EVENTS = 1000;
 
 export interface SeedRun {
   /** A scenario that reproduces the run with the same seed. */
@@ -23,6 +27,8 @@ export interface SeedRun {
   readonly result: SeedResult;
   /** Undefined if the run crashed. */
   readonly evaluation?: SearchEvaluation;
+  /** The number of events; undefined if the run crashed. */
+  readonly events?: number;
   /** The tick at which a handler threw or hung, if one did. */
   readonly crashTick?: number | undefined;
   /** Computed only for a finished run with apps. */
@@ -71,7 +77,8 @@ export function* seedSteps(
   isHang: IsHang,
   { isFixed = false, checksAll = false }: SeedOptions = {},
 ): SeedSteps {
-  const run = yield* runConfirmed(seeded, mode, isHang, isFixed);
+  const timed = yield* runConfirmed(seeded, mode, isHang, isFixed);
+  const run = mode === 'none' || isFixed ? timed : yield* searchOrders(seeded, mode, isHang, timed);
   if (!checksAll || mode === 'none' || run.result.failure !== undefined) return run;
   const scenario = withOmittedChecks(seeded.scenario, run.scenario);
   if (scenario === undefined) return run;
@@ -94,6 +101,24 @@ export function* seedSteps(
     : { ...plain, result: { ...result, caveats, failure: { ...failure, isAsWritten: true } } };
 }
 
+/**
+ * Spends as many events on order runs as the timed run took. If both fail the same check, returns
+ * the order run, which shrinks to a short list of steps.
+ */
+function* searchOrders(seeded: SeededScenario, mode: FaultMode, isHang: IsHang, timed: SeedRun): SeedSteps {
+  const known = timed.result.failure?.check;
+  let budget = timed.events ?? 0;
+  for (const order of orderRuns(seeded, mode)) {
+    if (budget <= 0) break;
+    const run = yield* runOnce(seeded, 'none', isHang, false, order);
+    const { failure } = run.result;
+    if (failure !== undefined && failure.check === (known ?? failure.check))
+      return { ...run, result: { ...timed.result, undecided: undefined, failure } };
+    budget -= SETUP_EVENTS + (run.events ?? budget);
+  }
+  return timed;
+}
+
 /** A failure of apps is run twice, because their code may not be deterministic. */
 function* runConfirmed(...args: Parameters<typeof runOnce>): SeedSteps {
   const first = yield* runOnce(...args);
@@ -111,11 +136,12 @@ function* runOnce(
   mode: FaultMode,
   isHang: IsHang,
   isFixed: boolean,
+  order?: OrderRun,
 ): SeedSteps {
   const options = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
   const generated =
     mode === 'none' ? undefined : new GeneratedRun(scenario, seed, { ...options, isFixed });
-  const run = generated ?? plainRun(scenario);
+  const run = generated ?? order ?? plainRun(scenario);
   const hasFingerprint = scenario.apps !== undefined;
   let application: Application | undefined;
   try {
@@ -138,6 +164,7 @@ function* runOnce(
     return {
       scenario: run.scenario,
       evaluation: next.value,
+      events: application.kernel.log.count,
       result: { ...result, caveats, coverage: generated?.coverage(application) },
       ...(hasFingerprint && { fingerprint: application.run().fingerprint }),
     };

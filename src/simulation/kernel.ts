@@ -16,6 +16,7 @@ import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet'
 import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../node/base/events';
 import { HangError } from './hang-error';
 import { withLeakGuard } from './leak-guard';
+import type { Deferred } from './machine';
 import { Prefetcher } from './prefetch';
 import type { NodeClock } from './node-clock';
 import { ParcelMaker } from './parcel-maker';
@@ -68,6 +69,8 @@ export class Kernel {
   readonly random: RandomRoot;
   /** The number of client commands dropped because a paused node's queue was full. */
   commandsDropped = 0;
+  /** Sees each message, timer and disk completion that is due, and returns true to keep it. */
+  intercept: ((node: Address, event: Deferred) => boolean) | undefined;
   private readonly scheduler: Scheduler;
   /** The host of each node and client, indexed by `World.slotOf`. Created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
@@ -233,6 +236,16 @@ export class Kernel {
     if (host.deferred === undefined) throw new Error(`node ${node} is not paused`);
     this.log.emit(KERNEL_EVENTS.resumed, node, host.boot, 0, 0, undefined, 0, 0);
     host.resume();
+  }
+
+  /** Runs events that `intercept` kept in the current tick, each in its usual execution phase. */
+  requeue(node: Address, events: readonly Deferred[]): void {
+    if (events.length > 0) this.host(node).requeue(events);
+  }
+
+  /** Makes a node's next random numbers depend on the time, and not on its earlier draws. */
+  reseed(node: Address): void {
+    this.host(node).seek(this.now * 0x1_0000);
   }
 
   /** Whether a paused node has deferred events. */
@@ -408,6 +421,11 @@ export class Kernel {
       const handle = scheduler.handleOfTaken(entry);
       this.defer(this.host(node), tag, x, boot, data, cause, ref, handle);
       return;
+    }
+    if (this.intercept !== undefined && tag !== ENTRY.action) {
+      const handle = scheduler.handleOfTaken(entry);
+      const event = { tag, lane: laneOf(tag, ref), x, boot, data, cause, ref, handle };
+      if (this.intercept(node, event)) return;
     }
     switch (tag) {
       case ENTRY.delivery:

@@ -72,6 +72,11 @@ export class Stream {
     private readonly key1: number,
   ) {}
 
+  /** Continues the stream as if this many numbers had been drawn. */
+  seek(position: number): void {
+    this.drawn = position;
+  }
+
   /** A uniform integer in [0, 2^32). */
   next(): number {
     const low = this.drawn | 0;

@@ -196,28 +196,28 @@ export class SimulatedHost extends Stream implements Host {
     this.world.paused.add(this.self);
     machine.deferred = [];
     machine.deferredCommands = 0;
-    const { scheduler } = this.world;
-    for (const [timer, handle] of machine.rescheduledTimers) {
-      if (!scheduler.has(handle)) machine.rescheduledTimers.delete(timer);
-    }
   }
 
-  /**
-   * Reschedules the events deferred by a pause for the current tick, keeping their execution phases
-   * and order.
-   */
   resume(): void {
+    const { deferred = [] } = this;
+    this.machine.deferred = undefined;
+    this.world.paused.delete(this.self);
+    this.requeue(deferred);
+  }
+
+  /** Reschedules overdue events for the current tick, keeping their execution phases and order. */
+  requeue(deferred: readonly Deferred[]): void {
     const { scheduler } = this.world;
     const { machine } = this;
     const rank = this.world.rankOf(this.self);
     const known = new Map([...machine.rescheduledTimers].map(([timer, handle]) => [handle, timer]));
-    const deferred = machine.deferred ?? [];
-    machine.deferred = undefined;
-    this.world.paused.delete(this.self);
     for (const { tag, lane, x, boot, data, cause, ref, handle } of deferred) {
       const { now } = scheduler;
       const again = scheduler.schedule(now, lane, rank, tag, this.self, x, boot, data, cause, ref);
       if (tag === ENTRY.timer) machine.rescheduledTimers.set(known.get(handle) ?? handle, again);
+    }
+    for (const [timer, handle] of machine.rescheduledTimers) {
+      if (!scheduler.has(handle)) machine.rescheduledTimers.delete(timer);
     }
   }
 

@@ -47,15 +47,17 @@ export class Eventually implements EventSink {
     }
   }
 
-  verdict({ plan }: RunRecord, now: number): RawVerdict {
+  verdict({ plan, scenario: { schedule } }: RunRecord, now: number): RawVerdict {
     const { cluster } = this.scenario;
     const names = propertiesOf(cluster, CHECK);
     if (names.length === 0) return nothingToCheck(CHECK, 'plug-in with eventual properties');
+    const scheduleEnd = schedule === undefined ? 0 : (schedule.until ?? now);
     const isFaulty =
+      scheduleEnd >= now ||
       this.up.size === 0 ||
       [...this.up.values()].includes(true) ||
       faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && hasEffect(step, 'links'));
-    const since = isFaulty ? now : this.lastFault;
+    const since = isFaulty ? now : Math.max(this.lastFault, scheduleEnd);
     const { settleTicks, sampleTicks } = eventualTimesOf(cluster);
     const deadline = Math.ceil((since + settleTicks) / sampleTicks) * sampleTicks;
     const last = `the last fault or start was at tick ${since}`;

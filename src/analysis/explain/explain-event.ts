@@ -27,6 +27,7 @@ import { ExplanationBuilder, keyOf, type Scope } from './explanation';
 import { KeyStory } from './consistency/key-story';
 import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
+import { withScheduleSteps } from './slice/schedule-steps';
 import { CausalSlice } from './slice/causal-slice';
 import { findLastChanges, withStateChanges } from './slice/state-changes';
 import { explainerFor, NO_EXPLAINER, outcomeExplainer, roundsToKeep } from './select-explainer';
@@ -236,7 +237,7 @@ export function* explainWith(
   const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
   const { trace } = builder;
   const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  const explanation = yield* builder.build(plan);
+  const explanation = yield* withScheduleSteps(scenario, event, yield* builder.build(plan));
   return isInPlugin(event, scenario) ? yield* withStateChanges(scenario, explanation) : explanation;
 }
 

@@ -40,6 +40,7 @@ import { requireNetwork } from '../validate/network';
 import { requireOperations } from '../validate/operations';
 import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../parts/ring-options';
 import { requirePreset } from '../validate/preset';
+import { requireSchedule } from '../validate/schedule';
 import { requireRing } from '../validate/ring';
 import { appMachines, clientMachines, type Scenario } from '../model/scenario';
 import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
@@ -142,7 +143,9 @@ const LAST_START_TICK = 40;
  * @throws InputError for the first invalid option
  */
 export function cluster(
-  options: ClusterOptions & Pick<Scenario['cluster'], 'preset'> & Pick<Scenario, 'apps'>,
+  options: ClusterOptions &
+    Pick<Scenario['cluster'], 'preset'> &
+    Pick<Scenario, 'apps' | 'schedule'>,
   plugins: Plugins = NO_PLUGINS,
 ): Scenario {
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS, apps = [] } = options;
@@ -185,6 +188,7 @@ export function cluster(
     workload: options.workload ?? { announcements: [], operations: [] },
     ...(apps.length === 0 ? {} : { apps }),
     faults: options.faults ?? [],
+    ...(options.schedule && { schedule: options.schedule }),
     expect: options.expect ?? [],
     expectFailure: options.expectFailure ?? [],
     rubric: undefined,
@@ -275,6 +279,7 @@ export function validateScenario(scenario: Scenario): void {
   }
   requireNodes('later', built.later, built.nodes);
   requireApps(scenario);
+  requireSchedule(scenario);
   requireFaults(faults, {
     preset: built.preset,
     nodes: built.nodes,

@@ -15,6 +15,7 @@ import type {
   EverySpec,
   NamingSpec,
   NetworkSpec,
+  ScheduleSpec,
   WhenSpec,
   WorkloadSpec,
 } from '../generated/input-types';
@@ -72,6 +73,8 @@ export interface ScenarioSpec extends ClusterSpec {
   readonly apps?: readonly AppSpec[];
   /** Fault steps. The `at`, `every` and `when` methods append to this list. */
   readonly faults?: readonly StepSpec[];
+  /** An explicit order of a plug-in's events. */
+  readonly schedule?: ScheduleSpec;
   /** Checks that must pass. */
   readonly expect?: readonly ExpectationSpec[];
   /** Checks that must fail. */

@@ -10,9 +10,11 @@ import type { NetworkOptions } from '../../simulation/network/emulnet';
 import { type AppMachine, type AppOptions, placeApps } from '../parts/apps';
 import { clientsOf, type ClientsOptions, type CoordinatorRole } from '../parts/clients';
 import type { CourseTest, Script } from '../parts/workload';
+import type { Schedule } from '../parts/schedule';
+import { customProtocolOf } from '../../node/membership/protocols';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
-import type { StoreReference } from '../../node/custom-store/attached-store';
+import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 
 /** Identifies which grading criteria of the course assignment apply to a run. */
@@ -86,6 +88,8 @@ export interface Scenario {
   /** The user's programs, which run on client machines. */
   readonly apps?: readonly AppOptions[];
   readonly faults: readonly FaultStep[];
+  /** An explicit order of a plug-in's events. */
+  readonly schedule?: Schedule;
   /** Checks that must pass. */
   readonly expect: readonly Expectation[];
   /** Checks that must fail, for scenarios that demonstrate an anomaly. */
@@ -147,6 +151,16 @@ export function clientMachines(scenario: Scenario): Address[] {
     ...clientsOf(scenario.cluster.coordinator ?? 'node', workloadClientsOf(scenario)),
     ...appMachines(scenario).map(({ address }) => address),
   ];
+}
+
+/** Returns the message kinds of the custom protocol and the custom store. */
+export function pluginMessagesOf({
+  membership,
+  customStore,
+}: Pick<Scenario['cluster'], 'membership' | 'customStore'>): string[] {
+  return [customProtocolOf(membership)?.messages, storeBehind(customStore)?.messages.catalog]
+    .flatMap((catalog) => catalog?.kinds() ?? [])
+    .map(({ name }) => name);
 }
 
 export function isCourseScenario(scenario: Scenario): scenario is CourseScenario {

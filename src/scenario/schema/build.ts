@@ -15,6 +15,8 @@ import { cluster as clusterKeys } from './keys/cluster';
 import { disk as diskKeys } from './keys/disk';
 import { buildMembership } from './keys/membership';
 import { network as networkKeys } from './keys/network';
+import { schedule as scheduleKeys } from './keys/schedule';
+import type { Schedule } from '../parts/schedule';
 import { workload as workloadKeys } from './keys/workload';
 import type { Scenario } from '../model/scenario';
 import { buildFaults } from './steps';
@@ -97,9 +99,12 @@ export function buildScenario(
     ...buildExpectations({ expect, expectFailure }, setting),
     ...omitUndefined({ tickMicros: values.tickMicros, workload }),
   };
+  const schedule = document.schedule && {
+    schedule: scheduleKeys.build(document.schedule, setting, ['schedule']) as Schedule,
+  };
   const compiled = apps.map((app, i) => compileApp(app, i, values, plugins));
   if (values.problems.length > 0) return undefined;
-  const scenario = cluster({ ...options, ...more, apps: compiled }, plugins);
+  const scenario = cluster({ ...options, ...more, ...schedule, apps: compiled }, plugins);
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }

@@ -7,6 +7,7 @@ import { clusterWith } from './keys/cluster';
 import { disk } from './keys/disk';
 import { duration, text, tickLength } from './core/scalar-kinds';
 import { network } from './keys/network';
+import { schedule } from './keys/schedule';
 import { workload } from './keys/workload';
 import { expectationSchema } from './expectations';
 import { type JsonSchema, withSharedDefinitions } from './json-schema';
@@ -38,6 +39,7 @@ const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
         list(stepSchema),
         'Fault steps, in any order. Each has one trigger and one action.',
       ),
+      schedule: schedule.schema,
       expect: withDescription(list(expectationSchema), 'Checks that must pass.'),
       expectFailure: withDescription(
         list(expectationSchema),

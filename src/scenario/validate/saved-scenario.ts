@@ -40,6 +40,7 @@ import {
   network,
   operation,
   ring,
+  schedule,
   store,
 } from '../generated/validators';
 
@@ -176,6 +177,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     workload: dynamic((value, place) => selectByKey(WORKLOADS, value, place)),
     apps: optional(list(object<AppOptions>({ ...app, digest: optional(text) }))),
     faults: list(faultStep),
+    schedule: optional(object(schedule)),
     expect: expectations,
     expectFailure: expectations,
     rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),

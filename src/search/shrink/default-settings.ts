@@ -58,6 +58,7 @@ function isSetting(path: Path): boolean {
  */
 function mayBeDefault(path: Path): boolean {
   const [part = '', key = ''] = path;
+  if (part === 'schedule') return key === 'from';
   const item = part === 'faults' ? path.slice(2) : key === 'operations' ? path.slice(3) : undefined;
   if (item !== undefined && item.length > 0)
     return item.length === 1 && DEFAULTED_STEP_KEYS.includes(item[0]!);

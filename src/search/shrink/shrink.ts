@@ -23,6 +23,7 @@ import {
 } from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
+import { fewerScheduleSteps, shorterSchedule } from './schedule';
 import { withNodes } from './remove-nodes';
 
 /** The effort that a search spends on shrinking. Unlike a time limit, it is reproducible. */
@@ -83,7 +84,11 @@ function isolateFailingCheck(scenario: Scenario, { check }: FailureIdentity): Sc
 
 function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
-  const { durationTicks } = trials.smallest;
+  const { durationTicks, schedule } = trials.smallest;
+  if (schedule !== undefined) {
+ yield* repeat(SCHEDULE_PASSES, trials);
+ return;
+}
   yield* withoutAudits(trials);
   yield* oneEpisode(trials);
   yield* shorter(trials);
@@ -94,11 +99,14 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield* namedCalls(trials);
   yield* oneLongPause(trials, durationTicks);
   yield* asOperations(trials);
-  // Repeat until no reduction makes progress. Skip a reduction if the scenario has not changed
-  // since it last ran.
-  const left = new Map<(typeof PASSES)[number], Scenario>();
-  while (PASSES.some((pass) => left.get(pass) !== trials.smallest)) {
-    for (const pass of PASSES) {
+  yield* repeat(PASSES, trials);
+}
+
+/** Repeats until no pass makes progress. Skips a pass if nothing has changed since it last ran. */
+function* repeat(passes: typeof PASSES, trials: Trials): ShrinkStep<void> {
+  const left = new Map<(typeof passes)[number], Scenario>();
+  while (passes.some((pass) => left.get(pass) !== trials.smallest)) {
+    for (const pass of passes) {
       if (trials.isExhausted) return;
       if (left.get(pass) !== trials.smallest) yield* pass(trials);
       left.set(pass, trials.smallest);
@@ -120,6 +128,8 @@ const PASSES = [
   rounderTimes,
   shorter,
 ];
+/** The other passes would move the times and rename the nodes that a schedule's steps refer to. */
+const SCHEDULE_PASSES = [shorterSchedule, fewerScheduleSteps, fewerSteps, fewerOperations];
 
 /**
  * An episode run has hundreds of keys and steps, which are too many to try one by one. A failure

@@ -25,6 +25,7 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
     steps.filter(({ at }) => at <= lastTick);
   const { workload, network, expect } = scenario;
   const { loss } = network;
+  const { until = Infinity, ...schedule } = scenario.schedule ?? { from: 0, steps: [] };
   return {
     ...scenario,
     durationTicks,
@@ -46,6 +47,9 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
       if ('at' in step) return inTime([step]);
       if ((step.first ?? 0) > lastTick) return [];
       return [(step.last ?? 0) > lastTick ? { ...step, last: lastTick } : step];
+    }),
+    ...(scenario.schedule && {
+      schedule: { ...schedule, ...(until <= lastTick && { until }), steps: inTime(schedule.steps) },
     }),
     expect: expect.map((each) => cutOff(each, lastTick)),
   };

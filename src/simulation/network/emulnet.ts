@@ -271,6 +271,12 @@ export class EmulNet {
     else this.accept(from, to, parcel, sentId);
   }
 
+  /** Counts another copy of a message in flight. */
+  countDuplicate(from: number, to: number): void {
+    this.counts.duplicated++;
+    this.enter(from, to);
+  }
+
   /** Records a delivery, and returns its event id. */
   arrive(from: number, to: number, type: number, sentId: number): number {
     this.leave(from, to);
@@ -349,8 +355,7 @@ export class EmulNet {
     transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks);
     if (!draws.isDuplicated(link, from, to, time, order)) return;
     if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
-    this.counts.duplicated++;
-    this.enter(from, to);
+    this.countDuplicate(from, to);
     const copyTicks = sendTicks + draws.copyTicks(link, from, to, time, order);
     transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
   }

@@ -12,6 +12,7 @@ const SECTION_PATHS: Readonly<Record<string, Path>> = {
   workload: ['workload'],
   apps: ['apps'],
   faults: ['faults'],
+  schedule: ['schedule'],
   expect: ['expect'],
   expectFailure: ['expectFailure'],
   durationTicks: ['duration'],

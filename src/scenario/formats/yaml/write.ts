@@ -9,6 +9,8 @@ import { cluster as clusterKeys } from '../../schema/keys/cluster';
 import { disk as diskKeys } from '../../schema/keys/disk';
 import { writeMembership } from '../../schema/keys/membership';
 import { network as networkKeys } from '../../schema/keys/network';
+import { schedule as scheduleKeys } from '../../schema/keys/schedule';
+import type { Schedule } from '../../parts/schedule';
 import { workload as workloadKeys } from '../../schema/keys/workload';
 import type { Scenario } from '../../model/scenario';
 import { writeAction } from '../../schema/actions';
@@ -57,6 +59,7 @@ export function toFileObject(scenario: Scenario): object {
     workload: workloadKeys.write(workload, ticks),
     apps: scenario.apps && appKeys.write(scenario.apps, ticks),
     faults: faults.map((step) => stepOf(step, ticks)),
+    schedule: scenario.schedule && scheduleOf(scenario.schedule, ticks),
     expect: scenario.expect.map((each) => writeExpectation(each, ticks)),
     expectFailure: scenario.expectFailure.map((each) => writeExpectation(each, ticks)),
   });
@@ -79,6 +82,11 @@ export function stringifyFileObject(words: object): string {
     },
   });
   return document.toString({ lineWidth: 0 });
+}
+
+function scheduleOf(schedule: Schedule, ticks: Ticks): object {
+  const { steps, ...settings } = scheduleKeys.write(schedule, ticks) as { steps: unknown };
+  return { ...settings, steps };
 }
 
 function stepOf(step: FaultStep, ticks: Ticks): object {

@@ -1,0 +1,93 @@
+/** Lists the steps of a schedule, each with what its node did. */
+
+import { toSimulationEvent } from '../../../history/event';
+import { EVENT_LEVELS } from '../../../history/history';
+import { nodeName } from '../../../node/base/address';
+import type { EventView } from '../../../node/base/events';
+import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
+import { nodeOfStep, type ScheduleStep } from '../../../scenario/parts/schedule';
+import { abridge } from '../format/abridge';
+import { describeOperation, describeResult, quoteValue } from '../format/describe-event';
+import { formatMessage } from '../format/message-fields';
+import { timeOf } from '../format/times';
+import type { Passes } from '../passes';
+import type { Explanation } from '../types';
+
+const STEPS_MAX = 40;
+const EFFECTS_MAX = 7;
+
+interface Row {
+  readonly step: ScheduleStep;
+  text: string;
+  /** The IDs of the events that belong to the step. */
+  readonly handlers: number[];
+  readonly effects: Set<string>;
+}
+
+/** Adds the steps up to event `last` after the headline. */
+export function* withScheduleSteps(
+  scenario: Scenario,
+  last: { readonly id: number; readonly time: number },
+  explanation: Explanation,
+): Passes<Explanation> {
+  const { schedule, cluster } = scenario;
+  const rows = (schedule?.steps ?? [])
+    .filter(({ at }) => at <= last.time)
+    .map((step): Row => ({ step, text: describeStep(step), handlers: [], effects: new Set() }));
+  if (rows.length === 0) return explanation;
+  const { pause = false, maxDelayTicks, until = Infinity } = schedule!;
+  const isStepwise = pause && maxDelayTicks === undefined;
+  const kinds = pluginMessagesOf(cluster);
+  const sent = new Map<number, { kind: string; from: number; text: string; row?: Row }>();
+  let handling: Row | undefined;
+  let seen = 0;
+  const on = (view: EventView) => {
+    const { id, kind, node, time, cause } = view;
+    if ((seen = id) > last.id || time > until) return;
+    const input = kind === 'delivered' ? sent.get(cause) : undefined;
+    const own = rows.filter(({ step }) => step.at <= time && nodeOfStep(step) === node);
+    const current = own.filter(({ step }) => step.at === time);
+    const delivery = input && current.findLast(({ step }) => step.deliver === input.kind && step.from === input.from);
+    if (delivery) delivery.text = `received ${input.text}`;
+    // A message from a node to itself continues the step that sent it.
+    if (kind === 'delivered') handling = input?.from === node ? input.row : delivery;
+    else if (kind === 'timer') handling = (isStepwise ? own : current).at(-1);
+    else if (['command', 'crashed', 'started', 'stored'].includes(kind))
+      handling = own.findLast(({ step }) => isStepwise || step.at >= time - 1);
+    handling?.handlers.push(id);
+    const event = toSimulationEvent(view);
+    if (event.kind === 'sent' && kinds.includes(event.type)) {
+      const text = `${formatMessage(event.type, event.message ?? {})} from ${event.node}, sent at ${timeOf(time, scenario)}`;
+      sent.set(id, { kind: event.type, from: node, text, ...(handling && { row: handling }) });
+      if (event.to !== event.node) handling?.effects.add(`sent ${event.type}`);
+    } else if (event.kind === 'storeEvent') handling?.effects.add(formatMessage(event.name, event.fields));
+    else if (event.kind === 'invariantViolated') handling?.effects.add(`violated ${event.name}`);
+    else if (event.kind === 'completed')
+      handling?.effects.add(`the ${describeOperation(event)} ${describeResult(event)}`);
+  };
+  yield { sinks: [{ kinds: EVENT_LEVELS.messages, on }], isEnough: () => seen >= last.id };
+  const lines = rows.map(({ step, text, handlers, effects }, i) => {
+    const phrases = [text, ...abridge([...effects], EFFECTS_MAX)].join('; ');
+    // A step without events of its own points to the next event.
+    const id = rows.slice(i).find((row) => row.handlers.length > 0)?.handlers[0] ?? last.id;
+    return { id, time: step.at, handlers, text: `${i + 1}. ${nodeName(nodeOfStep(step))} ${phrases}` };
+  });
+  // If nothing happens between the steps, a causal slice would only repeat them.
+  const isComplete = isStepwise && last.time <= until && rows.length <= STEPS_MAX;
+  return explanation
+    .filter(({ role }) => role !== 'steps' || !isComplete)
+    .toSpliced(1, 0, { role: 'steps', title: 'Steps of the schedule', lines: abridge(lines, STEPS_MAX) });
+}
+
+/** A delivery keeps this text only if it does not happen. */
+function describeStep(step: ScheduleStep): string {
+  const { deliver, operation, key, value, unsynced } = step;
+  if (deliver !== undefined) return `did not receive ${deliver} from ${nodeName(step.from!)}`;
+  if (operation !== undefined)
+    return `was asked to ${operation} ${quoteValue(key!)}${value === undefined ? '' : ` ${quoteValue(value)}`}`;
+  if ('wake' in step) return 'ran its timers';
+  if ('stall' in step) return 'stopped syncing its disk';
+  if ('sync' in step) return 'synced its disk';
+  if ('start' in step) return 'started';
+  return `${unsynced ? 'lost power' : 'crashed'}${'restart' in step ? ' and restarted' : ''}`;
+}

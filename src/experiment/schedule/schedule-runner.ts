@@ -1,0 +1,104 @@
+/** Runs the steps of a schedule, whether a scenario lists them or a search chooses them. */
+
+import type { FaultStep } from '../../scenario/model/fault-plan';
+import type { Scenario } from '../../scenario/model/scenario';
+import {
+  nodeOfStep,
+  type Schedule,
+  type ScheduleStep,
+  stepId,
+  toFault,
+  toOperation,
+} from '../../scenario/parts/schedule';
+import type { OperationStep } from '../../scenario/parts/workload';
+import type { Kernel } from '../../simulation/kernel';
+import type { IdleReason, IdleStep } from '../faults/idle-steps';
+import { HeldEvents, type HeldMessage } from './held-events';
+
+interface Target {
+  readonly kernel: Kernel;
+  readonly scenario: Scenario;
+  addFault(step: FaultStep): void;
+  addOperation(step: OperationStep): void;
+}
+
+/** Yields the tick at which to resume. By then, all effects of its earlier steps have run. */
+export type StepSource = Generator<number, void, void>;
+
+export class ScheduleRunner {
+  readonly held: HeldEvents;
+  /** The steps so far. */
+  readonly steps: ScheduleStep[] = [];
+  /** Those that did not apply. The fault injector reports its own. */
+  readonly idle: IdleStep[] = [];
+
+  constructor(
+    private readonly target: Target,
+    schedule: Schedule,
+  ) {
+    this.held = new HeldEvents(target.kernel, target.scenario, schedule);
+    this.follow(this.listedSteps(schedule));
+  }
+
+  follow(source: StepSource): void {
+    const next = source.next();
+    if (next.done !== true)
+      this.target.kernel.at(next.value, 'application', this.follow.bind(this, source));
+  }
+
+  run(step: ScheduleStep): void {
+    const id = stepId(this.steps.push(step) - 1);
+    const why = this.apply(step, id);
+    if (why !== undefined) this.idle.push({ id, why });
+  }
+
+  /** Returns the simplest step that delivers a waiting message now. */
+  stepFor(message: HeldMessage): ScheduleStep {
+    const { kind, from, to, sentAt } = message;
+    const latest = { at: this.target.kernel.now, deliver: kind, from, to };
+    const step =
+      this.matches(latest)[0]!.sentAt === sentAt ? latest : { ...latest, sentBy: sentAt };
+    const skip = this.matches(step).indexOf(message);
+    return skip === 0 ? step : { ...step, skip };
+  }
+
+  private *listedSteps({ steps, until }: Schedule): StepSource {
+    for (const step of steps) {
+      yield step.at;
+      this.run(step);
+    }
+    if (until === undefined) return;
+    yield until;
+    this.held.end();
+  }
+
+  private apply(step: ScheduleStep, id: string): IdleReason | undefined {
+    const { target, held } = this;
+    const node = nodeOfStep(step);
+    const [fault, operation] = [toFault(step, id), toOperation(step, id)];
+    if (fault) target.addFault(fault);
+    else if (!target.kernel.isUp(node)) return 'no node to act on';
+    else if (operation) target.addOperation(operation);
+    else if ('stall' in step) held.stall(node);
+    else if ('sync' in step) {
+      if (!held.isStalled(node)) return 'nothing to heal';
+      held.sync(node);
+    } else if ('wake' in step) {
+      if (!held.hasDueTimers(node)) return 'nothing was due meanwhile';
+      held.wake(node);
+    } else {
+      const message = this.matches(step)[step.skip ?? 0];
+      if (message === undefined) return 'no such message';
+      held.deliver(message, step.duplicate);
+    }
+    return undefined;
+  }
+
+  /** Latest first. */
+  private matches({ deliver, from, to, sentBy = Infinity }: ScheduleStep): HeldMessage[] {
+    return this.held.messages
+      .filter((each) => each.to === to && each.from === from)
+      .filter(({ kind, sentAt }) => kind === deliver && sentAt <= sentBy)
+      .reverse();
+  }
+}

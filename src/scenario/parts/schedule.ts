@@ -1,0 +1,74 @@
+/** A schedule: an explicit order of a plug-in's messages, timers, syncs, operations and restarts. */
+
+import type { Address } from '../../node/base/address';
+import type { OperationName } from '../../node/messages/store-messages';
+import type { FaultStep } from '../model/fault-plan';
+import type { OperationStep } from './workload';
+
+/** A period in which a plug-in's messages wait until a step delivers them. Times are in ticks. */
+export interface Schedule {
+  /** The first tick of the period. */
+  readonly from: number;
+  /** Its last tick. Default: the end of the run. */
+  readonly until?: number;
+  /** How long a message waits before it arrives without a step. Default: it never does. */
+  readonly maxDelayTicks?: number;
+  /** Whether a node's timers wait until the node handles something else, or a step wakes it. */
+  readonly pause?: boolean;
+  readonly steps: readonly ScheduleStep[];
+}
+
+/** A tick, and one action with its options. The scenario reference describes them. */
+export interface ScheduleStep {
+  readonly at: number;
+  readonly deliver?: string;
+  readonly from?: Address;
+  readonly to?: Address;
+  readonly sentBy?: number;
+  readonly skip?: number;
+  readonly duplicate?: boolean;
+  readonly wake?: Address;
+  readonly stall?: Address;
+  readonly sync?: Address;
+  readonly operation?: OperationName;
+  readonly key?: string;
+  readonly value?: string;
+  readonly expected?: string;
+  readonly restart?: Address;
+  readonly unsynced?: 'lost' | 'torn';
+  readonly crash?: Address;
+  readonly start?: Address;
+}
+
+const ID_PREFIX = 'schedule step ';
+
+export function stepId(index: number): string {
+  return `${ID_PREFIX}${index + 1}`;
+}
+
+/** Whether an executed fault or operation came from a step of the schedule. */
+export function isScheduled({ id }: { readonly id: string }): boolean {
+  return id.startsWith(ID_PREFIX);
+}
+
+/** Returns the node on which a step acts. */
+export function nodeOfStep(step: ScheduleStep): Address {
+  return (
+    step.to ?? step.wake ?? step.stall ?? step.sync ?? step.restart ?? step.crash ?? step.start!
+  );
+}
+
+export function toOperation(step: ScheduleStep, id: string): OperationStep | undefined {
+  const { at, operation, key, value = '', expected, to } = step;
+  const condition = expected !== undefined && { expected };
+  return operation && { id, at, operation, key: key!, value, coordinator: to!, ...condition };
+}
+
+export function toFault(step: ScheduleStep, id: string): FaultStep | undefined {
+  const { at, unsynced } = step;
+  const target = { nodes: [nodeOfStep(step)] };
+  if ('start' in step) return { id, at, start: target };
+  const crash = { id, at, crash: target, ...(unsynced && { unsynced }) };
+  if ('restart' in step) return { ...crash, restartAfter: 1 };
+  return 'crash' in step ? crash : undefined;
+}

@@ -1,0 +1,45 @@
+/** The keys of `schedule`. */
+
+import { ALL_OPERATIONS } from '../../../node/messages/store-messages';
+import { list, map } from '../core/container-kinds';
+import { count, duration, flag, moment, node, text, word } from '../core/scalar-kinds';
+
+const step = map(
+  'A time, and one action with its options.',
+  { at: moment('Time of the step, no earlier than that of the previous step.') },
+  {
+    deliver: text('Delivers the latest waiting message of this kind. Needs `from` and `to`.'),
+    operation: word('Starts an operation. Needs `key` and `to`.', ALL_OPERATIONS),
+    key: text('Key of the operation.'),
+    value: text('Value of the operation.'),
+    expected: text('Value that a `compareAndSet` requires.'),
+    from: node('Sender of the message.'),
+    to: node('Receiver of the message or operation.'),
+    sentBy: moment('Ignores the messages that were sent after this time.'),
+    skip: count('Number of matching messages to pass over, from the latest.', { min: 0 }),
+    duplicate: flag('Leaves a copy of the message waiting.'),
+    wake: node('Fires the timers of this node that are due. Needs `pause`.'),
+    stall: node("Stalls this node's disk at its next sync, until a `sync` step or a crash."),
+    sync: node("Ends the stall of this node's disk."),
+    restart: node('Crashes this node, and starts it one tick later. Its messages keep waiting.'),
+    crash: node('Crashes this node.'),
+    unsynced: word('Makes the restart or crash a power failure.', ['lost', 'torn']),
+    start: node('Starts this node.'),
+  },
+);
+
+export const schedule = map(
+  "An explicit order of events for a custom store or protocol. The plug-in's messages between nodes wait until a step delivers them.",
+  { steps: list('The steps, in order.', step) },
+  {
+    from: moment('Start of the schedule.', { default: '0 ticks' }),
+    until: moment('End of the schedule, after which the run continues normally.', {
+      implicitDefault: 'the end',
+    }),
+    maxDelay: duration('Time after which a waiting message arrives without a step.', {
+      implicitDefault: 'never',
+      field: 'maxDelayTicks',
+    }),
+    pause: flag("Makes a node's due timers wait until just after the next event that it handles."),
+  },
+);

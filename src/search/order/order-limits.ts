@@ -1,0 +1,84 @@
+/** Decides what a generated schedule may do. It stays within the faults of the timed runs. */
+
+import type { FaultKindName } from '../../common/fault-kinds';
+import type { Address } from '../../node/base/address';
+import { noticeTicksOf, optionsOf, pluginsIn, serves } from '../../scenario/model/cluster-plugins';
+import {
+  pluginMessagesOf,
+  type Scenario,
+  startTick,
+  workloadClientsOf,
+} from '../../scenario/model/scenario';
+import type { ClientsOptions } from '../../scenario/parts/clients';
+import type { RandomRoot } from '../../simulation/random';
+import { type FaultTolerance, isTolerated } from '../fault-tolerance';
+import { faultTargetsOf } from '../generate/fault-targets';
+import { withGeneratedWorkload } from '../generate/workload';
+
+/** In a larger cluster, a few hundred steps achieve nothing. */
+const NODES_MAX = 16;
+
+export interface OrderLimits {
+  readonly minDelayTicks: number;
+  /** Undefined if a message may wait for any time, or be lost. */
+  readonly maxDelayTicks: number | undefined;
+  readonly pauses: boolean;
+  readonly stalls: boolean;
+  readonly duplicates: boolean;
+  readonly restarts: boolean;
+  readonly powerFailures: boolean;
+  /** The nodes that may crash permanently. */
+  readonly expendable: readonly Address[];
+  readonly newcomers: readonly Address[];
+  /** The clients whose operations the steps imitate. */
+  readonly clients: ClientsOptions | undefined;
+  readonly servesCreate: boolean;
+  /** The time after which the plug-in probably acts on silence. */
+  readonly timeoutTicks: number;
+  /** When the cluster has formed. */
+  readonly readyTick: number;
+  readonly lastTick: number;
+}
+
+/** Returns undefined if the order of events cannot be searched. */
+export function orderLimitsOf(
+  scenario: Scenario,
+  random: RandomRoot,
+  tolerance: FaultTolerance,
+): OrderLimits | undefined {
+  const { cluster, durationTicks } = scenario;
+  const { nodes, store, customStore, preset } = cluster;
+  const allows = (...needs: FaultKindName[]) => isTolerated({ needs }, tolerance);
+  if (pluginMessagesOf(cluster).length === 0 || preset !== undefined) return undefined;
+  // An assumption can judge each crash, but not the link faults and pauses that a schedule implies.
+  const hasAssumptions = pluginsIn(cluster).some(
+    (each) => each.assumptions(optionsOf(each, cluster)).size > 0,
+  );
+  // Without delay faults, only the range of the scenario's own latency leaves a choice.
+  const latency = allows('delay') && !hasAssumptions ? undefined : scenario.network.delay;
+  if (nodes > NODES_MAX || (latency && latency.distribution !== 'uniform')) return undefined;
+  const lastTick = Math.floor(0.75 * durationTicks);
+  const targets = faultTargetsOf(scenario, random, tolerance, { firstTick: 0, lastTick });
+  const { mildDelayTicks, hasLog, expendable, spacing } = targets;
+  const clients = customStore && workloadClientsOf(withGeneratedWorkload(scenario, random));
+  const noticeTicks = noticeTicksOf(cluster);
+  const readyTick = clients?.firstTick ?? startTick(scenario, nodes) + noticeTicks;
+  return {
+    minDelayTicks: latency?.minTicks ?? 1,
+    maxDelayTicks: latency?.maxTicks ?? mildDelayTicks,
+    pauses: !latency && allows('partition', 'pause'),
+    stalls: !latency && hasLog && allows('partition', 'slow-disk'),
+    duplicates: !hasAssumptions && allows('duplicate'),
+    // A message that outlives a restart is a delayed one.
+    restarts: allows('restart', 'delay'),
+    powerFailures: hasLog && allows('power-failure', 'delay'),
+    // A store would need time to re-replicate before a second crash.
+    expendable: allows('crash') ? expendable.slice(0, spacing ? 1 : nodes) : [],
+    newcomers: allows('membership') ? cluster.later : [],
+    clients,
+    servesCreate: serves(cluster, 'create'),
+    timeoutTicks: clients ? store!.operationTimeoutTicks : Math.ceil(noticeTicks),
+    readyTick: Math.min(Math.ceil(readyTick), lastTick),
+    lastTick,
+  };
+}
