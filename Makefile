@@ -1,7 +1,7 @@
 # `make` builds. Each target is also an npm script.
 # dist/ holds what ships, and .build/ the programs that build, test and measure it.
 BIN := node_modules/.bin
-HANDWRITTEN := $(shell find src -name '*.ts' -not -path '*/generated/*')
+HANDWRITTEN := $(shell find src \( -name '*.ts' -o -name '*.mts' \) -not -path '*/generated/*')
 GENERATED := src/scenario/generated/validators.ts
 SOURCES := $(HANDWRITTEN) $(GENERATED)
 PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.html)
@@ -79,7 +79,7 @@ dist/jest.js: dist/core.js
 
 # vitest is ESM-only.
 dist/vitest.mjs: dist/core.js
-	$(BUNDLE) --format=esm src/jest/vitest.ts --external:vitest --external:./core.js --outfile=$@
+	$(BUNDLE) --format=esm src/jest/vitest.mts --external:vitest --external:./core.js --outfile=$@
 
 # `view` inlines these into one HTML file. simulator.ts and reader.ts run in web workers.
 PAGE_ENTRIES := page.ts page.css colours.css page.html simulator.ts \

@@ -1,6 +1,6 @@
 /** The `toHaveEventsInOrder` matcher. */
 
-import type { MatcherContext, MatcherResult } from './matcher';
+import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
 import type { SimulationEvent } from '../history/event';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
 import { containedFields, type ObservedRun, requireRun } from './observation';
@@ -22,7 +22,7 @@ export function toHaveEventsInOrder(
   }
   const patterns = expected.map((event) => resolveEvent(event, run));
   const found: SimulationEvent[] = [];
-  const testers = [...this.customTesters, this.utils.iterableEquality, this.utils.subsetEquality];
+  const testers = subsetTesters(this);
   for (const event of run.events) {
     if (found.length === expected.length) break;
     if (this.equals(event, patterns[found.length], testers)) found.push(event);

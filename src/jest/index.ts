@@ -28,7 +28,13 @@ declare global {
 }
 
 declare module 'expect' {
-  interface Matchers<R extends void | Promise<void>, T> extends RingsimMatchers<R> {}
+  interface Matchers<R extends void | Promise<void>> extends RingsimMatchers<R> {}
+}
+
+declare module '@jest/types' {
+  namespace Global {
+    interface ItBase extends SeededTest, SearchingTest {}
+  }
 }
 
 /** The type of jest's `test`, extended with `seeds` and `search`. */

@@ -7,7 +7,8 @@ type Tester = (a: any, b: any, customTesters: any[]) => boolean | undefined;
 
 export interface MatcherContext extends RunningTest {
   readonly isNot?: boolean;
-  readonly customTesters: Tester[];
+  /** Added in Jest 29.4. */
+  readonly customTesters?: Tester[];
   equals(a: unknown, b: unknown, customTesters?: Tester[]): boolean;
   readonly utils: {
     readonly iterableEquality: Tester;
@@ -27,4 +28,9 @@ export interface MatcherContext extends RunningTest {
 export interface MatcherResult {
   readonly pass: boolean;
   message(): string;
+}
+
+/** The testers with which `equals` compares as `toMatchObject` does. */
+export function subsetTesters({ customTesters = [], utils }: MatcherContext): Tester[] {
+  return [...customTesters, utils.iterableEquality, utils.subsetEquality];
 }

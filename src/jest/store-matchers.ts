@@ -1,6 +1,6 @@
 /** Matchers for the key-value store: replication and operation outcomes. */
 
-import type { MatcherContext, MatcherResult } from './matcher';
+import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
 import { ReplicaTracker } from '../analysis/checks/trackers/replica-tracker';
 import type { ClientOperation } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
@@ -157,7 +157,7 @@ export function toHaveOutcome(
     );
   }
   const expected = typeof outcome === 'string' ? { outcome } : resolveProperties(outcome, run);
-  const testers = [...this.customTesters, this.utils.iterableEquality, this.utils.subsetEquality];
+  const testers = subsetTesters(this);
   const pass = found !== undefined && this.equals(found, expected, testers);
   return buildResult(this, run, 'toHaveOutcome', [id, outcome], {
     pass,

@@ -28,7 +28,7 @@ afterAll(() => {
 test('the tarball contains the bundles, types, scenarios, schema and docs', () => {
   const others = project.packed.filter(
     (path) =>
-      !/^(types\/.*\.d\.ts|docs\/([a-z]+\/)?[\w-]+\.md|testcases\/([a-z]+\/)?[\w.-]+\.(conf|yaml))$/.test(
+      !/^(types\/.*\.d\.m?ts|docs\/([a-z]+\/)?[\w-]+\.md|testcases\/([a-z]+\/)?[\w.-]+\.(conf|yaml))$/.test(
         path,
       ),
   );

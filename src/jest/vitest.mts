@@ -5,17 +5,17 @@
 
 import { expect, test as vitestTest, type TestContext } from 'vitest';
 import { loadTesting } from './core.js';
-import type { SearchingTest } from './search';
-import type { AddTest, SeededTest } from './seeds';
-import type { RingsimMatchers } from './types';
+import type { SearchingTest } from './search.js';
+import type { AddTest, SeededTest } from './seeds.js';
+import type { RingsimMatchers } from './types.js';
 
-export type { ExpectedEvent } from './event-matchers';
-export type { Observers } from './membership-matchers';
-export type { By } from './observers';
-export type { SearchingTest, SearchOptions } from './search';
-export type { AddSeededTest, SeedContext, SeededTest } from './seeds';
-export type { ExpectedOutcome, Replication } from './store-matchers';
-export type { CheckMatchers, RingsimMatchers } from './types';
+export type { ExpectedEvent } from './event-matchers.js';
+export type { Observers } from './membership-matchers.js';
+export type { By } from './observers.js';
+export type { SearchingTest, SearchOptions } from './search.js';
+export type { AddSeededTest, SeedContext, SeededTest } from './seeds.js';
+export type { ExpectedOutcome, Replication } from './store-matchers.js';
+export type { CheckMatchers, RingsimMatchers } from './types.js';
 
 /** The type of vitest's `test`, extended with `seeds` and `search`. */
 export type TestWithSeeds = typeof vitestTest &
@@ -23,11 +23,13 @@ export type TestWithSeeds = typeof vitestTest &
   SearchingTest &
   Readonly<Record<'only' | 'skip' | 'fails', SeededTest & SearchingTest>>;
 
-/* eslint-disable @typescript-eslint/no-empty-object-type, @typescript-eslint/no-unused-vars,
-@typescript-eslint/no-explicit-any -- declaration merging needs vitest's own names and parameters */
+/* eslint-disable @typescript-eslint/no-empty-object-type -- declaration merging */
 
+// The type parameters differ between versions, and may be omitted because they have defaults.
 declare module 'vitest' {
-  interface Matchers<T = any> extends RingsimMatchers<void> {}
+  interface Matchers extends RingsimMatchers<void> {}
+  /** Vitest 3.0 and 3.1 have no `Matchers`. */
+  interface Assertion extends RingsimMatchers<void> {}
 }
 
 const { matchers, searchingTest, seededTest } = loadTesting();
