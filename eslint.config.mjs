@@ -140,6 +140,11 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
   {
+    // Chord's steps pass continuations, which braces would spread over three lines each.
+    files: ['examples/chord/*.ts'],
+    rules: { '@typescript-eslint/no-confusing-void-expression': 'off' },
+  },
+  {
     // A skeleton shows the parameters of the handlers that it leaves empty.
     files: ['templates/**/*.ts'],
     rules: { '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_' }] },

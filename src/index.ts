@@ -55,6 +55,7 @@ export type {
   PluginNode,
   Property,
   ProposedFault,
+  RingPlace,
   RunContext,
   StoreDisk,
 } from './node/custom-store/plugin-api';

@@ -16,6 +16,7 @@ import { describePlacement, drawRing, hostNear, type HostPositions } from './pan
 import { showConflict } from './panels/conflict-timeline';
 import { showFailure } from './panels/failure';
 import { drawStoreStates } from './panels/store-states';
+import { describePointers, pointersOf } from './data/ring-pointers';
 import { findOpeningEvent } from './data/opening-event';
 import { showKeys } from './panels/key-table';
 import type { KeyPlacement, KeysResponse } from './worker/key-holdings';
@@ -25,6 +26,7 @@ import type {
   FailureCause,
   StoreStatesRequest,
   KeysRequest,
+  PlacedNode,
   NodeStateResponse,
   NodeStateRequest,
   ViewerOutcome,
@@ -70,6 +72,8 @@ export class RunView implements PlayerListener {
   private keyText = '';
   private shownKeys: ReadonlySet<number> = new Set();
   private placement: KeyPlacement | undefined;
+  private pluginRing: readonly PlacedNode[] | undefined;
+  private drawFailureRing: (() => void) | undefined;
   /**
    * Whether a redraw is scheduled. It is initially true, to defer drawing until `ClusterState` has
    * scanned the run.
@@ -180,16 +184,31 @@ export class RunView implements PlayerListener {
         findPart(this.view, event === undefined ? 'shown' : 'time').scrollIntoView();
       },
     });
+    this.drawFailureRing = response.ring && this.failureRingPainter(response.ring);
+    this.drawFailureRing?.();
     if (!this.view.classList.contains('explaining'))
       findPart(this.view, 'failure-panel').scrollIntoView({ block: 'nearest' });
     this.view.classList.remove('explaining');
   }
 
-  showStoreStates(states: readonly NodeStateResponse[]): void {
+  private failureRingPainter(ring: readonly PlacedNode[]): () => void {
+    const { columns } = this.outcome;
+    const { event } = this.cause!;
+    this.state.goTo(event + 1);
+    const rows = nodeRows(this.outcome, this.state, columns.at[event]!);
+    const canvas = findPart(this.view, 'failure-ring') as HTMLCanvasElement;
+    return () => drawRing(canvas, rows, [], columns, 0, [], undefined, ring);
+  }
+
+  showStoreStates(states: readonly NodeStateResponse[], ring?: readonly PlacedNode[]): void {
     this.storeStates.next();
     const panel = findPart(this.view, 'store-panel');
-    panel.replaceChildren(...drawStoreStates('Store state', states, this.keyText));
+    panel.replaceChildren(...drawStoreStates('Plug-in state', states, this.keyText));
     panel.hidden = panel.childElementCount === 0;
+    if (ring === undefined) return;
+    this.pluginRing = ring;
+    findPart(this.view, 'pointers').textContent = describePointers(pointersOf(ring));
+    this.draw();
   }
 
   show(moment: number, range: TimeRange, isSelected: boolean): void {
@@ -333,6 +352,7 @@ export class RunView implements PlayerListener {
       if (event !== undefined) this.selectEvent(event);
     });
     const drawAll = () => {
+      this.drawFailureRing?.();
       this.timeLine.draw();
       this.draw();
     };
@@ -442,6 +462,7 @@ export class RunView implements PlayerListener {
       moment,
       findInFlight(columns, index).filter(isShown),
       this.placement,
+      this.pluginRing,
     );
     const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
     findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
@@ -454,9 +475,8 @@ export class RunView implements PlayerListener {
     });
     if (this.inspectedNode !== undefined)
       this.states.request({ stateOf: this.inspectedNode, at: index });
-    if (this.run.scenario.cluster.customStore !== undefined)
-      this.storeStates.request({ storeStatesAt: index });
-    else if (columns.keys.length > 1) {
+    if (outcome.hasPluginState === true) this.storeStates.request({ storeStatesAt: index });
+    if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1) {
       const [only] = this.shownKeys.size === 1 ? this.shownKeys : [];
       const selected = columns.keys[only ?? columns.key[this.highlight?.event ?? -1] ?? 0]!;
       this.keys.request({ keysAt: index, text: this.keyText, selected });

@@ -31,6 +31,9 @@ import {
   replayPasses,
 } from './worker/failures';
 import { KeyHoldings } from './worker/key-holdings';
+import { pluginRingAt } from './worker/plugin-ring';
+import { ownerOf, pluginsIn } from '../scenario/model/cluster-plugins';
+import { pluginStateOf } from '../analysis/explain/slice/state-changes';
 import { NodeInspector } from './worker/node-inspector';
 import type {
   NodeStateResponse,
@@ -88,7 +91,8 @@ page.onmessage = ({ data }) => {
     else if ('explainCheck' in data) explainCheck(data.explainCheck);
     else if ('storeStatesAt' in data) {
       const nodes = addressesOf(run!.scenario.cluster);
-      page.postMessage({ storeStates: storeStates(data.storeStatesAt, nodes) });
+      const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
+      page.postMessage({ storeStates: storeStates(data.storeStatesAt, nodes), ring });
     } else if ('stateOf' in data) {
       const state = states === undefined ? NO_RECORDED_STATE : states.at(data.at, data.stateOf);
       page.postMessage({ nodeState: { node: data.stateOf, state } });
@@ -158,6 +162,8 @@ function runOnce(given: ViewerRun): void {
       ...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
     ].sort((a, b) => a.from - b.from),
     ring: ringOrder(scenario),
+    hasPluginState: showsState(scenario.cluster),
+    hasPartialViews: ownerOf(scenario.cluster) !== undefined,
     columns,
     fingerprints: Int32Array.from(prints),
   };
@@ -260,17 +266,25 @@ function explainCheck(check: number): void {
   const { cluster } = run!.scenario;
   const involved = (sequence?.lanes ?? []).map((name) => parseAddress(name)!);
   const nodes = cluster.nodes <= ALL_STATES_MAX ? addressesOf(cluster) : involved;
-  const hasStates = cause !== undefined && cluster.customStore !== undefined;
+  const hasStates = cause !== undefined && showsState(cluster);
   const found = hasStates ? storeStates(cause.event + 1, nodes) : [];
-  page.postMessage({ failure: { check, explanation, states: found } });
+  const ring = hasStates ? pluginRingAt(run!.scenario, states!, cause.event + 1) : undefined;
+  page.postMessage({ failure: { check, explanation, states: found, ring } });
 }
 
-/** Returns what a custom store's `inspect()` returns on each node after some number of events. */
+/** The state of other protocols is a membership view, which the table of nodes shows. */
+function showsState(cluster: Scenario['cluster']): boolean {
+  return pluginsIn(cluster).some(
+    (each) => each.kind === 'store' || each.ownsNode || each.ringPlace,
+  );
+}
+
+/** Returns what a plug-in's `inspect()` returns on each node after some number of events. */
 function storeStates(events: number, nodes: readonly Address[]): NodeStateResponse[] {
   const shown = nodes.filter((node) => !isClient(node)).slice(0, STORE_STATES_MAX);
   return shown.map((node) => {
-    const state = states!.at(events, node) as { readonly store?: unknown } | undefined;
-    return { node, state: state && (state.store ?? {}) };
+    const state = states!.at(events, node) as object | undefined;
+    return { node, state: state && (pluginStateOf(run!.scenario, state) ?? {}) };
   });
 }
 

@@ -4,7 +4,7 @@ import type { FaultKindName } from '../../common/fault-kinds';
 import type { ParameterProblem } from '../membership/core/membership-protocol';
 import type { Parameter } from '../membership/core/parameters';
 import type { Declarations } from './declarations';
-import type { Assumption, PluginHost, PluginNode, Property } from './plugin-api';
+import type { Assumption, PluginHost, PluginNode, Property, RingPlace } from './plugin-api';
 import type { PluginMessages } from './plugin-messages';
 
 export interface AdaptedPlugin {
@@ -30,5 +30,6 @@ export interface AdaptedPlugin {
   readonly noticeTicks: (options: object, nodes: number) => number;
   /** Returns 0 if the plug-in declares no such time. */
   readonly settleTicks: (options: object, nodes: number) => number;
+  readonly ringPlace: ((state: unknown) => RingPlace) | undefined;
   readonly create: (host: PluginHost, options: object) => PluginNode;
 }

@@ -75,6 +75,16 @@ export interface PluginNode<M extends Message = Message, State = unknown> {
   inspect?(): State;
 }
 
+/** Where the viewer draws a node on the plug-in's ring, and its arrows to other nodes. */
+export interface RingPlace {
+  /** The share of the circle from the top, clockwise, from 0 to 1. */
+  readonly position: number;
+  /** Nearest first. The viewer follows the first live one. A node without any is not a member. */
+  readonly successors?: readonly Address[];
+  /** Other nodes that it points to, such as a predecessor, fingers or neighbors. */
+  readonly pointers?: readonly Address[];
+}
+
 /** A fault that is about to be injected. Restarts and power failures begin with a `crash`. */
 export type ProposedFault =
   | {

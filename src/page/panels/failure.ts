@@ -1,6 +1,7 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
 import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
+import { describePointers, pointersOf } from '../data/ring-pointers';
 import { element, findPart, link } from '../ui/dom';
 import type {
   ExplanationResponse,
@@ -21,7 +22,7 @@ export interface FailureActions {
 export function showFailure(
   view: HTMLElement,
   checks: readonly ViewerCheck[],
-  { check: index, explanation, states }: ExplanationResponse,
+  { check: index, explanation, states, ring }: ExplanationResponse,
   run: ViewerRun,
   { explain, showTimeline }: FailureActions,
 ): void {
@@ -48,6 +49,13 @@ export function showFailure(
     element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),
     ...(source === undefined ? [] : [drawSource(source)]),
     ...(others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)]),
+    ...(ring === undefined
+      ? []
+      : [
+          element('h3', '', 'Ring at the failure'),
+          element('canvas', 'failure-ring'),
+          element('p', 'failure-pointers', describePointers(pointersOf(ring))),
+        ]),
     ...(reason === ''
       ? []
       : [element('h3', '', 'What happened'), element('p', 'reason', keepUnits(reason))]),
@@ -63,7 +71,7 @@ export function showFailure(
       : [
           ...drawSequence(sequence, showTimeline),
           ...slice.flatMap(drawSteps),
-          ...drawStoreStates('Store state at the failure', states, key),
+          ...drawStoreStates('Plug-in state at the failure', states, key),
         ];
   const subject = sequence?.titles === undefined ? 'Messages involved' : 'Calls and faults';
   const title = element('h2', '', sequence === undefined ? 'Report' : subject);

@@ -17,7 +17,7 @@ const ROWS_MAX = 24;
 
 /** Returns one row per node, in ring order. */
 export function nodeRows(
-  { ring, faults }: ViewerOutcome,
+  { ring, faults, hasPartialViews = false }: ViewerOutcome,
   state: ClusterState,
   moment: number,
 ): NodeRow[] {
@@ -28,7 +28,7 @@ export function nodeRows(
     const own = state.stateOf(node);
     const seen = state.peerStatus(node);
     const isCut = own === 'up' && countUnreachable(partitions, node) > (ring.length - 1) / 2;
-    const isDoubted = seen.suspected + seen.unknown > 0;
+    const isDoubted = seen.suspected > 0 || (seen.unknown > 0 && !hasPartialViews);
     return { node, seen, state: isCut ? 'cut off' : own, isDoubted };
   });
 }
@@ -40,14 +40,19 @@ export function nodeRows(
 export function showNodes(
   view: HTMLElement,
   rows: readonly NodeRow[],
-  { faults }: ViewerOutcome,
+  { faults, hasPartialViews = false }: ViewerOutcome,
   moment: number,
   choose: (node: number) => void,
 ): void {
   const sorted = [...rows].sort((a, b) => a.node - b.node);
   const notable = sorted.length <= ROWS_MAX ? sorted : sorted.filter(isUnhealthy);
   const some = notable.slice(0, ROWS_MAX);
-  findPart(view, 'nodes-count').textContent = formatRowCount(sorted.length, notable.length);
+  findPart(view, 'nodes-count').textContent = formatRowCount(
+    sorted.length,
+    notable.length,
+    hasPartialViews,
+  );
+  const hasViews = !hasPartialViews || rows.some(({ seen }) => seen.known + seen.suspected > 0);
   const cells = some.map(({ node, state, seen }) => {
     const badge = element('span', 'state', state);
     badge.style.color = `var(--${STATE_COLORS[state]})`;
@@ -61,7 +66,7 @@ export function showNodes(
       '',
       name,
       element('td', '', badge),
-      element('td', '', state === 'not started' ? '' : formatPeerStatus(seen)),
+      element('td', '', state === 'not started' ? '' : !hasViews ? '–' : formatPeerStatus(seen)),
     );
   });
   replaceKeepingFocus(findPart(view, 'nodes').querySelector('tbody')!, ...cells);
@@ -75,9 +80,9 @@ export function showNodes(
  * @param notable number of unhealthy nodes, or `all` if the cluster is small enough to list every
  * node
  */
-function formatRowCount(all: number, notable: number): string {
+function formatRowCount(all: number, notable: number, hasPartialViews: boolean): string {
   if (all === notable) return '';
-  const quiet = `${formatNumber(all - notable)} of ${formatNumber(all)} nodes are up and seen as alive by all peers.`;
+  const quiet = `${formatNumber(all - notable)} of ${formatNumber(all)} nodes are up${hasPartialViews ? '' : ' and seen as alive by all peers'}.`;
   return notable > ROWS_MAX ? `${quiet} Showing the first ${ROWS_MAX} of the rest.` : quiet;
 }
 

@@ -9,6 +9,9 @@ import type { NodeState } from '../data/cluster-state';
 import type { EventColumns } from '../data/event-columns';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { KeyPlacement } from '../worker/key-holdings';
+import type { PlacedNode } from '../worker/protocol';
+import { pointersOf, turnsOf } from '../data/ring-pointers';
+import { drawPointers } from './pointer-arrows';
 
 export interface RingNode {
   readonly node: number;
@@ -67,16 +70,20 @@ export function hostNear(positions: HostPositions, x: number, y: number): number
 /**
  * Draws the ring at the current time and returns the canvas position of each host.
  * @param inFlight indexes of the events that start the messages and operations to draw
+ * @param own a plug-in's own ring, which replaces the order of the tokens
  */
 export function drawRing(
   canvas: HTMLCanvasElement,
-  nodes: readonly RingNode[],
+  all: readonly RingNode[],
   clients: readonly number[],
   columns: EventColumns,
   moment: number,
   inFlight: readonly number[],
   placement: KeyPlacement | undefined,
+  own: readonly PlacedNode[] | undefined,
 ): HostPositions {
+  const turns = own && turnsOf(own);
+  const nodes = all.filter(({ node }) => turns?.has(node) ?? true);
   // Keep the radius from going negative: the window can be one pixel wide while the browser takes a
   // screenshot.
   const available = Math.max(0, canvas.parentElement!.clientWidth / 2 - SIDE_MARGIN);
@@ -86,7 +93,10 @@ export function drawRing(
   const center = { x: width / 2, y: height / 2 };
   const around = (members: readonly number[], distance: number) =>
     members.map((member, i): [number, Point] => {
-      const [x, y] = pointRadial((2 * Math.PI * i) / members.length, distance);
+      const [x, y] = pointRadial(
+        2 * Math.PI * (turns?.get(member) ?? i / members.length),
+        distance,
+      );
       return [member, { x: center.x + x, y: center.y + y }];
     });
   const inner = clients.length === 1 ? 0 : radius * 0.36;
@@ -98,13 +108,15 @@ export function drawRing(
   context.stroke();
   drawMessages(pen, points, columns, moment, inFlight);
   const size = Math.min(9, Math.max(2, (radius * 2.2) / nodes.length));
+  if (own !== undefined) drawPointers(pen, pointersOf(own), points, size);
   const candidates =
     nodes.length <= LABELS_MAX ? nodes : nodes.filter(({ state }) => state !== 'up');
   const named = candidates.length <= LABELS_MAX ? candidates : [];
   for (const shown of nodes) drawNode(pen, shown, points.get(shown.node)!, size);
   for (const shown of named) drawNodeLabel(pen, shown, points.get(shown.node)!, center);
   for (const client of clients) drawClient(pen, client, points.get(client)!, clients.length);
-  if (placement !== undefined) drawPlacement(pen, placement, points, center, nodes.length);
+  if (placement !== undefined && own === undefined)
+    drawPlacement(pen, placement, points, center, nodes.length);
   return points;
 }
 

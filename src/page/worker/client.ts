@@ -69,7 +69,7 @@ export async function simulate(
     else if ('explained' in data) shown!.explain(data.explained, data.lines);
     else if ('nodeState' in data) shown!.showState(data.nodeState);
     else if ('failure' in data) shown!.showFailure(data.failure);
-    else if ('storeStates' in data) shown!.showStoreStates(data.storeStates);
+    else if ('storeStates' in data) shown!.showStoreStates(data.storeStates, data.ring);
     else if ('keys' in data) shown!.showKeys(data.keys);
     else fail(data.problem);
   });

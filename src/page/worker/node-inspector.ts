@@ -12,6 +12,8 @@ export class NodeInspector {
   private crashed: Application | undefined;
   /** The position in the run, as a number of events, that the previous query asked for. */
   private eventCount = 0;
+  /** The latest reactor of each host that has started. */
+  readonly reactors = new Map<Address, { inspect(): unknown }>();
 
   /** @param restart creates the simulation at its first tick */
   constructor(private readonly restart: (sinks?: Pass['sinks']) => Application) {}
@@ -31,9 +33,21 @@ export class NodeInspector {
    * internal state. Returns undefined if the node is down.
    */
   at(eventCount: number, node: Address): unknown {
+    return this.runTo(eventCount).inspect(node);
+  }
+
+  runTo(eventCount: number): Application['kernel'] {
     // A simulation cannot run backward, so restart it to reach an earlier event.
-    if (this.application === undefined || eventCount < this.eventCount)
-      this.application = this.restart();
+    if (this.application === undefined || eventCount < this.eventCount) {
+      this.reactors.clear();
+      this.application = this.restart([
+        {
+          kinds: [],
+          on: () => undefined,
+          afterHandler: (_, host, reactor) => this.reactors.set(host, reactor),
+        },
+      ]);
+    }
     this.eventCount = eventCount;
     const { kernel } = this.application;
     try {
@@ -44,6 +58,6 @@ export class NodeInspector {
       if (!(error instanceof ReactorError)) throw error;
       this.crashed = this.application;
     }
-    return kernel.inspect(node);
+    return kernel;
   }
 }

@@ -1,5 +1,6 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
+import type { RingPlace } from '../../node/custom-store/plugin-api';
 import type { CompiledModule } from '../compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
 import type { CompiledProgram } from '../../apps/process-types';
@@ -89,6 +90,12 @@ export interface ExplanationResponse {
   readonly explanation: ViewerExplanation;
   /** The state of a custom store on the nodes involved, at the failure. */
   readonly states: readonly NodeStateResponse[];
+  readonly ring: readonly PlacedNode[] | undefined;
+}
+
+/** A node on a plug-in's ring. If it is down, it has its last position and no pointers. */
+export interface PlacedNode extends Required<RingPlace> {
+  readonly node: number;
 }
 
 /** A sequence diagram, with one lane per node or client and one row per step. */
@@ -156,6 +163,9 @@ export interface ViewerConflict extends Omit<ConflictTimeline<unknown>, 'rows'> 
 
 /** The results and events of a finished run. */
 export interface ViewerOutcome {
+  readonly hasPluginState?: boolean;
+  /** Whether it is normal for a node to be unknown to its peers. */
+  readonly hasPartialViews?: boolean;
   readonly fingerprint: string;
   /**
    * Total number of events in the run. It exceeds the number in `columns` if the run was too long
@@ -236,7 +246,10 @@ export type WorkerResponse =
   | { readonly details: EventDetails }
   | { readonly explained: number; readonly lines: readonly string[] }
   | { readonly failure: ExplanationResponse }
-  | { readonly storeStates: readonly NodeStateResponse[] }
+  | {
+      readonly storeStates: readonly NodeStateResponse[];
+      readonly ring: ExplanationResponse['ring'];
+    }
   | { readonly keys: KeysResponse }
   | { readonly nodeState: NodeStateResponse }
   | { readonly problem: string };

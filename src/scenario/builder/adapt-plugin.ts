@@ -39,7 +39,7 @@ export interface PluginForm {
 }
 
 const TABLES = ['messages', 'events', 'records'];
-const FUNCTIONS = ['create', 'problem', 'memory', 'settleTicks', 'noticeTicks'];
+const FUNCTIONS = ['create', 'problem', 'memory', 'settleTicks', 'noticeTicks', 'ringPlace'];
 export const SHARED_KEYS = [
   ...['name', ...TABLES, 'parameters', 'ownsNode', 'tolerates'],
   ...['invariants', 'eventually', 'assumptions', ...FUNCTIONS],
@@ -97,6 +97,7 @@ export function adaptPlugin(
       callMember(given, origin, 'problem', options, nodes) as ParameterProblem | undefined,
     noticeTicks: notice === undefined ? () => NOTICE_TICKS : ticksOf(given, origin, notice),
     settleTicks: settleTicks === undefined ? () => 0 : ticksOf(given, origin, 'settleTicks'),
+    ringPlace: members['ringPlace'] as AdaptedPlugin['ringPlace'],
     create: (host, options) => {
       const node = code.create(host, options);
       requireHandlers(node, plugin, form);

@@ -10,7 +10,7 @@ import type { WithOptional } from '../../node/custom-store/field-types';
 import type { Address } from '../../node/base/address';
 import type { Parameter } from '../../node/membership/core/parameters';
 import type { ParameterProblem } from '../../node/membership/core/membership-protocol';
-import type { Assumption, Property } from '../../node/custom-store/plugin-api';
+import type { Assumption, Property, RingPlace } from '../../node/custom-store/plugin-api';
 
 /** Declares a message kind of a custom protocol. */
 export interface CustomMessage {
@@ -111,6 +111,8 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
    * a protocol with a complete view. With `ownsNode`, it defaults to `settleTicks`, or else 1,000.
    */
   noticeTicks?(options: Options, nodes: number): number;
+  /** Returns a node's place on the ring from its `inspect()` result. Only the viewer calls it. */
+  ringPlace?(state: State): RingPlace;
 }
 
 /** Throws an `InputError` about one part of a definition, or about all of it if `part` is empty. */
