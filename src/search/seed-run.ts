@@ -84,7 +84,7 @@ export function* seedSteps(
   if (scenario === undefined) return run;
   const plain = yield* runConfirmed({ ...seeded, scenario }, 'none', isHang, isFixed);
   const { expected = [], unmet = [] } = plain.evaluation ?? {};
-  const open = unmet.find(({ index }) => !isDecidedUnderFaults(expected[index!]!, seeded.scenario));
+  const open = unmet.find(({ index }) => !isDecidedUnderFaults(expected[index]!, seeded.scenario));
   const checks = (isDecided: boolean) =>
     expected.flatMap(({ result, verdict }) =>
       (result !== 'unknown') === isDecided ? verdict.check : [],
@@ -105,7 +105,12 @@ export function* seedSteps(
  * Spends as many events on order runs as the timed run took. If both fail the same check, returns
  * the order run, which shrinks to a short list of steps.
  */
-function* searchOrders(seeded: SeededScenario, mode: FaultMode, isHang: IsHang, timed: SeedRun): SeedSteps {
+function* searchOrders(
+  seeded: SeededScenario,
+  mode: FaultMode,
+  isHang: IsHang,
+  timed: SeedRun,
+): SeedSteps {
   const known = timed.result.failure?.check;
   let budget = timed.events ?? 0;
   for (const order of orderRuns(seeded, mode)) {

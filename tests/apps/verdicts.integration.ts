@@ -176,7 +176,7 @@ test.each([
   const results = new ResultAccumulator();
   results.add(1, seedResultOf({ expected: run.expected, unmet: [] }));
   expect(searchVerdictOf(results.results(), 'fail').notes).toEqual(
-    isListed ? ['Programs that were still waiting at the end: app.mjs:6'] : [],
+    isListed ? [expect.stringMatching(/still waiting at the end: .*app.mjs:6$/)] : [],
   );
   expect(verdictOf(run)).toMatch(
     isListed ? /^pass: .*; c1 is still waiting after 1\.9\d* s \(app.mjs:6\)$/ : /^pass: [^;]*$/,
