@@ -39,21 +39,6 @@ export function formatTime(tick: number, tickMicros: number | undefined): string
   return tick === 0 ? '0 s' : formatDuration(tick, tickMicros);
 }
 
-/** Matches a JSON string, `tick 150` or `700 ticks`. */
-const STRING_OR_TICKS = /"(?:[^"\\]|\\.)*"|\btick (\d+)\b|\b(\d+) ticks\b/g;
-
-/**
- * Converts every time or duration in `text`, such as `tick 150` or `700 ticks`, to real units such
- * as ms. Double-quoted strings are skipped, so callers must quote user data such as keys and
- * values.
- */
-export function convertTicks(text: string, tickMicros: number | undefined): string {
-  return text.replace(STRING_OR_TICKS, (match, tick?: string, ticks?: string) => {
-    if (tick !== undefined) return formatTime(Number(tick), tickMicros);
-    return ticks === undefined ? match : formatDuration(Number(ticks), tickMicros);
-  });
-}
-
 function rounded(value: number): number {
   return Number(value.toPrecision(DIGITS));
 }

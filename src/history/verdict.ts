@@ -1,5 +1,5 @@
 import type { Expectation } from '../scenario/model/expectation';
-import { convertTicks, formatRunLength } from '../common/time-format';
+import { formatRunLength } from '../common/time-format';
 
 /** The result of a check. */
 export interface Verdict {
@@ -37,11 +37,7 @@ export interface Problem {
   readonly description: string;
 }
 
-/**
- * A verdict whose reason still gives times in ticks, as in `tick 150` or `700 ticks`. {@link
- * finalizeVerdict} converts them to the scenario's unit. Keys and values in the reason must be
- * quoted as JSON, so that they are not mistaken for times.
- */
+/** A verdict with the details that only searches and other checks need. */
 export interface RawVerdict extends Verdict {
   /** The problems that decide the verdict, in the order of its reason. */
   readonly problems: readonly Problem[];
@@ -143,18 +139,17 @@ export function reportPendingProblems(
   return neededTicks === 0 ? verdict : { ...verdict, neededTicks };
 }
 
-/**
- * Converts the times in a verdict's reason to the scenario's unit. If the run was too short to
- * decide the check, appends the run length that is needed.
- */
+/** Returns the public verdict, with the run length that would decide it if the run was too short. */
 export function finalizeVerdict(
   { neededTicks, isEmpty: _isEmpty, problems: _problems, ...verdict }: RawVerdict,
   tickMicros?: number,
 ): Verdict {
-  const reason = convertTicks(verdict.reason, tickMicros);
-  if (neededTicks === undefined) return { ...verdict, reason };
+  if (neededTicks === undefined) return verdict;
   const length = formatRunLength(neededTicks, tickMicros);
-  return { ...verdict, reason: `${reason} (too early to decide: needs a run of ${length})` };
+  return {
+    ...verdict,
+    reason: `${verdict.reason} (too early to decide: needs a run of ${length})`,
+  };
 }
 
 /**

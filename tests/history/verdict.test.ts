@@ -36,21 +36,9 @@ test.each([
   },
 );
 
-function printed(reason: string, tickMicros?: number): string {
-  return finalizeVerdict(reportProblem('check', 'fail', 'code', reason), tickMicros).reason;
-}
-
-test.each([
-  [undefined, 'n1 failed at tick 10072 and stayed for 250 ticks'],
-  [1000, 'n1 failed at 10.072 s and stayed for 250 ms'],
-  [2, 'n1 failed at 20.144 ms and stayed for 500 us'],
-])('with tickMicros %s a reason reads "%s"', (tickMicros, expected) => {
-  expect(printed('n1 failed at tick 10072 and stayed for 250 ticks', tickMicros)).toBe(expected);
-});
-
-test('keys and values that look like times are not converted', () => {
-  const read = 'a read of "tick 5" returned "a \\" 7 ticks"';
-  expect(printed(`${read} at tick 9`, 1000)).toBe(`${read} at 9 ms`);
+test("a user's words that look like times stay as they are", () => {
+  const reason = 'c1 violated always(done in 5 ticks)';
+  expect(finalizeVerdict(reportProblem('c', 'fail', 'always', reason), 1000).reason).toBe(reason);
 });
 
 test('a problem that may still be resolved is not one of the problems of a failure', () => {

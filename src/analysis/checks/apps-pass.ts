@@ -23,6 +23,7 @@ import {
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
+import { formatTime } from '../../common/time-format';
 
 const CHECK = 'appsPass';
 /** The number of calls that the verdict names for a program that did not finish. */
@@ -113,15 +114,15 @@ export class AppsPass implements EventSink {
       }
       const bug = loggedBug(event);
       if (bug === undefined) return;
-      const what = `${nodeName(node)} logged ${JSON.stringify(bug)} at tick ${time}`;
+      const what = `${nodeName(node)} logged ${JSON.stringify(bug)} at ${formatTime(time, this.scenario.tickMicros)}`;
       this.fail(id, 'logged', locate(event), what + inParentheses(event.source));
     } else if (event.kind === 'appDropped' && event.command === '') {
       const what = `never settles the promise around a call${inParentheses(event.source)}`;
-      const why = `no reply or timer is left at tick ${time}; resolve or reject it on every path`;
+      const why = `no reply or timer is left at ${formatTime(time, this.scenario.tickMicros)}; resolve or reject it on every path`;
       this.fail(id, 'stuck', locate(event), `${nodeName(node)} ${what}: ${why}`);
     } else if (event.kind === 'appDropped') {
       const what = `waits forever for ${event.command}${inParentheses(event.source)}`;
-      const why = `ioredis reconnected at tick ${time} without resending or rejecting it; set its commandTimeout`;
+      const why = `ioredis reconnected at ${formatTime(time, this.scenario.tickMicros)} without resending or rejecting it; set its commandTimeout`;
       this.fail(id, 'dropped', locate(event), `${nodeName(node)} ${what}: ${why}`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
@@ -130,7 +131,7 @@ export class AppsPass implements EventSink {
       if (!isFailure) return;
       const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
-      const description = `${nodeName(node)} ${what} at tick ${time}${inParentheses(source)}${fix}`;
+      const description = `${nodeName(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
       // One handler often prints every error and exits, so the printed error identifies the failure.
       const printed = this.lastErrors.get(node);
       const site = error === '' && printed?.time === time ? printed.site : locate(event);
@@ -221,7 +222,7 @@ export class AppsPass implements EventSink {
     if (this.sources.has(source)) this.sources.set(source, true);
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
-      const what = `${nodeName(node)} violated ${assertion}(${name}) at tick ${time}`;
+      const what = `${nodeName(node)} violated ${assertion}(${name}) at ${formatTime(time, this.scenario.tickMicros)}`;
       const description = `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`;
       // The other assertions name a resource, such as the lock of one key, which varies by seed.
       this.fail(id, assertion, assertion === 'always' ? name : locate(event), description);

@@ -79,13 +79,13 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   },
   failedRemoved: (sinks, scenario, { withinTicks = settleTicksOf(scenario) }) => {
     const views = sinks.of(ViewTracker);
-    return (_run, now) => failedRemoved(views, now, withinTicks);
+    return (_run, now) => failedRemoved(views, now, withinTicks, scenario.tickMicros);
   },
-  noFalseRemovals: (sinks, _, options) => {
+  noFalseRemovals: (sinks, { tickMicros }, options) => {
     const views = sinks.of(ViewTracker);
-    return () => noFalseRemovals(views, options);
+    return () => noFalseRemovals(views, options, tickMicros);
   },
-  oneRingPerEpoch: (sinks) => verdictOf(sinks.of(OneRingPerEpoch)),
+  oneRingPerEpoch: (sinks, { tickMicros }) => verdictOf(sinks.add(new OneRingPerEpoch(tickMicros))),
   ringChangesFinish: (sinks, scenario, { withinTicks, healthyOnly }) => {
     const changes = sinks.add(new RingChangesFinish(startingNodes(scenario.cluster)));
     const [settle, merge] = deadlineOf(scenario, withinTicks, ringBackoffTicks(scenario));
@@ -102,16 +102,18 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   acknowledgedWritesSurvive: freshReads,
   noLostUpdates: freshReads,
   deletesStayDeleted: freshReads,
-  readsWereWritten: (sinks) => verdictOf(sinks.of(ReadsWereWritten)),
-  writesReachQuorum: (sinks, { cluster }) =>
-    verdictOf(sinks.add(new WritesReachQuorum(cluster.store?.writeQuorum ?? 0))),
+  readsWereWritten: (sinks, { tickMicros }) =>
+    verdictOf(sinks.add(new ReadsWereWritten(tickMicros))),
+  writesReachQuorum: (sinks, { cluster, tickMicros }) =>
+    verdictOf(sinks.add(new WritesReachQuorum(cluster.store?.writeQuorum ?? 0, tickMicros))),
   replicasAgree: (sinks, scenario, { withinTicks }) => {
     const replicas = sinks.replicaTracker(scenario.cluster.store?.replicas ?? 0);
     const purges = sinks.purgeTracker();
     const deadline = deadlineOf(scenario, withinTicks, antiEntropyCycleTicks(scenario));
     return (_run, now) => replicasAgree(replicas, purges, now, ...deadline);
   },
-  readsAreMonotone: (sinks) => verdictOf(sinks.add(new ReadsAreMonotone(sinks.purgeTracker()))),
+  readsAreMonotone: (sinks, { tickMicros }) =>
+    verdictOf(sinks.add(new ReadsAreMonotone(sinks.purgeTracker(), tickMicros))),
   linearizable: (sinks, scenario, options) => {
     const check = new LinearizableCheck(scenario, options);
     sinks.add(check.recorder);
@@ -131,25 +133,31 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     return () => locks.tokenVerdict();
   },
   cacheCoherent: (sinks, scenario) => verdictOf(sinks.add(new CacheCoherent(scenario))),
-  versionsNeverFall: (sinks) => verdictOf(sinks.of(VersionsNeverFall)),
-  quorumsMeet: (sinks) => verdictOf(sinks.add(new QuorumsMeet(sinks.purgeTracker()))),
-  quorumsKeepAcknowledged: (sinks, { cluster }) => {
+  versionsNeverFall: (sinks, { tickMicros }) =>
+    verdictOf(sinks.add(new VersionsNeverFall(tickMicros))),
+  quorumsMeet: (sinks, { tickMicros }) =>
+    verdictOf(sinks.add(new QuorumsMeet(sinks.purgeTracker(), tickMicros))),
+  quorumsKeepAcknowledged: (sinks, { cluster, tickMicros }) => {
     const { replicas = 0, readQuorum = 0, graceTicks = Infinity } = cluster.store ?? {};
     const copies = new ReplicaTracker(replicas, ringPlan(cluster));
     const purges = new PurgeTracker(graceTicks);
-    return verdictOf(sinks.add(new QuorumsKeepAcknowledged(readQuorum, copies, purges)));
+    return verdictOf(
+      sinks.add(new QuorumsKeepAcknowledged(readQuorum, copies, purges, tickMicros)),
+    );
   },
   oneVersionPerRequest: (sinks) => verdictOf(sinks.of(OneVersionPerRequest)),
-  storageKeepsAcknowledged: (sinks) => verdictOf(sinks.of(StorageKeepsAcknowledged)),
-  availability: (sinks, _, options) => verdictOf(sinks.add(new AvailabilityCheck(options))),
+  storageKeepsAcknowledged: (sinks, { tickMicros }) =>
+    verdictOf(sinks.add(new StorageKeepsAcknowledged(tickMicros))),
+  availability: (sinks, { tickMicros }, options) =>
+    verdictOf(sinks.add(new AvailabilityCheck(options, tickMicros))),
   messageLoad: (_sinks, _, options) => (run, now) => messageLoad(run, now, options.atMost),
-  detectionTime: (sinks, _, options) => {
+  detectionTime: (sinks, { tickMicros }, options) => {
     const detection = sinks.of(DetectionTracker);
-    return (_run, now) => detectionTime(detection, now, options);
+    return (_run, now) => detectionTime(detection, now, options, tickMicros);
   },
-  disseminationTime: (sinks, _, { atMostTicks }) => {
+  disseminationTime: (sinks, { tickMicros }, { atMostTicks }) => {
     const detection = sinks.of(DetectionTracker);
-    return (_run, now) => disseminationTime(detection, now, atMostTicks);
+    return (_run, now) => disseminationTime(detection, now, atMostTicks, tickMicros);
   },
   falseSuspicions: (sinks, _, { atMost }) => {
     const detection = sinks.of(DetectionTracker);
@@ -185,8 +193,9 @@ function freshReads(
 ): CheckEvaluator {
   if (check === 'noLostUpdates' || scenario.cluster.store?.clock === 'vector') {
     const siblings = sinks.siblingTracker(scenario);
-    return () => siblingReads(check, siblings);
+    return () => siblingReads(check, siblings, scenario.tickMicros);
   }
   const reads = sinks.staleReadDetector(scenario);
-  return () => ({ acknowledgedWritesSurvive, deletesStayDeleted })[check](reads);
+  return () =>
+    ({ acknowledgedWritesSurvive, deletesStayDeleted })[check](reads, scenario.tickMicros);
 }

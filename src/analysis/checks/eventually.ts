@@ -14,6 +14,7 @@ import { eventualTimesOf, propertiesOf } from '../../scenario/model/cluster-plug
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { faultTimeline } from '../state/fault-timeline';
+import { formatTime } from '../../common/time-format';
 
 const CHECK = 'eventually';
 
@@ -60,15 +61,15 @@ export class Eventually implements EventSink {
     const since = isFaulty ? now : Math.max(this.lastFault, scheduleEnd);
     const { settleTicks, sampleTicks } = eventualTimesOf(cluster);
     const deadline = Math.ceil((since + settleTicks) / sampleTicks) * sampleTicks;
-    const last = `the last fault or start was at tick ${since}`;
+    const last = `the last fault or start was at ${formatTime(since, this.scenario.tickMicros)}`;
     if (deadline >= now) {
       const why = isFaulty ? 'a fault has not ended' : last;
       return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };
     }
     const late = [...this.violations].filter(([, { until }]) => until > deadline);
-    if (late.length === 0) return pass(CHECK, `${names.join(', ')} held from tick ${deadline} on`);
+    if (late.length === 0) return pass(CHECK, `${names.join(', ')} held from ${formatTime(deadline, this.scenario.tickMicros)} on`);
     const problems = late.map(([site, { detail, until }]) => {
-      const when = until === Infinity ? 'at the end' : `at tick ${until - sampleTicks}`;
+      const when = until === Infinity ? 'at the end' : `at ${formatTime(until - sampleTicks, this.scenario.tickMicros)}`;
       const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
       return {
         code: 'violated',

@@ -11,6 +11,7 @@ import { nodeName } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { propertiesOf } from '../../scenario/model/cluster-plugins';
+import { formatTime } from '../../common/time-format';
 
 const CHECK = 'invariants';
 
@@ -24,7 +25,7 @@ export class Invariants implements EventSink {
   on({ id, time, node, data }: ViewFor<Invariants>): void {
     const { name, detail } = data;
     const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
-    const description = `${nodeName(node)} violated ${name} at tick ${time}${suffix}`;
+    const description = `${nodeName(node)} violated ${name} at ${formatTime(time, this.scenario.tickMicros)}${suffix}`;
     this.problems.push({ code: 'violated', site: name, description });
     this.evidence.push(id);
   }

@@ -98,7 +98,7 @@ class ReadFindings {
     private readonly id: number,
   ) {
     const purges = new SinkRegistry(scenario.cluster).purgeTracker();
-    const monotone = new ReadsAreMonotone(purges, (read, earlier) => {
+    const monotone = new ReadsAreMonotone(purges, scenario.tickMicros, (read, earlier) => {
       if (read === id) this.earlier = earlier;
     });
     this.detector = new StaleReadDetector(earlyExpiryTicks(scenario));

@@ -11,6 +11,7 @@ function auditFailures(yaml: string, seed: string): { checks: string[]; faults: 
   const scenario = scenarioOf(yaml, seed);
   const expectations = new Expectations(scenario);
   const results = expectations.finish(runToEnd(scenario, seed, expectations.sinks));
+  for (const { verdict } of results) expect(verdict.reason).not.toMatch(/\bticks?\b/);
   const checks = results.flatMap(({ verdict }) =>
     verdict.verdict === 'fail' ? verdict.check : [],
   );

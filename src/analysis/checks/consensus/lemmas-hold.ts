@@ -23,6 +23,7 @@ import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/
 import { Violations } from '../violations';
 import { KeyLemmas, type Write } from './key-lemmas';
 import { PurgeLemma } from './purge-lemma';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'lemmasHold';
 /** The reasons with which a reply still reveals the key's record. */
@@ -65,7 +66,8 @@ export class LemmasHold implements EventSink {
   /** The event that is being handled. */
   private event!: EventView;
 
-  constructor({ cluster }: Scenario) {
+  constructor(private readonly scenario: Scenario) {
+    const { cluster } = scenario;
     this.replicaCount = Math.min(cluster.store?.replicas ?? 0, startingNodes(cluster).length);
     this.purge = new PurgeLemma(
       cluster.store?.replicas ?? 0,
@@ -259,7 +261,7 @@ export class LemmasHold implements EventSink {
         if (isViolated) return;
         isViolated = true;
         const { id, node, time } = this.event;
-        const where = `the ${lemma} lemma fails for ${JSON.stringify(name)} at tick ${time}`;
+        const where = `the ${lemma} lemma fails for ${JSON.stringify(name)} at ${formatTime(time, this.scenario.tickMicros)}`;
         const evidence = new Set([id, ...events.filter((each) => each !== undefined)]);
         const description = `${where}: ${nodeName(node)} ${problem}`;
         this.violations.add({ code: lemma, key: name, description }, ...evidence);

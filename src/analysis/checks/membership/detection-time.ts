@@ -12,6 +12,7 @@ import {
   type PendingProblem,
   pass,
 } from '../../../history/verdict';
+import { formatDuration, formatTime } from '../../../common/time-format';
 
 type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
 
@@ -38,8 +39,9 @@ export function detectionTime(
   detection: DetectionTracker,
   now: number,
   wanted: DetectionTime,
+  tickMicros?: number,
 ): RawVerdict {
-  return checkDeadlines('detectionTime', detectionDeadlines(detection, wanted), now);
+  return checkDeadlines('detectionTime', detectionDeadlines(detection, wanted), now, tickMicros);
 }
 
 function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime): Deadline[] {
@@ -75,8 +77,14 @@ export function disseminationTime(
   detection: DetectionTracker,
   now: number,
   atMost: number,
+  tickMicros?: number,
 ): RawVerdict {
-  return checkDeadlines('disseminationTime', disseminationDeadlines(detection, atMost), now);
+  return checkDeadlines(
+    'disseminationTime',
+    disseminationDeadlines(detection, atMost),
+    now,
+    tickMicros,
+  );
 }
 
 function disseminationDeadlines(detection: DetectionTracker, atMost: number): Deadline[] {
@@ -104,19 +112,25 @@ export function firstMissedDeadline(
   return { ...failure, metAt: took === undefined ? undefined : since! + took };
 }
 
-function checkDeadlines(check: string, deadlines: readonly Deadline[], now: number): RawVerdict {
+function checkDeadlines(
+  check: string,
+  deadlines: readonly Deadline[],
+  now: number,
+  tickMicros?: number,
+): RawVerdict {
   // Ignore a crash if the node restarted before it was detected and before the time limit, because
   // we cannot tell whether the limit would have been met.
   const observable = deadlines.filter(
     (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
   );
+  const describe = (each: Deadline) => toProblem(each, tickMicros);
   const late = observable.filter((each) => isLate(each, now));
-  if (late.length > 0) return reportProblems(check, 'fail', late.map(toProblem), []);
+  if (late.length > 0) return reportProblems(check, 'fail', late.map(describe), []);
   const open = observable.filter(({ took }) => took === undefined);
-  if (open.length > 0) return reportPendingProblems(check, now, open.map(toProblem));
+  if (open.length > 0) return reportPendingProblems(check, now, open.map(describe));
   if (observable.length === 0) return nothingToCheck(check, 'failures to check');
   const [{ what, took }] = [...observable].sort((a, b) => b.took! - a.took!) as [Deadline];
-  return pass(check, `${what} took at most ${took} ticks`);
+  return pass(check, `${what} took at most ${formatDuration(took!, tickMicros)}`);
 }
 
 /**
@@ -127,11 +141,14 @@ function isLate({ failure, atMost, since, took }: Deadline, now: number): boolea
   return since !== undefined && (failure.returnedAt ?? now) - since > atMost;
 }
 
-function toProblem({ failure, code, what, atMost, since, took }: Deadline): PendingProblem {
-  const soFar = took === undefined ? 'did not finish' : `took ${took} ticks`;
+function toProblem(
+  { failure, code, what, atMost, since, took }: Deadline,
+  tickMicros?: number,
+): PendingProblem {
+  const soFar = took === undefined ? 'did not finish' : `took ${formatDuration(took, tickMicros)}`;
   return {
     code: code + (took === undefined ? 'Unfinished' : 'Late'),
-    description: `${nodeName(failure.node)} failed at tick ${failure.at}: ${what} ${soFar} (limit: ${atMost} ticks)`,
+    description: `${nodeName(failure.node)} failed at ${formatTime(failure.at, tickMicros)}: ${what} ${soFar} (limit: ${formatDuration(atMost, tickMicros)})`,
     event: 0,
     decidedAt: (since ?? Infinity) + atMost + 1,
   };

@@ -12,6 +12,7 @@ import {
   pass,
 } from '../../../history/verdict';
 import type { ViewTracker } from './view-tracker';
+import { formatDuration, formatTime } from '../../../common/time-format';
 
 const CHECK = 'failedRemoved';
 
@@ -20,7 +21,12 @@ const CHECK = 'failedRemoved';
  * @param now the tick at which the run ended (exclusive)
  * @param settleTicks time allowed between a failure and its removal
  */
-export function failedRemoved(views: ViewTracker, now: number, settleTicks: number): RawVerdict {
+export function failedRemoved(
+  views: ViewTracker,
+  now: number,
+  settleTicks: number,
+  tickMicros?: number,
+): RawVerdict {
   if (!views.hasFailed) return nothingToCheck(CHECK, 'failures to check');
   const up = views.up();
   const problems: PendingProblem[] = [];
@@ -34,14 +40,14 @@ export function failedRemoved(views: ViewTracker, now: number, settleTicks: numb
     );
     problems.push({
       code: 'notRemoved',
-      description: `${who} have not removed ${nodeName(node)}, which failed at tick ${failedAt}`,
+      description: `${who} have not removed ${nodeName(node)}, which failed at ${formatTime(failedAt, tickMicros)}`,
       event: changedBy,
       decidedAt: Math.max(failedAt, Math.min(resumedAt, now)) + settleTicks + 1,
     });
   }
   for (const [node, { event, observer, failedAt, ticks }] of views.slowestRemovals) {
     if (ticks <= settleTicks) continue;
-    const what = `${nodeName(node)} in its view for ${ticks} ticks after the failure at tick ${failedAt}`;
+    const what = `${nodeName(node)} in its view for ${formatDuration(ticks, tickMicros)} after the failure at ${formatTime(failedAt, tickMicros)}`;
     const description = `${nodeName(observer)} kept ${what}`;
     problems.push({ code: 'removedLate', description, event, decidedAt: 0 });
   }

@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../../../history/run';
 import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
+import { formatDuration } from '../../../common/time-format';
 
 const CHECK = 'messageLoad';
 
@@ -18,7 +19,7 @@ export function messageLoad(
   if (counts.network.sent === 0) return nothingToCheck(CHECK, 'messages to check');
   const { nodes } = scenario.cluster;
   const load = (1000 * counts.network.sent) / (nodes * Math.max(1, now));
-  const reason = `${load.toFixed(1)} messages per node every 1000 ticks`;
+  const reason = `${load.toFixed(1)} messages per node every ${formatDuration(1000, scenario.tickMicros)}`;
   if (load <= atMost) return pass(CHECK, reason);
   return reportProblem(CHECK, 'fail', 'overLimit', `${reason} (limit: ${atMost})`);
 }

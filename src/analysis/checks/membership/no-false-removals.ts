@@ -4,6 +4,7 @@ import { type Address, nodeName } from '../../../node/base/address';
 import { formatNodeList } from '../format-nodes';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 import type { ViewTracker } from './view-tracker';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'noFalseRemovals';
 
@@ -17,6 +18,7 @@ interface Allowed {
 export function noFalseRemovals(
   views: ViewTracker,
   { except = [], atMost = 0 }: Allowed = {},
+  tickMicros?: number,
 ): RawVerdict {
   if (!views.hasSeenPeer)
     return nothingToCheck(CHECK, 'views to check: no node ever learned of another');
@@ -29,7 +31,7 @@ export function noFalseRemovals(
   }
   const problems = earliest.map(({ time, observer, member }) => ({
     code: 'falseRemoval',
-    description: `${nodeName(observer)} removed the live node ${nodeName(member)} at tick ${time}`,
+    description: `${nodeName(observer)} removed the live node ${nodeName(member)} at ${formatTime(time, tickMicros)}`,
   }));
   const events = earliest.map(({ event }) => event);
   return reportProblems(CHECK, 'fail', problems, events, count);

@@ -6,6 +6,7 @@ import type { EventSink, ViewFor } from '../../../node/base/events';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import { Violations } from '../violations';
 import { hasSameContent } from './adopted-ring';
+import { formatTime } from '../../../common/time-format';
 
 interface Adoption {
   readonly node: Address;
@@ -18,13 +19,15 @@ export class OneRingPerEpoch implements EventSink {
   private readonly firstAdoptions = new Map<number, Adoption>();
   private readonly violations = new Violations();
 
+  constructor(private readonly tickMicros?: number) {}
+
   on({ id, node, time, data: ring }: ViewFor<OneRingPerEpoch>): void {
     const first = this.firstAdoptions.get(ring.epoch);
     this.violations.hasChecked = true;
     if (first === undefined) this.firstAdoptions.set(ring.epoch, { node, event: id, ring });
     else if (!isSameProposal(first.ring, ring)) {
       const other = `${nodeName(first.node)} had adopted a different one`;
-      const description = `${nodeName(node)} adopted a ring for epoch ${ring.epoch} at tick ${time}, but ${other}`;
+      const description = `${nodeName(node)} adopted a ring for epoch ${ring.epoch} at ${formatTime(time, this.tickMicros)}, but ${other}`;
       this.violations.add({ code: 'twoRings', description }, id, first.event);
     }
   }

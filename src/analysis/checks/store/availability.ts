@@ -15,6 +15,7 @@ import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'availability';
 const KEY_STATE_REASONS: readonly Reason[] = [
@@ -42,6 +43,7 @@ export class AvailabilityCheck implements EventSink {
    */
   constructor(
     private readonly options: CheckOptions['availability'],
+    private readonly tickMicros?: number,
     private readonly onUnanswered?: (event: EventView<'answered' | 'completed'>) => void,
   ) {}
 
@@ -74,8 +76,9 @@ export class AvailabilityCheck implements EventSink {
     const { ended, answered, options } = this;
     const { firstTick, lastTick } = options;
     const hasWindow = firstTick !== undefined || lastTick !== undefined;
-    const end = lastTick === undefined ? 'the end of the run' : `tick ${lastTick}`;
-    const window = ` that began between tick ${firstTick ?? 0} and ${end}`;
+    const end =
+      lastTick === undefined ? 'the end of the run' : formatTime(lastTick, this.tickMicros);
+    const window = ` that began between ${formatTime(firstTick ?? 0, this.tickMicros)} and ${end}`;
     const which = `operations${hasWindow ? window : ''}`;
     const reason = `${answered} of ${ended} ${which} were answered`;
     if (ended === 0) return nothingToCheck(CHECK, 'operations finished');

@@ -10,6 +10,7 @@ import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { InvalidationTracker } from '../trackers/invalidation-tracker';
 import { type MeasuredRead, StalenessTracker } from '../trackers/staleness-tracker';
 import { Violations } from '../violations';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'cacheCoherent';
 
@@ -27,7 +28,7 @@ export class CacheCoherent implements EventSink {
   /** Why the read that is about to end should not have been a hit, and the event that shows it. */
   private missedInvalidation: Incoherence | undefined;
 
-  constructor(scenario: Scenario) {
+  constructor(private readonly scenario: Scenario) {
     const { workload, faults } = scenario;
     const drifts = faults.map((step) => ('clock' in step ? (step.driftPpm ?? 0) : 0));
     this.clients = 'course' in workload ? undefined : workload.clients;
@@ -56,7 +57,7 @@ export class CacheCoherent implements EventSink {
     const { from, outdated, isInvalidated } = this.invalidations.entryOf(client, key)!;
     if (outdated === undefined) return;
     if (!isInvalidated && time - outdated.time <= this.onSlowestClock(LEASE_TICKS)) return;
-    const since = `${nodeName(from)} ${outdated.cause} at tick ${outdated.time}`;
+    const since = `${nodeName(from)} ${outdated.cause} at ${formatTime(outdated.time, this.scenario.tickMicros)}`;
     const why = isInvalidated ? 'invalidated the key' : 'the lease had ended';
     const code = isInvalidated ? 'invalidated' : 'leaseEnded';
     this.missedInvalidation = [code, `from the cache, though ${since} and ${why}`, outdated.event];
@@ -70,7 +71,7 @@ export class CacheCoherent implements EventSink {
     if (code === undefined) return;
     const reader = client === 0 ? 'a' : `${nodeName(clientAddress(client))}'s`;
     const result = value === undefined ? 'nothing' : JSON.stringify(value);
-    const what = `${reader} read of ${JSON.stringify(key)} at tick ${begunAt} returned ${result}`;
+    const what = `${reader} read of ${JSON.stringify(key)} at ${formatTime(begunAt, this.scenario.tickMicros)} returned ${result}`;
     const description = `${what} ${problem}`;
     this.violations.add({ code, key, description }, event, ...(evidence === 0 ? [] : [evidence!]));
   }
@@ -80,7 +81,11 @@ export class CacheCoherent implements EventSink {
     const { policy = 'validate', ttlTicks = 0 } = cacheOf(this.clients, client) ?? {};
     if (staleTicks > (policy === 'validate' ? 0 : this.onSlowestClock(ttlTicks))) {
       if (supersededBy === 0) return ['neverWritten', 'although no write stored it', 0];
-      return ['stale', `although it was superseded at tick ${begunAt - staleTicks}`, supersededBy];
+      return [
+        'stale',
+        `although it was superseded at ${formatTime(begunAt - staleTicks, this.scenario.tickMicros)}`,
+        supersededBy,
+      ];
     }
     if (missedOwnWrite !== 0)
       return ['missedOwnWrite', "instead of the client's own write", missedOwnWrite];

@@ -4,28 +4,28 @@ import type { Change, ChangeResult } from '../../../node/data/change';
 import { storeModel } from '../../linearizability/models/store';
 import { formatValue } from '../../linearizability/models/values';
 import type { RecordedOperation } from '../trackers/operation-recorder';
+import { formatDuration, formatTime } from '../../../common/time-format';
 
-export function describeRecorded(operation: RecordedOperation): string {
+export function describeRecorded(operation: RecordedOperation, tickMicros?: number): string {
   const { input, output, ttlTicks, command, result } = operation;
   if (command !== undefined) {
     const { change, watch } = command;
     const name = watch === undefined ? command.name : `watched ${command.name}`;
-    return [name, ...argumentsOf(change), ...(result ? resultOf(change, result) : [])].join(' ');
+    return [
+      name,
+      ...argumentsOf(change, tickMicros),
+      ...(result ? resultOf(change, result) : []),
+    ].join(' ');
   }
   if (input.type === 'expire' && input.value === '') return 'expire';
-  const ttl = ttlTicks === undefined ? '' : ` for ${ttlTicks} ticks`;
+  const ttl = ttlTicks === undefined ? '' : ` for ${formatDuration(ttlTicks, tickMicros)}`;
   return storeModel.describe!(input, output) + ttl;
 }
 
-function argumentsOf({
-  condition,
-  expected,
-  action,
-  operand,
-  offset,
-  expiry,
-  time,
-}: Change): string[] {
+function argumentsOf(
+  { condition, expected, action, operand, offset, expiry, time }: Change,
+  tickMicros?: number,
+): string[] {
   const test = condition === 'equal' ? formatValue(expected) : condition;
   return [
     operand === '' ? '' : formatValue(operand),
@@ -33,8 +33,8 @@ function argumentsOf({
     {
       keep: '',
       never: action === 'keep' ? 'to no TTL' : '',
-      after: `for ${time} ticks`,
-      at: `until tick ${time}`,
+      after: `for ${formatDuration(time, tickMicros)}`,
+      at: `until ${formatTime(time, tickMicros)}`,
     }[expiry],
     condition === 'always' ? '' : `(if ${test})`,
   ].filter((part) => part !== '');

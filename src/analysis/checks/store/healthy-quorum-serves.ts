@@ -27,6 +27,7 @@ import type {
   OperationResponse,
   RequestId,
 } from '../../../node/messages/store-messages';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'healthyQuorumServes';
 /** Rejections that are due to the cluster's settings, not to its health. */
@@ -98,7 +99,12 @@ export class HealthyQuorumServes implements EventSink {
     const { answered, errors } = this;
     const evidence = violations.map(({ event }) => event);
     if (violations.length > 0)
-      return reportProblems(CHECK, 'fail', violations.map(describe), evidence);
+      return reportProblems(
+        CHECK,
+        'fail',
+        violations.map((each) => describe(each, run.scenario.tickMicros)),
+        evidence,
+      );
     if (errors.length === ERRORS_MAX)
       return reportProblem(
         CHECK,
@@ -207,9 +213,12 @@ function nameOf(request: RequestId, node: Address | undefined): string {
   return `${requestKey(request)} ${node}`;
 }
 
-function describe({ client, node, what, key, until, error }: FailedRequest): Problem {
+function describe(
+  { client, node, what, key, until, error }: FailedRequest,
+  tickMicros?: number,
+): Problem {
   const subject = `${nodeName(client)}'s ${what}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
   const place = node === undefined ? 'in the client library' : `on ${nodeName(node)}`;
-  const description = `${subject} failed ${place} at tick ${until} (${error}), though a quorum was healthy`;
+  const description = `${subject} failed ${place} at ${formatTime(until, tickMicros)} (${error}), though a quorum was healthy`;
   return { code: `${node === undefined ? 'client' : 'node'} ${what}: ${error}`, key, description };
 }

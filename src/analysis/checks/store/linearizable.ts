@@ -89,7 +89,11 @@ export class LinearizableCheck {
     const operations = this.history.operations();
     const result = this.check(operations);
     if (result.verdict === 'fail')
-      return failure(result.conflict, this.diagnose(operations, result.conflict));
+      return failure(
+        result.conflict,
+        this.diagnose(operations, result.conflict),
+        this.scenario.tickMicros,
+      );
     if (result.verdict === 'unknown') {
       const reason = `the search of ${JSON.stringify(result.keys[0])} ran out of its budget after ${result.steps} steps; raise \`budget\`, or spread the operations over more keys`;
       return reportProblem(CHECK, 'unknown', 'outOfBudget', reason);
@@ -117,8 +121,10 @@ export class LinearizableCheck {
     const result = this.check(this.history.operations());
     if (result.verdict !== 'fail') return undefined;
     const { tickMicros } = this.scenario;
-    return layOutConflict(describeRecorded, result.conflict, (time) =>
-      formatTime(Math.floor(time), tickMicros),
+    return layOutConflict(
+      (each) => describeRecorded(each, tickMicros),
+      result.conflict,
+      (time) => formatTime(Math.floor(time), tickMicros),
     );
   }
 
@@ -181,10 +187,17 @@ function withUnknownOutcome(operation: RecordedOperation): RecordedOperation {
   return { ...operation, output: undefined, result: undefined, completedAt: undefined };
 }
 
-function failure({ key, operations }: Conflict<RecordedOperation>, code: Cause): RawVerdict {
+function failure(
+  { key, operations }: Conflict<RecordedOperation>,
+  code: Cause,
+  tickMicros?: number,
+): RawVerdict {
   const results = operations
     .slice(-PROBLEMS_MAX)
-    .map((each) => `${describeRecorded(each)} at tick ${Math.floor(each.completedAt!)}`);
+    .map(
+      (each) =>
+        `${describeRecorded(each, tickMicros)} at ${formatTime(Math.floor(each.completedAt!), tickMicros)}`,
+    );
   const more = operations.length - results.length;
   const description = `${CAUSES[code]}no order of the operations on ${JSON.stringify(key)} explains: ${results.join(', ')}${more > 0 ? `, and ${more} earlier` : ''}`;
   const evidence = operations.map(({ event }) => event).reverse();

@@ -6,6 +6,7 @@ import type { EventSink, ViewFor } from '../../../node/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { ClockBounds } from '../trackers/clock-bounds';
 import { Violations } from '../violations';
+import { formatTime } from '../../../common/time-format';
 
 /** A request that acquired or extended the lock. Workloads have only one lock. */
 interface Grant {
@@ -37,7 +38,7 @@ export class LockChecks implements EventSink {
   private highest: Token | undefined;
   private readonly tokenViolations = new Violations();
 
-  constructor(scenario: Scenario) {
+  constructor(private readonly scenario: Scenario) {
     this.clocks = new ClockBounds(scenario);
   }
 
@@ -76,8 +77,8 @@ export class LockChecks implements EventSink {
       const until = this.validUntil(grant);
       if (until <= answeredAt) continue;
       if (held !== undefined && held.grant.owner !== owner && answeredAt < held.until) {
-        const other = `client ${held.grant.client} held it from tick ${held.grant.answeredAt} to tick ${held.until}`;
-        const description = `client ${client} got the lock at tick ${answeredAt}, but ${other}`;
+        const other = `client ${held.grant.client} held it from ${formatTime(held.grant.answeredAt, this.scenario.tickMicros)} to ${formatTime(held.until, this.scenario.tickMicros)}`;
+        const description = `client ${client} got the lock at ${formatTime(answeredAt, this.scenario.tickMicros)}, but ${other}`;
         violations.add({ code: 'twoHolders', description }, event, held.grant.event);
       }
       if (until > (held?.until ?? 0)) held = { grant, until };
@@ -96,7 +97,7 @@ export class LockChecks implements EventSink {
     const other = earlier !== undefined && earlier.token > token ? earlier : this.tokens.get(token);
     this.tokenViolations.hasChecked = true;
     if (other !== undefined) {
-      const description = `client ${client} got the fencing token ${token} at tick ${time}, after client ${other.client} had got ${other.token}`;
+      const description = `client ${client} got the fencing token ${token} at ${formatTime(time, this.scenario.tickMicros)}, after client ${other.client} had got ${other.token}`;
       this.tokenViolations.add({ code: 'staleToken', description }, event, other.event);
     }
     this.tokens.set(token, own);

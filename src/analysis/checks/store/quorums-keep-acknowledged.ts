@@ -22,6 +22,7 @@ import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';
 import { formatNodeList } from '../format-nodes';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'quorumsKeepAcknowledged';
 
@@ -52,6 +53,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     private readonly readQuorum: number,
     private readonly copies: ReplicaTracker,
     private readonly purges: PurgeTracker,
+    private readonly tickMicros?: number,
   ) {
     this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
   }
@@ -104,7 +106,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const [code, problem] = this.findViolation(key, state) ?? [];
     if (code === undefined) return;
     this.reported.add(key);
-    const description = `${problem} at tick ${this.time}`;
+    const description = `${problem} at ${formatTime(this.time, this.tickMicros)}`;
     this.violations.add({ code, key, description }, state.writtenBy);
   }
 

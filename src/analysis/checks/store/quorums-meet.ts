@@ -12,6 +12,7 @@ import type { PurgeTracker } from '../trackers/purge-tracker';
 import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'quorumsMeet';
 
@@ -31,7 +32,10 @@ export class QuorumsMeet implements EventSink {
   private readonly floors = new Map<RequestKey, Write>();
   private readonly violations = new Violations();
 
-  constructor(private readonly purges: PurgeTracker) {}
+  constructor(
+    private readonly purges: PurgeTracker,
+    private readonly tickMicros?: number,
+  ) {}
 
   on(event: ViewFor<QuorumsMeet>): void {
     if (event.data.operation === 'read') this.onRead(event);
@@ -69,7 +73,7 @@ export class QuorumsMeet implements EventSink {
     if (floor !== NONE) this.violations.hasChecked = true;
     if (compareVersions(version, floor.version) >= 0) return;
     if (this.purges.mayBePurged(key, floor.version, time)) return;
-    const what = `a read of ${JSON.stringify(key)} at tick ${time}`;
+    const what = `a read of ${JSON.stringify(key)} at ${formatTime(time, this.tickMicros)}`;
     const description = `${what} reached no replica with the latest acknowledged write`;
     this.violations.add({ code: 'missedWrite', key, description }, event, floor.event);
   }

@@ -13,6 +13,7 @@ import type { PurgeTracker } from '../trackers/purge-tracker';
 import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'readsAreMonotone';
 
@@ -45,6 +46,7 @@ export class ReadsAreMonotone implements EventSink {
   /** @param onRegression called with the event that completes a read, and the earlier result */
   constructor(
     private readonly purges: PurgeTracker,
+    private readonly tickMicros?: number,
     private readonly onRegression?: (event: number, earlier: ReadResult) => void,
   ) {}
 
@@ -83,7 +85,7 @@ export class ReadsAreMonotone implements EventSink {
     if (this.purges.mayBePurged(key, floor.version, time)) return;
     this.onRegression?.(event, floor);
     const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
-    const where = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
+    const where = `a read of ${JSON.stringify(key)} returned ${what} at ${formatTime(time, this.tickMicros)}`;
     const code = outcome === 'ok' ? 'olderValue' : 'missingValue';
     const description = `${where}, which is older than the result of an earlier read`;
     this.violations.add({ code, key, description }, event, floor.event);

@@ -8,6 +8,7 @@ import { Violations } from '../violations';
 import { endEventKind } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';
 import { WrittenValues } from '../trackers/bloom-filter';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'readsWereWritten';
 
@@ -15,6 +16,8 @@ export class ReadsWereWritten implements EventSink {
   readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
   private readonly written = new WrittenValues();
   private readonly violations = new Violations();
+
+  constructor(private readonly tickMicros?: number) {}
 
   on({ kind, id, time, data }: ViewFor<ReadsWereWritten>): void {
     const { operation, key, value } = data;
@@ -30,7 +33,7 @@ export class ReadsWereWritten implements EventSink {
     const invented = (data.siblings ?? [value]).find((each) => !this.written.has(key, each));
     if (invented === undefined) return;
     const what = `a read of ${JSON.stringify(key)} returned ${JSON.stringify(invented)}`;
-    const description = `${what} at tick ${time}, which was never written`;
+    const description = `${what} at ${formatTime(time, this.tickMicros)}, which was never written`;
     this.violations.add({ code: 'neverWritten', key, description }, id);
   }
 

@@ -8,6 +8,7 @@ import {
   type Problem,
 } from '../../../history/verdict';
 import type { SiblingTracker, WrongRead } from '../trackers/sibling-tracker';
+import { formatTime } from '../../../common/time-format';
 
 const CHECKS = {
   noLostUpdates: {
@@ -21,13 +22,23 @@ const CHECKS = {
   deletesStayDeleted: { kinds: ['deleted'], passed: 'no read returned a deleted value' },
 } as const;
 
-export function siblingReads(check: keyof typeof CHECKS, tracker: SiblingTracker): RawVerdict {
+export function siblingReads(
+  check: keyof typeof CHECKS,
+  tracker: SiblingTracker,
+  tickMicros?: number,
+): RawVerdict {
   const kinds: readonly WrongRead['kind'][] = CHECKS[check].kinds;
   const wrong = tracker.wrongReads.filter(({ kind }) => kinds.includes(kind));
   if (wrong.length > 0) {
     const count = kinds.reduce((sum, kind) => sum + tracker.counts[kind], 0);
     const evidence = wrong.flatMap(({ event, write }) => [event, write]);
-    return reportProblems(check, 'fail', wrong.map(describe), evidence, count);
+    return reportProblems(
+      check,
+      'fail',
+      wrong.map((read) => describe(read, tickMicros)),
+      evidence,
+      count,
+    );
   }
   const isAboutDeletes = check === 'deletesStayDeleted';
   if (tracker.hasChecked[isAboutDeletes ? 'byDelete' : 'byWrite'])
@@ -36,8 +47,8 @@ export function siblingReads(check: keyof typeof CHECKS, tracker: SiblingTracker
   return nothingToCheck(check, `reads to check: no read followed an acknowledged ${write}`);
 }
 
-function describe({ kind, key, value, time }: WrongRead): Problem {
-  const read = `a read of ${JSON.stringify(key)} at tick ${time}`;
+function describe({ kind, key, value, time }: WrongRead, tickMicros?: number): Problem {
+  const read = `a read of ${JSON.stringify(key)} at ${formatTime(time, tickMicros)}`;
   const description =
     kind === 'lost'
       ? `${read} lacked the acknowledged value ${JSON.stringify(value)}, which no write had seen`

@@ -12,25 +12,34 @@ import {
   reportProblem,
 } from '../../../history/verdict';
 import { pluralize } from '../../../common/pluralize';
+import { formatTime } from '../../../common/time-format';
 
 /** Checks that a read that starts after an acknowledged delete never returns the deleted value. */
-export function deletesStayDeleted(ledger: StaleReadDetector): RawVerdict {
-  return noStaleReads('deletesStayDeleted', ledger, true);
+export function deletesStayDeleted(ledger: StaleReadDetector, tickMicros?: number): RawVerdict {
+  return noStaleReads('deletesStayDeleted', ledger, true, tickMicros);
 }
 
 /**
  * Durability check: a read that starts after a write was acknowledged must not return an older
  * value or find the key missing.
  */
-export function acknowledgedWritesSurvive(ledger: StaleReadDetector): RawVerdict {
-  return noStaleReads('acknowledgedWritesSurvive', ledger, false);
+export function acknowledgedWritesSurvive(
+  ledger: StaleReadDetector,
+  tickMicros?: number,
+): RawVerdict {
+  return noStaleReads('acknowledgedWritesSurvive', ledger, false, tickMicros);
 }
 
 /**
  * Returns a verdict that fails if stale reads were detected. If `byDelete` is true, it considers
  * only reads that returned a deleted value. Otherwise it considers all other stale reads.
  */
-function noStaleReads(check: string, ledger: StaleReadDetector, byDelete: boolean): RawVerdict {
+function noStaleReads(
+  check: string,
+  ledger: StaleReadDetector,
+  byDelete: boolean,
+  tickMicros?: number,
+): RawVerdict {
   const { staleReads, undecidedCounts, undecidedByClockFaults } = ledger;
   const stale = staleReads.filter((read) => read.byDelete === byDelete);
   const open = undecidedCounts[byDelete ? 'byDelete' : 'byWrite'];
@@ -56,7 +65,7 @@ function noStaleReads(check: string, ledger: StaleReadDetector, byDelete: boolea
   return reportProblems(
     check,
     'fail',
-    stale.map(describeStaleRead),
+    stale.map((read) => describeStaleRead(read, tickMicros)),
     evidence.filter((event) => event > 0),
   );
 }
@@ -73,9 +82,12 @@ function formatReadCount(reads: number): string {
   return pluralize(reads, 'read');
 }
 
-function describeStaleRead({ time, key, value, byDelete, supersededBy }: StaleRead): Problem {
+function describeStaleRead(
+  { time, key, value, byDelete, supersededBy }: StaleRead,
+  tickMicros?: number,
+): Problem {
   const what = value === undefined ? 'nothing' : JSON.stringify(value);
-  const read = `a read of ${JSON.stringify(key)} returned ${what} at tick ${time}`;
+  const read = `a read of ${JSON.stringify(key)} returned ${what} at ${formatTime(time, tickMicros)}`;
   if (supersededBy === 0 && value !== undefined)
     return { code: 'neverWritten', key, description: `${read}, which was never written` };
   const description = `${read}, though ${byDelete ? 'a delete' : 'a newer write'} had been acknowledged`;

@@ -13,6 +13,7 @@ import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 import { type Change, decodeChange } from '../../../history/change';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'storageKeepsAcknowledged';
 
@@ -61,6 +62,8 @@ export class StorageKeepsAcknowledged implements EventSink {
   /** Nodes that were restored from a backup and have not started since. */
   private readonly restoring = new Set<number>();
   private readonly violations = new Violations();
+
+  constructor(private readonly tickMicros?: number) {}
 
   on(event: ViewFor<StorageKeepsAcknowledged>): void {
     const { kind, node } = event;
@@ -143,7 +146,7 @@ export class StorageKeepsAcknowledged implements EventSink {
       const now = stored.get(key);
       if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
       const what = `${nodeName(node)} rejoined from a backup that lacked the acknowledged write of ${JSON.stringify(key)}`;
-      const description = `${what} at tick ${time}`;
+      const description = `${what} at ${formatTime(time, this.tickMicros)}`;
       this.violations.add({ code: 'rolledBack', key, description }, id, event);
     }
     this.rolledBack.delete(node);
@@ -181,7 +184,7 @@ export class StorageKeepsAcknowledged implements EventSink {
     if (remaining > 0) return;
     for (const [key, { event }] of missing) {
       const what = `${nodeName(node)} did not recover the acknowledged write of ${JSON.stringify(key)}`;
-      const description = `${what} when it restarted at tick ${time}`;
+      const description = `${what} when it restarted at ${formatTime(time, this.tickMicros)}`;
       this.violations.add({ code: 'notRecovered', key, description }, recoveryEvent, event);
     }
     missing.clear();

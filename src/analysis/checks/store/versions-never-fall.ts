@@ -8,6 +8,7 @@ import { compareVersions, NO_VERSION, type Version } from '../../../node/data/re
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'versionsNeverFall';
 
@@ -22,6 +23,8 @@ export class VersionsNeverFall implements EventSink {
   /** The last reported version, by node and key. */
   private readonly held = new Map<number, Map<string, Held>>();
   private readonly violations = new Violations();
+
+  constructor(private readonly tickMicros?: number) {}
 
   on(event: ViewFor<VersionsNeverFall>): void {
     const { kind, node, data } = event;
@@ -53,7 +56,7 @@ export class VersionsNeverFall implements EventSink {
     if (before !== undefined) this.violations.hasChecked = true;
     if (before !== undefined && compareVersions(version, before.version) < 0) {
       const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;
-      const description = `${whose} decreased at tick ${time}`;
+      const description = `${whose} decreased at ${formatTime(time, this.tickMicros)}`;
       this.violations.add({ code: 'versionFell', key, description }, id, before.event);
     }
     held.set(key, { version, event: id });

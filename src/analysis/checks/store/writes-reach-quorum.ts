@@ -12,6 +12,7 @@ import { Violations } from '../violations';
 import { startEventKind, endEventKind, type OperationStart } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
+import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'writesReachQuorum';
 
@@ -28,7 +29,10 @@ export class WritesReachQuorum implements EventSink {
   private readonly violations = new Violations();
   private acknowledged = 0;
 
-  constructor(private readonly writeQuorum: number) {}
+  constructor(
+    private readonly writeQuorum: number,
+    private readonly tickMicros?: number,
+  ) {}
 
   on({ kind, id, node, time, data }: ViewFor<WritesReachQuorum>): void {
     if (data.operation === 'read') return;
@@ -64,7 +68,7 @@ export class WritesReachQuorum implements EventSink {
     // Count the replicas that store this version or a newer one.
     const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
     if (having.length >= quorum) return;
-    const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at tick ${time}`;
+    const what = `the ${operation} of ${JSON.stringify(key)} was acknowledged at ${formatTime(time, this.tickMicros)}`;
     const description = `${what}, but only ${having.length} of the required ${quorum} nodes had stored it`;
     this.violations.add({ code: 'belowQuorum', key, description }, event);
   }

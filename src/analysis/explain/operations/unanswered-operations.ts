@@ -21,7 +21,7 @@ export class UnansweredOperations {
   private readonly byNode = new Map<string, number>();
 
   constructor(options: CheckOptions['availability']) {
-    this.sink = new AvailabilityCheck(options, (view) => {
+    this.sink = new AvailabilityCheck(options, undefined, (view) => {
       this.add(view);
     });
   }
