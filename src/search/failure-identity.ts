@@ -46,11 +46,19 @@ export function crashOf(error: unknown, isHang = false): Failure {
   };
 }
 
-function identifyThrown(thrown: unknown): Pick<Problem, 'code' | 'site'> {
+function identifyThrown(
+  thrown: unknown,
+  wrappers: readonly unknown[] = [],
+): Pick<Problem, 'code' | 'site'> {
   if (thrown instanceof InvariantError) return { code: 'invariant', site: thrown.invariant };
+  // A string has no stack trace, so nothing but its value tells two of them apart.
+  if (typeof thrown === 'string') return { code: 'thrown', site: thrown };
   // An error from another realm is not an instance of Error.
-  const { name, message, stack } = Object(thrown) as Partial<Error>;
+  const { name, message, stack, cause } = Object(thrown) as Partial<Error>;
   if (typeof stack !== 'string') return { code: 'thrown' };
+  // One catch block may wrap the errors of many lines.
+  if ('stack' in Object(cause) && !wrappers.includes(cause))
+    return identifyThrown(cause, [...wrappers, thrown]);
   // Where the stack overflows depends on the thread and on the depth at which the run began.
   if (message === 'Maximum call stack size exceeded') return { code: 'stackOverflow' };
   return { code: String(name), site: siteOfStack(stack) };

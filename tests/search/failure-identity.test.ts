@@ -31,13 +31,21 @@ test('an invariant is identified by its name', () => {
   expect(crash).toMatchObject({ code: 'invariant', site: 'epochs increase' });
 });
 
-test('a hang, a stack overflow and a thrown string have no site', () => {
+test('a wrapped error is identified by its cause', () => {
+  const cause = new RangeError('no entry');
+  const wrapper = new Error('failed', { cause });
+  expect(identityKey(crashOf(wrapper))).toBe(identityKey(crashOf(cause)));
+  cause.cause = wrapper;
+  expect(crashOf(wrapper).code).toBe('RangeError');
+});
+
+test('a hang and a stack overflow have no site, and a thrown string is its own', () => {
   const recurse = (): number => recurse() + 1;
   const crashes = [crashOf(new Error(), true), crashIn(recurse), crashOf('no entry')];
   expect(crashes.map(({ code, site }) => site ?? code)).toEqual([
     'hang',
     'stackOverflow',
-    'thrown',
+    'no entry',
   ]);
 });
 
