@@ -236,8 +236,8 @@ export function* explainWith(
   ]);
   const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
   const { trace } = builder;
-  const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  const explanation = yield* withScheduleSteps(scenario, event, yield* builder.build(plan));
+  const run = yield { sinks: [trace], isEnough: () => trace.isComplete };
+  const explanation = yield* withScheduleSteps(scenario, event, yield* builder.build(run));
   return isInPlugin(event, scenario) ? yield* withStateChanges(scenario, explanation) : explanation;
 }
 

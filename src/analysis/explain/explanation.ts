@@ -2,7 +2,6 @@
  * Combines an event's causal chain, the active faults and an explainer's findings into a report.
  */
 
-import type { RunRecord } from '../../history/run';
 import type { SimulationEvent } from '../../history/event';
 import { type Address, parseAddress } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
@@ -15,10 +14,10 @@ import { lifecycleOf } from './format/node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
 import { formatStepName } from '../state/fault-steps';
-import { timeOf } from './format/times';
+import { idSuffix, timeOf } from './format/times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
-import type { Passes } from './passes';
+import type { Passes, PassResult } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Drawing } from './diagram/model';
 import { markOf } from './diagram/marks';
@@ -71,10 +70,10 @@ export class ExplanationBuilder {
     this.trace = new EventTrace(scenario, chain, { on }, scope.last ?? event.id);
   }
 
-  /** @param plan the faults that were applied up to the end of the replay */
-  *build(plan: RunRecord['plan']): Passes<Explanation> {
+  /** @param run the run up to the end of the replay */
+  *build(run: PassResult): Passes<Explanation> {
     const { event, trace, scenario, key } = this;
-    const context = contextOf(scenario, plan, trace);
+    const context = contextOf(scenario, run, trace);
     const analysis = this.explainer.analyze(context);
     const { chain, lines } = this.chainOf(analysis, context);
     const causes = chain.slice(0, DRAWN_MAX).flatMap((id) => trace.causes.get(id) ?? []);
@@ -156,7 +155,7 @@ export class ExplanationBuilder {
     const all = changes.affecting(this.trace.last, addresses).filter(({ id }) => id !== own);
     const shown = all.slice(-CHANGES_SHOWN).map((step) => {
       const { id, time } = changes.changeOf(step)!;
-      return `${describeFault(step, tickMicros)}, since ${timeOf(time, context)} (event ${id}, ${formatStepName(step)})`;
+      return `${describeFault(step, tickMicros)}, since ${timeOf(time, context)}${idSuffix(`event ${id}, ${formatStepName(step)}`, context)}`;
     });
     const more = all.length - shown.length;
     return more > 0 ? [`... ${pluralize(more, 'earlier fault')} omitted`, ...shown] : shown;
@@ -195,8 +194,8 @@ export class ExplanationBuilder {
 /** Lists the disruptions of a whole run, for a failure that no single event shows. */
 export function* explainWholeRun(scenario: Scenario, events: number): Passes<Explanation> {
   const trace = new EventTrace(scenario, [], NO_EXPLAINER, events);
-  const { plan } = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  const context = contextOf(scenario, plan, trace);
+  const run = yield { sinks: [trace], isEnough: () => trace.isComplete };
+  const context = contextOf(scenario, run, trace);
   const found = yield* findDisruptions({ nodes: undefined, key: undefined, since: 0 }, context);
   const active = found.faults.flatMap(({ text, start, end }) => {
     return end === undefined ? `${text}, since ${timeOf(start.time, context)}` : [];
@@ -214,9 +213,20 @@ export function keyOf(event: object | undefined): string | undefined {
   return (event as { readonly key?: string } | undefined)?.key;
 }
 
-function contextOf(scenario: Scenario, plan: RunRecord['plan'], trace: EventTrace): ExplainContext {
+function contextOf(
+  scenario: Scenario,
+  { plan, omitsIds }: PassResult,
+  trace: EventTrace,
+): ExplainContext {
   const changes = new ActiveFaults(plan, trace.changes);
-  return { scenario, faults: plan.faults, tickMicros: scenario.tickMicros, trace, changes };
+  return {
+    scenario,
+    faults: plan.faults,
+    tickMicros: scenario.tickMicros,
+    trace,
+    changes,
+    omitsIds,
+  };
 }
 
 /**

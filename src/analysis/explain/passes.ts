@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../../history/run';
 import type { EventSink } from '../../node/base/events';
+import type { IdStyle } from './format/times';
 
 /**
  * A request to replay the scenario with the given event listeners attached. The replay stops when
@@ -16,4 +17,7 @@ export interface Pass {
  * A computation that needs several replays. It yields a request for each replay, is resumed with
  * that replay's `RunRecord`, and finally returns a `T`.
  */
-export type Passes<T> = Generator<Pass, T, RunRecord>;
+export type Passes<T> = Generator<Pass, T, PassResult>;
+
+/** The record of a replay, and the style in which its caller wants the explanation. */
+export type PassResult = RunRecord & IdStyle;

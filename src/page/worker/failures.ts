@@ -2,7 +2,7 @@
 
 import { explainVerdict } from '../../analysis/explain/explain-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
-import type { Passes } from '../../analysis/explain/passes';
+import type { Passes, PassResult } from '../../analysis/explain/passes';
 import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
 import { explainTest } from '../../course/explain-test';
 import type { RunEvaluation } from '../../experiment/run-evaluator';
@@ -74,7 +74,7 @@ export function* explainOneEvent(run: RunRecord, id: number): Passes<Explanation
 export function replayPasses<T>(
   passes: Passes<T>,
   history: History,
-  run: RunRecord,
+  run: PassResult,
   states?: NodeInspector,
 ): T {
   let pass = passes.next();
@@ -103,12 +103,12 @@ export function explainFailure(
     const reason = 'The run is too long to explain here. Use the explain command.';
     return { reason, sections: [], report: [] };
   }
-  const explanation = replayPasses(explain!(), history, run, states);
+  const explanation = replayPasses(explain!(), history, { ...run, omitsIds: true }, states);
   const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const report = formatExplanation(explanation, plan);
   const diagram = sectionOf(explanation, 'diagram', 'calls');
   if (diagram === undefined) return { reason: '', sections: [], report };
-  const reason = withoutIds(sectionOf(explanation, 'headline')!.text);
+  const reason = sectionOf(explanation, 'headline')!.text;
   const event = history.at(diagram.event - 1)!;
   if (diagram.role === 'calls') {
     const site = 'source' in event ? event.source : undefined;
@@ -116,7 +116,7 @@ export function explainFailure(
     return { site, reason, sections: [], report, cause, sequence: buildStorySequence(diagram) };
   }
   const sections = listsOf(explanation, 'cause', 'origin', 'faults').map(({ title, lines }) => {
-    return { title: title!, lines: lines.map((line) => withoutIds(formatLine(line, plan))) };
+    return { title: title!, lines: lines.map((line) => formatLine(line, plan)) };
   });
   const slice = listsOf(explanation, 'steps').map(({ role, title, lines }) => {
     return { title: title!, lines: lines.map((line) => formatLine(line, plan, role)) };
@@ -137,12 +137,4 @@ function describeQuorums({ scenario: { cluster } }: RunRecord): ViewerSection[] 
   if (cluster.customStore !== undefined || atomic === true) return [];
   const line = `Each key has ${replicas} replicas. By default, a read waits for ${readQuorum} of them and a write for ${writeQuorum}.`;
   return [{ title: 'Quorums', lines: [line] }];
-}
-
-/** Removes the IDs of events, requests and steps, which matter only on the command line. */
-function withoutIds(text: string): string {
-  const quoted = String.raw`"(?:[^"\\]|\\.)*"`;
-  const ids = String.raw` \((?:(?:event|request) \d+(?:, step ${quoted})?|step ${quoted})\)`;
-  // Quoted keys and values are matched first, so that they stay as they are.
-  return text.replace(new RegExp(`(${quoted})|${ids}`, 'g'), '$1');
 }

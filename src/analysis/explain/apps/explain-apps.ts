@@ -23,7 +23,7 @@ export function* explainAppEvent(
   const recorder = new StoryRecorder(id, (event) => !isEvidence || isFailure(event));
   const run = yield { sinks: [recorder], isEnough: () => recorder.isOver };
   const subject = recorder.subject!;
-  const plan = { faults: run.plan.faults, tickMicros: scenario.tickMicros };
+  const plan = { faults: run.plan.faults, tickMicros: scenario.tickMicros, omitsIds: run.omitsIds };
   const recorded = recorder.steps();
   const all = describeSteps(recorded, subject, plan);
   const conflict = subject.kind === 'appAsserted' && subject.conflict > 0 ? [subject.conflict] : [];

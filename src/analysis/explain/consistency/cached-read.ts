@@ -111,7 +111,7 @@ export class CachedReadExplainer implements Explainer {
     const { newer } = this;
     if (newer === undefined) return '';
     const value = newer.operation === 'delete' ? '' : ` with value ${quoteValue(newer.value)}`;
-    const write = `${newer.node}'s ${describeOperation(newer)}${value}`;
+    const write = `${newer.node}'s ${describeOperation(newer, context)}${value}`;
     return ` The entry is stale: ${write} was acknowledged at ${eventTimeOf(newer, context)}.`;
   }
 

@@ -31,7 +31,7 @@ export class LostUpdateExplainer implements Explainer {
   analyze(context: ExplainContext): EventAnalysis {
     const { read, lost, winner } = this;
     const describe = (write: OperationEndEvent) =>
-      `${write.node}'s ${describeOperation(write)} with value ${quoteValue(write.value)} was acknowledged at ${eventTimeOf(write, context)}.`;
+      `${write.node}'s ${describeOperation(write, context)} with value ${quoteValue(write.value)} was acknowledged at ${eventTimeOf(write, context)}.`;
     const ends = [lost, winner, read];
     return {
       why: `An update was lost: ${quoteValue(winner.value)} overwrote ${quoteValue(lost.value)}, but was based on a read that had not returned it.`,

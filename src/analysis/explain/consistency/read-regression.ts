@@ -39,7 +39,7 @@ export class ReadRegressionExplainer implements Explainer {
     const later = this.laterRead.analyze(context);
     const used = usedAttempt(earlierRead, earlier);
     const replicas = repliesUsedBy(used);
-    const result = `${earlier.node}'s earlier ${describeOperation(earlier)} ${describeResult(earlier)}`;
+    const result = `${earlier.node}'s earlier ${describeOperation(earlier, context)} ${describeResult(earlier)}`;
     const regression = `The read went back in time: ${result} at ${eventTimeOf(earlier, context)}, using the replies of ${joinWithAnd(replicas)}.`;
     return {
       why: `${regression} ${later.why}`,

@@ -89,7 +89,7 @@ export class StaleReadExplainer implements Explainer {
     const coordinator = write.finalAttempt?.coordinator ?? newer.node;
     const who = newer.kind === 'answered' ? `client ${newer.client}` : coordinator;
     const value = newer.operation === 'delete' ? '' : ` with value ${quoteValue(newer.value)}`;
-    const what = `${who}'s ${describeOperation(newer)}${value}`;
+    const what = `${who}'s ${describeOperation(newer, context)}${value}`;
     const heard = repliesUsedBy(used);
     const isAcknowledged = newer.kind !== 'served' && newer.outcome === 'ok';
     if (!isAcknowledged || newer.id > (this.read.asked ?? used ?? this.event).id)

@@ -10,7 +10,7 @@ import { abridge } from '../format/abridge';
 import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../format/describe-ring-change';
-import { timeOf } from '../format/times';
+import { idSuffix, timeOf } from '../format/times';
 import { formatStepName, stepOf } from '../../state/fault-steps';
 import type { Disruptions, ExplainContext } from '../types';
 import type { Outage } from '../../state/lifecycles';
@@ -42,7 +42,7 @@ export function* findDisruptions(
     if (end === undefined) return [];
     const [from, to] = [timeOf(start.time, context), timeOf(end.time, context)];
     const when = from === to ? `at ${from}` : `from ${from} to ${to}`;
-    const text = `${describeFault(step, tickMicros)}, ${when} (${formatStepName(step)}).`;
+    const text = `${describeFault(step, tickMicros)}, ${when}${idSuffix(formatStepName(step), context)}.`;
     return { id: start.id, text: text.replace(/^[a-z](?!\d)/, (first) => first.toUpperCase()) };
   });
   const dated = [
@@ -89,7 +89,9 @@ function describeOutages(outages: readonly Outage[], context: ExplainContext) {
     const outage = group[0]!;
     const { id, time } = outage.start;
     const names = formatNodes(group.map(({ start }) => parseAddress(start.node!)!));
-    const when = `${timeOf(time, context)} (event ${id}${formatStepSuffix(outage.start, context)})`;
+    const when =
+      timeOf(time, context) +
+      idSuffix(`event ${id}${formatStepSuffix(outage.start, context)}`, context);
     const start = describeStart(outage.start, group.length, context);
     return { id, text: `${names} ${start} at ${when} and ${describeEnd(outage, context)}.` };
   });

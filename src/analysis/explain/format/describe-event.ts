@@ -8,7 +8,7 @@ import { describeAppEvent, isAppEvent } from '../apps/describe-app-event';
 import { describeFault } from './describe-fault';
 import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../../state/fault-steps';
-import { durationOf, type TimedPlan, timeOf } from './times';
+import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from './times';
 import { pluralize } from '../../../common/pluralize';
 import { describeRejection } from './describe-ring-change';
 
@@ -23,7 +23,9 @@ export function formatHeadline(event: SimulationEvent, plan: TimedPlan): string 
 }
 
 function formatOrigin(event: SimulationEvent, plan: TimedPlan): string {
-  return `${timeOf(event.time, plan)} (event ${event.id}${formatStepSuffix(event, plan)})`;
+  return (
+    timeOf(event.time, plan) + idSuffix(`event ${event.id}${formatStepSuffix(event, plan)}`, plan)
+  );
 }
 
 /** Returns a suffix such as `, step "crash"` if a fault step caused this lifecycle event. */
@@ -101,7 +103,7 @@ function phraseOf(event: SimulationEvent, plan: TimedPlan): Phrase {
     case 'clockSkewed':
       return `detected that its clock was ${durationOf(event.ticks, plan)} ${event.direction}`;
     default:
-      return describeMemberOrOperationEvent(event, actor);
+      return describeMemberOrOperationEvent(event, actor, plan);
   }
 }
 
@@ -126,7 +128,11 @@ const DROP_LABELS: Readonly<Partial<Record<DropReason, string>>> = {
   cut: 'link cut',
 };
 
-function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): Phrase {
+function describeMemberOrOperationEvent(
+  event: SimulationEvent,
+  actor: string,
+  style: IdStyle,
+): Phrase {
   switch (event.kind) {
     case 'joined':
       return `added ${event.member} to its view`;
@@ -141,9 +147,12 @@ function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): 
     case 'aliveAgain':
       return `cleared its suspicion of ${event.member}`;
     case 'asked':
-      return ['', `client ${event.client} issued the ${describeOperation(event)}`];
+      return ['', `client ${event.client} issued the ${describeOperation(event, style)}`];
     case 'answered':
-      return ['', `client ${event.client}'s ${describeOperation(event)} ${describeResult(event)}`];
+      return [
+        '',
+        `client ${event.client}'s ${describeOperation(event, style)} ${describeResult(event)}`,
+      ];
     case 'retried':
       return ['', `client ${event.client} sent request ${event.request} again`];
     case 'command':
@@ -154,7 +163,7 @@ function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): 
         if (move === 'replaceOwner') return `${prefix} replace ${replaced} with ${member}`;
         return `${prefix} ${move === 'addOwner' ? 'add' : 'remove'} ${member}`;
       }
-      return `received a command to run the ${describeOperation(event)}`;
+      return `received a command to run the ${describeOperation(event, style)}`;
     case 'ringChanged': {
       const [moving, ...waiting] = listOf(event.moving);
       const next = waiting.length === 0 ? '' : `, then ${joinWithAnd(waiting)}`;
@@ -164,13 +173,13 @@ function describeMemberOrOperationEvent(event: SimulationEvent, actor: string): 
     case 'moveRefused':
       return `rejected the ring change for ${event.member} (${describeRejection(event.reason)})`;
     case 'invoked':
-      return `began coordinating the ${describeOperation(event)}`;
+      return `began coordinating the ${describeOperation(event, style)}`;
     case 'served':
-      return `executed the ${describeOperation(event)}, which ${describeResult(event)}`;
+      return `executed the ${describeOperation(event, style)}, which ${describeResult(event)}`;
     case 'completed':
       return [
         `${actor}'s `,
-        `${describeOperation(event)} ${describeResult(event)}${describeReplacedValue(event)}`,
+        `${describeOperation(event, style)} ${describeResult(event)}${describeReplacedValue(event)}`,
       ];
     default:
       return describeStorageEvent(event, actor);
@@ -295,21 +304,26 @@ export function describeStoreEvent(
 }
 
 /** Names an operation: `read of "k1" (request 7)`, or `internal read of "k1"`. */
-export function describeOperation({
-  client,
-  operation,
-  key,
-  request,
-  command,
-}: {
-  readonly client: number;
-  readonly operation: string;
-  readonly key: string;
-  readonly request: number;
-  readonly command?: { readonly name: string } | undefined;
-}): string {
+export function describeOperation(
+  {
+    client,
+    operation,
+    key,
+    request,
+    command,
+  }: {
+    readonly client: number;
+    readonly operation: string;
+    readonly key: string;
+    readonly request: number;
+    readonly command?: { readonly name: string } | undefined;
+  },
+  style: IdStyle = {},
+): string {
   const name = `${command?.name ?? operation} of ${quoteValue(key)}`;
-  return isInternalClient(client) ? `internal ${name}` : `${name} (request ${request})`;
+  return isInternalClient(client)
+    ? `internal ${name}`
+    : name + idSuffix(`request ${request}`, style);
 }
 
 /** Describes an operation's result as a verb phrase: `returned "v0"`, `succeeded`, `failed`. */

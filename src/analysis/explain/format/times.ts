@@ -13,8 +13,18 @@ export interface TickLength {
   readonly tickMicros?: number | undefined;
 }
 
+export interface IdStyle {
+  /** Omits the IDs of events, requests and steps, which matter only on the command line. */
+  readonly omitsIds?: boolean | undefined;
+}
+
+/** Formats IDs to follow what they identify: ` (event 236)`. */
+export function idSuffix(ids: string, { omitsIds }: IdStyle): string {
+  return omitsIds === true ? '' : ` (${ids})`;
+}
+
 /** The fault steps and the tick length of a run, which are needed to describe its events. */
-export interface TimedPlan extends TickLength, Pick<RunRecord['plan'], 'faults'> {}
+export interface TimedPlan extends TickLength, IdStyle, Pick<RunRecord['plan'], 'faults'> {}
 
 /** The id and tick of an event. */
 export interface Moment {
@@ -28,8 +38,8 @@ export function timeOf(tick: number, { tickMicros }: TickLength): string {
 }
 
 /** Formats the time and id of an event: `10.072 s (event 236)`. */
-export function eventTimeOf({ time, id }: Moment, tickLength: TickLength): string {
-  return `${timeOf(time, tickLength)} (event ${id})`;
+export function eventTimeOf({ time, id }: Moment, style: TickLength & IdStyle): string {
+  return timeOf(time, style) + idSuffix(`event ${id}`, style);
 }
 
 /** Formats a duration: `300 ms` or `20 ticks`. */

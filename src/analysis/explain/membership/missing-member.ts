@@ -15,7 +15,7 @@ import { formatStepName } from '../../state/fault-steps';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { StaleRestart } from './stale-restart';
-import { timeOf } from '../format/times';
+import { idSuffix, timeOf } from '../format/times';
 import type { DiagramMark } from '../diagram/model';
 
 export class MissingMemberExplainer implements Explainer {
@@ -158,7 +158,7 @@ export class MissingMemberExplainer implements Explainer {
     const step = this.cutAt(event.id, changes);
     const healed = step && changes.healOf(step);
     if (healed === undefined || healed.time < event.time) return { prefix: '', since: event.time };
-    const prefix = `After the partition (${formatStepName(step!)}) healed at ${timeOf(healed.time, context)}, `;
+    const prefix = `After the partition${idSuffix(formatStepName(step!), context)} healed at ${timeOf(healed.time, context)}, `;
     return { prefix, since: healed.time };
   }
 
@@ -180,7 +180,7 @@ export class MissingMemberExplainer implements Explainer {
     const { observer, member, messages } = this;
     const cut = this.cutAt(Infinity, context.changes);
     if (cut !== undefined)
-      return `${member} was still partitioned from ${observer} (${formatStepName(cut)})`;
+      return `${member} was still partitioned from ${observer}${idSuffix(formatStepName(cut), context)}`;
     if (messages.leftOut > 0) return `${messages.leftOut} later messages were not tracked`;
     const isHeard = heard.some(({ fate }) => fate === 'arrived');
     const isAsked = asked.some(({ fate }) => fate === 'arrived');

@@ -10,7 +10,7 @@ import type { ExplainContext } from '../types';
 import { describeFate } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
-import { timeOf } from '../format/times';
+import { idSuffix, timeOf } from '../format/times';
 
 /** A sequence of messages, each sent in response to the previous one. */
 type Trail = TrackedMessage[];
@@ -68,7 +68,9 @@ export class ProbeTrace {
     if (ping === undefined) return [];
     const observer = nodeName(this.observer);
     const pinged = `${observer} pinged ${member} at ${timeOf(ping.sentAt, context)}`;
-    const lines = [`${pinged} (event ${ping.id}): ${describeTrail(direct, member, context)}.`];
+    const lines = [
+      `${pinged}${idSuffix(`event ${ping.id}`, context)}: ${describeTrail(direct, member, context)}.`,
+    ];
     if (helped.length === 0) return [...lines, `${observer} requested no indirect pings.`];
     const requests = helped.map(([request]) => request!);
     const names = joinWithAnd(requests.map(({ to }) => to));

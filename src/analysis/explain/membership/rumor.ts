@@ -8,7 +8,7 @@ import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/s
 import { describeEventWithTime } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
-import { eventTimeOf, type Moment } from '../format/times';
+import { idSuffix, eventTimeOf, type Moment } from '../format/times';
 import { formatStepName } from '../../state/fault-steps';
 import type { Line, EventAnalysis, ExplainContext, Explainer } from '../types';
 
@@ -85,7 +85,7 @@ export class RumorExplainer implements Explainer {
     const active = context.changes.before(Infinity);
     const faults = context.changes.affecting(origin.id, nodes).map((step) => {
       const ended = active.includes(step) ? '' : ', which has since ended';
-      return `Active at that time: ${describeFault(step, context.tickMicros)} (${formatStepName(step)})${ended}.`;
+      return `Active at that time: ${describeFault(step, context.tickMicros)}${idSuffix(formatStepName(step), context)}${ended}.`;
     });
     return [
       {

@@ -105,7 +105,7 @@ export class ClientOutcomeExplainer implements Explainer {
       asked === undefined
         ? []
         : [
-            `Client ${event.client} issued the ${describeOperation(event)} at ${eventTimeOf(asked, context)}.`,
+            `Client ${event.client} issued the ${describeOperation(event, context)} at ${eventTimeOf(asked, context)}.`,
           ];
     return { title: 'Attempts', lines: [...began, ...shown] };
   }
