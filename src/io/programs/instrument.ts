@@ -168,6 +168,12 @@ class Rewriter implements Editor {
         if (parent?.type === 'Program' && node.kind === 'var' && this.originOf(node)?.isLexical)
           this.replace({ start: node.start, end: node.start + 'var'.length }, 'let');
         return undefined;
+      case 'ExpressionStatement': {
+        // A branch without braces has no room for the statement that `markStatement` adds.
+        const site = parent?.type === 'IfStatement' ? this.siteOf(node) : undefined;
+        if (site !== undefined) this.insert(node.start, `$at($frame + ${site}), `);
+        return undefined;
+      }
       case 'CatchClause':
         if (node.param?.type === 'Identifier' && this.siteOf(node) !== undefined)
           this.insert(node.body.start + 1, `$sim.thrown(${node.param.name});`);
