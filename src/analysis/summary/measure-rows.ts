@@ -5,6 +5,7 @@ import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/model/scenario';
 import { storeRows } from './store-rows';
+import { pluralize } from '../../common/pluralize';
 import { formatDuration } from '../../common/time-format';
 import type { CacheMeasures } from '../measures/cache-measures';
 
@@ -66,9 +67,11 @@ function metric(name: RunMetricName, measures: Measures): number | undefined {
 
 function falseAlarmRows({ falseSuspicions, falseRemovals }: Measures): Row[] {
   if (falseSuspicions + falseRemovals === 0) return [];
-  return [
-    ['false alarms', `${falseSuspicions} suspicions, ${falseRemovals} removals of live nodes`],
-  ];
+  const rest =
+    falseRemovals === 0
+      ? ' of live nodes (normal: none led to a removal)'
+      : `, ${pluralize(falseRemovals, 'removal')} of live nodes`;
+  return [['false alarms', pluralize(falseSuspicions, 'suspicion') + rest]];
 }
 
 /**
