@@ -144,7 +144,9 @@ site: build
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js
 	node .build/site.js
 
-run: build
+# Builds silently, so that the compiler's commands do not bury the result.
+run:
+	$(MAKE) -s build
 	./Application testcases/create.conf
 
 # Simulations make many short-lived objects, so a larger young generation saves time. Workers inherit it.
