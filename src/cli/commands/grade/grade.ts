@@ -2,6 +2,7 @@
  * `grade`: runs scenarios with many seeds and scores each run against the course's grading rubric.
  */
 
+import { existsSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import type { LogLines } from '../../../course/grade/line-sample';
 import type { Part } from '../../../scenario/formats/conf/read';
@@ -23,7 +24,7 @@ import { type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine } from '../../terminal/terminal';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
-import { PLUGIN_KINDS, type PluginPaths } from '../../../scenario/builder/plugins';
+import { PLUGIN_KINDS, type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { pluralize } from '../../../common/pluralize';
 
@@ -193,12 +194,12 @@ interface LostPoints {
 /** Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1. */
 export async function gradeCommand(flags: GradeFlags): Promise<number> {
   const plugins = await loadPlugins(flags.paths);
-  const scenarios = readCourseScenarios(flags.files, flags.part, plugins).map(
-    ({ file, scenario }) => ({
+  const scenarios = flags.files
+    .flatMap((file) => readGraded(file, flags.part, plugins))
+    .map(({ file, scenario }) => ({
       file,
       scenarioFor: () => scenario,
-    }),
-  );
+    }));
   const { seeds } = flags;
   const count = pluralize(scenarios.length, 'scenario');
   if (!flags.json) printLine(`Grading ${count}, seeds ${seeds[0]} to ${seeds.at(-1)}`);
@@ -220,6 +221,20 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
     await printGrades(tests, lost, runs, passed, again);
   }
   return passed === runs ? 0 : 1;
+}
+
+/** Reads a scenario, and names the right flag if the argument is a log or a directory instead. */
+function readGraded(file: string, part: Part | undefined, plugins: Plugins) {
+  try {
+    return readCourseScenarios([file], part, plugins);
+  } catch (error) {
+    const isDirectory = existsSync(file) && statSync(file).isDirectory();
+    if (!isDirectory && !file.endsWith('.log')) throw error;
+    const fix = isDirectory
+      ? 'pass .conf files, --log for logs, or --program for a submission'
+      : 'to grade a log, pass it to --log';
+    throw new InputError(file, `not a scenario; ${fix}`);
+  }
 }
 
 function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {

@@ -311,6 +311,8 @@ describe('invalid input is rejected with a one-line error', () => {
       ['--scenario', 'x.conf', 'testcases/read.conf'],
       '--scenario: this flag can be used only with --log',
     ],
+    [['dbg.log'], 'dbg.log: not a scenario; to grade a log, pass it to --log'],
+    [['testcases'], '--log for logs, or --program for a submission'],
     [['--log'], 'log'],
     [['--log', 'a', '--log', 'b'], '--log: given more than once'],
     [['--log', 'testcases/read.conf', '--scenario', 'missing.conf'], 'missing.conf:1:1: cannot be'],
