@@ -18,6 +18,7 @@ import { explainReplicas } from './explain-replicas';
 import { explainWholeRun } from './explanation';
 import {
   explainDetectionTime,
+  explainUnjoinedReplica,
   explainViews,
   findFalseSuspicion,
 } from './membership/explain-membership';
@@ -120,6 +121,8 @@ function* explainByCheck(
 ): Passes<Explanation | undefined> {
   if (verdict.check === 'viewsAgree' || verdict.check === 'failedRemoved')
     return yield* explainViews(scenario, verdict, about);
+  if (verdict.check === 'replicated')
+    return yield* explainUnjoinedReplica(scenario, verdict.evidence[0]);
   switch (expectation?.check) {
     case 'detectionTime':
     case 'disseminationTime':

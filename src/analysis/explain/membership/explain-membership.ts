@@ -9,10 +9,11 @@ import {
 import type { Verdict } from '../../../history/verdict';
 import { type Address, nodeName, parseAddress } from '../../../node/base/address';
 import type { EventView, EventName, ViewFor } from '../../../node/base/events';
-import type { Expectation } from '../../../scenario/model/expectation';
+import { type Expectation, PAIRS_NODES_MAX } from '../../../scenario/model/expectation';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';
 import { ViewTracker } from '../../checks/membership/view-tracker';
+import { SinkRegistry } from '../../checks/sink-registry';
 import { DetectionTracker } from '../../measures/detection';
 import { explainWith, firstPass } from '../explain-event';
 import type { Passes } from '../passes';
@@ -35,12 +36,8 @@ export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Addr
   const viewOf = (node: Address) => views.boots.get(node)!.view;
   for (const observer of verdict.check === 'viewsAgree' ? up : []) {
     const member = up.find((node) => !viewOf(observer).has(node) && (about ?? node) === node);
-    if (member === undefined) continue;
-    const ancestry = yield* firstPass(scenario, views.missingSince(observer, member), []);
-    const event = ancestry.event as LifecycleEvent | MemberEvent;
-    const traits = detectorTraitsOf(scenario);
-    const missing = new MissingMemberExplainer(event, nodeName(observer), nodeName(member), traits);
-    return yield* explainWith(scenario, event, ancestry, missing, { last: counts.events });
+    if (member !== undefined)
+      return yield* explainMissing(scenario, views, observer, member, counts.events);
   }
   const first = (about && views.boots.get(about)?.changedBy) ?? verdict.evidence[0];
   for (const [node, { failedAt, changedBy }] of views.boots) {
@@ -53,6 +50,44 @@ export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Addr
     if (event === first) return yield* explainSlowDetection(scenario, node, failedAt, event);
   }
   return undefined;
+}
+
+/**
+ * Explains a replica that lacks a write and has not joined the cluster, if there is one.
+ * @param write ID of the event that acknowledged the write
+ */
+export function* explainUnjoinedReplica(scenario: Scenario, write: number | undefined): Explained {
+  const { cluster } = scenario;
+  if (cluster.nodes > PAIRS_NODES_MAX) return undefined;
+  const registry = new SinkRegistry(cluster);
+  const views = registry.of(ViewTracker);
+  const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
+  const { counts } = yield { sinks: registry.sinks, isEnough: () => false };
+  const [key] = [...copies.keys].find(([, { writtenBy }]) => writtenBy === write) ?? [];
+  if (key === undefined) return undefined;
+  const [holder] = copies.holders(key);
+  if (holder === undefined) return undefined;
+  const replica = copies.liveReplicasLacking(key).find((node) => {
+    const { view, changedBy } = views.boots.get(node)!;
+    const isUnknown = view.size <= 1 && !views.boots.get(holder)!.view.has(node);
+    return isUnknown && views.missingSince(holder, node) === changedBy;
+  });
+  if (replica === undefined) return undefined;
+  return yield* explainMissing(scenario, views, holder, replica, counts.events);
+}
+
+function* explainMissing(
+  scenario: Scenario,
+  views: ViewTracker,
+  observer: Address,
+  member: Address,
+  last: number,
+): Explained {
+  const ancestry = yield* firstPass(scenario, views.missingSince(observer, member), []);
+  const event = ancestry.event as LifecycleEvent | MemberEvent;
+  const traits = detectorTraitsOf(scenario);
+  const missing = new MissingMemberExplainer(event, nodeName(observer), nodeName(member), traits);
+  return yield* explainWith(scenario, event, ancestry, missing, { last });
 }
 
 /** Explains the first crash whose detection or dissemination missed its time limit. */

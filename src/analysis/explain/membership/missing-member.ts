@@ -4,7 +4,7 @@
  */
 
 import type { LifecycleEvent, MemberEvent } from '../../../history/event';
-import { type NodeName, parseAddress } from '../../../node/base/address';
+import { type Address, type NodeName, nodeName, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { PROTOCOLS } from '../../../node/membership/protocols';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
@@ -16,6 +16,7 @@ import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { StaleRestart } from './stale-restart';
 import { idSuffix, timeOf } from '../format/times';
+import { joinWithAnd } from '../format/join-with-and';
 import type { DiagramMark } from '../diagram/model';
 
 export class MissingMemberExplainer implements Explainer {
@@ -23,6 +24,8 @@ export class MissingMemberExplainer implements Explainer {
   private readonly ofObserver: Exclusions;
   /** Messages sent by the member, and messages from the observer to the member. */
   private readonly messages = new MessageTracker();
+  /** The introducers that the member has asked since it last started or added a peer. */
+  private readonly introducers = new Set<Address>();
   private readonly restart: StaleRestart | undefined;
   private readonly observerAddress: number;
   private readonly memberAddress: number;
@@ -51,6 +54,10 @@ export class MissingMemberExplainer implements Explainer {
       if (isRelevant && id > this.event.id) this.messages.track(event, sendOrder());
     } else if (kind === 'delivered' || kind === 'lost' || kind === 'dropped') {
       this.messages.recordFate(event);
+    } else if (node === this.memberAddress) {
+      if (kind === 'joinTried') this.introducers.add(event.data.introducer);
+      else if (kind === 'started' || (kind === 'joined' && event.data.member !== node))
+        this.introducers.clear();
     }
   }
 
@@ -70,6 +77,7 @@ export class MissingMemberExplainer implements Explainer {
     const asked = between(observer, member);
     return {
       why: [
+        ...this.describeFailedJoin(context),
         `${missing} ${observer}'s view. ${prefix}${this.reason(heard, asked, context)}.`,
         ...this.describeObstacles(heard.length + asked.length === 0, context),
       ].join(' '),
@@ -103,6 +111,15 @@ export class MissingMemberExplainer implements Explainer {
       ],
       nodes: [observer, member],
     };
+  }
+
+  private describeFailedJoin(context: ExplainContext): string[] {
+    const { event, member, introducers } = this;
+    if (event.kind !== 'started' || event.node !== member || introducers.size === 0) return [];
+    const names: string[] = Array.from(introducers, nodeName);
+    const sent = [...this.messages.all.values()].filter(({ to }) => names.includes(to));
+    const whom = `its introducer${names.length === 1 ? '' : 's'} ${joinWithAnd(names)}`;
+    return ['It never joined the cluster.', formatTraffic(`Messages to ${whom}`, sent, context)];
   }
 
   private removalMarks(): DiagramMark[] {

@@ -1,6 +1,6 @@
 /** Explanations of why a live node is missing from another node's view. */
 
-import { explainedCheck } from '../../../support/explained-runs';
+import { explainedCheck, explanationOf } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';
 
 function textOf(cluster: string, faults: string, duration = '3min'): string {
@@ -73,3 +73,20 @@ test.each([
     new RegExp(`${seed} is the only introducer.* ${peer} had removed ${seed} .*heal: false`),
   );
 });
+
+test.each(['heartbeat', 'swim'])(
+  'a replica lacks a key because it never joined with %s',
+  (name) => {
+    const yaml = `duration: 60s
+cluster: { nodes: 4, later: [n4], membership: { protocol: ${name}, introducers: [n1] }, replication: { n: 3 } }
+faults:
+  - { at: 12s, crash: n1 }
+  - { at: 13s, start: n4 }
+  - { at: 20s, addOwner: { node: n4, replaces: n1 } }
+workload: { operations: [{ at: 7s, operation: put, key: k, value: A, coordinator: n1 }] }
+expect: [{ replicated: { within: 10s } }]`;
+    expect(explanationOf(yaml, 'replicated')).toMatch(
+      /n4 started\. It never joined the cluster\. Messages to its introducer n1: \d+ sent, all dropped \(n1 crashed/,
+    );
+  },
+);
