@@ -1,7 +1,7 @@
 /** Finds the faults of a scenario file that are never undone, which limit what a search may add. */
 
 import { type Address, isClient } from '../node/base/address';
-import type { FaultStep, Target } from '../scenario/model/fault-plan';
+import type { FaultStep } from '../scenario/model/fault-plan';
 import { healableIds } from '../scenario/model/step-ids';
 import { hasEffect, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import type { Scenario } from '../scenario/model/scenario';
@@ -16,16 +16,14 @@ export interface LastingFaults {
 }
 
 export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
-  const starts = faults.filter((step) => hasEffect(step, 'up'));
-  const started = starts.flatMap((step) => listed(targetOf(step)) ?? []);
-  const targets = faults
-    .filter((step) => takesDown(step) && !('restartAfter' in step))
-    .map(targetOf);
+  const stops = faults.filter((step) => takesDown(step) && !('restartAfter' in step));
   // A selector such as `random` may pick any node.
-  const mayStopAny = targets.some((target) => listed(target) === undefined);
-  const stopped = targets
-    .flatMap((target) => listed(target) ?? [])
-    .filter((node) => !isClient(node) && !started.includes(node));
+  const mayStopAny = stops.some((step) => listed(step) === undefined);
+  const stopped = stops.flatMap((step) => {
+    const starts = stepsAfter(step, faults).filter((other) => hasEffect(other, 'up'));
+    const started = starts.flatMap((other) => listed(other) ?? []);
+    return listed(step)?.filter((node) => !isClient(node) && !started.includes(node)) ?? [];
+  });
   const stopsAll = cluster.membership.introducers.every((node) => stopped.includes(node));
   return {
     stopsNodes: mayStopAny || stopped.length > 0,
@@ -35,16 +33,37 @@ export function lastingFaultsOf({ faults, cluster }: Scenario): LastingFaults {
   };
 }
 
-function listed(target: Target): readonly Address[] | undefined {
+function listed(step: FaultStep): readonly Address[] | undefined {
+  const target = targetOf(step);
   return 'nodes' in target ? target.nodes : undefined;
+}
+
+/** Returns the steps that may run after the last repetition of a step. */
+function stepsAfter(step: FaultStep, all: readonly FaultStep[]): FaultStep[] {
+  const [tick, index] = [lastTickOf(step) ?? -Infinity, all.indexOf(step)];
+  return all.filter((other, i) => ((lastTickOf(other) ?? Infinity) - tick || i - index) > 0);
+}
+
+/** Returns undefined if an event triggers the step. */
+function lastTickOf(step: FaultStep): number | undefined {
+  if ('every' in step) return step.last - ((step.last - step.first) % step.every);
+  return 'at' in step ? step.at : undefined;
 }
 
 function isNeverUndone(step: FaultStep, all: readonly FaultStep[]): boolean {
   if ('for' in step) return false;
-  if (hasEffect(step, 'pause')) return !all.some((other) => hasEffect(other, 'resume'));
+  if (hasEffect(step, 'pause')) {
+    const resumes = stepsAfter(step, all).filter((other) => hasEffect(other, 'resume'));
+    const staysPaused = (node: Address) =>
+      resumes.every((other) => listed(other)?.includes(node) === false);
+    return listed(step)?.some(staysPaused) ?? resumes.length === 0;
+  }
   if (!hasEffect(step, 'links')) return false;
   const separates =
     risksOf(step).includes('outages') || ('link' in step && step.link.hold === true);
   const names = healableIds(step.id);
-  return separates && !all.some((other) => 'heal' in other && names.includes(other.heal));
+  return (
+    separates &&
+    !stepsAfter(step, all).some((other) => 'heal' in other && names.includes(other.heal))
+  );
 }

@@ -82,3 +82,13 @@ test('a stop adds as much to the estimated log as a crash', () => {
   const bytes = (action: string) => estimatedLogBytes(production('', action));
   expect(bytes('stop: n2')).toBe(bytes('crash: n2'));
 });
+
+test.each([
+  ['stopsNodes', 'crash: n2', 'start: n2'],
+  ['separatesNodes', 'pause: n2', 'resume: n2'],
+] as const)('%s holds unless a later step undoes `%s`', (trait, fault, undo) => {
+  const lasts = (...actions: string[]) => lastingFaultsOf(production('', ...actions))[trait];
+  expect(lasts(fault, undo)).toBe(false);
+  expect(lasts(fault, undo, fault)).toBe(true);
+  expect(lasts(fault, fault.replace('n2', 'n3'), undo)).toBe(true);
+});
