@@ -16,6 +16,16 @@ import { format } from './util';
 /** The part of `process` that the event loop uses. */
 export const processEvents: EventEmitter & { exitCode?: unknown } = new EventEmitter();
 
+/** `process.exitCode`, and the site that set it, which says more than the site of the exit. */
+let planned: { readonly code?: unknown; readonly site?: number } = {};
+Object.defineProperty(processEvents, 'exitCode', {
+  enumerable: true,
+  get: () => planned.code,
+  set: (code: unknown) => {
+    if (code !== planned.code) planned = { code, site: execution.site };
+  },
+});
+
 /** Open sockets and other things that keep the process alive. */
 export const handles = new Set<object>();
 
@@ -92,7 +102,7 @@ export function awaitMain(main: PromiseLike<unknown>): void {
 }
 
 export function exit(code: unknown = processEvents.exitCode): never {
-  const site = siteWithCallers();
+  const site = siteWithCallers(code === planned.code ? planned.site : execution.site);
   emitExit(code);
   stop({ kind: 'exit', code: Number(processEvents.exitCode ?? 0) & 0xff, site });
 }

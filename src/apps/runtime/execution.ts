@@ -108,9 +108,12 @@ export function isObject(value: unknown): value is object {
 
 const origins = new WeakMap<object, number>();
 
-/** Returns the site that an error came from, which is `site` if the error is new. */
+/** Returns the site that an error or its cause came from, which is `site` if both are new. */
 export function originOf(error: unknown, site: number): number {
   if (!isObject(error)) return site;
-  if (site >= 0 && !origins.has(error)) origins.set(error, site);
+  if (site >= 0 && !origins.has(error)) {
+    const cause = Object.getOwnPropertyDescriptor(error, 'cause')?.value as object;
+    origins.set(error, origins.get(cause) ?? site);
+  }
   return origins.get(error) ?? site;
 }

@@ -60,12 +60,12 @@ test.each([
   ]);
 });
 
-test('errors that one catch block prints keep the lines that threw them', async () => {
-  writeApp([
-    "try { if (Math.random() < 0.5) throw Error('bad');",
-    "  throw Error('bad');",
-    '} catch (error) { console.error(error); process.exit(1); }',
-  ]);
+test.each([
+  ["throw Error('bad')", 'catch (error) { console.error(error); process.exit(1); }'],
+  ["throw Error('bad')", "catch (cause) { throw Error('wrapped', { cause }); }"],
+  ['process.exitCode = 1', 'finally { setTimeout(() => {}, 5); }'],
+])('`%s` keeps its line after `%s`', async (fail, handler) => {
+  writeApp([`try { if (Math.random() < 0.5) ${fail};`, `else ${fail};`, `} ${handler}`]);
   const groups = await search('app.yaml', '--seeds', '6', '--no-shrink');
   expect(groups.map(({ site }) => site).sort()).toEqual(['app.mjs:1', 'app.mjs:2']);
 });
