@@ -336,7 +336,7 @@ export class RunView implements PlayerListener {
       this.player.zoom(ZOOM);
     });
     const key = findPart(this.view, 'key') as HTMLInputElement;
-    key.hidden = this.outcome.columns.keys.length === 1;
+    key.parentElement!.hidden = this.outcome.columns.keys.length === 1;
     key.addEventListener('input', () => {
       this.filterKeys(key.value);
     });
@@ -388,7 +388,11 @@ export class RunView implements PlayerListener {
     if (this.keyText !== '' && this.shownKeys.size === 0) {
       return `No key contains ${JSON.stringify(this.keyText)}.`;
     }
-    if (hosts <= HOSTS_MAX) return '';
+    if (hosts <= HOSTS_MAX) {
+      const keys = formatNumber(this.outcome.columns.keys.length - 1);
+      const shown = `Showing ${formatNumber(this.shownKeys.size)} of ${keys} keys.`;
+      return this.keyText === '' ? '' : `${shown} Clear the filter to see all events.`;
+    }
     return `Showing ${HOSTS_MAX} of ${formatNumber(hosts)} nodes and clients. Use the Nodes menu to select others.`;
   }
 

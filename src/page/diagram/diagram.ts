@@ -10,6 +10,7 @@ import { formatAxisTime } from '../ui/format';
 import type { CausalHighlight } from '../data/causal-highlight';
 import { OUTCOME_COLORS, OUTCOMES } from '../data/outcomes';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
+import { type ArrowLabel, drawLabels } from './arrow-labels';
 import type { TimeRange } from './fit-range';
 import { axisTicks, type TimeScale } from '../ui/time-scale';
 
@@ -28,7 +29,7 @@ export const HOSTS_MAX = 40;
 export const EVENTS_MAX = 6000;
 const LABEL_WIDTH = 34;
 const AXIS_HEIGHT = 24;
-const HEIGHT = 380;
+const HEIGHT = 320;
 /** Maximum distance in pixels between a click and the event that it selects. */
 const CLICK_RADIUS = 16;
 
@@ -67,6 +68,7 @@ const START_KINDS = ['started', 'clientStarted'];
 
 export class Diagram {
   private hitTargets: HitTarget[] = [];
+  private labels: ArrowLabel[] = [];
   /** The times at which each host started and stopped, by address. */
   private readonly uptimes = new Map<number, { readonly at: number; readonly isUp: boolean }[]>();
 
@@ -102,6 +104,7 @@ export class Diagram {
     const lines = new Map(rows.map((host, i) => [host, AXIS_HEIGHT + (i + 0.5) * row]));
     const x = scaleLinear([window.from, window.to], [LABEL_WIDTH, pen.width]);
     this.hitTargets = [];
+    this.labels = [];
     this.describe(window);
     this.drawAxis(pen, x);
     this.drawHosts(pen, lines, window, x);
@@ -135,6 +138,7 @@ export class Diagram {
     context.moveTo(x(moment), AXIS_HEIGHT - 4);
     context.lineTo(x(moment), pen.height);
     context.stroke();
+    drawLabels(pen, this.labels);
     context.restore();
     return x;
   }
@@ -233,7 +237,7 @@ export class Diagram {
     x: (at: number) => number,
     isHighlighted: (event: number) => boolean | undefined,
   ): void {
-    const { at, node, peer, kind, kinds } = this.columns;
+    const { at, node, peer, kind, kinds, types, subtype } = this.columns;
     const end = this.columns.end[i]!;
     const top = lines.get(node[i]!);
     const bottom = lines.get(peer[i]!);
@@ -260,6 +264,10 @@ export class Diagram {
     context.lineWidth = 1;
     context.globalAlpha = 1;
     this.hitTargets.push({ event: end, from: [from, top], to: tip });
+    // A message from a node to itself lies on the node's line, where a label would hide events.
+    if (top === bottom) return;
+    const middle = { x: (from + tip[0]) / 2, y: (top + tip[1]) / 2 };
+    this.labels.push({ text: types[subtype[i]!]!, ...middle, isHighlighted: highlight });
   }
 
   private drawEvent(

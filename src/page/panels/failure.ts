@@ -59,10 +59,10 @@ export function showFailure(
     ...(reason === ''
       ? []
       : [element('h3', '', 'What happened'), element('p', 'reason', keepUnits(reason))]),
-    ...sections.flatMap(({ title, lines }) => [
-      element('h3', '', title),
-      element('ul', '', ...lines.map((line) => element('li', '', keepUnits(line)))),
-    ]),
+    ...sections.map(({ title, lines }) => {
+      const items = lines.map((line) => element('li', '', keepUnits(line)));
+      return element('div', 'evidence', element('h3', '', title), element('ul', '', ...items));
+    }),
   ];
   const details = element('details', 'report', element('summary', '', 'Complete report'), complete);
   const picture =

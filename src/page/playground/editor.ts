@@ -27,6 +27,7 @@ import { callParser } from './parser-client';
 import { confCompletions } from './conf-completions';
 import type { EditorDiagnostic } from './draft';
 import { faultCheckboxes } from './fault-checkboxes';
+import { lineWrapping } from './line-wrapping';
 import { diagnosticsField, setDiagnostics } from './diagnostics';
 
 /** The page's Content Security Policy allows styles that carry this nonce. */
@@ -68,7 +69,7 @@ export class Editor {
     return [
       STYLES,
       EditorView.contentAttributes.of({ 'aria-label': 'Scenario text' }),
-      EditorView.lineWrapping,
+      lineWrapping,
       lineNumbers(),
       highlightSpecialChars(),
       history(),

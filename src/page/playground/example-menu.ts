@@ -50,7 +50,7 @@ export class ExampleMenu {
   }
 
   textOf(file: string): string | undefined {
-    return Object.hasOwn(this.texts, file) ? this.texts[file] : undefined;
+    return Object.hasOwn(this.texts, file) ? unwrapComments(this.texts[file]!) : undefined;
   }
 
   /** Selects the menu entry that matches the editor's text. */
@@ -66,6 +66,11 @@ export class ExampleMenu {
     option.value = file;
     return option;
   }
+}
+
+/** Joins the lines of each paragraph, so that the editor can wrap it to its own width. */
+function unwrapComments(text: string): string {
+  return text.replace(/\n(?<=^# \S.{70,}\n)#(?= \S)/gm, '');
 }
 
 function groupOf(file: string): string {

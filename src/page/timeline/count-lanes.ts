@@ -15,6 +15,7 @@ import type { CountedKind, TimelineCounts } from '../data/time-counts';
 export const BAR_PITCH = 3;
 const BAR_HEIGHT = 40;
 const MARK_HEIGHT = 7;
+const SPARSE_BARS_MAX = 10;
 
 const COLORS: Readonly<Record<CountedKind, string>> = {
   ...OUTCOME_COLORS,
@@ -42,10 +43,17 @@ function legendItem(counts: TimelineCounts, name: CountedKind): LegendItem {
   return [formatCount(name, total), total === 0 ? 'line' : COLORS[name]];
 }
 
+/** Whether operations end at so few times that charts of their rate and latency would be empty. */
+export function isSparse(counts: TimelineCounts): boolean {
+  const isUsed = (bar: number) => OUTCOMES.some((name) => counts[name][bar]! > 0);
+  return range(counts.ok.length).filter(isUsed).length <= SPARSE_BARS_MAX;
+}
+
 export function operationsLane(counts: TimelineCounts): Lane {
+  const barHeight = isSparse(counts) ? MARK_HEIGHT : BAR_HEIGHT;
   const bars = range(counts.ok.length);
   const most = max(bars, (bar) => sum(OUTCOMES, (name) => counts[name][bar]!))!;
-  const height = scaleLinear([0, most], [0, BAR_HEIGHT]);
+  const height = scaleLinear([0, most], [0, barHeight]);
   const stacked = stack<number, CountedKind>()
     .keys(['fail', 'unknown', 'mismatch', 'exists', 'notFound', 'ok'])
     .value((bar, name) => {
@@ -60,9 +68,9 @@ export function operationsLane(counts: TimelineCounts): Lane {
   );
   return {
     names: [['operations'], ...listed.map((name) => legendItem(counts, name))],
-    height: BAR_HEIGHT + 4,
+    height: barHeight + 4,
     draw: ({ context, color }, x, top) => {
-      const bottom = top + BAR_HEIGHT + 4;
+      const bottom = top + barHeight + 4;
       for (const outcome of stacked) {
         context.fillStyle = color(COLORS[outcome.key]);
         for (const [bar, [low, high]] of outcome.entries()) {

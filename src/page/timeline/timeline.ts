@@ -6,7 +6,7 @@
 import { sum } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
 import { formatTime } from '../../common/time-format';
-import { formatCount, membersLane, operationsLane, BAR_PITCH } from './count-lanes';
+import { formatCount, isSparse, membersLane, operationsLane, BAR_PITCH } from './count-lanes';
 import { findPart, element } from '../ui/dom';
 import { faultLane } from './fault-lane';
 import { formatAxisTime } from '../ui/format';
@@ -62,11 +62,12 @@ export class Timeline {
       Math.ceil(inner / BAR_PITCH),
     );
     this.counts = counts;
+    const hasLatencies = this.latencies.ticks.length > 0 && !isSparse(counts);
     const lanes = [
       ...(faults.length === 0 ? [] : [faultLane(faults)]),
       ...storeEventLanes(columns),
       ...(OUTCOMES.some((name) => sum(counts[name]) > 0) ? [operationsLane(counts)] : []),
-      ...(this.latencies.ticks.length === 0 ? [] : [latencyLane(this.latencies, tickMicros)]),
+      ...(hasLatencies ? [latencyLane(this.latencies, tickMicros)] : []),
       membersLane(counts),
     ];
     this.drawLanes(lanes);

@@ -53,6 +53,15 @@ describeInBrowser('the playground in a browser', () => {
     await verdict('The run failed its expectation.');
   });
 
+  test('shows the failing step on the first screen, and wraps YAML between entries', async () => {
+    await tab.page.setViewportSize({ width: 1366, height: 768 });
+    const { y, height } = (await tab.page.locator('.note.failure').boundingBox())!;
+    expect(y + height).toBeLessThan(768);
+    const boxOf = async (hasText: string) =>
+      (await tab.page.locator('.unbroken', { hasText }).boundingBox())!;
+    expect((await boxOf('latency: 300ms')).x).toBeCloseTo((await boxOf('at: 9s')).x, 0);
+  });
+
   test('completes the keys of a .conf file', async () => {
     await tab.page.locator('#shipped').selectOption('create.conf');
     await verdict('The run earned all 3 points.');
