@@ -68,7 +68,7 @@ test.each([
   const history = new History().operation(10, WRITER, 'put', 'new');
   if (ticks > 0) history.operation(20, WRITER, 'delete', '');
   expect(history.read(10 + ticks, client)).toBe('pass');
-  expect(history.read(11 + ticks, client)).toMatch('"old" although it was superseded at tick 10');
+  expect(history.read(11 + ticks, client)).toMatch('"old" although it was superseded at 10 ms');
 });
 
 test('a value is still known to be stale after hundreds of later writes', () => {
@@ -103,7 +103,7 @@ test('an outdated entry must not outlive its lease', () => {
 });
 
 test('an outdated entry must not outlive its invalidation, even one that overtook the reply', () => {
-  const problem = 'n1 stored a newer version at tick 10 and invalidated the key';
+  const problem = 'n1 stored a newer version at 10 ms and invalidated the key';
   expect(new History().fill(5).storeNewer(10).invalidate(11).hit(12)).toMatch(problem);
   expect(new History().storeNewer(10).invalidate(11).fill(12).hit(13)).toMatch(problem);
   expect(new History().invalidate(4).fill(5).storeNewer(10).hit(12)).toBe('pass');

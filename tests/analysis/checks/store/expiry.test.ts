@@ -98,7 +98,7 @@ test('a key does not expire after PERSIST, unless its outcome is unknown', () =>
 test('a write that finds a key after its TTL fails the check', () => {
   const lock = { condition: 'absent', action: 'set', operand: 'b' } as const;
   expect(verdictOf((h) => put(h).runs(120, 'SET', lock, { status: 'unmet' })).reason).toBe(
-    'a key outlived its TTL: no order of the operations on "k" explains: SET "b" (if absent) found a value and had no effect at tick 120',
+    'a key outlived its TTL: no order of the operations on "k" explains: SET "b" (if absent) found a value and had no effect at 120 ms',
   );
 });
 

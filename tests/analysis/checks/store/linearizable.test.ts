@@ -21,7 +21,7 @@ test('a stale read fails, with the read as its first evidence', () => {
   ).toMatchObject({
     verdict: 'fail',
     reason:
-      'no order of the operations on "k" explains: update "b" at tick 4, read returned "a" at tick 6',
+      'no order of the operations on "k" explains: update "b" at 4 ms, read returned "a" at 6 ms',
     evidence: [6, 4],
   });
 });

@@ -32,9 +32,7 @@ test.each<[string, (h: Builder) => Builder, number]>([
   };
   expect(verdictAt(end).verdict).toBe('pass');
   expect(verdictAt(end - 1).reason).toMatch(
-    new RegExp(
-      `^client 2 got the lock at tick ${end - 1}, but client 1 held it .* to tick ${end}$`,
-    ),
+    new RegExp(`^client 2 got the lock at ${end - 1} ms, but client 1 held it .* to ${end} ms$`),
   );
 });
 
