@@ -35,7 +35,7 @@ export class OperationChooser {
   }
 
   /** A scenario with one client may rely on having one operation and one coordinator at a time. */
-  next(up: readonly Address[]): ScheduleStep | undefined {
+  next(node: Address, firstNode: Address): ScheduleStep | undefined {
     const { draw, values } = this;
     const { count, mix, timeoutTicks } = this.clients;
     const at = this.kernel.now;
@@ -46,7 +46,7 @@ export class OperationChooser {
     const expected = values.get(key);
     const first = names.includes('put') ? 'put' : this.servesCreate ? 'create' : oneOf(draw, names);
     const operation = expected === undefined ? first : oneOf(draw, names);
-    const step = { at, operation, key, to: count === 1 ? up[0]! : oneOf(draw, up) } as const;
+    const step = { at, operation, key, to: count === 1 ? firstNode : node } as const;
     // Values are unique, and leave room for increments.
     const value = `${++this.started}00`;
     if (isWithoutValue(operation))
