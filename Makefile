@@ -12,7 +12,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted search-coverage model clean distclean
+.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted search-published search-coverage model clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
@@ -247,6 +247,11 @@ test-cluster: build
 search-planted: $(GENERATED)
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
 	node .build/search-planted.js
+
+# Times the search for each published Raft bug.
+search-published: dist/ringsim.js
+	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-published.js
+	node .build/search-published.js
 
 # Lists the branches of the store that a search rarely reaches in CPU_SECONDS=60.
 search-coverage: $(GENERATED)

@@ -220,9 +220,9 @@ export class Application {
     this.advance(Infinity, tick);
   }
 
-  /** Whether the plug-ins' assumptions allow a fault now. If so, the caller must inject it. */
-  allows(fault: ProposedFault): boolean {
-    return this.monitors?.allows(fault) ?? true;
+  /** Tells the plug-ins' properties of a fault that no fault step injects. */
+  reportFault(fault: ProposedFault): void {
+    this.monitors?.faults.push({ ...fault, at: this.now });
   }
 
   /** Schedules a fault step. Its tick must not have been processed yet. */

@@ -9,6 +9,7 @@ import { RunEvaluator } from '../experiment/run-evaluator';
 import type { EventSink } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
+import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';
 import { caveatsOf } from './caveats';
 import { crashOf, failureOf, NONDETERMINISM } from './failure-identity';
@@ -20,6 +21,8 @@ import type { FaultMode } from './saved-search';
 
 /** Starting and checking a run costs about as much as this many events. */
 const SETUP_EVENTS = 1000;
+/** A schedule shrinks much faster than a timed failure, which repays a longer search for one. */
+const KNOWN_FAILURE_FACTOR = 4;
 
 export interface SeedRun {
   /** A scenario that reproduces the run with the same seed. */
@@ -112,7 +115,7 @@ function* searchOrders(
   timed: SeedRun,
 ): SeedSteps {
   const known = timed.result.failure?.check;
-  let budget = timed.events ?? 0;
+  let budget = (timed.events ?? 0) * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
   for (const order of orderRuns(seeded, mode)) {
     if (budget <= 0) break;
     const run = yield* runOnce(seeded, 'none', isHang, false, order);
@@ -156,10 +159,12 @@ function* runOnce(
     let next = ticks.next();
     for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };
     const result = seedResultOf(next.value);
-    const idle = application
-      .idleSteps()
-      .flatMap(({ id }) => (scenario.faults.some((step) => step.id === id) ? id : []));
-    const isIdle = mode === 'none' && idle.length > 0 && idle.length === scenario.faults.length;
+    const steps = [
+      ...scenario.faults.map(({ id }) => id),
+      ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),
+    ];
+    const idle = application.idleSteps().flatMap(({ id }) => (steps.includes(id) ? id : []));
+    const isIdle = mode === 'none' && idle.length > 0 && idle.length === steps.length;
     const caveats = [
       ...result.caveats!,
       ...caveatsOf('unevaluated', generated?.dropped ?? []),

@@ -1,7 +1,10 @@
 /** Runs the steps of a schedule, whether a scenario lists them or a search chooses them. */
 
+import { nodeName } from '../../node/base/address';
+import type { ProposedFault } from '../../node/custom-store/plugin-api';
+import { nodeFault } from '../../node/custom-store/property-monitor';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Scenario } from '../../scenario/model/scenario';
+import { allNodes, type Scenario } from '../../scenario/model/scenario';
 import {
   nodeOfStep,
   type Schedule,
@@ -20,6 +23,7 @@ interface Target {
   readonly scenario: Scenario;
   addFault(step: FaultStep): void;
   addOperation(step: OperationStep): void;
+  reportFault(fault: ProposedFault): void;
 }
 
 /** Yields the tick at which to resume. By then, all effects of its earlier steps have run. */
@@ -37,6 +41,7 @@ export class ScheduleRunner {
     schedule: Schedule,
   ) {
     this.held = new HeldEvents(target.kernel, target.scenario, schedule);
+    target.kernel.at(schedule.from, 'faults', this.reportFaults.bind(this, schedule));
     this.follow(this.listedSteps(schedule));
   }
 
@@ -60,6 +65,16 @@ export class ScheduleRunner {
       this.matches(latest)[0]!.sentAt === sentAt ? latest : { ...latest, sentBy: sentAt };
     const skip = this.matches(step).indexOf(message);
     return skip === 0 ? step : { ...step, skip };
+  }
+
+  /** An invariant may excuse runs with certain faults, so it must see those that a schedule implies. */
+  private reportFaults({ maxDelayTicks, pause }: Schedule): void {
+    const { target } = this;
+    const nodes = allNodes(target.scenario.cluster.nodes);
+    target.reportFault({ kind: 'link' });
+    if (maxDelayTicks === undefined)
+      target.reportFault({ kind: 'partition', groups: nodes.map((node) => [nodeName(node)]) });
+    if (pause === true) for (const node of nodes) target.reportFault(nodeFault('pause', node));
   }
 
   private *listedSteps({ steps, until }: Schedule): StepSource {

@@ -3,6 +3,7 @@
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError, quoteInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
+import { serves } from '../model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../model/scenario';
 import { nodeOfStep, type ScheduleStep, toOperation } from '../parts/schedule';
 import { NEEDS_STORE, requireNodes } from './assertions';
@@ -41,6 +42,8 @@ export function requireSchedule({ schedule, cluster }: Scenario): void {
     }
     const operation = toOperation(step, '');
     if (operation && cluster.store === undefined) throw new InputError(place, NEEDS_STORE);
+    if (operation && !serves(cluster, operation.operation))
+      throw new InputError(fieldAt(place, 'operation'), "is not among the store's `operations`");
     if (operation) requireOperation(place, operation, cluster);
   }
   if (until < (steps.at(-1)?.at ?? from))

@@ -77,14 +77,19 @@ export class StepChooser {
     const { draw, runner, operations } = this;
     // A stall matters only if the node has something to write.
     const stalled = runner.steps.at(-1)?.stall;
-    if (stalled !== undefined && operations && draw.below(3) > 0) return operations.next(stalled, up[0]!);
+    if (stalled !== undefined && operations && draw.below(3) > 0)
+      return operations.next(stalled, up[0]!);
     if (this.chance('isolate')) this.isolated = oneOf(draw, [undefined, ...up]);
     if (this.focus === undefined || this.chance('refocus')) this.focus = oneOf(draw, up);
     return (
       this.fault(this.pick(up)) ??
       (this.chance('operation') ? operations?.next(this.pick(up), up[0]!) : undefined) ??
       (this.chance('recall') ? this.recall(up) : undefined) ??
-      (this.chance('wake') ? undefined : this.delivery(up, (each) => !this.isPostponed(each)))
+      (this.chance('wake') ? undefined : this.delivery(up, (each) => !this.isPostponed(each))) ??
+      // A store without periodic work would otherwise spend the whole run waiting.
+      (up.some((node) => runner.held.hasDueTimers(node)) || draw.below(2) === 0
+        ? undefined
+        : operations?.next(oneOf(draw, up), up[0]!))
     );
   }
 
@@ -92,8 +97,10 @@ export class StepChooser {
     const { restarts, powerFailures, stalls, expendable, newcomers, readyTick } = this.limits;
     const at = this.kernel.now;
     const isStalled = this.runner.held.isStalled(node);
-    if ((restarts || powerFailures) && this.chance(isStalled ? 'endStall' : 'restart')) return this.restart(node);
-    if (at > readyTick && expendable.includes(node) && this.chance('crash')) return { at, crash: node };
+    if ((restarts || powerFailures) && this.chance(isStalled ? 'endStall' : 'restart'))
+      return this.restart(node);
+    if (at > readyTick && expendable.includes(node) && this.chance('crash'))
+      return { at, crash: node };
     const start = newcomers.find((each) => !this.kernel.isUp(each));
     if (start !== undefined && this.chance('start')) return { at, start };
     if (isStalled) return this.chance('endStall') ? { at, sync: node } : undefined;

@@ -86,9 +86,9 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
   const { durationTicks, schedule } = trials.smallest;
   if (schedule !== undefined) {
- yield* repeat(SCHEDULE_PASSES, trials);
- return;
-}
+    yield* repeat(SCHEDULE_PASSES, trials);
+    return;
+  }
   yield* withoutAudits(trials);
   yield* oneEpisode(trials);
   yield* shorter(trials);

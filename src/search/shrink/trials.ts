@@ -44,7 +44,7 @@ export interface Trial {
   /** Undefined if the run threw an exception. */
   readonly run?: RunRecord;
   readonly events: number;
-  /** When the run threw, or when the last operation that its check cites ended. */
+  /** When the run threw, or the time of the last result or violation that its check cites. */
   readonly tick?: number | undefined;
   /** The problems of the first failed check, or the exception. */
   readonly failures: readonly Failure[];
@@ -150,7 +150,7 @@ export function runAndCheck(
   const evaluator = new RunEvaluator(scenario);
   const times = new Map<number, number>();
   const ends: EventSink = {
-    kinds: ['completed', 'answered'],
+    kinds: ['completed', 'answered', 'invariantViolated'],
     on: ({ id, time }) => times.set(id, time),
   };
   let application: Application | undefined;

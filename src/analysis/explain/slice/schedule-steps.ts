@@ -47,7 +47,9 @@ export function* withScheduleSteps(
     const input = kind === 'delivered' ? sent.get(cause) : undefined;
     const own = rows.filter(({ step }) => step.at <= time && nodeOfStep(step) === node);
     const current = own.filter(({ step }) => step.at === time);
-    const delivery = input && current.findLast(({ step }) => step.deliver === input.kind && step.from === input.from);
+    const delivery =
+      input &&
+      current.findLast(({ step }) => step.deliver === input.kind && step.from === input.from);
     if (delivery) delivery.text = `received ${input.text}`;
     // A message from a node to itself continues the step that sent it.
     if (kind === 'delivered') handling = input?.from === node ? input.row : delivery;
@@ -60,7 +62,8 @@ export function* withScheduleSteps(
       const text = `${formatMessage(event.type, event.message ?? {})} from ${event.node}, sent at ${timeOf(time, scenario)}`;
       sent.set(id, { kind: event.type, from: node, text, ...(handling && { row: handling }) });
       if (event.to !== event.node) handling?.effects.add(`sent ${event.type}`);
-    } else if (event.kind === 'storeEvent') handling?.effects.add(formatMessage(event.name, event.fields));
+    } else if (event.kind === 'storeEvent')
+      handling?.effects.add(formatMessage(event.name, event.fields));
     else if (event.kind === 'invariantViolated') handling?.effects.add(`violated ${event.name}`);
     else if (event.kind === 'completed')
       handling?.effects.add(`the ${describeOperation(event)} ${describeResult(event)}`);
@@ -70,13 +73,22 @@ export function* withScheduleSteps(
     const phrases = [text, ...abridge([...effects], EFFECTS_MAX)].join('; ');
     // A step without events of its own points to the next event.
     const id = rows.slice(i).find((row) => row.handlers.length > 0)?.handlers[0] ?? last.id;
-    return { id, time: step.at, handlers, text: `${i + 1}. ${nodeName(nodeOfStep(step))} ${phrases}` };
+    return {
+      id,
+      time: step.at,
+      handlers,
+      text: `${i + 1}. ${nodeName(nodeOfStep(step))} ${phrases}`,
+    };
   });
   // If nothing happens between the steps, a causal slice would only repeat them.
   const isComplete = isStepwise && last.time <= until && rows.length <= STEPS_MAX;
   return explanation
     .filter(({ role }) => role !== 'steps' || !isComplete)
-    .toSpliced(1, 0, { role: 'steps', title: 'Steps of the schedule', lines: abridge(lines, STEPS_MAX) });
+    .toSpliced(1, 0, {
+      role: 'steps',
+      title: 'Steps of the schedule',
+      lines: abridge(lines, STEPS_MAX),
+    });
 }
 
 /** A delivery keeps this text only if it does not happen. */

@@ -176,10 +176,14 @@ interface Counts {
   readonly nodes: number;
 }
 
-function countsOf({ faults, workload, cluster }: Scenario): Counts {
+function countsOf({ faults, schedule, workload, cluster }: Scenario): Counts {
   const { operations = [], clients }: Partial<Script> = 'course' in workload ? {} : workload;
   const asked = clients === undefined ? 0 : Math.round(expectedOperationCount(clients));
-  return { steps: faults.length, operations: operations.length + asked, nodes: cluster.nodes };
+  return {
+    steps: faults.length + (schedule?.steps.length ?? 0),
+    operations: operations.length + asked,
+    nodes: cluster.nodes,
+  };
 }
 
 function sizeOf(scenario: Scenario): number {

@@ -1,0 +1,143 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import {
+  cluster,
+  type FaultKindName,
+  fields,
+  keyValueStore,
+  loadScenario,
+  runScenario,
+} from 'ringsim';
+import raft from '../../../examples/raft-store';
+import { createApplication } from '../../../src/experiment/create-application';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import { orderRuns } from '../../../src/search/order/order-run';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+import { leaseStore } from './lease-store';
+import { CORRECT, PUBLISHED_BUGS, raftWith } from './published-bugs';
+
+const a = tempDirectoryPerTest();
+const FILE = 'examples/raft.yaml';
+
+/** Stops at the first failure. */
+function runsOf(written: Scenario, count: number) {
+  const runs = [];
+  for (const run of orderRuns({ scenario: written, seed: '1' }, 'survivable')) {
+    const application = createApplication(run.scenario, '1', run.sinks);
+    const ticks = run.direct(application);
+    let next = ticks.next();
+    for (; next.done !== true; next = ticks.next()) application.advanceTo(next.value);
+    const failed = next.value.unmet.map(({ name }) => name);
+    const { fingerprint } = application.run();
+    if (runs.push({ scenario: run.scenario, fingerprint, failed }) === count || failed.length > 0)
+      break;
+  }
+  return runs;
+}
+
+const failuresOf = (scenario: Scenario, count: number) => [
+  ...new Set(runsOf(scenario, count).flatMap(({ failed }) => failed)),
+];
+
+test('every published bug still applies to the example', () => {
+  const variants = Object.values({ ...CORRECT, ...PUBLISHED_BUGS });
+  expect(new Set(variants.map(raftWith)).size).toBe(variants.length);
+});
+
+test('the steps of a run replay it exactly', () => {
+  for (const { scenario, fingerprint } of runsOf(loadScenario(FILE, { store: raft }), 3))
+    expect(runScenario(scenario).fingerprint).toBe(fingerprint);
+});
+
+test.each([
+  ['request', []],
+  ['reply', ['linearizable']],
+] as const)('a lease that counts from the %s fails %j', (countsFrom, failed) => {
+  expect(
+    failuresOf(loadScenario(FILE, { store: leaseStore(countsFrom) }), failed.length > 0 ? 500 : 30),
+  ).toEqual(failed);
+});
+
+describe('schedules stay within the faults of', () => {
+  const FAULTS = ['duplicate', 'wake', 'stall', 'restart', 'unsynced', 'crash'];
+  const usedBy = (changes: Partial<typeof raft>) => {
+    const runs = runsOf(loadScenario(FILE, { store: { ...raft, ...changes } }), 3);
+    const steps = runs.flatMap(({ scenario }) => scenario.schedule!.steps);
+    const faults = FAULTS.filter((name) => steps.some((step) => name in step));
+    return [runs[0]!.scenario.schedule!.maxDelayTicks, ...faults];
+  };
+
+  test.each<[FaultKindName[], unknown[]]>([
+    [['partition', 'pause'], [10]],
+    [
+      ['delay', 'duplicate'],
+      [expect.any(Number), 'duplicate'],
+    ],
+    [
+      ['delay', 'partition', 'pause', 'restart'],
+      [undefined, 'wake', 'restart'],
+    ],
+    [
+      ['delay', 'partition', 'slow-disk', 'power-failure'],
+      [undefined, 'stall', 'restart', 'unsynced'],
+    ],
+  ])('%j', (tolerates, used) => {
+    expect(usedBy({ tolerates })).toEqual(used);
+  });
+
+  test('assumptions', () => {
+    const store = { ...raft, assumptions: { none: () => false } };
+    for (const { scenario } of runsOf(loadScenario(FILE, { store }), 3)) {
+      expect(scenario.schedule).toMatchObject({ maxDelayTicks: 10 });
+      expect(runScenario(scenario).events.where({ kind: 'crashed' })).toHaveLength(0);
+    }
+  });
+});
+
+test.each([
+  [Infinity, []],
+  [1, ['eventually']],
+])('liveness is judged after a fair ending: %d attempts fail %j', (attempts, failed) => {
+  const store = keyValueStore({
+    name: 'greeter',
+    ownsNode: true,
+    messages: { hi: { fields: { attempt: fields.counter } } },
+    tolerates: ['delay', 'partition', 'pause'],
+    settleTicks: () => 100,
+    create: (host) => {
+      let isGreeted = false;
+      const greet = (attempt: number) => {
+        host.send(3 - host.self, { kind: 'hi', attempt });
+        if (attempt < attempts) host.setTimer(50, greet.bind(undefined, attempt + 1));
+      };
+      greet(1);
+      return {
+        onOperation: jest.fn(),
+        onMessage: () => (isGreeted = true),
+        inspect: () => isGreeted,
+      };
+    },
+    eventually: { greeted: (nodes) => [...nodes.values()].every(Boolean) },
+  });
+  expect(failuresOf(cluster({ nodes: 2, duration: '400ms' }, { store }), 60)).toEqual(failed);
+});
+
+test('a search saves a few steps, which replay, and pass once the bug is fixed', async () => {
+  a.here.write('raft.yaml', readFileSync(FILE, 'utf8'));
+  a.here.write('s.ts', raftWith(PUBLISHED_BUGS['stale-append-truncates']!));
+  const flags = ['--faults', '--store', 's.ts', '--seeds', '1', '--jobs', '1'];
+  const { stdout } = await runCli(a.here, 'search', 'raft.yaml', ...flags);
+  expect(stdout).toMatch(
+    /Steps of the schedule:.* received append .* changed .*log: \d → \d entr/s,
+  );
+  const file = `shrunk/${readdirSync(a.here.at('shrunk'))[0]!}`;
+  const load = () => loadScenario(a.here.at(file));
+  expect(load().schedule!.steps.length).toBeLessThanOrEqual(25);
+  expect(runScenario(load()).expected).toMatchObject([{ verdict: { verdict: 'fail' } }]);
+  await runCli(a.here, 'run', file, '--save', 'saved');
+  expect((await runCli(a.here, 'replay', 'saved', '--store', 's.ts')).stdout).toContain(
+    'identical',
+  );
+  const fixed = runScenario(loadScenario(a.here.at(file), { store: raft }));
+  expect(fixed.expected).toMatchObject([{ verdict: { verdict: 'pass' } }]);
+}, 120_000);
