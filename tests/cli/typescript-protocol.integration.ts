@@ -84,7 +84,7 @@ test.each([
 test('each run gets a fresh instance of the module and of its imports', async () => {
   a.here.write('starts.ts', 'export const starts: number[] = [];');
   const check = "if (starts.push(1) > 3) throw new Error('left from another run');";
-  const counting = patchedProtocol('  start(): void {', `  start(): void { ${check}`, GOSSIP);
+  const counting = patchedProtocol('this.gossip();', `${check} this.gossip();`, GOSSIP);
   a.here.write('mine.ts', `import { starts } from './starts';\n${counting}`);
   const { code, stderr } = await runCli(a.here, 'run', 'x.yaml', '--seeds', '3', ...MINE);
   expect([code, stderr]).toEqual([0, '']);
@@ -100,10 +100,11 @@ test('a stack trace points into the TypeScript source', () => {
     .stderr.trimEnd()
     .split('\n');
   expect(first).toContain(`mine.ts: Error: no (mine.ts:${lineOf('throw new')}:7), in event`);
-  expect(frames.map((frame) => /at (\S+) \(.*mine\.ts:(\d+):/.exec(frame)?.slice(1))).toEqual([
+  expect(frames.map((frame) => /at (.+) \(.*mine\.ts:(\d+):/.exec(frame)?.slice(1))).toEqual([
     ['Gossip.merge', String(lineOf('throw new'))],
-    ['Gossip.onTimer', String(lineOf('++this.beat'))],
-    ['Gossip.start', String(lineOf('this.onTimer();'))],
+    ['Gossip.gossip', String(lineOf('++this.beat'))],
+    ['new Gossip', String(lineOf('this.gossip();'))],
+    ['Object.create', String(lineOf('new Gossip'))],
   ]);
 });
 

@@ -5,8 +5,11 @@ import { withTables } from '../../scripts/docs/protocol-docs';
 import { PROTOCOLS } from '../../src/node/membership/protocols';
 import { fileKeyOf } from '../../src/scenario/builder/membership';
 import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
-import { BEATS, BLOCKS, withPeriodStatement } from '../support/custom-protocol';
+import { BLOCKS, withPeriodStatement } from '../support/custom-protocol';
+import { codeBlocksOf, readDocument } from '../support/documents';
 import { problemsIn } from '../support/yaml-files';
+
+const BEATS = readDocument('examples/beats.js');
 
 const a = tempDirectoryPerTest();
 
@@ -66,15 +69,15 @@ test.each(COMMANDS)(
 );
 
 test('the guide quotes a short example protocol, and has commands that use it', () => {
-  expect(BEATS).toContain(BLOCKS.find(({ info }) => info === 'js')!.content);
+for (const { info, content } of BLOCKS) if (info === 'js') expect(BEATS).toContain(content);
   expect(BEATS.split('\n').length).toBeLessThan(150);
   expect(COMMANDS.length).toBeGreaterThan(1);
 });
 
-test('the guide shows the actual error for a protocol that reads the clock', async () => {
+test('the reference shows the actual error for a protocol that reads the clock', async () => {
   a.here.write('beats.js', withPeriodStatement('Date.now();'));
   const { stderr } = await runCli(a.here, 'run', 'mine.yaml', '--protocol', './beats.js');
-  const shown = BLOCKS.find(({ info }) => info === 'output')!.content;
+  const shown = codeBlocksOf('docs/reference/plugins.md').find(({ info }) => info === 'output')!.content;
   const normalize = (line: string) => line.replaceAll(/\(\S+\)|\d+/g, '');
   expect(normalize(stderr).split('\n', 2)).toEqual(normalize(shown).split('\n', 2));
 });

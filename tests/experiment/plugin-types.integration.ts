@@ -80,7 +80,8 @@ describe('guarantees', () => {
   });
 
   test('are rejected under both names', () => {
-    expect(() => membershipProtocol({ ...gossip, ...CURRENT, lossStood: 0 })).toThrow(
+    const both = { ...gossip, ...CURRENT, lossStood: 0 };
+    expect(() => membershipProtocol(both)).toThrow(
       'lossStood: is the former name of lossTolerance',
     );
   });

@@ -84,6 +84,8 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/quorum-store.ts',
     'examples/raft-store.ts',
     'examples/raft.yaml',
+    'examples/spanning-tree.ts',
+    'examples/spanning-tree.yaml',
     'package.json',
     'proto/ringsim.proto',
     'scenario.schema.json',

@@ -10,8 +10,8 @@ const fences = [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
 /** The guide's fenced code blocks. */
 export const BLOCKS = fences.map(([, info, content]) => ({ info: info!, content: content! }));
 
-/** The source of the example protocol. */
-export const BEATS = readFileSync(join(ROOT, 'examples', 'beats.js'), 'utf8');
+/** The example protocol of release 0.5, which runs through the adapter. */
+export const BEATS = readFileSync(join(ROOT, 'tests/compatibility/version-0.5/beats.js'), 'utf8');
 
 /** Returns the protocol with `part` replaced. Throws if the protocol does not contain `part`. */
 export function patchedProtocol(part: string, instead: string, module = BEATS): string {

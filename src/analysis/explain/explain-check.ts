@@ -131,6 +131,14 @@ function* explainByCheck(
       const [first] = verdict.evidence;
       return first === undefined ? undefined : yield* explainAppEvent(scenario, first, true);
     }
+    case 'eventually': {
+      // Any fault of the run may be the one that the cluster did not recover from.
+      const found = yield* explainEvidence(scenario, verdict.evidence[0]);
+      const faults = (yield* explainWholeRun(scenario, events)).filter(
+        ({ role }) => role === 'faults',
+      );
+      return found?.filter(({ role }) => role !== 'faults').concat(faults);
+    }
     case 'falseSuspicions':
       return yield* explainEvidence(scenario, yield* findFalseSuspicion());
     case 'availability':

@@ -8,6 +8,7 @@ import { storeRows } from './store-rows';
 import { pluralize } from '../../common/pluralize';
 import { formatDuration } from '../../common/time-format';
 import type { CacheMeasures } from '../measures/cache-measures';
+import { pluralize } from '../../common/pluralize';
 
 type Row = [name: string, value: string];
 
@@ -27,7 +28,17 @@ export function measureRows(
     ...cacheRows(measures.cache, tickMicros),
     ...antiEntropyRows(measures),
     ...loadRows(measures, tickMicros),
+    ...customRows(measures),
   ];
+}
+
+function customRows({ custom = {} }: Measures): Row[] {
+  return Object.entries(custom).map(([name, measurement]) => {
+    const figures = (['mean', 'p50', 'p99', 'max'] as const).map(
+      (figure) => `${figure} ${Number(measurement[figure].toPrecision(4))}`,
+    );
+    return [name, `${pluralize(measurement.count, 'sample')}, ${figures.join(', ')}`];
+  });
 }
 
 /**

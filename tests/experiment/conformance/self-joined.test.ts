@@ -7,7 +7,7 @@ import { explainedCheck, unwrap } from '../../support/explained-runs';
 import { runWith } from '../../support/random-plans';
 
 test('a protocol that omits its own joined event is told what to record', () => {
-  const code = readFileSync('examples/beats.js', 'utf8').replace(
+  const code = readFileSync('tests/compatibility/version-0.5/beats.js', 'utf8').replace(
     "this.tell('joined', host.self, incarnation);",
     '',
   );

@@ -1,4 +1,4 @@
-/** Reports the events that a custom store recorded, such as elections. */
+/** Reports the events that a plug-in recorded, such as elections. */
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import type { EventView } from '../../../node/base/events';
@@ -33,7 +33,7 @@ export class StoreEventLog {
     const events = latest.map(({ event }) => event).sort((a, b) => a.id - b.id);
     const lines = events.map((event) => `${describeEventWithTime(event, context)}.`);
     return {
-      parts: [{ role: 'origin', title: 'Latest events of the store, oldest first', lines }],
+      parts: [{ role: 'origin', title: 'Latest events of the plug-in, oldest first', lines }],
       marks: latest.map(({ name, event: { time, node } }): DiagramMark => {
         return { time, node: node!, text: name, weight: 3 };
       }),
@@ -43,7 +43,7 @@ export class StoreEventLog {
   }
 }
 
-/** Explains a custom store's own event, or the violation of one of its invariants. */
+/** Explains a plug-in's own event, or the violation of one of its properties. */
 export class StoreEventExplainer implements Explainer {
   private readonly log = new StoreEventLog();
 

@@ -77,7 +77,7 @@ export class CausalSlice implements Explainer {
       .flatMap((id) => graph.callOf.get(id) ?? [])
       .filter((call) => call !== graph.callOf.get(this.event.id));
     const changed = { subject: this.event, calls: new Map(changes.map((call) => [call, 0])) };
-    const title = 'Last change to each other node involved';
+    const title = `Last change to each ${this.event.node ? 'other ' : ''}node involved`;
     if (changes.length > 0)
       parts.splice(1, 0, { ...new ThreadDescriber(changed, graph, context).section(), title });
     const inputs = changes.flatMap(({ input }) => input ?? []);

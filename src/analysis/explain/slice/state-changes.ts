@@ -56,8 +56,8 @@ export function* withStateChanges(
  * caused it and those that its description names, or else those that changed most recently.
  */
 export function* findLastChanges(scenario: Scenario, event: SimulationEvent): Passes<number[]> {
-  if (event.kind !== 'invariantViolated') return [];
-  const named = event.detail.match(/\bn\d+\b/g)?.concat(event.node);
+  if (event.kind !== 'invariantViolated' && event.kind !== 'propertyChanged') return [];
+  const named = event.detail.match(/\bn\d+\b/g)?.concat(event.node ?? []);
   const isInvolved = (_: number, node: Address) => named?.includes(nodeName(node)) ?? true;
   const latest = new Map<string, number>();
   yield* watch(scenario, event.id, isInvolved, (id, { node }) => latest.set(node, id));

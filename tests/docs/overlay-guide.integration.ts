@@ -1,0 +1,42 @@
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { patchedProtocol } from '../support/custom-protocol';
+import { codeBlocksOf, readDocument } from '../support/documents';
+import { runCliCommand } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+const listings = codeBlocksOf('docs/guides/overlays.md').filter(
+  ({ info }) => info === 'typescript',
+);
+const TREE = `${listings[0]!.content}\n${listings[1]!.content}`;
+const SEARCH = 'search x.yaml --faults --jobs 1 --seeds';
+
+function run(command: string, source = TREE) {
+  a.here.write('tree.ts', source);
+  a.here.write('x.yaml', 'duration: 15s\ncluster: { nodes: 6 }\nnetwork: { latency: 5ms }\n');
+  return runCliCommand(a.here, `./Application ${command} --protocol tree.ts`);
+}
+
+test('the listings make up the example', () => {
+  expect(readDocument('examples/spanning-tree.ts')).toContain(TREE);
+});
+
+test('the tree passes a search, which counts the runs with skipped faults', async () => {
+  const { code, stdout } = await run(`${SEARCH} 12`);
+  expect([code, stdout]).toEqual([0, expect.stringMatching(/rootSurvives \(\d+ runs?\)/)]);
+});
+
+test.each([
+  ['violated noCycle', 'node < host.self', 'node !== host.self'],
+  ['connected did not hold', '++unanswered > 3', 'false'],
+])('a search reports "%s" for a planted bug', async (failure, part, instead) => {
+  const { code, stdout } = await run(`${SEARCH} 20`, patchedProtocol(part, instead, TREE));
+  expect([code, stdout]).toEqual([1, expect.stringContaining(failure)]);
+  expect(stdout).toContain('changed parent: none');
+});
+
+test('measurements appear in the summary, in JSON and in a comparison', async () => {
+  expect((await run('run x.yaml')).stdout).toMatch(/^depth +5 samples, mean/m);
+  expect((await run('run x.yaml --json')).stdout).toMatch(/"depth": \{\s+"count": 5/);
+  const { stdout } = await run('compare x.yaml --vary cluster.nodes=2,3 --seeds 1 --jobs 1 --csv');
+  expect(stdout).toMatch(/^depth,mean,2,1,1,/m);
+});
