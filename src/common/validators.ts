@@ -104,6 +104,9 @@ export function table(shape: Validator): Validator {
   };
 }
 
+/** The published declarations must compile before TypeScript 5.4, which added this type. */
+type NoInfer<T> = [T][T extends unknown ? 0 : never];
+
 /** Returns a validator for an object that has the given fields and no others. */
 export function object<T>(fields: FieldsOf<NoInfer<T>>): ValidatorOf<T> {
   const shapes = fields as Fields;

@@ -2,6 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import {
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -16,23 +17,27 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ENVIRONMENT, Result, ROOT } from './cli-program';
 
-const TARBALL = 'ringsim.tgz';
+export const TARBALL = 'ringsim.tgz';
 
 /** The variables that npm needs to reach the registry and to trust its certificate. */
 const NPM = Object.entries(process.env).filter(([name]) =>
   /^(npm_config_|NODE_EXTRA_CA_CERTS$)/i.test(name),
 );
 
-/** An empty project whose only dependency is this package. */
+/** A project that depends on this package. */
 export class InstalledPackage {
   readonly path = mkdtempSync(join(tmpdir(), 'ringsim-package-'));
   /** The files in the tarball. Empty if the package was installed from another source. */
   readonly packed: readonly string[];
 
-  /** @param from a git repository or a directory; by default, a tarball of this checkout */
-  constructor(from?: string) {
+  /**
+   * @param from a git repository, a directory or a tarball; by default, a tarball of this checkout
+   * @param files a directory with the project's initial files
+   */
+  constructor(from?: string, files?: string) {
     this.packed = from === undefined ? this.pack() : [];
     this.write('package.json', '{ "name": "empty", "private": true }');
+    if (files !== undefined) cpSync(files, this.path, { recursive: true });
     const quiet = ['--prefer-offline', '--no-audit', '--no-fund'];
     this.mustRun('npm', 'install', ...quiet, from ?? join(this.path, TARBALL));
   }
