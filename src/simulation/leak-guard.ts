@@ -142,7 +142,7 @@ function replace(owner: object, name: string, value: unknown): unknown {
   const own = getOwnPropertyDescriptor(owner, name);
   if (own?.writable !== true)
     return redefine(owner, name, { value, writable: true, configurable: true });
-  restorers.push(() => ((owner as Properties)[name] = own.value));
+  restorers.push(() => ((owner as Properties)[name] = own.value as unknown));
   return ((owner as Properties)[name] = value);
 }
 
