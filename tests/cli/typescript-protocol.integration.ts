@@ -12,11 +12,7 @@ expect: [viewsAgree]
 `;
 const CONF = 'testcases/singlefailure.conf';
 const MINE = ['--protocol', 'mine.ts'];
-const THROWS = patchedProtocol(
-  '  start(): void {',
-  "  start(): void { throw new Error('unfinished');",
-  GOSSIP,
-);
+const THROWS = patchedProtocol('this.gossip();', "throw new Error('unfinished');", GOSSIP);
 
 beforeEach(() => {
   a.here.write('x.yaml', SCENARIO);

@@ -229,7 +229,8 @@ export function* explainWith(
 ): Passes<Explanation> {
   const { earlier = [], write, isUnexplained = false } = scope;
   const others = [...(write ? [write] : []), ...earlier.toReversed()];
-  const hasSlice = event.node !== undefined && (isUnexplained || isInPlugin(event, scenario));
+  const hasNodes = event.node !== undefined || event.kind === 'propertyChanged';
+  const hasSlice = hasNodes && (isUnexplained || isInPlugin(event, scenario));
   const all = new CombinedExplainer([
     explainer,
     ...(hasSlice ? [new CausalSlice(event, others, yield* findLastChanges(scenario, event))] : []),

@@ -112,6 +112,8 @@ export class CausalSlice implements Explainer {
 
   private selectThreads(unsynced: readonly Hazard[]): Thread[] {
     const { event, origin, graph } = this;
+    // No handler records the result of an eventual property.
+    if (event.node === undefined) return [];
     const threads = [threadOf(event, graph)];
     const lastUnsynced = unsynced
       .map(({ calls }) => calls[0]!.trigger)
