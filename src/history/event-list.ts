@@ -73,6 +73,7 @@ export function eventListOf(history: History): EventList {
   const query =
     (name: (typeof QUERIES)[number]) =>
     (...args: unknown[]): unknown => {
+      // eslint-disable-next-line @typescript-eslint/unbound-method -- applied to `list`
       const found: unknown = Reflect.apply(Array.prototype[name], list, args);
       if (Array.isArray(found) && found.length > 0) return internAll(found as SimulationEvent[]);
       if (!Array.isArray(found) && typeof found === 'object')
