@@ -27,9 +27,9 @@ export function drawPointers(
         context.stroke();
         continue;
       }
-      // Each arrow bends to its left, which separates it from one in the opposite direction.
-      const x = (from.x + to.x) / 2 + (to.y - from.y) / 6;
-      const y = (from.y + to.y) / 2 - (to.x - from.x) / 6;
+      // Each arrow bends to its right, away from the nodes that it skips and from its reverse.
+      const x = (from.x + to.x) / 2 - (to.y - from.y) / 8;
+      const y = (from.y + to.y) / 2 + (to.x - from.x) / 8;
       context.moveTo(from.x, from.y);
       context.quadraticCurveTo(x, y, to.x, to.y);
       context.stroke();

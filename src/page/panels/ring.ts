@@ -15,7 +15,7 @@ import { drawPointers } from './pointer-arrows';
 
 export interface RingNode {
   readonly node: number;
-  readonly state: NodeState | 'cut off';
+  readonly state: NodeState | 'cut off' | 'joining';
   /** Whether some live node suspects this node or lacks it in its membership view. */
   readonly isDoubted: boolean;
 }
@@ -26,6 +26,7 @@ export const STATE_COLORS: Readonly<Record<RingNode['state'], string>> = {
   paused: 'open',
   'cut off': 'cut',
   'not started': 'muted',
+  joining: 'muted',
 };
 
 /**
@@ -83,7 +84,7 @@ export function drawRing(
   own: readonly PlacedNode[] | undefined,
 ): HostPositions {
   const turns = own && turnsOf(own);
-  const nodes = all.filter(({ node }) => turns?.has(node) ?? true);
+  const nodes = own === undefined ? all : placedOf(all, own);
   // Keep the radius from going negative: the window can be one pixel wide while the browser takes a
   // screenshot.
   const available = Math.max(0, canvas.parentElement!.clientWidth / 2 - SIDE_MARGIN);
@@ -118,6 +119,18 @@ export function drawRing(
   if (placement !== undefined && own === undefined)
     drawPlacement(pen, placement, points, center, nodes.length);
   return points;
+}
+
+/** Returns the nodes on a plug-in's ring, and marks those that are up but are not members. */
+function placedOf(all: readonly RingNode[], own: readonly PlacedNode[]): RingNode[] {
+  const isMember = new Map(own.map(({ node, successors }) => [node, successors.length > 0]));
+  const hasMembers = own.some(({ node }) => isMember.get(node));
+  return all
+    .filter(({ node }) => isMember.has(node))
+    .map((each) => {
+      const isJoining = hasMembers && each.state === 'up' && !isMember.get(each.node)!;
+      return isJoining ? { ...each, state: 'joining' } : each;
+    });
 }
 
 /** The text equivalent of the key and the replicas on the ring. */
