@@ -46,8 +46,8 @@ export type SearchEvaluation = Pick<RunEvaluation, 'unmet' | 'expected'>;
 
 export class GeneratedRun {
   /**
-   * The scenario that reproduces this run. As the run proceeds, it gains the final reads and is
-   * shortened to the tick at which the run ended.
+   * The scenario that reproduces this run. As the run proceeds, it gains the deferred faults and
+   * the final reads, and is shortened to the tick at which the run ended.
    */
   scenario: Scenario;
   /** The added checks that the finished run could not decide. */
@@ -55,6 +55,7 @@ export class GeneratedRun {
   /** The event listeners to attach to the simulation. */
   readonly sinks: readonly EventSink[];
   private readonly kinds: GeneratedScenario['kinds'];
+  private readonly deferred: GeneratedScenario['deferred'];
   private readonly evaluator: RunEvaluator;
   private readonly events: EventCoverage;
   private readonly shape: GeneratedScenario['shape'];
@@ -73,6 +74,7 @@ export class GeneratedRun {
     ({
       scenario: this.scenario,
       kinds: this.kinds,
+      deferred: this.deferred,
       shape: this.shape,
     } = generate(written, seed, options));
     this.evaluator = new RunEvaluator(this.scenario);
@@ -96,6 +98,7 @@ export class GeneratedRun {
    * events before that tick.
    */
   *direct(application: Application): Generator<number, SearchEvaluation, void> {
+    yield* this.addDeferredFaults(application);
     const { durationTicks, cluster } = this.scenario;
     const purgeTicks =
       (cluster.store?.graceTicks ?? 0) + RETRIES * (cluster.store?.offerRetryTicks ?? Infinity);
@@ -129,6 +132,18 @@ export class GeneratedRun {
     const { faultsSkipped } = application.run().counts;
     const skipped = Object.keys(faultsSkipped ?? {}).map((kind) => ({ kind, runs: 1 }));
     return { faults, events: this.events.counts(), ...(faultsSkipped && { skipped }) };
+  }
+
+  private *addDeferredFaults(application: Application): Generator<number, void, void> {
+    for (const { at, steps } of this.deferred) {
+      yield at;
+      const added = steps({
+        messages: application.sentByKind().flatMap(({ kind, sent }) => (sent > 0 ? kind : [])),
+        events: this.events.counts().flatMap(({ kind, runs }) => (runs > 0 ? kind : [])),
+      });
+      for (const step of added) application.addFault(step);
+      this.scenario = { ...this.scenario, faults: [...this.scenario.faults, ...added] };
+    }
   }
 
   /**

@@ -84,7 +84,7 @@ export function generateAppFaults(
   random: RandomRoot,
   prefix: string,
   named: readonly FaultKindName[] | undefined,
-): Omit<GeneratedFaults, 'waves'> {
+): Pick<GeneratedFaults, 'steps' | 'kinds'> {
   const endTick = Math.min(auditTickOf(scenario), scenario.durationTicks);
   const machines = appMachines(scenario).flatMap(({ address, app }) => {
     const { at: firstTick = 0, restartAfter = 0 } = app;

@@ -24,9 +24,12 @@ const WAVE_ROUND_TRIPS = { min: 8, max: 127 };
 const WRITES = ['put', 'update', 'delete', ...ATOMIC_OPERATIONS] as const;
 
 /** Divides the time that faults have into waves of equal length. */
-export function wavesOf(random: RandomRoot, targets: FaultTargets): Period[] {
+export function wavesOf(
+  random: RandomRoot,
+  targets: FaultTargets,
+  { min, max } = WAVE_ROUND_TRIPS,
+): Period[] {
   const { firstTick, firstFaultTick, lastTick, roundTripTicks } = targets;
-  const { min, max } = WAVE_ROUND_TRIPS;
   const available = lastTick - Math.max(firstTick, firstFaultTick);
   const most = Math.min(max, Math.floor(available / roundTripTicks));
   if (most < min) return [];

@@ -81,6 +81,14 @@ export interface FaultTargets {
   readonly firstTick: number;
   /** The tick by which every temporary fault must have ended. */
   readonly lastTick: number;
+  /** Set only for a kind that `observes`. */
+  readonly observed?: Observed;
+}
+
+/** The kinds of messages and events that a run has had so far. */
+export interface Observed {
+  readonly messages: readonly string[];
+  readonly events: readonly string[];
 }
 
 export interface Period {
@@ -118,10 +126,12 @@ export interface FaultKind {
   /** A class that the settings must tolerate, besides the classes of `needs`. */
   readonly faultClass?: FaultClass;
   /**
-   * Whether a run has one fault of this kind, a back-to-back series, or one for each wave of
-   * episodes. By default, it has several.
+   * Whether a run has one fault of this kind, a back-to-back series, or one for each wave.
+   * By default, it has several.
    */
   readonly timing?: 'once' | 'consecutive' | 'waves';
+  /** Whether the steps are generated during the run, when their period begins. */
+  readonly observes?: true;
   /** Whether the fault's duration is based on the failure detection time, not on store timeouts. */
   readonly testsDetection?: true;
   /** Kinds that prevent this one if the run has them. They must be defined before this kind. */

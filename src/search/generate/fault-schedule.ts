@@ -9,6 +9,7 @@ import {
   type FaultTargets,
   type Focus,
   FOCUSES,
+  type Observed,
   type Period,
 } from './fault-kind';
 import { AIMED_KINDS } from './aimed-kinds';
@@ -17,6 +18,8 @@ import { EPISODE_KINDS, LINK_KINDS } from './episode-kinds';
 import { wavesOf } from './episodes';
 import { INCIDENT_KINDS } from './incident-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
+import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
+import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
 import { logUniform, oneOf } from './random-choice';
 import { RING_KINDS } from './ring-kinds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
@@ -35,6 +38,7 @@ const KINDS: FaultKinds = {
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
+  ...OVERLAP_KINDS,
   ...KINDS,
   ...SINGLE_FAULTS,
   ...SINGLE_FAULT_LOADS,
@@ -77,14 +81,22 @@ export interface FaultSettings {
   readonly detectionTicks: number;
 }
 
+/** A fault that depends on what the run has done before the tick `at`. */
+export interface DeferredFault {
+  readonly at: number;
+  readonly steps: (observed: Observed) => readonly FaultStep[];
+}
+
 export interface GeneratedFaults {
   readonly steps: readonly FaultStep[];
+  /** In the order of their ticks. */
+  readonly deferred: readonly DeferredFault[];
   /**
    * Maps each kind that applies to the scenario to the IDs of its faults' main steps. The list is
    * empty if this run does not have the kind.
    */
   readonly kinds: ReadonlyMap<string, readonly string[]>;
-  /** The waves of an episode run; empty in other runs. */
+  /** The waves of an episode or overlap run; empty in other runs. */
   readonly waves: readonly Period[];
 }
 
@@ -99,12 +111,14 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const leastProbability = named === undefined ? 0 : NAMED_PER_RUN / named.length;
   const { table, required } = kindsFor(random.stream('search: main fault'), settings);
   const isSingle = shape === 'single fault';
+  const hasWaves = shape === 'episodes' || shape === 'overlap';
   const focus =
-    isSingle || shape === 'episodes'
-      ? undefined
-      : pickFocus(random.stream('search: focus'), targets, classes);
+    isSingle || hasWaves ? undefined : pickFocus(random.stream('search: focus'), targets, classes);
   const isAllowed = (fault: readonly FaultStep[]) => mayStartNodes || !fault.some(startsNodes);
-  const waves = shape === 'episodes' ? wavesOf(random, targets) : [];
+  const waves = hasWaves
+    ? wavesOf(random, targets, shape === 'overlap' ? OVERLAP_WAVE_ROUND_TRIPS : undefined)
+    : [];
+  const deferred: DeferredFault[] = [];
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
   for (const [name, kind] of Object.entries(table)) {
@@ -122,7 +136,15 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
       const id = `${settings.prefix}${name} ${i + 1}`;
       const since = periods[i - 1]?.at ?? targets.firstTick;
       const own = random.stream(`search: ${name} ${i + 1}`);
-      const fault = kind.steps(own, { id, since, ...period }, targets);
+      const span = { id, since, ...period };
+      if (kind.observes) {
+        deferred.push({
+          at: span.at,
+          steps: (observed) => kind.steps(own, span, { ...targets, observed }),
+        });
+        return id;
+      }
+      const fault = kind.steps(own, span, targets);
       if (fault.length === 0 || period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
       steps.push(...fault);
       return id;
@@ -133,7 +155,8 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   for (const [name, kind] of Object.entries(KINDS))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
   const last = isSingle ? [] : blackout(random, settings);
-  return { steps: isAllowed(last) ? [...steps, ...last] : steps, kinds, waves };
+  deferred.sort((a, b) => a.at - b.at);
+  return { steps: isAllowed(last) ? [...steps, ...last] : steps, deferred, kinds, waves };
 }
 
 function isPossible(kind: FaultKind, tolerance: FaultTolerance, targets: FaultTargets): boolean {
@@ -148,6 +171,7 @@ export function mainFaultsOf(shape: RunShape, tolerance: FaultTolerance): [strin
     liveness: LASTING_FAULTS,
     'single fault': SINGLE_FAULTS,
     episodes: LINK_KINDS,
+    overlap: STALL_KINDS,
   }[shape];
   return Object.entries<FaultKind>(table).filter(([, kind]) => isTolerated(kind, tolerance));
 }
@@ -171,6 +195,8 @@ function kindsFor(
       table: { ...EPISODE_KINDS, ...AIMED_KINDS, ...needed },
       required: [name, ...required],
     };
+  if (shape === 'overlap')
+    return { table: OVERLAP_KINDS, required: [name, 'ring member removal', 'skewed clocks'] };
   // A distant node and a join matter most in combination with other load and faults.
   const partner =
     name === 'distant node' ? ['hot key burst'] : draw.below(3) === 0 ? ['late join'] : [];
@@ -212,7 +238,8 @@ function periodsOf(
   settings: FaultSettings,
   waves: readonly Period[],
 ): readonly Period[] {
-  if (kind.timing === 'waves') return waves;
+  // The first wave shows which messages and events the undisturbed work has.
+  if (kind.timing === 'waves') return kind.observes ? waves.slice(1) : waves;
   const { firstTick, lastTick } = settings.targets;
   const scaleTicks = kind.testsDetection === true ? settings.detectionTicks : settings.scaleTicks;
   if (kind.timing === 'once') {

@@ -24,6 +24,7 @@ import { withEpisodes } from './episodes';
 import { maxClockSkew } from './clock-skew';
 import { fillsMemory, withMemoryLimit, withoutRetention } from './memory-pressure';
 import { oneOf } from './random-choice';
+import { withFastBackgroundWork, withOverlapKeys } from './overlap';
 import { withSmallLimits } from './small-limits';
 import { withoutRepair } from './disable-repair';
 import {
@@ -48,6 +49,7 @@ export interface GenerateOptions {
 export interface GeneratedScenario {
   readonly scenario: Scenario;
   readonly kinds: GeneratedFaults['kinds'];
+  readonly deferred: GeneratedFaults['deferred'];
   readonly shape: RunShape;
 }
 
@@ -88,7 +90,7 @@ export function generate(
   const limited = exceedsTolerance(scenario)
     ? scenario
     : withVariedSettings(scenario, random, shape);
-  const { steps, kinds, waves } = faultsFor(scenario, limited, random, {
+  const { steps, deferred, kinds, waves } = faultsFor(scenario, limited, random, {
     beyond,
     shape,
     tolerance,
@@ -103,11 +105,12 @@ export function generate(
       : filled;
   const joined = has('late join') ? withNewcomer(stored) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
+  const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
   const generated: Scenario = {
     ...joined,
     cluster: beyond ? joined.cluster : withLongerGrace(joined, steps, durationTicks),
     durationTicks,
-    workload: withTtls(withEpisodes(joined, waves, random), steps, random),
+    workload: withTtls(withKeys(joined, waves, random), steps, random),
     faults: [...scenario.faults, ...steps],
     expect: keepsAvailability(scenario, joined)
       ? withAvailabilityChecks(checksOf(joined), shape)
@@ -115,7 +118,7 @@ export function generate(
     expectFailure: [],
     rubric: undefined,
   };
-  return { scenario: generated, kinds, shape };
+  return { scenario: generated, kinds, deferred, shape };
 }
 
 /** Adds no checks, because they rely on the settings and requests that a search normally adds. */
@@ -143,7 +146,7 @@ function generateFaultsOnly(
   );
   // Some kinds send requests of their own.
   const faults = steps.filter((step) => !('burst' in step));
-  return { scenario: withFaults(scenario, faults, expect), kinds, shape };
+  return { scenario: withFaults(scenario, faults, expect), kinds, deferred: [], shape };
 }
 
 /** Lengthens the run only if a check needs the cluster to converge. */
@@ -184,7 +187,12 @@ function generateForApps(
       ? faultsFor(scenario, scenario, random, { beyond, shape, tolerance: { ...tolerated, kinds } })
       : { steps: [], kinds: [] };
   const generated = withFaults(scenario, [...aimed.steps, ...ofCluster.steps], checksOf(scenario));
-  return { scenario: generated, kinds: new Map([...aimed.kinds, ...ofCluster.kinds]), shape };
+  return {
+    scenario: generated,
+    kinds: new Map([...aimed.kinds, ...ofCluster.kinds]),
+    deferred: [],
+    shape,
+  };
 }
 
 /**
@@ -212,8 +220,13 @@ function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunSh
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
   // Only the plug-in knows which of its timeouts and limits are safe to lower.
   if (ownerOf(scenario.cluster) !== undefined) return loaded;
-  const served = shape === 'recovery' || shape === 'episodes' ? loaded : withLibraryClient(loaded);
-  return withoutRepair(withSmallLimits(served, random, roundTripTicksOf(scenario), shape), random);
+  const served =
+    shape === 'liveness' || shape === 'single fault' ? withLibraryClient(loaded) : loaded;
+  const limited = withSmallLimits(served, random, roundTripTicksOf(scenario), shape);
+  return withoutRepair(
+    shape === 'overlap' ? withFastBackgroundWork(scenario, limited, random) : limited,
+    random,
+  );
 }
 
 /**

@@ -9,6 +9,8 @@ import { maxClockSkew } from './clock-skew';
 import type { RandomRoot } from '../../simulation/random';
 import { exceedsTolerance, isSafe, losesData } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
+import { roundTripTicksOf } from './fault-targets';
+import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { oneOf } from './random-choice';
 import { allowsGeneratedOperations } from './workload';
 
@@ -20,10 +22,14 @@ export type RunShape =
   /** There is one kind of fault, in most runs on only one node. */
   | 'single fault'
   /** Many keys get a few close operations each, while each link has its own faults. */
-  | 'episodes';
+  | 'episodes'
+  /** Streams, rebuilds, purges and compactions run at once, while messages stall and nodes crash. */
+  | 'overlap';
 
 /** One run in this many has episodes. They cost more than others, which must keep most of the time. */
 const RUNS_PER_EPISODE_RUN = 5;
+/** One in this many of the other runs is an overlap run. */
+const RUNS_PER_OVERLAP_RUN = 3;
 
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
@@ -43,6 +49,15 @@ function allowsEpisodes(scenario: Scenario): boolean {
   return isSafe(scenario) || (workload.clients?.count ?? 0) > 1;
 }
 
+/** Faults get over half of a run, which must fit a few waves. `failedRemoved` needs a lasting crash. */
+function allowsOverlap(scenario: Scenario): boolean {
+  const waveTicks = OVERLAP_WAVE_ROUND_TRIPS.min * roundTripTicksOf(scenario);
+  return (
+    scenario.durationTicks >= 6 * waveTicks &&
+    scenario.expect.every(({ check }) => check !== 'failedRemoved')
+  );
+}
+
 export function runShapeOf(scenario: Scenario, random: RandomRoot): RunShape {
   const isDrawn = random.stream('search: episode run').below(RUNS_PER_EPISODE_RUN) === 0;
   if (isDrawn && allowsEpisodes(scenario)) return 'episodes';
@@ -53,6 +68,11 @@ export function runShapeOf(scenario: Scenario, random: RandomRoot): RunShape {
     startingNodes(scenario.cluster).length >= 3 &&
     !(stopsNodes || separatesNodes || losesData(scenario) || exceedsTolerance(scenario));
   if (!hasSpareNode) return 'recovery';
+  if (
+    random.stream('search: overlap run').below(RUNS_PER_OVERLAP_RUN) === 0 &&
+    allowsOverlap(scenario)
+  )
+    return 'overlap';
   return oneOf(random.stream('search: shape'), [
     'recovery',
     'recovery',

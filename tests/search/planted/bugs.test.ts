@@ -7,7 +7,9 @@ import { PLANTED_BUGS } from './bugs';
 const BUGS = [...PLANTED_BUGS, ...BLIND_BUGS];
 
 test.each(BUGS)('the planted bug "$name" matches the source exactly once', (bug) => {
-  const text = readFileSync(join(ROOT, 'src/node', bug.file), 'utf8');
-  expect(text.split(bug.right)).toHaveLength(2);
-  expect(bug.wrong).not.toBe(bug.right);
+  for (const { file, right, wrong } of [bug, bug.also ?? []].flat()) {
+    const text = readFileSync(join(ROOT, 'src/node', file), 'utf8');
+    expect(text.split(right)).toHaveLength(2);
+    expect(wrong).not.toBe(right);
+  }
 });

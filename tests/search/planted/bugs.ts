@@ -5,6 +5,7 @@
 
 import { ATOMIC_BUGS } from './atomic-bugs';
 import { AVAILABILITY_BUGS } from './availability-bugs';
+import { BACKGROUND_BUGS } from './background-bugs';
 import { CACHE_BUGS } from './cache-bugs';
 import { CLOCK_BUGS } from './clock-bugs';
 import { CLUSTER_BUGS } from './cluster-bugs';
@@ -31,6 +32,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...AVAILABILITY_BUGS,
   ...RAFT_BUGS,
   ...RARE_BUGS,
+  ...BACKGROUND_BUGS,
   {
     name: 'early tombstone ack',
     effect:

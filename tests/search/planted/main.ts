@@ -22,18 +22,22 @@ const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
 
 type Row = SearchResult & { readonly isTuned: boolean };
 
-function patchedSource({ file, right, wrong }: PlantedBug): string {
-  return readFileSync(resolve('src/node', file), 'utf8').replace(right, () => wrong);
+function patchedSource(bug: PlantedBug, path = resolve('src/node', bug.file)): string {
+  return [bug, bug.also ?? []]
+    .flat()
+    .filter(({ file }) => resolve('src/node', file) === path)
+    .reduce(
+      (text, { right, wrong }) => text.replace(right, () => wrong),
+      readFileSync(path, 'utf8'),
+    );
 }
 
 function planted(bug: PlantedBug): Plugin {
-  const path = resolve('src/node', bug.file);
   return {
     name: bug.name,
     setup: (building) => {
-      building.onLoad({ filter: /\.ts$/ }, (loaded) => {
-        if (loaded.path !== path) return undefined;
-        return { contents: patchedSource(bug), loader: 'ts' };
+      building.onLoad({ filter: /\.ts$/ }, ({ path }) => {
+        return { contents: patchedSource(bug, path), loader: 'ts' };
       });
     },
   };

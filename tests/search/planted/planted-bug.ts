@@ -1,13 +1,18 @@
-/** A deliberate change to one place in the node code, which a search must find. */
-export interface PlantedBug {
-  readonly name: string;
-  /** The misbehavior that the bug causes. */
-  readonly effect: string;
+export interface Patch {
   /** The file to patch, relative to `src/node`. */
   readonly file: string;
   /** The source text that `wrong` replaces. It must occur exactly once. */
   readonly right: string;
   readonly wrong: string;
+}
+
+/** A deliberate change to one place in the node code, which a search must find. */
+export interface PlantedBug extends Patch {
+  readonly name: string;
+  /** The misbehavior that the bug causes. */
+  readonly effect: string;
+  /** Removes a second safeguard, which would hide the bug. */
+  readonly also?: Patch;
   /** The scenario to search, relative to the project root; `store.yaml` by default. */
   readonly scenario?: string;
   /** Whether `file` is a custom store, which the scenario runs. */

@@ -1,0 +1,45 @@
+import { createApplication, runToEnd } from '../../../src/experiment/create-application';
+import type { EventView } from '../../../src/node/base/events';
+import { toYaml } from '../../../src/scenario/formats/yaml/write';
+import { generate } from '../../../src/search/generate/generate-scenario';
+import { GeneratedRun } from '../../../src/search/generated-run';
+import { scenarioOf } from '../../support/yaml-files';
+
+/** Draws an overlap run with crashes. */
+const SEED = '24';
+const WRITTEN = scenarioOf(`duration: 8s
+cluster: { nodes: 4, preset: production }
+network: { latency: 10ms }`);
+
+test('faults come only from what the run has had, and from the named kinds', () => {
+  const observed = { messages: ['newMessage'], events: ['newEvent'] };
+  const stepsOf = (options = {}) =>
+    generate(WRITTEN, SEED, options).deferred.flatMap(({ steps }) => steps(observed));
+  const names = stepsOf({ kinds: ['loss', 'restart', 'power-failure'] }).flatMap((step) =>
+    'when' in step ? (step.when.messages ?? step.when.kind) : 'link' in step && step.messages,
+  );
+  expect(new Set(names)).toEqual(new Set(['newMessage', 'newEvent']));
+  const links = stepsOf({ kinds: ['delay'] }).map((step) => 'link' in step && step.link.hold);
+  expect(new Set(links)).toEqual(new Set([true]));
+});
+
+test('purges and compactions overlap ring changes, and the resulting scenario repeats the run', () => {
+  const run = new GeneratedRun(WRITTEN, SEED);
+  const kinds = ['ringChanged', 'purged', 'snapshotBegun'] as const;
+  const duringChange = new Set<string>();
+  let isMoving = false;
+  const on = ({ data }: EventView<(typeof kinds)[number]>) => {
+    if (data.kind === 'ringChanged') isMoving = data.moving.length > 0;
+    if (isMoving) duringChange.add(data.kind);
+  };
+  const application = createApplication(run.scenario, SEED, [...run.sinks, { kinds, on }]);
+  const ticks = run.direct(application);
+  let next = ticks.next();
+  for (; next.done !== true; next = ticks.next()) application.advanceTo(next.value);
+  expect(next.value.unmet).toEqual([]);
+  expect(duringChange).toEqual(new Set(kinds));
+  const { plan, fingerprint } = application.run();
+  expect(plan.faults.filter(({ id }) => id.includes('observed messages'))).not.toEqual([]);
+  expect(plan.faults.filter(({ id }) => id.includes('observed step'))).not.toEqual([]);
+  expect(runToEnd(scenarioOf(toYaml(run.scenario)), SEED).fingerprint).toBe(fingerprint);
+});
