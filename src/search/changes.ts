@@ -6,7 +6,7 @@ import { toFileObject } from '../scenario/formats/yaml/write';
 import type { Scenario } from '../scenario/model/scenario';
 
 /** Lists of which only the length is reported. */
-const COUNTED = ['faults', 'operations', 'announcements', 'apps', 'schedule'];
+const COUNTED = ['faults', 'operations', 'announcements', 'apps', 'steps'];
 
 export function changeLines(written: Scenario, generated: Scenario, shrunk: Scenario): string[] {
   const fieldsOf = (scenario: Scenario) => {
@@ -15,7 +15,7 @@ export function changeLines(written: Scenario, generated: Scenario, shrunk: Scen
       expect: [],
       expectFailure: [],
     }) as Fields;
-    return { ...(cluster as Fields), ...others };
+    return { ...(cluster as Fields), schedule: {}, ...others };
   };
   const [own, searched] = [fieldsOf(written), fieldsOf(generated)];
   const all = differences(searched, fieldsOf(shrunk));

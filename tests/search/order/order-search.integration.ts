@@ -130,6 +130,7 @@ test('a search saves a few steps, which replay, and pass once the bug is fixed',
   expect(stdout).toMatch(
     /Steps of the schedule:.* received append .* changed .*log: \d → \d entr/s,
   );
+  expect(stdout).toMatch(/schedule.steps 0 → \d+/);
   const file = `shrunk/${readdirSync(a.here.at('shrunk'))[0]!}`;
   const load = () => loadScenario(a.here.at(file));
   expect(load().schedule!.steps.length).toBeLessThanOrEqual(25);
