@@ -12,7 +12,7 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted search-published search-coverage model clean distclean
+.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted search-published search-mutants search-coverage model clean distclean
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
@@ -107,7 +107,7 @@ $(LUA): $(DEPENDENCIES) Makefile
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=1 package/LICENSE package/THIRD_PARTY_NOTICES.md
 	tar -xzmf $(LUA_TARBALL) -C $(@D) --strip-components=2 package/dist/$(@F)
 
-dist/ringsim.js dist/core.js search-planted search-coverage: | $(LUA)
+dist/ringsim.js dist/core.js search-planted search-mutants search-coverage: | $(LUA)
 
 dist/licences.txt: $(BUNDLES) $(LUA) scripts/build/licences.ts
 	$(BUNDLE) scripts/build/licences.ts --outfile=.build/licences.js
@@ -252,6 +252,11 @@ search-planted: $(GENERATED)
 search-published: dist/ringsim.js
 	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-published.js
 	node .build/search-published.js
+
+# Reports which of 30 random mutants a search finds in SEEDS=60. SAMPLE=2 selects other mutants.
+search-mutants: $(GENERATED)
+	$(BUNDLE) tests/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
+	node $(V8_FLAGS) .build/search-mutants.js
 
 # Lists the branches of the store that a search rarely reaches in CPU_SECONDS=60.
 search-coverage: $(GENERATED)
