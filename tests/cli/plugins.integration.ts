@@ -85,7 +85,7 @@ test.each([
   ['mine.js', BEATS],
   ['mine.ts', GOSSIP],
 ])('the page of a shrunk crash names the line of %s', async (file, module) => {
-  const source = module.replace(/^ {2}onTimer\(.*/m, '$& throw new Error("boom");');
+  const source = module.replace(/^ {2}onMessage\(.*/m, '$& throw new Error("boom");');
   const line = source.split('\n').findIndex((text) => text.includes('boom')) + 1;
   a.here.write(file, source);
   a.here.write('x.yaml', `protocol: ${file}\nduration: 5s\ncluster: { nodes: 2 }`);

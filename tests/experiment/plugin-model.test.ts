@@ -111,6 +111,13 @@ describe.each(['protocol', 'store'])('a %s that owns the node', (kind) => {
       expect(verdictsOf(runScenario(scenario))[0]).toMatch(/^unknown/);
   });
 
+  test('adds no eventual check to a scenario that reproduces another failure', () => {
+    const plugin = { ...BASE, settleTicks: () => 1, eventually: { calm: () => true } };
+    expect(cluster({ ...SIZE, expectFailure: ['invariants'] }, { [kind]: plugin }).expect).toEqual(
+      [],
+    );
+  });
+
   test('skips the faults that break an assumption, node by node, and replays without them', () => {
     const scenario = scenarioWith({
       assumptions: {

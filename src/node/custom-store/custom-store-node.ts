@@ -59,7 +59,7 @@ export class CustomStoreNode implements Reactor {
   start(): void {
     const { membership, store } = this;
     const { view } = store;
-    if (membership === undefined) (view as PluginView).addSelf();
+    if (membership === undefined && view instanceof PluginView) view.addSelf();
     store.open(this.storeHost(), () => {
       if (membership !== undefined && this.changes.size > 0) this.reportChanges();
     });

@@ -9,7 +9,7 @@ import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedStoreEvent } from './custom-store-events';
 import { describe } from './field-types';
 import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
-import type { PluginView } from './plugin-view';
+import { PluginView } from './plugin-view';
 import type { PropertyMonitor } from './property-monitor';
 import { RecordLog } from './record-log';
 
@@ -164,9 +164,9 @@ export class PluginRuntime<Extra = unknown> {
       members: () => [...view.members()],
       stateOf: (member) => view.stateOf(member),
       updateView: (member, state, incarnation) => {
-        if (plugin.kind === 'store' && !plugin.ownsNode)
+        if ((plugin.kind === 'store' && !plugin.ownsNode) || !(view instanceof PluginView))
           throw new TypeError('a store that calls updateView must declare `ownsNode: true`');
-        (view as PluginView).update(member, state, incarnation);
+        view.update(member, state, incarnation);
       },
     };
   }

@@ -219,6 +219,8 @@ function withImpliedChecks({
 }: Scenario): readonly Expectation[] {
   const implied: Expectation[] = [];
   for (const check of ['invariants', 'eventually'] as const) {
+    // A scenario that reproduces a failure usually ends before the cluster can recover.
+    if (check === 'eventually' && expectFailure.length > 0) continue;
     const isDeclared = propertiesOf(built, check).length > 0;
     if (isDeclared && !('course' in workload)) implied.push({ check });
   }
