@@ -5,7 +5,6 @@ import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/model/scenario';
 import { storeRows } from './store-rows';
-import { pluralize } from '../../common/pluralize';
 import { formatDuration } from '../../common/time-format';
 import type { CacheMeasures } from '../measures/cache-measures';
 import { pluralize } from '../../common/pluralize';

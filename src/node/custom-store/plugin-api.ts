@@ -96,8 +96,8 @@ export type ProposedFault =
   | {
       /** Loss, delay or another change to links. An undefined end stands for all hosts. */
       readonly kind: 'link';
-      readonly from: readonly NodeName[] | undefined;
-      readonly to: readonly NodeName[] | undefined;
+      readonly from?: readonly NodeName[] | undefined;
+      readonly to?: readonly NodeName[] | undefined;
     };
 
 /** What invariants, eventual properties and assumptions know about a run. */
