@@ -37,9 +37,9 @@ export class OperationChooser {
   /** A scenario with one client may rely on having one operation and one coordinator at a time. */
   next(node: Address, firstNode: Address): ScheduleStep | undefined {
     const { draw, values } = this;
-    const { count, mix, timeoutTicks } = this.clients;
+    const { count, mix, timeoutTicks, lastTick } = this.clients;
     const at = this.kernel.now;
-    if (at < this.readyAt) return undefined;
+    if (at < this.readyAt || at > lastTick) return undefined;
     if (count === 1) this.readyAt = at + timeoutTicks;
     const key = `k${draw.integer(1, this.keys)}`;
     const names = OPERATIONS.filter((name) => (mix[name] ?? 0) > 0);

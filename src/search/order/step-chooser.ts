@@ -22,7 +22,8 @@ const RATES = {
   wake: [10, 200],
   timeout: [100, 800],
   operation: [20, 200],
-  restart: [2, 60],
+  restart: [1, 30],
+  forget: [2, 250],
   crash: [1, 4],
   start: [5, 100],
   stall: [8, 120],
@@ -75,10 +76,15 @@ export class StepChooser {
   /** Returns undefined to wait for a timer. */
   private choose(up: readonly Address[]): ScheduleStep | undefined {
     const { draw, runner, operations } = this;
+    const last = runner.steps.at(-1);
     // A stall matters only if the node has something to write.
-    const stalled = runner.steps.at(-1)?.stall;
+    const stalled = last?.stall;
     if (stalled !== undefined && operations && draw.below(3) > 0)
       return operations.next(stalled, up[0]!);
+    const { restarts, powerFailures } = this.limits;
+    // A node that has just replied may forget what it promised.
+    if (last?.to !== undefined && (restarts || powerFailures) && this.chance('forget'))
+      return this.restart(last.to);
     if (this.chance('isolate')) this.isolated = oneOf(draw, [undefined, ...up]);
     if (this.focus === undefined || this.chance('refocus')) this.focus = oneOf(draw, up);
     return (
@@ -110,7 +116,8 @@ export class StepChooser {
   private restart(node: Address): ScheduleStep {
     const { draw, limits, runner, kernel } = this;
     const own = runner.held.messages.filter(({ from, to }) => from === node || to === node);
-    if (draw.below(4) > 0) for (const message of own) this.postponed.set(message, true);
+    if (runner.held.isStalled(node) || draw.below(4) === 0)
+      for (const message of own) this.postponed.set(message, true);
     this.survivors = own.filter(({ to }) => to === node).slice(-SURVIVORS);
     const losesPower = limits.powerFailures && (!limits.restarts || draw.below(4) > 0);
     const unsynced = oneOf(draw, ['lost', 'lost', 'torn'] as const);
