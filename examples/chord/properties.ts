@@ -95,6 +95,8 @@ const REQUIRED: Claims = {
 const REPAIRABLE: Claims = {
   orderedMerges(net) {
     for (const node of net.ring) {
+      // The claim covers only a ring of first successors.
+      if (net.reach(node).some((a) => net.best(a) !== net.lists.get(a)![0])) continue;
       const next = net.best(node)!;
       const wrong = net.appendages.find((a) => net.best(a) === next && !between(node, a, next));
       if (wrong) return `n${wrong} merges at n${next}, but belongs before n${node}`;
