@@ -9,6 +9,7 @@ const parameters = {
   rules: { what: 'Version of the protocol.', kind: 'word', words: RULES, default: 'corrected' },
   r: { what: 'Length of a successor list.', kind: 'count', min: 1, max: 32, default: 2 },
   periodTicks: { what: 'Mean time between rounds.', kind: 'time', min: 2, default: '200ms' },
+  joinTicks: { what: 'Mean time between join attempts.', kind: 'time', min: 2, default: '200ms' },
   replyTicks: { what: 'Time limit of a query.', kind: 'time', min: 1, default: '30ms' },
   check: { what: 'Invariants to check.', kind: 'word', words: CHECKS, default: 'required' },
 } as const;
@@ -60,11 +61,12 @@ class Chord {
     return this.successors[0]!;
   }
 
-  /** Tries one contact per round, because a node does not know which others are members. */
-  private join(attempt: number): void {
-    const { nodes, rules } = this.options;
-    this.findPredecessor(idOf(this.self), [nodes[attempt % nodes.length]!], (found) => {
-      if (!found || found.successors[0] === this.self) this.later(() => this.join(attempt + 1));
+  /** Tries one contact at a time, because a node does not know which others are members. */
+  private join(i: number): void {
+    const { nodes, rules, joinTicks } = this.options;
+    this.findPredecessor(idOf(this.self), [nodes[i % nodes.length]!], (found) => {
+      if (!found || found.successors[0] === this.self)
+        this.later(joinTicks, () => this.join(i + 1));
       else if (rules === 'original') this.enter(found.successors.slice(0, 1), undefined);
       else this.enter(found.successors, found.node);
     });
@@ -247,13 +249,12 @@ class Chord {
     return call;
   }
 
-  private later(action: () => void): void {
-    const period = this.options.periodTicks;
+  private later(period: number, action: () => void): void {
     this.host.setTimer((period >> 1) + this.host.random.below(period), action);
   }
 
   private repeat(task: (done: () => void) => void): void {
-    this.later(() => task(() => this.repeat(task)));
+    this.later(this.options.periodTicks, () => task(() => this.repeat(task)));
   }
 
   inspect() {

@@ -8,6 +8,7 @@ interface Options {
   readonly check: string;
   readonly r: number;
   readonly periodTicks: number;
+  readonly joinTicks: number;
   readonly replyTicks: number;
 }
 
@@ -225,9 +226,9 @@ export const properties = {
   // A broken ring never becomes ideal, which would distract from the original's invariants.
   eventually: ({ rules, check }: Options) =>
     rules === 'corrected' || check === 'none' ? PROGRESS : {},
-  // An allowance, not a published bound: about 20 + 4 log2 N rounds.
-  settleTicks: ({ periodTicks }: Options, nodes: number) =>
-    periodTicks * (20 + 4 * nodes.toString(2).length),
+  // An allowance, not a published bound. Joins that outpace stabilization can exceed it.
+  settleTicks: ({ periodTicks, joinTicks }: Options, nodes: number) =>
+    20 * periodTicks + Math.max(4 * periodTicks, joinTicks) * nodes.toString(2).length,
   noticeTicks: ({ periodTicks }: Options) => 2 * periodTicks,
   ringPlace: ({ self, successors, predecessor }: State) => ({
     position: idOf(self) / SIZE,

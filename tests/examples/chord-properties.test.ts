@@ -2,7 +2,14 @@ import { clockwise } from '../../examples/chord/circle';
 import { CHECKS, properties } from '../../examples/chord/properties';
 
 const NODES = clockwise([1, 2, 3, 4, 5]);
-const OPTIONS = { rules: 'corrected', check: 'required', r: 2, periodTicks: 200, replyTicks: 30 };
+const OPTIONS = {
+  rules: 'corrected',
+  check: 'required',
+  r: 2,
+  periodTicks: 200,
+  joinTicks: 200,
+  replyTicks: 30,
+};
 
 /** @param lists the successors of the nodes 0, 1 and so on in clockwise order; `-` for a dead one */
 function runOf(lists: string) {
