@@ -85,7 +85,7 @@ export function buildSequence(source: SequenceSource): Sequence {
     ...(arrow === undefined ? [] : [arrow.from, arrow.to]),
     ...notes.map(({ node }) => node),
   ]);
-  const lanes = [...new Set(used)].sort(byKindAndNumber);
+  const lanes = [...new Set(used.length > 0 ? used : nodes)].sort(byKindAndNumber);
   const rows = steps.map(({ id, time, arrow, notes, banner, text }): SequenceRow => {
     return {
       event: Math.min(id, diagram.last) - 1,
