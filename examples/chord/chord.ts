@@ -36,8 +36,7 @@ type OnFound = (found?: { node: Address; successors: readonly Address[]; hops: n
 class Chord {
   private readonly self: Address;
   private predecessor: Address | undefined;
-  /** Empty until the node is a member. */
-  private successors: readonly Address[] = [];
+  private successors: readonly Address[] = []; // Empty until the node is a member
   /** Finger i is the successor of the point 1 / 2^(i + 1) of the circle ahead. */
   private readonly fingers: Address[] = [];
   private nextFinger = 0;
