@@ -148,7 +148,7 @@ export interface ReplicaListener {
   /** Returns the version of a promise or record that forbids a write, if there is one. */
   conflictOf?(write: ReplicaRequest): Version | undefined;
   /** A key that this node no longer owns is being dropped. */
-  dropped?(record: StoredRecord): void;
+  dropped?(key: string, record: StoredRecord): void;
   /** Whether tombstone GC can take more keys. Only a replica with a table asks. */
   canCollect?(): boolean;
   /** See `Retention.horizon`. Only a replica with a table asks. */
@@ -368,7 +368,7 @@ export class Replica {
   drop(key: string): boolean {
     const record = this.peek(key);
     const isDropped = this.remove({ key, purged: undefined });
-    if (isDropped && record !== undefined) this.listener.dropped?.(record);
+    if (isDropped && record !== undefined) this.listener.dropped?.(key, record);
     return isDropped;
   }
 

@@ -86,6 +86,8 @@ export interface WriteObserver {
    * @param before the version of the key's previous record
    */
   onWrite(key: string, before: Version, version: Version, isAccept: boolean): void;
+  /** Called when the node discards the record of a key that it no longer owns. */
+  onDropped(key: string, version: Version): void;
   /** Whether a read must not count on the record with this version. */
   isHidden(version: Version): boolean;
 }
@@ -345,7 +347,10 @@ export class Store {
         this.observer?.onWrite(key, before, version, isAccept),
       isBelowPurgeMark: (version) => this.purgeMark.covers(version),
       conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),
-      dropped: (record) => this.dots?.onDropped(record),
+      dropped: (key, record) => {
+        this.dots?.onDropped(record);
+        this.observer?.onDropped(key, record.version);
+      },
       canCollect: () => this.repairs.tombstones.hasRoom,
       purgeHorizon: () => this.repairs.retention.horizon,
       changed: this.onChanged.bind(this),

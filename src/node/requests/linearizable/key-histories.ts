@@ -113,6 +113,20 @@ export class KeyHistories implements RetryTable, WriteObserver {
   }
 
   /**
+   * A lineage must not outlive its record. If the replica regained the key, a round could build on an
+   * older record, and still inherit receipts for the commands that it passed over (Once lemma).
+   */
+  onDropped(key: string, version: Version): void {
+    const history = this.byKey.get(key);
+    if (history === undefined) return;
+    history.forgotten = laterVersion(
+      history.forgotten,
+      laterVersion(version, history.head?.ballot),
+    );
+    this.setHead(history, undefined);
+  }
+
+  /**
    * A coordinator's own copy of a put is hidden from reads until it is confirmed. A put that a read
    * has returned therefore has a witness in every quorum.
    */
