@@ -28,7 +28,10 @@ function recordOf(timestamp: number, expiresAt?: number): StoredRecord {
   return expiresAt === undefined ? record : { ...record, expiresAt };
 }
 
-function setUp(host = new FakeHost(1), more: { readonly graceTicks?: number } = {}) {
+function setUp(
+  host = new FakeHost(1),
+  more: { readonly graceTicks?: number; readonly maxMemoryBytes?: number } = {},
+) {
   const up = new Set<number>();
   const retired = new Set<number>();
   const records: string[] = [];
@@ -366,6 +369,11 @@ describe('a stand-in for a replica', () => {
     expect(ask(all, requestOf('read', 6))).toMatchObject({ ok: true });
     all.host.now = 30;
     expect(ask(all, requestOf('read', 7))).toMatchObject({ ok: false, reason: 'no such key' });
+  });
+
+  test('rejects a write if it has no memory for hints', () => {
+    const all = setUp(new FakeHost(1), { maxMemoryBytes: 1 });
+    expect(ask(all, requestOf('put'))).toMatchObject({ ok: false, reason: 'out of memory' });
   });
 
   test('rejects a write if its disk is full', () => {

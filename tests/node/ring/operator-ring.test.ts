@@ -20,7 +20,11 @@ class Node {
   /** The nodes that this node considers down. */
   readonly down = new Set<number>();
 
-  constructor(replicas = 1, stored?: RingState | 'not read back') {
+  constructor(
+    replicas = 1,
+    stored?: RingState | 'not read back',
+    store?: OperatorOptions['store'],
+  ) {
     const initial = INITIAL;
     const members = () => [1, 2, 3];
     const isUp = (node: number) => !this.down.has(node);
@@ -29,7 +33,7 @@ class Node {
     };
     this.ring = new OperatorRing(
       this.host,
-      { initial, pending: 'inflate', replicas, retryTicks: 5, members, isUp, persist },
+      { initial, pending: 'inflate', replicas, retryTicks: 5, members, isUp, persist, store },
       (version) => this.versions.push(version),
     );
     if (stored === 'not read back') return;
@@ -274,4 +278,29 @@ test('any node can reconstruct a version from its name', () => {
   expect([again.name, later?.name]).toEqual([name, name]);
   expect(later?.inspect()).toEqual(node.ring.current.inspect());
   expect(node.ring.versionNamed('4 1 0')).toBeUndefined();
+});
+
+/** Returns the messages of one kind that a node sends in a number of retry periods. */
+function sentIn({ host }: Node, periods: number, kind: string) {
+  for (const end = host.now + 5 * periods; host.now <= end; host.now++)
+    for (const timer of host.dueTimers('store')) fireTimer(timer.kind, 0);
+  return host.take().filter(({ message }) => message.kind === kind);
+}
+
+test('a restarted member gets the next gossip, but not all later ones', () => {
+  const node = new Node(1, CAME);
+  node.ring.joined(9, 65_536);
+  const [first, ...later] = sentIn(node, 4, 'ringState').map(({ to }) => to);
+  expect(first).toBe(9);
+  expect(later).not.toHaveLength(0);
+  expect(later).not.toContain(9);
+});
+
+test('a node reports its problems to its peers, and their end once', () => {
+  const status = { isRebuilding: true, memory: { usedBytes: 0 } };
+  const node = new Node(1, CAME, { status: () => status } as OperatorOptions['store']);
+  const reports = () => sentIn(node, 3, 'ringHealth').filter(({ to }) => to === 2);
+  expect(reports()[0]).toMatchObject({ message: { conditions: ['rebuilding'] } });
+  status.isRebuilding = false;
+  expect(reports()).toMatchObject([{ message: { conditions: [] } }]);
 });

@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { courseRing } from '../../../support/course-plan';
 
 import {
   type TokenRange,
@@ -312,4 +313,9 @@ describe('token ranges', () => {
     expect(ring.rangesOf(1, 2)).toEqual([{ first: 0, last: 2 ** 32 - 1 }]);
     expect(countPositions([...ring.rangesOf(1, 1), ...ring.rangesOf(2, 1)])).toBe(2 ** 32);
   });
+});
+
+test('one ring returns preference lists of different lengths for the same key', () => {
+  const ring = courseRing([1, 2, 3, 4]);
+  expect([1, 3, 2].map((count) => ring.preferenceList('k', count).length)).toEqual([1, 3, 2]);
 });
