@@ -267,3 +267,10 @@ describe('a put that timed out after one replica had stored it', () => {
     expect(statusOf(sim).tombstones).toBe(0);
   });
 });
+
+test('a replica stores a recent hint, although it did not request it', () => {
+  const sim = start();
+  sim.request(1, 'put', 'k', 'new');
+  const record = storeOf(sim.wait(0.1), 1).replica.get('k')!;
+  expect(deliver(sim, { kind: 'copy', key: 'missed', record })).toEqual(record);
+});

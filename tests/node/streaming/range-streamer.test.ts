@@ -181,3 +181,10 @@ test('a different version with the same epoch restarts the streams', () => {
   node.onRing(moving(2, [1, 2, 3, 4], [1, 2, 4, 5]));
   expect(fake.open).not.toEqual(open);
 });
+
+test('after a forced removal, a new replica streams from all survivors', () => {
+  const { fake, streaming: node } = streaming(4, 'replaced', [3]);
+  const { current, next } = moving(2, [1, 2, 3], [1, 2, 4]);
+  node.onRing(new RingVersion(2, current, next, undefined, [3]));
+  expect(fake.sources).toEqual([1, 2]);
+});
