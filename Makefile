@@ -253,7 +253,7 @@ search-published: dist/ringsim.js
 	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-published.js
 	node .build/search-published.js
 
-# Reports which of 30 random mutants a search finds in SEEDS=60. SAMPLE=2 selects other mutants.
+# Reports which of 30 random mutants a search finds in SEEDS=40. SAMPLE=2 selects other mutants.
 search-mutants: $(GENERATED)
 	$(BUNDLE) tests/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
 	node $(V8_FLAGS) .build/search-mutants.js

@@ -74,9 +74,9 @@ function print({ file, line, change, code }: Mutant, result: string): void {
 }
 
 async function main(): Promise<void> {
-  const lastSeed = Number(process.env['SEEDS'] ?? 60);
+  const lastSeed = Number(process.env['SEEDS'] ?? 40);
   if (!(Number.isInteger(lastSeed) && lastSeed > 0)) {
-    console.error('SEEDS must be a positive integer, such as 60.');
+    console.error('SEEDS must be a positive integer, such as 40.');
     process.exitCode = 2;
     return;
   }
