@@ -84,7 +84,7 @@ export async function simulate(
 
 function showOutcome(
   view: HTMLElement,
-  { before, recorded, shrinkCommand }: ViewerRun,
+  { before, recorded, scenario, shrinkCommand }: ViewerRun,
   outcome: ViewerOutcome,
 ): void {
   findPart(view, 'progress').remove();
@@ -100,7 +100,8 @@ function showOutcome(
   const text = isReproduced ? `reproduces the failure of ${failed.join(', ')}` : summary;
   verdict.textContent = recorded?.notes.join(' ') ?? `The run ${text}.`;
   verdict.classList.add(recorded !== undefined ? 'muted' : isReproduced ? 'fail' : result);
-  if (shrinkCommand !== undefined && failed.length > 0 && faults.length > 1) {
+  const steps = faults.length + (scenario.schedule?.steps.length ?? 0);
+  if (shrinkCommand !== undefined && failed.length > 0 && steps > 1) {
     findPart(view, 'shrink').append(
       'The faults are generated. To keep only those that cause the failure, run ',
       element('code', '', shrinkCommand),
