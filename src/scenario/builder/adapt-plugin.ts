@@ -32,6 +32,8 @@ export interface PluginForm {
   readonly kind: AdaptedPlugin['kind'];
   /** The members of the definition that are read. */
   readonly keys: readonly string[];
+  /** Those of `keys` under which this definition keeps its own helpers. */
+  readonly ignored?: readonly string[];
   /** The first wire number, on which fingerprints depend; undefined if messages have their own. */
   readonly firstNumber: number | undefined;
   readonly handlers: readonly string[];
@@ -59,7 +61,8 @@ export function adaptPlugin(
   path?: string,
   others: readonly Catalog[] = [],
 ): AdaptedPlugin {
-  const { kind, keys, firstNumber } = form;
+  const { kind, ignored = [], firstNumber } = form;
+  const keys = form.keys.filter((key) => !ignored.includes(key));
   const origin = path ?? kind;
   const reject: Reject = rejecter(origin);
   const { name } = requireDefinition(given, kind, reject);
@@ -92,9 +95,11 @@ export function adaptPlugin(
     invariants: functions('invariants'),
     eventually: functions('eventually'),
     assumptions: functions('assumptions'),
-    memory: () => code.memory?.() ?? {},
+    memory: () => (keys.includes('memory') ? code.memory?.() : undefined) ?? {},
     problem: (options, nodes) =>
-      callMember(given, origin, 'problem', options, nodes) as ParameterProblem | undefined,
+      keys.includes('problem')
+        ? (callMember(given, origin, 'problem', options, nodes) as ParameterProblem | undefined)
+        : undefined,
     noticeTicks: notice === undefined ? () => NOTICE_TICKS : ticksOf(given, origin, notice),
     settleTicks: settleTicks === undefined ? () => 0 : ticksOf(given, origin, 'settleTicks'),
     ringPlace: members['ringPlace'] as AdaptedPlugin['ringPlace'],
@@ -108,7 +113,13 @@ export function adaptPlugin(
     reject('settleTicks', 'is required with `eventually`, as the time that recovery may take');
   const declarationKeys = firstNumber === undefined ? ['number', 'fields'] : ['fields'];
   plugin.messages.warnings.push(
-    ...unknownKeys(given, keys),
+    ...unknownKeys(given, form.keys),
+    ...ignored.map(
+      (key) =>
+        new TypeError(
+          `${key} is ignored, because it does not have the form given in docs/reference/plugins.md`,
+        ),
+    ),
     ...TABLES.flatMap((key) => unknownKeysIn(members, key, declarationKeys)),
     ...unknownKeysIn(members, 'parameters', PARAMETER_KEYS),
   );

@@ -9,6 +9,7 @@ import type {
   StoreNode,
 } from '../../node/custom-store/store-api';
 import {
+  type Members,
   type MessageDeclarations,
   type MessageOf,
   type Reject,
@@ -67,6 +68,32 @@ const FORM: PluginForm = {
 };
 const OPERATIONS = ['create', 'read', 'update', 'put', 'delete', ...ATOMIC_OPERATIONS];
 
+const isFunction = (value: unknown) => typeof value === 'function';
+const valuesOf = (table: unknown): unknown[] => Object.values(table ?? {});
+
+/**
+ * Up to release 0.5, a store could keep its own helpers under these keys. Each test tells whether a
+ * value is meant for ringsim instead.
+ */
+const FORMERLY_FREE: Readonly<Record<string, (value: unknown) => boolean>> = {
+  memory: isFunction,
+  problem: isFunction,
+  settleTicks: isFunction,
+  assumptions: (value) => [value, ...valuesOf(value)].some(isFunction),
+  parameters: (value) => valuesOf(value).some((each) => 'kind' in Object(each)),
+  operations: (value) => Array.isArray(value) && typeof value[0] === 'string',
+};
+
+function helperKeysOf(members: Members): string[] {
+  if ('ownsNode' in members || 'eventually' in members) return [];
+  return Object.keys(members).filter(
+    (key) =>
+      Object.hasOwn(FORMERLY_FREE, key) &&
+      members[key] !== undefined &&
+      !FORMERLY_FREE[key]!(members[key]),
+  );
+}
+
 /**
  * Validates a custom store and infers its message types from their declarations. Pass the result to
  * `loadScenario` or `cluster` as `store`, or export it from a module for `--store`.
@@ -104,16 +131,14 @@ export function adaptStore(
   protocols: readonly Catalog[] = [],
 ): AdaptedStore {
   const reject: Reject = rejecter(path ?? 'store');
-  const {
-    noticeTicks,
-    ownsNode,
-    atomic = false,
-    operations,
-  } = requireDefinition(given, 'store', reject);
+  const members = requireDefinition(given, 'store', reject);
+  const { noticeTicks, ownsNode, atomic = false } = members;
+  const ignored = helperKeysOf(members);
+  const operations = ignored.includes('operations') ? undefined : members['operations'];
   if (noticeTicks !== undefined && ownsNode !== true)
     reject('', 'is a membership protocol, not a store');
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
   optional(list(oneOf(...OPERATIONS)))(operations, `${path ?? 'store'}: operations`);
   const own = { isAtomic: atomic, operations: operations as AdaptedStore['operations'] };
-  return { ...adaptPlugin(given, FORM, path, protocols), ...own };
+  return { ...adaptPlugin(given, { ...FORM, ignored }, path, protocols), ...own };
 }
