@@ -4,6 +4,9 @@ import { isMainThread } from 'node:worker_threads';
 import { runCommandLine } from './command-line';
 import { handleWriteErrors } from './terminal/terminal';
 
+// Only plug-ins use the console, and their output must not mix with the JSON.
+if (process.argv.includes('--json')) globalThis.console = new console.Console(process.stderr);
+
 if (isMainThread) {
   handleWriteErrors();
   // Processes spawned by `cluster` must exit with their parent, even if it dies while they are

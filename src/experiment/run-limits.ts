@@ -12,6 +12,9 @@ const SLICE_EVENTS = 10;
 /** The kernel's limits take many seconds and gigabytes to reach, so a warning comes long before. */
 const WARNING_LOAD = 2_000_000;
 const warned = new WeakSet<Kernel>();
+/** The heap is checked at this load, and again whenever the load has grown by 5%. */
+const HEAP_CHECK_LOAD = 50_000;
+const nextHeapCheck = new WeakMap<Kernel, number>();
 
 export const runLimits = {
   /** Commands leave this unset, because they limit CPU time themselves. */
@@ -19,6 +22,8 @@ export const runLimits = {
   events: Infinity,
   /** The number of runs that have exceeded a limit. */
   exceeded: 0,
+  /** Only Node.js can measure the heap. */
+  isHeapFull: (): boolean => false,
   /**
    * Calls `slice` until it returns true. A browser cannot abort a script, so only Node.js adds the limit.
    * @throws HangError if one call takes longer than `limitMs`
@@ -71,6 +76,7 @@ export function advanceUserCode(
   const slice = () => {
     if (kernel.log.count > events) throw new HangError(`more than ${events} events`);
     isDone = kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
+    if (kernel.load > HEAP_CHECK_LOAD) requireHeap(kernel);
     if (kernel.load > WARNING_LOAD && !warned.has(kernel)) {
       warned.add(kernel);
       const problem = `more than ${WARNING_LOAD} events are pending or have run in this tick`;
@@ -94,4 +100,13 @@ export function advanceUserCode(
       new HangError(`${hang.message}, in ${handled.description}`)
     );
   }
+}
+
+/** Events that hold a plug-in's data can fill the heap long before they reach the kernel's limits. */
+function requireHeap(kernel: Kernel): void {
+  if (kernel.load < (nextHeapCheck.get(kernel) ?? 0)) return;
+  nextHeapCheck.set(kernel, kernel.load * 1.05);
+  if (!runLimits.isHeapFull()) return;
+  const fix = 'schedule fewer, or raise --max-old-space-size';
+  throw new HangError(`the heap is almost full with ${kernel.load} events (${fix})`);
 }

@@ -3,6 +3,7 @@
 import { createContext, Script } from 'node:vm';
 import { runLimits } from '../experiment/run-limits';
 import { HangError } from '../simulation/hang-error';
+import { isHeapFull } from './heap-limit';
 
 /** Each timeout starts a thread, so the slices of this many seconds share one. */
 const TURN_SECONDS = 0.1;
@@ -15,6 +16,7 @@ export function limitHandlerTime(limitMs = 60_000): void {
   let context: object | undefined;
   let inspector: typeof import('node:inspector') | undefined;
   runLimits.handlerMs = limitMs;
+  runLimits.isHeapFull = isHeapFull;
   runLimits.repeat = (slice, timeout) => {
     const turn = () => {
       const end = uptime() + TURN_SECONDS;

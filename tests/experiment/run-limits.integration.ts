@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createApplication } from '../../src/experiment/create-application';
 import { runLimits, withRunLimits } from '../../src/experiment/run-limits';
@@ -118,4 +118,26 @@ test('stepping starts the time limit only in the ticks that have events', () => 
   const repeat = jest.spyOn(runLimits, 'repeat');
   while (sim.now < 1100) sim.runUntil(sim.now + 1);
   expect(repeat).toHaveBeenCalledTimes(1);
+});
+
+function searchWithJson(...nodeFlags: string[]) {
+  const args = [...nodeFlags, APPLICATION, 'search', 'mine.yaml', '--seeds', '1', '--json'];
+  return spawnSync(process.execPath, args, {
+    cwd: a.here.path,
+    env: ENVIRONMENT,
+    encoding: 'utf8',
+  });
+}
+
+test('timers that fill the heap end a search with an error that names them', () => {
+  scenarioWith(`(this.held ??= []).push(Array(100).fill(0)); ${NO_DELAY.repeat(2)}`);
+  const { stdout, stderr } = searchWithJson('--max-old-space-size=128');
+  expect(stdout + stderr).toMatch(/heap is almost full.*its timer period/);
+});
+
+test('console output does not corrupt the JSON of a search', () => {
+  scenarioWith(`console.log('hello');`);
+  const { stdout, stderr } = searchWithJson();
+  expect(() => JSON.parse(stdout) as unknown).not.toThrow();
+  expect(stderr).toContain('[n1, tick 1000] hello');
 });

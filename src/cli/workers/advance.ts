@@ -6,7 +6,9 @@
 import { promiseHooks } from 'node:v8';
 import type { Application } from '../../experiment/application';
 import type { LastHandled } from '../../experiment/last-handled';
+import { runLimits } from '../../experiment/run-limits';
 import { IS_BUNDLE } from '../../io/bundle';
+import { isHeapFull } from '../../io/heap-limit';
 import { HangError } from '../../simulation/hang-error';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { ReactorError } from '../../simulation/execution-context';
@@ -63,6 +65,7 @@ async function advanceWithin(
   const { userCode, apps } = application;
   if (userCode === undefined && !watchesBuiltInCode(application))
     return application.advance(maxEvents, endTick);
+  runLimits.isHeapFull = isHeapFull;
   const handled = application.trackHandlers();
   const batch = userCode === undefined ? BUILT_IN_EVENTS : WATCHED_EVENTS;
   let left = maxEvents;

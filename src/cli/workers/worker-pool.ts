@@ -72,7 +72,11 @@ export async function* runTasks<Data, Result>(
  */
 function startThread(workerData: WorkerData): Worker {
   setFlagsFromString('--no-allocation-site-pretenuring');
-  return new Worker(__filename, { workerData, resourceLimits: { maxYoungGenerationSizeMb: 192 } });
+  return new Worker(__filename, {
+    workerData,
+    argv: process.argv.slice(2),
+    resourceLimits: { maxYoungGenerationSizeMb: 192 },
+  });
 }
 
 /** A pool of worker threads. Each worker gets the next task as soon as it finishes one. */

@@ -1,0 +1,21 @@
+/** Detects a heap that is about to run out, which would end the process without naming the cause. */
+
+import { runInNewContext } from 'node:vm';
+
+/** Above this share, V8 ends a process that spends most of its time collecting garbage. */
+const FULL_SHARE = 0.8;
+
+export function isHeapFull(): boolean {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- it would slow the start of every program
+  const v8 = require('node:v8') as typeof import('node:v8');
+  // V8's own figure includes the young generation, which can be larger than a small configured limit.
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  const megabytes = /.*--max.old.space.size=([1-9]\d*)/.exec(flags)?.[1];
+  const limit = megabytes ? Number(megabytes) * 2 ** 20 : v8.getHeapStatistics().heap_size_limit;
+  const isAbove = () => v8.getHeapStatistics().used_heap_size > FULL_SHARE * limit;
+  if (!isAbove()) return false;
+  // Garbage, such as an earlier run, must not count.
+  v8.setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+  return isAbove();
+}
