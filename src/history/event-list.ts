@@ -128,10 +128,19 @@ export function eventListOf(history: History): EventList {
  * were not recorded. Calling the predicate with made-up events could have side effects.
  */
 function kindsIn(predicate: unknown, method: string): string[] {
-  const comparison =
-    method === 'every' ? /\bkind\s*!==?\s*['"](\w+)/g : /\bkind\s*===?\s*['"](\w+)/g;
-  const named = Array.from(String(predicate).matchAll(comparison), ([, kind]) => kind);
-  return EVENT_LEVELS.messages.filter((kind) => named.includes(kind));
+  const source = String(predicate);
+  const operator = method === 'every' ? '!==?' : '===?';
+  const comparedWith = (operand: string) => {
+    const comparison = new RegExp(String.raw`${operand}\s*${operator}\s*['"](\w+)`, 'g');
+    return Array.from(source.matchAll(comparison), ([, kind]) => kind!);
+  };
+  const named = comparedWith(String.raw`\bkind`);
+  const known = EVENT_LEVELS.messages.filter((kind) => named.includes(kind));
+  if (known.length > 0) return known;
+  // Other objects have kinds too, so a name is misspelled only if it is compared with the event's.
+  if (/^\(\{[\w\s,]*\bkind\s*[,}]/.test(source)) return comparedWith(String.raw`(?<![\w.])kind`);
+  const event = /^\(?(\w+)/.exec(source)?.[1];
+  return event === undefined ? [] : comparedWith(String.raw`(?<![\w.])${event}\.kind`);
 }
 
 function rejectChange(): never {

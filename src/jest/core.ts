@@ -9,5 +9,6 @@ export function loadTesting() {
   const { matchers } = require('./matchers') as typeof import('./matchers');
   const { searchingTest } = require('./search') as typeof import('./search');
   const { seededTest } = require('./seeds') as typeof import('./seeds');
-  return { matchers, searchingTest, seededTest };
+  const { requireContainable } = require('./event-matchers') as typeof import('./event-matchers');
+  return { matchers, requireContainable, searchingTest, seededTest };
 }

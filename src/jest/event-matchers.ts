@@ -1,9 +1,10 @@
-/** The `toHaveEventsInOrder` matcher. */
+/** The `toHaveEventsInOrder` matcher, and the validation of expected events. */
 
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
 import type { SimulationEvent } from '../history/event';
+import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
-import { containedFields, type ObservedRun, requireRun } from './observation';
+import { containedFields, requireRun } from './observation';
 import { buildResult } from './result';
 
 /** An event, a subset of its fields, or an asymmetric matcher for an event. */
@@ -20,7 +21,7 @@ export function toHaveEventsInOrder(
       'toHaveEventsInOrder requires a non-empty array of events, such as [{ kind: "crashed" }]',
     );
   }
-  const patterns = expected.map((event) => resolveEvent(event, run));
+  const patterns = expected.map((event) => resolveEvent(event, run.events));
   const found: SimulationEvent[] = [];
   const testers = subsetTesters(this);
   for (const event of run.events) {
@@ -44,19 +45,32 @@ export function toHaveEventsInOrder(
   });
 }
 
+/** Throws if `received` is an event log on which `.not.toContainEqual(expected)` could never fail. */
+export function requireContainable(received: unknown, expected: unknown): void {
+  if (!Array.isArray(received) || !('resolveKinds' in received)) return;
+  const isMatcher = isAsymmetric(expected);
+  // A whole event may come from another run, and `expect.not` matches what its fields do not.
+  if (isMatcher ? Reflect.get(expected, 'inverse') === true : 'id' in Object(expected)) return;
+  resolveEvent(Object(expected) as ExpectedEvent, received as unknown as EventList);
+  if (isMatcher) return;
+  throw new TypeError(
+    'toContainEqual compares whole events; to match some fields, use expect.objectContaining',
+  );
+}
+
 /**
  * Returns the expected event with the names that events use. Throws if no recorded event could
  * match it, because a `.not` assertion would then always pass.
  */
-function resolveEvent(expected: ExpectedEvent, run: ObservedRun): ExpectedEvent {
+function resolveEvent(expected: ExpectedEvent, events: EventList): ExpectedEvent {
   if (isAsymmetric(expected)) {
-    resolveEvent(containedFields(expected), run);
+    resolveEvent(containedFields(expected), events);
     return expected;
   }
   const { kind } = expected as Pattern;
-  if (typeof kind !== 'string') return run.events.resolvePattern(expected);
-  const kinds = run.events.resolveKinds([kind]);
-  return run.events.resolvePattern({ ...expected, kind: kinds[0] }, kinds);
+  if (typeof kind !== 'string') return events.resolvePattern(expected);
+  const kinds = events.resolveKinds([kind]);
+  return events.resolvePattern({ ...expected, kind: kinds[0] }, kinds);
 }
 
 /**

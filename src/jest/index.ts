@@ -45,8 +45,21 @@ export interface TestWithSeeds extends SeededTest, SearchingTest {
   readonly failing: TestWithSeeds;
 }
 
-const { matchers, searchingTest, seededTest } = loadTesting();
+const { matchers, requireContainable, searchingTest, seededTest } = loadTesting();
 expect.extend(matchers);
+
+// Jest has no public way to call a built-in matcher from its replacement.
+const registry = Reflect.get(globalThis, Symbol.for('$$jest-matchers-object')) as
+  { matchers: Parameters<typeof expect.extend>[0] } | undefined;
+const builtIn = registry?.matchers['toContainEqual'];
+if (builtIn !== undefined) {
+  expect.extend({
+    toContainEqual(received: unknown, expected: unknown) {
+      if (this.isNot === true) requireContainable(received, expected);
+      return builtIn.call(this, received, expected);
+    },
+  });
+}
 
 /** Adds `seeds` and `search` to `test` and to its `only`, `skip` and `failing` variants. */
 function addSeeds(add: AddTest & Partial<Record<'only' | 'skip' | 'failing', AddTest>>): void {

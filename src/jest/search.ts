@@ -26,6 +26,7 @@ import {
   withReplay,
 } from './seeds';
 import { runningScript, type RunningTest } from './test-command';
+import { NOTHING_ASSERTED, watchAssertion } from './watch-assertion';
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
 const NO_TIMEOUT_MS = 0x7fff_ffff;
@@ -91,8 +92,9 @@ function prepareSearch(
   // `test` takes a timeout here, which a search does not need.
   const assertion = typeof third === 'number' ? undefined : third;
   const isFixed = assertion !== undefined;
-  if (isFixed && typeof assertion !== 'function')
-    throw new InputError('assertion', 'must be a function of the run');
+  if (isFixed && (typeof assertion !== 'function' || assertion.length > 1))
+    throw new InputError('assertion', 'must be a function of the run, with no other parameter');
+  const watched = assertion && watchAssertion(assertion, running);
   const maxMs = parseMaxTime('maxTime', options.maxTime);
   const list = seedsOf(options.seeds);
   const scenarioFor = (context: SeedContext) =>
@@ -121,9 +123,9 @@ function prepareSearch(
     const run = runSeedSync({ scenario: written, seed }, mode, { isFixed, checksAll: true });
     const { scenario, result } = run;
     if (result.failure !== undefined) fail(failureLines(written, run, seed, shrink, running()));
-    if (!isFixed) return result;
+    if (watched === undefined) return result;
     requireAssertion(
-      { written, scenario, options: { seed, events }, assertion },
+      { written, scenario, options: { seed, events }, assertion: watched.assertion },
       shrink,
       running(),
     );
@@ -139,6 +141,7 @@ function prepareSearch(
     }
     const { hasPassed, lines } = summarize(name, results.results(), list, running());
     if (!hasPassed) fail(lines);
+    if (watched?.isVacuous() === true && !isReplay()) fail(prose(NOTHING_ASSERTED));
     if (lines.length > 0) console.info([`${escapeControlCharacters(name)}:`, ...lines].join('\n'));
   };
   return { name, search };

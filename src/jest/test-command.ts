@@ -11,6 +11,8 @@ const WIDTH = 67;
 export interface RunningTest {
   readonly testPath?: string | undefined;
   readonly currentTestName?: string | undefined;
+  /** The number of its assertions so far, if the test runner counts them. */
+  readonly assertionCalls?: number;
   /** The command that reruns it, if neither Jest nor Vitest has named the test. */
   readonly command?: readonly string[];
 }

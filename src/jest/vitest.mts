@@ -3,7 +3,7 @@
  * exports vitest's `test`, extended with `seeds` and `search`.
  */
 
-import { expect, test as vitestTest, type TestContext } from 'vitest';
+import { chai, expect, test as vitestTest, type TestContext } from 'vitest';
 import { loadTesting } from './core.js';
 import type { SearchingTest } from './search.js';
 import type { AddTest, SeededTest } from './seeds.js';
@@ -32,8 +32,17 @@ declare module 'vitest' {
   interface Assertion extends RingsimMatchers<void> {}
 }
 
-const { matchers, searchingTest, seededTest } = loadTesting();
+const { matchers, requireContainable, searchingTest, seededTest } = loadTesting();
 expect.extend(matchers);
+chai.Assertion.overwriteMethod(
+  'toContainEqual',
+  (builtIn: (expected: unknown) => unknown) =>
+    function (this: object, expected: unknown) {
+      if (chai.util.flag(this, 'negate') === true)
+        requireContainable(chai.util.flag(this, 'object'), expected);
+      return builtIn.call(this, expected);
+    },
+);
 
 /**
  * Adds `seeds` and `search` to vitest's `test`. A proxy is needed because vitest creates a new

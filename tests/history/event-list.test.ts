@@ -94,3 +94,30 @@ test('an integer seed means its digits', () => {
   const { seed, fingerprint } = runScenario(SCENARIO, { seed: '42' });
   expect(runScenario(SCENARIO, { seed: 42 })).toMatchObject({ seed, fingerprint });
 });
+
+test('a predicate cannot show the absence of a misspelled kind', () => {
+  const untyped: readonly { kind: string; message?: unknown }[] = events;
+  const other = { kind: 'get' };
+  expect(() => untyped.some((event) => event.kind === 'crashd')).toThrow('did you mean crashed');
+  expect(() => untyped.every(({ kind }) => kind !== 'crashd')).toThrow('did you mean crashed');
+  expect(untyped.some((event) => event.message === other && other.kind === 'put')).toBe(false);
+  expect(untyped.some(({ kind }) => kind === 'paused' || kind === 'frozen')).toBe(false);
+});
+
+test.each<[unknown, string]>([
+  [{ kind: 'lost' }, 'not recorded'],
+  [expect.objectContaining({ kind: 'lost' }), 'not recorded'],
+  [expect.objectContaining({ kind: 'crashed', member: 'n3' }), 'no field'],
+  [{ kind: 'crashed' }, 'whole events'],
+  [plain[0], 'Expected value'],
+])('.not.toContainEqual(%j) fails', (expected, message) => {
+  expect(() => {
+    expect(events).not.toContainEqual(expected);
+  }).toThrow(message);
+});
+
+test('.not.toContainEqual passes for an event that could have occurred, and for other arrays', () => {
+  expect(events).not.toContainEqual(expect.objectContaining({ kind: 'paused' }));
+  for (const event of plain) expect(events).not.toContainEqual({ ...event, id: 0 });
+  expect([{ kind: 'found' }]).not.toContainEqual({ kind: 'lost' });
+});

@@ -1,0 +1,40 @@
+import assert from 'node:assert';
+import { cluster } from '../../src/index';
+import { searchingTest } from '../../src/jest/search';
+import type { Assertion } from '../../src/search/assertion';
+
+const search = searchingTest(
+  (_, body) => body(),
+  () => expect.getState(),
+);
+const searchWith = (assertion: Assertion) => () => {
+  search(cluster({ nodes: 1, durationTicks: 10 }), { seeds: 2, shrink: false }, assertion);
+};
+
+test.each<Assertion>([
+  ({ seed }) => {
+    expect(seed === '3');
+  },
+  ({ seed }) => {
+    if (seed === '3') expect(seed).toBe('3');
+  },
+  ({ events }) => events.where({ kind: 'left' }),
+])('an assertion that checks nothing is undecided (%#)', (assertion) => {
+  expect(searchWith(assertion)).toThrow('reached no matcher');
+});
+
+test.each<Assertion>([
+  ({ seed }) => {
+    if (seed === '1') expect(seed).toBe('1');
+  },
+  ({ seed }) => {
+    assert(seed !== '3');
+  },
+  ({ seed }) => seed !== '3',
+])('an assertion that checks some run passes (%#)', (assertion) => {
+  expect(searchWith(assertion)).not.toThrow();
+});
+
+test('an assertion cannot take a callback', () => {
+  expect(searchWith((_, done?: unknown) => done)).toThrow('no other parameter');
+});
