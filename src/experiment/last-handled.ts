@@ -9,6 +9,8 @@ export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'comman
 
 export class LastHandled implements EventSink {
   readonly kinds = HANDLER_KINDS;
+  /** Describes the plug-in code that is running outside any handler, if there is some. */
+  outside: string | undefined;
   /** A copy of the latest event's fields. It is formatted only on demand, because that is slow. */
   private readonly last = createView({});
 
@@ -21,6 +23,7 @@ export class LastHandled implements EventSink {
 
   /** Describes the latest handler call, such as `event 45: n3 received beat from n2, tick 12`. */
   get description(): string {
+    if (this.outside !== undefined) return this.outside;
     const { id, node, time } = this.last;
     if (id === 0) return 'no handler has run yet';
     return `event ${id}: ${nodeName(node)} ${this.describe()}, tick ${time}`;

@@ -11,7 +11,9 @@ import {
   propertiesOf,
 } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
+import { ReactorError } from '../simulation/execution-context';
 import type { Kernel } from '../simulation/kernel';
+import type { LastHandled } from './last-handled';
 
 export class PluginMonitors {
   readonly faults: (ProposedFault & { readonly at: number })[] = [];
@@ -22,6 +24,7 @@ export class PluginMonitors {
   constructor(
     private readonly kernel: Kernel,
     cluster: Scenario['cluster'],
+    private readonly handled: LastHandled,
   ) {
     this.all = pluginsIn(cluster).map(
       (each) => new PropertyMonitor(each, optionsOf(each, cluster), this),
@@ -46,15 +49,28 @@ export class PluginMonitors {
 
   /** Records no event, because a replay omits the faults that were skipped. */
   allows(fault: ProposedFault): boolean {
-    const [broken] = this.all.flatMap((monitor) => monitor.brokenBy(fault) ?? []);
+    const [broken] = this.evaluate('an assumption', (monitor) => monitor.brokenBy(fault) ?? []);
     if (broken === undefined) this.faults.push({ ...fault, at: this.now });
     else this.skipped.set(broken, (this.skipped.get(broken) ?? 0) + 1);
     return broken === undefined;
   }
 
+  /** No handler is running, so the kernel cannot attribute an exception or a hang to the plug-in. */
+  private evaluate<T>(what: string, call: (monitor: PropertyMonitor) => T | T[]): T[] {
+    const where = `${what}, tick ${this.now}`;
+    this.handled.outside = where;
+    try {
+      const results = this.all.flatMap(call);
+      this.handled.outside = undefined;
+      return results;
+    } catch (error) {
+      throw ReactorError.wrap(error, where);
+    }
+  }
+
   private sampleEvery(ticks: number): void {
     this.kernel.at(this.now + ticks, 'application', () => {
-      for (const event of this.all.flatMap((monitor) => monitor.sample())) {
+      for (const event of this.evaluate('an eventual property', (monitor) => monitor.sample())) {
         const kind = customStoreEvents.numberOf(event.kind);
         this.kernel.log.emit(kind, 0, 0, 0, 0, event, Number(event.holds), 0);
       }

@@ -8,10 +8,19 @@ import type { Address } from '../node/base/address';
 import type { EventLog } from '../node/base/events';
 import type { MutationDetector } from './mutation-detector';
 
-/** Wraps an exception thrown by a node's reactor, which is available as `cause`. */
+/** Wraps an exception thrown by a node's reactor or a plug-in, which is available as `cause`. */
 export class ReactorError extends Error {
   /** Callers of the library recognize the error by this name. */
   override readonly name = 'ProgramError';
+
+  static wrap(error: unknown, where: string): ReactorError {
+    const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    const wrapped = new ReactorError(`${where}: ${what}`, { cause: error });
+    // Test runners show the source line of the first frame, and group errors by their frames.
+    const frames = error instanceof Error && /\n +at .*/s.exec(error.stack ?? '');
+    if (frames) wrapped.stack = String(wrapped) + frames[0];
+    return wrapped;
+  }
 }
 
 /** Stops a run because a user's program did something that cannot be simulated. */
@@ -70,14 +79,9 @@ export class ExecutionContext {
   /** Adds the running node and its current event to an error. */
   wrapError(error: unknown): unknown {
     if (this.node === 0 || error instanceof UnsupportedError) return error;
-    const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const where = `node n${this.node}, tick ${this.log.time}, event ${this.log.cause}`;
     this.log.cause = 0;
     this.node = 0;
-    const wrapped = new ReactorError(`${where}: ${what}`, { cause: error });
-    // Test runners show the source line of the first frame, and group errors by their frames.
-    const frames = error instanceof Error && /\n +at .*/s.exec(error.stack ?? '');
-    if (frames) wrapped.stack = String(wrapped) + frames[0];
-    return wrapped;
+    return ReactorError.wrap(error, where);
   }
 }

@@ -34,6 +34,24 @@ test.each([
   expect(stdout).toContain('changed parent: none');
 });
 
+test.each([
+  [/must return true, .*, in an eventual property/, 'return orphan ===', 'orphan ==='],
+  [
+    /TypeError: .*\(tree.ts:\d+:\d+\), in an eventual/,
+    'const orphan =',
+    'const orphan = _nodes.n1.parent ??',
+  ],
+  [/TypeError: .*, in an assumption/, 'fault.kind', 'fault.step.kind'],
+  [
+    /late.*, in event \d+/,
+    'if (++un',
+    "if (host.monotonicNow() > 5000) throw new Error('late'); if (++un",
+  ],
+])('a mistake in the plug-in is reported as %s', async (message, part, instead) => {
+  const { code, stderr } = await run('run x.yaml --faults', patchedProtocol(part, instead, TREE));
+  expect([code, stderr]).toEqual([2, expect.stringMatching(message)]);
+});
+
 test('measurements appear in the summary, in JSON and in a comparison', async () => {
   expect((await run('run x.yaml')).stdout).toMatch(/^depth +5 samples, mean/m);
   expect((await run('run x.yaml --json')).stdout).toMatch(/"depth": \{\s+"count": 5/);
