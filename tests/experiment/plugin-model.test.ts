@@ -145,7 +145,11 @@ describe.each(['protocol', 'store'])('a %s that owns the node', (kind) => {
 
   test.each<[string, Partial<ProtocolDefinition>]>([
     ['settleTicks: is required', { eventually: { calm: () => true } }],
-    ['must return true or false', { assumptions: { vague: ignore as never } }],
+    ['did you mean eventually?', { eventualy: {} } as object],
+    [
+      'an assumption, tick 1000: TypeError: the assumption vague must return true or false',
+      { assumptions: { vague: ignore as never } },
+    ],
     [
       'finite number for hops',
       {

@@ -111,9 +111,13 @@ export function adaptPlugin(
   };
   if (members['eventually'] !== undefined && settleTicks === undefined)
     reject('settleTicks', 'is required with `eventually`, as the time that recovery may take');
+  const unknown = unknownKeys(given, form.keys);
+  // A misspelled key disables its checks. Only the forms that release 0.5 accepted may have one.
+  const isStrict = kind === 'protocol' ? firstNumber !== undefined : ownsNode;
+  if (isStrict && unknown[0]) reject('', unknown[0].message);
   const declarationKeys = firstNumber === undefined ? ['number', 'fields'] : ['fields'];
   plugin.messages.warnings.push(
-    ...unknownKeys(given, form.keys),
+    ...unknown,
     ...ignored.map(
       (key) =>
         new TypeError(
