@@ -70,10 +70,28 @@ test("a message outlives its receiver's restart, and a replay repeats each step 
 test('a timer is never early, and is late only during a pause', () => {
   const wakes = [5, 30].map((tick) => ({ at: `${tick}ms`, wake: 'n1' }) as const);
   const steps = [put(1, 'timer', 'a'), ...wakes, put(40, 'timer', 'b')];
-  expect(run({ steps }).seen).toEqual(['11 n1 timer a', '50 n1 timer b']);
+  expect(run({ steps: steps.filter((step) => 'key' in step) }).seen).toEqual([
+    '11 n1 timer a',
+    '50 n1 timer b',
+  ]);
   expect(run({ pause: true, until: '70ms', steps }).seen).toEqual([
     '30 n1 timer a',
     '70 n1 timer b',
+  ]);
+});
+
+test('a wake or sync that does not apply says why', () => {
+  const { result } = run({
+    pause: true,
+    steps: [
+      { at: '1ms', wake: 'n1' },
+      { at: '2ms', wake: 'n1' },
+      { at: '3ms', sync: 'n1' },
+    ],
+  });
+  expect(result.idleSteps.map(({ why }) => why)).toEqual([
+    'no timer was due',
+    'the disk was not stalled',
   ]);
 });
 
@@ -98,6 +116,7 @@ test.each([
   [[{ ...deliver(1), deliver: 'nope' }], 'unknown message kind "nope"'],
   [[{ ...deliver(1), wake: 'n1' }], 'cannot be combined with `deliver`'],
   [[deliver(2), deliver(1)], 'must not be before `from` or the previous step'],
+  [[{ at: '1ms', wake: 'n1' }], 'needs `pause: true`'],
   [[deliver(60)], 'must not be before `from` or the last step'],
 ] as const)('rejects %j', (steps, message) => {
   expect(() => run({ until: '50ms', steps })).toThrow(message);

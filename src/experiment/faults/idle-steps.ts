@@ -10,6 +10,8 @@ export type IdleReason =
   | 'it would break an assumption'
   | 'no such message'
   | 'no such call'
+  | 'no timer was due'
+  | 'the disk was not stalled'
   | 'nothing to heal'
   | 'no message was sent over its links'
   | 'nothing was due meanwhile'

@@ -96,10 +96,10 @@ export class ScheduleRunner {
     else if (operation) target.addOperation(operation);
     else if ('stall' in step) held.stall(node);
     else if ('sync' in step) {
-      if (!held.isStalled(node)) return 'nothing to heal';
+      if (!held.isStalled(node)) return 'the disk was not stalled';
       held.sync(node);
     } else if ('wake' in step) {
-      if (!held.hasDueTimers(node)) return 'nothing was due meanwhile';
+      if (!held.hasDueTimers(node)) return 'no timer was due';
       held.wake(node);
     } else {
       const message = this.matches(step)[step.skip ?? 0];

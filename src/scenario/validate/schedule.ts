@@ -33,6 +33,8 @@ export function requireSchedule({ schedule, cluster }: Scenario): void {
     const place = fieldAt('schedule', 'steps', index);
     const { at, deliver } = step;
     requireKeys(place, step);
+    if ('wake' in step && schedule.pause !== true)
+      throw new InputError(fieldAt(place, 'wake'), 'needs `pause: true` in the schedule');
     requireNodes(place, [nodeOfStep(step), step.from ?? 1], cluster.nodes);
     if (at < (steps[index - 1]?.at ?? from))
       throw new InputError(fieldAt(place, 'at'), 'must not be before `from` or the previous step');
