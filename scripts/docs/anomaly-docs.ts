@@ -24,14 +24,17 @@ and the \`.cure.yaml\` scenario passes:
 ./Application run testcases/anomalies/S01-stale-read.cure.yaml --seeds 100
 \`\`\`
 
-\`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram follows one key, whose initial value is
-\`v0\`. Similar events within 20 ms share a row. The scenario files have the exact faults.
+\`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram follows one key, and omits the write of
+its initial value if that is \`v0\`. Similar events within 20 ms share a row. The scenario files have the exact faults.
 
 | Mark | Meaning |
 | --- | --- |
 | \`update v1\`, \`=ok v1\` | The node starts to coordinate a write, or returns its outcome |
 | \`read v1\` | The node returns the result of a read |
 | \`has v1\` | The replica's value after a request |
+| \`has v1 (2)\` | The second version with that value, as after a retry |
+| \`rejects\` | The replica rejects a write |
+| \`hand off\` | The node drops a key that it no longer owns |
 | \`copy v1\`, \`hint v1\` | The node stores a value copied from another replica, or a hint for another replica |
 | \`cache v1\`, \`hit v1\` | The client caches a value, or returns it from its cache |
 | \`ring 2\` | The node switches to version (epoch) 2 of the ring |

@@ -230,6 +230,7 @@ function tablesOf(path: string, rows: readonly Row[]): string[] {
       ['Key', 'Description'],
       some.map((cells) => cells.slice(0, 2)),
     );
+  if (rows.length === 0) return [];
   if (path === MIX) return [descriptionsOf(rows)];
   if (path !== CHECKS) return [tableOf(rows)];
   const options = rows.filter(([key]) => key.includes('.'));
