@@ -50,7 +50,7 @@ describe('event filters', () => {
     [{ node: 2 }, 'node: expected a string, but got a number'],
     [{ node: ['n1', 'n2'] }, 'node: expected a string, but got a list'],
     [{ kind: 'ringChanged', added: ['n9'] }, 'there is no n9'],
-    [{ kind: 'crashed', time: '10s' }, 'time: expected a number, but got a string'],
+    [{ kind: 'crashed', time: '10s' }, 'time: "10s" needs a tick length'],
     [{ kind: 'completed', outcome: 'okay' }, 'okay is not one of ok, fail, unknown'],
     [{ kind: 'served', version: { countr: 1 } }, 'did you mean counter?'],
     [{ kind: 'sent', type: 'gosip' }, 'unknown message type "gosip", did you mean gossip?'],

@@ -109,7 +109,10 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     const panel = tab.page.locator('.failure-panel');
     expect(await panel.innerText()).toMatch(/^T3 part 2 failed\s+This test verifies that re-repl/);
     await tab.page.locator('.checks').getByText('T5', { exact: true }).click();
-    await panel.getByText(/^At tick \d+, n\d's read of "invalidKey"/).waitFor();
+    await panel
+      .locator('.reason')
+      .getByText(/^At tick \d+, n\d's read of "invalidKey"/)
+      .waitFor();
   });
 
   test("shows a custom store's events and state, and the line that throws", async () => {
