@@ -8,12 +8,13 @@ export const CAVEAT_KINDS = [
   'waiting',
   'noChecks',
   'noSteps',
+  'noOrderRuns',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
 export interface Caveat {
   readonly kind: CaveatKind;
-  /** The check, step or source location. Empty if the caveat concerns the whole run. */
+  /** The check, step, plug-in or source location. Empty if the caveat concerns the whole run. */
   readonly subject: string;
   readonly runs: number;
 }
@@ -37,5 +38,10 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
     ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Programs that were still waiting at the end', 'waiting'),
+    ...line(
+      'Plug-ins without order runs (see docs/reference/generated-faults.md)',
+      'noOrderRuns',
+      all,
+    ),
   ];
 }

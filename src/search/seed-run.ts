@@ -7,6 +7,7 @@ import type { Application, ApplicationOptions } from '../experiment/application'
 import { createApplication } from '../experiment/create-application';
 import { RunEvaluator } from '../experiment/run-evaluator';
 import type { EventSink } from '../node/base/events';
+import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';
@@ -117,14 +118,17 @@ function* searchOrders(
   const known = timed.result.failure?.check;
   let budget = (timed.events ?? 0) * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
   for (const order of orderRuns(seeded, mode)) {
-    if (budget <= 0) break;
+    if (budget <= 0) return timed;
     const run = yield* runOnce(seeded, 'none', isHang, false, order);
     const { failure } = run.result;
     if (failure !== undefined && failure.check === (known ?? failure.check))
       return { ...run, result: { ...timed.result, undecided: undefined, failure } };
     budget -= SETUP_EVENTS + (run.events ?? budget);
   }
-  return timed;
+  // The loop ends only if the scenario allows no order runs.
+  const names = pluginsIn(seeded.scenario.cluster).map(({ name }) => name);
+  const caveats = timed.result.caveats?.concat(caveatsOf('noOrderRuns', names));
+  return { ...timed, result: { ...timed.result, ...(caveats && { caveats }) } };
 }
 
 /** A failure of apps is run twice, because their code may not be deterministic. */

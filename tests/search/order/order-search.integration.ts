@@ -11,6 +11,7 @@ import raft from '../../../examples/raft-store';
 import { createApplication } from '../../../src/experiment/create-application';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { orderRuns } from '../../../src/search/order/order-run';
+import { runSeedSync } from '../../../src/search/seed-run';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
 import { leaseStore } from './lease-store';
@@ -142,3 +143,20 @@ test('a search saves a few steps, which replay, and pass once the bug is fixed',
   const fixed = runScenario(loadScenario(a.here.at(file), { store: raft }));
   expect(fixed.expected).toMatchObject([{ verdict: { verdict: 'pass' } }]);
 }, 120_000);
+
+test.each([
+  [16, []],
+  [17, ['idle']],
+])('a search of %i nodes reports that %j had no order runs', (nodes, names) => {
+  const store = keyValueStore({
+    name: 'idle',
+    ownsNode: true,
+    messages: {},
+    create: () => ({ onOperation: jest.fn(), onMessage: jest.fn() }),
+  });
+  const scenario = cluster({ duration: '5s', nodes }, { store });
+  const { caveats } = runSeedSync({ scenario, seed: '1' }, 'survivable').result;
+  expect(caveats!.flatMap(({ kind, subject }) => (kind === 'noOrderRuns' ? subject : []))).toEqual(
+    names,
+  );
+});
