@@ -5,6 +5,7 @@ import type { CheckToExplain } from '../experiment/explain-run';
 import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
 import { explanationLines } from './explanation';
+import { callingTest } from './seeds';
 
 export interface MatcherFinding {
   readonly pass: boolean;
@@ -38,7 +39,7 @@ export function buildResult(
     ...(second === undefined ? {} : { secondArgument: second }),
   };
   const why = () => {
-    const lines = explanationLines(context, run, toExplain?.());
+    const lines = explanationLines(callingTest(context), run, toExplain?.());
     return lines.length === 0 ? [] : ['', ...lines];
   };
   return {

@@ -86,12 +86,22 @@ export function withReplay(
   const fail = (error: unknown): never => {
     throw appendToError(error, `Replay: ${replayCommand(seed, test)}`);
   };
+  executing = test;
   try {
     const done = body({ seed });
     return isThenable(done) ? Promise.resolve(done).catch(fail) : done;
   } catch (error) {
     return fail(error);
+  } finally {
+    executing = undefined;
   }
+}
+
+let executing: RunningTest | undefined;
+
+/** Returns the test that called a matcher. Vitest names the concurrent test that started last. */
+export function callingTest(reported: RunningTest): RunningTest {
+  return executing ?? reported;
 }
 
 /** Returns the shell command that reruns a test with one seed. */
