@@ -121,7 +121,7 @@ function* searchOrders(
     if (budget <= 0) return timed;
     const run = yield* runOnce(seeded, 'none', isHang, false, order);
     const { failure } = run.result;
-    if (failure !== undefined && failure.check === (known ?? failure.check))
+    if (failure !== undefined && (known === undefined || failure.check === known))
       return { ...run, result: { ...timed.result, undecided: undefined, failure } };
     budget -= SETUP_EVENTS + (run.events ?? budget);
   }

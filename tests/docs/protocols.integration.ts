@@ -69,7 +69,7 @@ test.each(COMMANDS)(
 );
 
 test('the guide quotes a short example protocol, and has commands that use it', () => {
-for (const { info, content } of BLOCKS) if (info === 'js') expect(BEATS).toContain(content);
+  for (const { info, content } of BLOCKS) if (info === 'js') expect(BEATS).toContain(content);
   expect(BEATS.split('\n').length).toBeLessThan(150);
   expect(COMMANDS.length).toBeGreaterThan(1);
 });
@@ -77,7 +77,9 @@ for (const { info, content } of BLOCKS) if (info === 'js') expect(BEATS).toConta
 test('the reference shows the actual error for a protocol that reads the clock', async () => {
   a.here.write('beats.js', withPeriodStatement('Date.now();'));
   const { stderr } = await runCli(a.here, 'run', 'mine.yaml', '--protocol', './beats.js');
-  const shown = codeBlocksOf('docs/reference/plugins.md').find(({ info }) => info === 'output')!.content;
+  const shown = codeBlocksOf('docs/reference/plugins.md').find(
+    ({ info }) => info === 'output',
+  )!.content;
   const normalize = (line: string) => line.replaceAll(/\(\S+\)|\d+/g, '');
   expect(normalize(stderr).split('\n', 2)).toEqual(normalize(shown).split('\n', 2));
 });

@@ -67,9 +67,16 @@ export class Eventually implements EventSink {
       return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };
     }
     const late = [...this.violations].filter(([, { until }]) => until > deadline);
-    if (late.length === 0) return pass(CHECK, `${names.join(', ')} held from ${formatTime(deadline, this.scenario.tickMicros)} on`);
+    if (late.length === 0)
+      return pass(
+        CHECK,
+        `${names.join(', ')} held from ${formatTime(deadline, this.scenario.tickMicros)} on`,
+      );
     const problems = late.map(([site, { detail, until }]) => {
-      const when = until === Infinity ? 'at the end' : `at ${formatTime(until - sampleTicks, this.scenario.tickMicros)}`;
+      const when =
+        until === Infinity
+          ? 'at the end'
+          : `at ${formatTime(until - sampleTicks, this.scenario.tickMicros)}`;
       const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
       return {
         code: 'violated',

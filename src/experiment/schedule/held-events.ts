@@ -63,8 +63,8 @@ export class HeldEvents implements EventSink {
     const state = this.nodes.get(node);
     if (state === undefined) return;
     if (event.kind === 'sent') {
- if (this.pluginKinds.includes(event.data!.kind)) this.sentAt.set(id, time);
-} else if (kind === 'crashed') state.stalled = undefined;
+      if (this.pluginKinds.includes(event.data!.kind)) this.sentAt.set(id, time);
+    } else if (kind === 'crashed') state.stalled = undefined;
     else this.wake(node);
   }
 

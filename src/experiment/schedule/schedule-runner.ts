@@ -10,7 +10,6 @@ import {
   type Schedule,
   type ScheduleStep,
   stepId,
-  toFault,
   toOperation,
 } from '../../scenario/parts/schedule';
 import type { OperationStep } from '../../scenario/parts/workload';
@@ -116,4 +115,13 @@ export class ScheduleRunner {
       .filter(({ kind, sentAt }) => kind === deliver && sentAt <= sentBy)
       .reverse();
   }
+}
+
+function toFault(step: ScheduleStep, id: string): FaultStep | undefined {
+  const { at, unsynced } = step;
+  const target = { nodes: [nodeOfStep(step)] };
+  if ('start' in step) return { id, at, start: target };
+  const crash = { id, at, crash: target, ...(unsynced && { unsynced }) };
+  if ('restart' in step) return { ...crash, restartAfter: 1 };
+  return 'crash' in step ? crash : undefined;
 }

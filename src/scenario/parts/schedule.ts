@@ -2,7 +2,6 @@
 
 import type { Address } from '../../node/base/address';
 import type { OperationName } from '../../node/messages/store-messages';
-import type { FaultStep } from '../model/fault-plan';
 import type { OperationStep } from './workload';
 
 /** A period in which a plug-in's messages wait until a step delivers them. Times are in ticks. */
@@ -62,13 +61,4 @@ export function toOperation(step: ScheduleStep, id: string): OperationStep | und
   const { at, operation, key, value = '', expected, to } = step;
   const condition = expected !== undefined && { expected };
   return operation && { id, at, operation, key: key!, value, coordinator: to!, ...condition };
-}
-
-export function toFault(step: ScheduleStep, id: string): FaultStep | undefined {
-  const { at, unsynced } = step;
-  const target = { nodes: [nodeOfStep(step)] };
-  if ('start' in step) return { id, at, start: target };
-  const crash = { id, at, crash: target, ...(unsynced && { unsynced }) };
-  if ('restart' in step) return { ...crash, restartAfter: 1 };
-  return 'crash' in step ? crash : undefined;
 }

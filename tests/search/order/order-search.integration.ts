@@ -151,7 +151,7 @@ test.each([
   const store = keyValueStore({
     name: 'idle',
     ownsNode: true,
-    messages: {},
+    messages: { ping: { fields: {} } },
     create: () => ({ onOperation: jest.fn(), onMessage: jest.fn() }),
   });
   const scenario = cluster({ duration: '5s', nodes }, { store });

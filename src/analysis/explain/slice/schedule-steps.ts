@@ -96,7 +96,7 @@ function describeStep(step: ScheduleStep): string {
   const { deliver, operation, key, value, unsynced } = step;
   if (deliver !== undefined) return `did not receive ${deliver} from ${nodeName(step.from!)}`;
   if (operation !== undefined)
-    return `was asked to ${operation} ${quoteValue(key!)}${value === undefined ? '' : ` ${quoteValue(value)}`}`;
+    return `was asked to ${operation} ${quoteValue(key)}${value === undefined ? '' : ` ${quoteValue(value)}`}`;
   if ('wake' in step) return 'ran its timers';
   if ('stall' in step) return 'stopped syncing its disk';
   if ('sync' in step) return 'synced its disk';
