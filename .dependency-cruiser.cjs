@@ -58,7 +58,7 @@ const NODE_LAYERS = [
   'requests/linearizable/',
   'requests/eventual/',
   '',
-  'custom-store/',
+  'plugin/',
   'client/cache/',
   'client/',
   'cluster/client-service/',

@@ -20,7 +20,7 @@ export { type RunOptions, runScenario } from './search/run-scenario';
 export type { FaultOptions } from './search/options';
 export { type SearchOptions, searchScenario } from './jest/search';
 export type { Assertion } from './search/assertion';
-export { fields } from './node/custom-store/field-types';
+export { fields } from './node/plugin/field-types';
 export { membershipProtocol, type ProtocolDefinition } from './scenario/builder/custom-protocol';
 export type {
   CustomProtocol,
@@ -48,7 +48,7 @@ export type {
   StoreNode,
   StoreOperation,
   StoreResult,
-} from './node/custom-store/store-api';
+} from './node/plugin/store-api';
 export type {
   Assumption,
   PluginHost,
@@ -58,12 +58,12 @@ export type {
   RingPlace,
   RunContext,
   StoreDisk,
-} from './node/custom-store/plugin-api';
+} from './node/plugin/plugin-api';
 export type { Measurement } from './analysis/measures/custom-measures';
-export type { WithOptional } from './node/custom-store/field-types';
+export type { WithOptional } from './node/plugin/field-types';
 export type { TicksOrDuration } from './scenario/parts/ticks';
 export type { CrashOptions, PartitionHandle } from './experiment/simulation';
-export type { StoreReference } from './node/custom-store/attached-store';
+export type { StoreReference } from './node/plugin/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {
   checkLinearizability,

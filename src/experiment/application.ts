@@ -41,10 +41,10 @@ import type { ScheduleRunner } from './schedule/schedule-runner';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
-import type { CustomStoreNode } from '../node/custom-store/custom-store-node';
+import type { CustomStoreNode } from '../node/plugin/custom-store-node';
 import type { PluginMonitors } from './plugin-monitors';
 import { pluginsIn, serves } from '../scenario/model/cluster-plugins';
-import type { ProposedFault } from '../node/custom-store/plugin-api';
+import type { ProposedFault } from '../node/plugin/plugin-api';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;

@@ -2,7 +2,7 @@
 
 import type { RunRecord } from '../history/run';
 import type { EventSink } from '../node/base/events';
-import { CustomStoreNode } from '../node/custom-store/custom-store-node';
+import { CustomStoreNode } from '../node/plugin/custom-store-node';
 import type { Scenario } from '../scenario/model/scenario';
 import { Apps } from './apps/apps';
 import { tcpMessages } from './apps/tcp';

@@ -1,8 +1,8 @@
 /** Connects the properties and assumptions of a run's plug-ins to its kernel. */
 
-import { customStoreEvents } from '../node/custom-store/custom-store-events';
-import type { ProposedFault } from '../node/custom-store/plugin-api';
-import { PropertyMonitor } from '../node/custom-store/property-monitor';
+import { customStoreEvents } from '../node/plugin/custom-store-events';
+import type { ProposedFault } from '../node/plugin/plugin-api';
+import { PropertyMonitor } from '../node/plugin/property-monitor';
 import type { PluginKind } from '../scenario/builder/plugins';
 import {
   eventualTimesOf,

@@ -1,7 +1,7 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
 import type { FaultKindName } from '../common/fault-kinds';
-import { storeBehind } from '../node/custom-store/attached-store';
+import { storeBehind } from '../node/plugin/attached-store';
 import { customProtocolOf } from '../node/membership/protocols';
 import { hasWal } from '../node/storage/storage-options';
 import { parameterOf } from '../node/membership/core/parameters';

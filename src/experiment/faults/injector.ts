@@ -30,8 +30,8 @@ import type { Faults } from '../../scenario/generated/validators';
 import { type ActionWith, hasEffect, kindOf, takesDown } from '../../scenario/model/fault-traits';
 import { nodesOf } from './targets';
 import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
-import type { ProposedFault } from '../../node/custom-store/plugin-api';
-import { type NodeFault, nodeFault } from '../../node/custom-store/property-monitor';
+import type { ProposedFault } from '../../node/plugin/plugin-api';
+import { type NodeFault, nodeFault } from '../../node/plugin/property-monitor';
 
 export interface InjectorContext {
   readonly nodes: number;

@@ -1,8 +1,8 @@
 /** Runs the steps of a schedule, whether a scenario lists them or a search chooses them. */
 
 import { nodeName } from '../../node/base/address';
-import type { ProposedFault } from '../../node/custom-store/plugin-api';
-import { nodeFault } from '../../node/custom-store/property-monitor';
+import type { ProposedFault } from '../../node/plugin/plugin-api';
+import { nodeFault } from '../../node/plugin/property-monitor';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { allNodes, type Scenario } from '../../scenario/model/scenario';
 import {

@@ -4,7 +4,7 @@ import { type CacheEvent, cacheEvents } from '../client/cache/cache-events';
 import { clientRequestMessages, nodeReplyMessages } from '../messages/client-messages';
 import { type Field, json } from '../base/fields';
 import { Catalog } from '../base/message';
-import { type CustomStoreEvent, customStoreEvents } from '../custom-store/custom-store-events';
+import { type CustomStoreEvent, customStoreEvents } from '../plugin/custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
 import { scanMessages } from '../requests/cluster-scan';
 import { dedupeMessages } from '../requests/eventual/dedupe-messages';

@@ -1,6 +1,6 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
-import type { RingPlace } from '../../node/custom-store/plugin-api';
+import type { RingPlace } from '../../node/plugin/plugin-api';
 import type { CompiledModule } from '../compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
 import type { CompiledProgram } from '../../apps/process-types';

@@ -50,7 +50,7 @@ import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
-import { referenceTo, type StoreReference } from '../../node/custom-store/attached-store';
+import { referenceTo, type StoreReference } from '../../node/plugin/attached-store';
 import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 import { TICKS_MAX } from '../parts/ticks';

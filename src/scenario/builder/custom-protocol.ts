@@ -29,10 +29,10 @@ import {
   requireNumbers,
   type ValidatedProtocol,
 } from './legacy-protocol';
-import type { PluginHost, PluginNode } from '../../node/custom-store/plugin-api';
-import { PluginMembership } from '../../node/custom-store/plugin-membership';
-import { PluginView } from '../../node/custom-store/plugin-view';
-import type { PropertyMonitor } from '../../node/custom-store/property-monitor';
+import type { PluginHost, PluginNode } from '../../node/plugin/plugin-api';
+import { PluginMembership } from '../../node/plugin/plugin-membership';
+import { PluginView } from '../../node/plugin/plugin-view';
+import type { PropertyMonitor } from '../../node/plugin/property-monitor';
 
 /**
  * A custom membership protocol. `create` returns one instance per node. The instance must do all I/O

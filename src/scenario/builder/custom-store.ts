@@ -1,13 +1,13 @@
 /** Defines and validates user-supplied key-value stores. */
 
-import type { AdaptedStore } from '../../node/custom-store/attached-store';
+import type { AdaptedStore } from '../../node/plugin/attached-store';
 import type { Catalog } from '../../node/base/message';
 import type {
   CustomStoreOptions,
   Invariant,
   StoreHost,
   StoreNode,
-} from '../../node/custom-store/store-api';
+} from '../../node/plugin/store-api';
 import {
   type Members,
   type MessageDeclarations,

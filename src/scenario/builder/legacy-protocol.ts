@@ -8,7 +8,7 @@ import type { Guarantees, ParameterProblem } from '../../node/membership/core/me
 import type { Parameter, ParameterValue } from '../../node/membership/core/parameters';
 import { type AnyProtocol, type CustomProtocolName } from '../../node/membership/protocols';
 import type { Message } from '../../node/base/message';
-import type { PluginMessages } from '../../node/custom-store/plugin-messages';
+import type { PluginMessages } from '../../node/plugin/plugin-messages';
 import {
   type CustomMessage,
   type CustomMessages,

@@ -20,7 +20,7 @@ import { suggestName } from '../../common/nearest-word';
 import { requireNodes, requireInteger } from '../validate/assertions';
 import { parseTime } from '../parts/quantities';
 import { TICKS_MAX } from '../parts/ticks';
-import { storeBehind } from '../../node/custom-store/attached-store';
+import { storeBehind } from '../../node/plugin/attached-store';
 import { optionsOf } from '../model/cluster-plugins';
 import type { Scenario } from '../model/scenario';
 

@@ -5,12 +5,12 @@ import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import type { Field } from '../../node/base/fields';
 import type { AnyKinded } from '../../node/base/message';
-import type { DeclarationTable } from '../../node/custom-store/declarations';
-import type { WithOptional } from '../../node/custom-store/field-types';
+import type { DeclarationTable } from '../../node/plugin/declarations';
+import type { WithOptional } from '../../node/plugin/field-types';
 import type { Address } from '../../node/base/address';
 import type { Parameter } from '../../node/membership/core/parameters';
 import type { ParameterProblem } from '../../node/membership/core/membership-protocol';
-import type { Assumption, Property, RingPlace } from '../../node/custom-store/plugin-api';
+import type { Assumption, Property, RingPlace } from '../../node/plugin/plugin-api';
 
 /** Declares a message kind of a custom protocol. */
 export interface CustomMessage {

@@ -1,6 +1,6 @@
 /** Plug-ins: user code that a scenario runs in place of a built-in component. */
 
-import { fields } from '../../node/custom-store/field-types';
+import { fields } from '../../node/plugin/field-types';
 import {
   type AnyProtocol,
   customProtocolOf,
@@ -12,11 +12,7 @@ import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
 import { adaptProtocol, type ProtocolDefinition, membershipProtocol } from './custom-protocol';
 import { fieldAt } from '../../common/field-location';
-import {
-  type AdaptedStore,
-  referenceTo,
-  storeBehind,
-} from '../../node/custom-store/attached-store';
+import { type AdaptedStore, referenceTo, storeBehind } from '../../node/plugin/attached-store';
 import { type ProgramLoader, programOf } from './programs';
 import { adaptStore, type CustomStore, keyValueStore } from './custom-store';
 import type { CustomProtocol } from './legacy-protocol';

@@ -1,7 +1,7 @@
 /** Looks up the custom protocol and the custom store of a cluster. */
 
-import type { AdaptedPlugin } from '../../node/custom-store/adapted-plugin';
-import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
+import type { AdaptedPlugin } from '../../node/plugin/adapted-plugin';
+import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
 import { type AnyProtocol, customProtocolOf, protocolOf } from '../../node/membership/protocols';
 import { allNodes, type Scenario } from './scenario';
 

@@ -14,7 +14,7 @@ import type { Schedule } from '../parts/schedule';
 import { customProtocolOf } from '../../node/membership/protocols';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
-import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
+import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 
 /** Identifies which grading criteria of the course assignment apply to a run. */

@@ -13,7 +13,7 @@ import { expectationSchema } from './expectations';
 import { type JsonSchema, withSharedDefinitions } from './json-schema';
 import { stepSchema } from './step-schema';
 import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
-import type { AdaptedStore } from '../../node/custom-store/attached-store';
+import type { AdaptedStore } from '../../node/plugin/attached-store';
 import type { Plugins } from '../builder/plugins';
 
 const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>

@@ -8,7 +8,7 @@ import { missingForAtomic } from '../../node/requests/linearizable/requirements'
 import type { StoreOptions } from '../../node/store/store-options';
 import { assumes } from '../model/check-traits';
 import type { Scenario } from '../model/scenario';
-import { storeBehind } from '../../node/custom-store/attached-store';
+import { storeBehind } from '../../node/plugin/attached-store';
 
 const ATOMIC = fieldAt('store', 'atomic');
 const RETENTION = fieldAt('store', 'retentionTicks');

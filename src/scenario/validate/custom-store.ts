@@ -3,7 +3,7 @@
 import { hasWal } from '../../node/storage/storage-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { storeBehind } from '../../node/custom-store/attached-store';
+import { storeBehind } from '../../node/plugin/attached-store';
 import type { Scenario } from '../model/scenario';
 import { ownerOf, serves } from '../model/cluster-plugins';
 

@@ -32,7 +32,7 @@ import {
 import { requireDelay } from './network';
 import type { Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
-import { storeBehind, type StoreReference } from '../../node/custom-store/attached-store';
+import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
 import { TICKS_MAX } from '../parts/ticks';
 import { hasPluginDisk, pluginEventsOf } from '../model/cluster-plugins';
 

@@ -4,7 +4,7 @@ import { settleTicksOf } from '../../analysis/checks/settle-time';
 import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
 import { healthyBandwidthOf } from '../../analysis/state/impairments';
 import { hasWal } from '../../node/storage/storage-options';
-import { storeBehind } from '../../node/custom-store/attached-store';
+import { storeBehind } from '../../node/plugin/attached-store';
 import { protocolOf } from '../../node/membership/protocols';
 import type { Address } from '../../node/base/address';
 import { storeMessages } from '../../node/messages/store-messages';

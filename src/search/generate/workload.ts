@@ -9,7 +9,7 @@ import {
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';
 import { oneOf } from './random-choice';
-import { storeBehind } from '../../node/custom-store/attached-store';
+import { storeBehind } from '../../node/plugin/attached-store';
 
 /**
  * The fraction of reads in a write-heavy workload. Some reads remain so that read consistency can

@@ -1,5 +1,5 @@
 import { CASES } from '../../../src/experiment/conformance/cases';
-import { fields } from '../../../src/node/custom-store/field-types';
+import { fields } from '../../../src/node/plugin/field-types';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 import { caseResult } from '../../support/conformance-runs';
 import { patchedProtocol } from '../../support/custom-protocol';

@@ -23,7 +23,7 @@ import {
   OPERATIONS_MAX,
   type RecordedOperation,
 } from '../trackers/operation-recorder';
-import { storeBehind } from '../../../node/custom-store/attached-store';
+import { storeBehind } from '../../../node/plugin/attached-store';
 import { ClockBounds } from '../trackers/clock-bounds';
 import { withForgottenRequests } from '../trackers/forgotten-requests';
 import { Proposals } from '../trackers/proposals';

@@ -18,7 +18,7 @@ import { writeExpectation } from '../../schema/expectations';
 import { omitUndefined } from '../../../common/omit-undefined';
 import { formatDurationLiteral } from '../../parts/quantities';
 import { storeParameters } from '../../schema/keys/store-parameters';
-import { storeBehind } from '../../../node/custom-store/attached-store';
+import { storeBehind } from '../../../node/plugin/attached-store';
 
 /** Maps and lists up to this length are written on one line. */
 const LINE_MAX = 96;

@@ -10,7 +10,7 @@ import { replication } from './replication';
 import { ring } from './ring';
 import { storage } from './storage';
 import { storeParameters } from './store-parameters';
-import type { AdaptedStore } from '../../../node/custom-store/attached-store';
+import type { AdaptedStore } from '../../../node/plugin/attached-store';
 
 const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: NODES_MAX });
 

@@ -1,7 +1,7 @@
 /** The `parameters` key, whose own keys a custom store declares. */
 
 import * as z from 'zod';
-import type { AdaptedStore, StoreReference } from '../../../node/custom-store/attached-store';
+import type { AdaptedStore, StoreReference } from '../../../node/plugin/attached-store';
 import { fileKeyOf } from '../../builder/membership';
 import type { ValueKind } from '../core/value-kind';
 import { map, withDescription } from '../core/zod-containers';
