@@ -159,7 +159,7 @@ export interface JoinTriedEvent extends EventOnMember {
 }
 
 /**
- * A node started with a preloaded list of all the nodes that emit this event.
+ * With `start: converged`, a node started with the other initial nodes already in its view.
  */
 export interface KnewAllEvent extends EventOnMember {
   readonly kind: 'knewAll';
@@ -295,7 +295,7 @@ export interface ClockRecoveredEvent extends NodeEvent {
   readonly kind: 'clockRecovered';
 }
 
-/** A client with a read cache classified one of its reads. */
+/** A read was a hit or a miss in the client's cache. */
 export interface CacheReadEvent extends NodeEvent {
   readonly kind: 'cacheRead';
   readonly request: number;

@@ -24,13 +24,16 @@ const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
     },
     {
       name: text('Scenario name.', { default: 'the file name' }).schema,
-      seed: text('Seed of a run that is given no other.', { default: '1' }).schema,
+      seed: text('Random seed. `--seed` overrides it.', { default: '1' }).schema,
       store: text('Module of a custom store, relative to this file. `--store` overrides it.')
         .schema,
       protocol: text(
         'Module of a custom membership protocol, relative to this file. `--protocol` overrides it.',
       ).schema,
-      tick: tickLength('Resolution of the simulated clock.', { default: '1ms' }).schema,
+      tick: tickLength(
+        'Resolution of the simulated clock. With `course`, a tick has no length, as in `.conf` files, and all times must be given in ticks.',
+        { default: '1ms' },
+      ).schema,
       network: network.schema,
       disk: disk.schema,
       workload: workload.schema,

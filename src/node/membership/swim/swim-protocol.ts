@@ -108,13 +108,13 @@ const PARAMETER_SPECS: Readonly<Record<keyof SwimParameters, ParameterSpec>> = {
     max: MULT_MAX,
   },
   suspicionMaxTimeoutMult: {
-    what: "Lifeguard's factor on the suspicion timeout while no other member has confirmed the suspicion.",
+    what: 'A suspicion starts with this multiple of the `suspicionMult` timeout, which shrinks back as other members confirm the suspicion (Lifeguard); 1 disables this.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,
   },
   awarenessMax: {
-    what: "Lifeguard's maximum factor on the probe interval of a node that may be slow itself.",
+    what: 'A node that misses acks or is suspected assumes that it is slow itself, and lengthens its probe interval by up to this factor (Lifeguard); 1 disables this.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,

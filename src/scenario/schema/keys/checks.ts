@@ -141,7 +141,7 @@ export const CHECKS = {
     'A read that starts after an acknowledged write returns that value or a newer one. With vector clocks, it returns every acknowledged value that no write has replaced, and no value that an acknowledged write has replaced.',
   ),
   noLostUpdates: check(
-    'An acknowledged value disappears only if it expires or if a later write saw it. A write without a context counts as having seen every value.',
+    'An acknowledged value disappears only if it expires or if a later write saw it. A write has seen the values of the read that it is based on (its context), or every value if it has no context.',
   ),
   deletesStayDeleted: check(
     'A read that starts after an acknowledged delete never returns a value written before the delete.',
@@ -172,7 +172,7 @@ export const CHECKS = {
     },
   ),
   lemmasHold: check(
-    'With `replication.atomic`, every step of per-key consensus and every purge meets the lemmas of its safety argument, even if no client observes the result.',
+    'With `replication.atomic`, the internal invariants of per-key consensus and tombstone purging hold at every step. This can reveal a bug that no client observes.',
   ),
   locksAreExclusive: check(
     'No two clients hold a lock at once. A client holds it from the response until it starts to release it, or until the TTL, counted from the request, may have ended on some node.',
@@ -217,14 +217,17 @@ export const CHECKS = {
     'Limits the time to detect a crashed node.',
     {},
     {
-      first: duration('Limit for the first node.', {
+      first: duration('Maximum time from the crash until the first node detects it.', {
         min: 0,
         field: 'firstTicks',
       }),
-      all: duration('Limit for all nodes that stayed up.', {
-        min: 0,
-        field: 'allTicks',
-      }),
+      all: duration(
+        'Maximum time from the crash until every node that stayed up has detected it.',
+        {
+          min: 0,
+          field: 'allTicks',
+        },
+      ),
       of: word('The event that counts as detection.', ['removal', 'suspicion'], {
         implicitDefault: 'removal',
       }),
@@ -253,7 +256,7 @@ export const CHECKS = {
     'No app violates an assertion, fails with an error, or has a call that never settles, and those with `mustFinish` exit. Added automatically.',
   ),
   sometimes: check(
-    'An event, matched by `node`, `member` or `key`, occurs in at least one run of a `search`.',
+    'An event occurs in at least one run of a `search`, as in `sometimes: { event: suspected, member: n3 }`. `node`, `member` and `key` narrow the match. A single run always passes.',
     { event },
     {
       node: node('Match only events that occur on this node.'),

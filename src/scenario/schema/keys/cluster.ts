@@ -45,7 +45,7 @@ const commonKeys = {
   ),
   ring,
   coordinator: word(
-    'Host that coordinates an operation. `server` is one shared host outside the cluster.',
+    'Host that sends an operation to the replicas and waits for a quorum: a cluster `node`, the `client` itself, or one `server` outside the cluster that all clients share.',
     ['node', 'client', 'server'],
     { implicitDefault: 'node' },
   ),

@@ -38,7 +38,9 @@ const changedOwner = node('Node that joins or leaves the ring.');
 const by = node('Node that receives the request.', {
   implicitDefault: 'the lowest-numbered live owner',
 });
-const ifOutdated = flag('Use a backup only if every other node can detect that it is outdated.');
+const ifOutdated = flag(
+  'Skip a node unless every other node can detect that its backup is outdated. An undetected old backup can bring back deleted keys.',
+);
 
 export const FAULTS = {
   crash: nodeFault(target('Crashes nodes.'), {
@@ -72,7 +74,7 @@ export const FAULTS = {
   ),
   resume: nodeFault(
     target(
-      'Resumes paused nodes. With the id `ID resume`, it ends only the pause with the id `ID`.',
+      'Resumes paused nodes. To end just one of several overlapping pauses, such as the step with the id `p`, give this step the id `p resume`.',
     ),
   ),
   partition: keyedFault(
@@ -115,15 +117,18 @@ export const FAULTS = {
   heal: simpleFault(locatedText('Undoes the `partition` or `link` step with this id.')),
   lose: simpleFault(
     map(
-      'Drops one message.',
+      'Drops one message, which must be sent exactly at the time `at`.',
       {
         from: host('Sender of the message.'),
         to: host('Receiver of the message.'),
       },
       {
-        order: count('Index of the message on its link within the tick.', {
-          default: 0,
-        }),
+        order: count(
+          'Which message to drop if the link carries several in that tick; 0 is the first.',
+          {
+            default: 0,
+          },
+        ),
       },
     ),
     { at: 'the time when the message is sent' },

@@ -16,7 +16,7 @@ export const operation = map(
   {
     at: moment('Start time.'),
     operation: word(
-      '`create` fails if the key exists, but is not a lock. `read`, `update` and `delete` fail if it does not. `put` creates or updates. `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.',
+      '`create` fails if the key exists, and `read`, `update` and `delete` fail if it does not. These tests are atomic only with `replication.atomic`. `put` creates or updates. `setIfAbsent`, `compareAndSet` and `increment` are atomic, and need `replication.atomic`.',
       ALL_OPERATIONS,
     ),
     key: text(`Key, 1 to ${KEY_BYTES_MAX} bytes of UTF-8.`),
@@ -40,7 +40,7 @@ export const operation = map(
       field: 'ttlTicks',
     }),
     basedOn: text(
-      'Id of the read that this write is based on. With vector clocks, the write replaces only its values.',
+      'Id of the read that this write is based on. With vector clocks, the write replaces only the values that this read returned.',
       { implicitDefault: 'the write replaces all older values' },
     ),
     id: text('Unique id of the operation.', { builderDefault: 'derived from the other keys' }),

@@ -110,9 +110,9 @@ const settings = map(
       { implicitDefault: 'wall' },
     ),
     atomic: flag(
-      'Make every operation linearizable, and allow atomic operations. Needs majority quorums, `clock: hybrid`, and the `ring` settings of the production preset.',
+      'Make every operation linearizable, and allow atomic operations. Needs majority quorums that are not sloppy, `clock: hybrid` and `coordinator: node`. The `ring` needs `policy: operator`, `pending: slot` or `inflate`, `streamFrom: replaced` and `epochCheck: on`.',
       {
-        implicitDefault: 'false; in production, true if possible',
+        implicitDefault: 'false; with the production preset, true if the other settings allow it',
       },
     ),
     maxSiblings: count('With `clock: vector`, the most siblings that a write may leave.', {
@@ -121,7 +121,7 @@ const settings = map(
       implicitDefault: 32,
     }),
     maxClockOffset: duration(
-      'Replicas reject a write that is further ahead of their clocks, so that a fast clock cannot block later writes.',
+      'A replica rejects a write whose timestamp is more than this far ahead of its own clock, so that a fast clock cannot block later writes.',
       { implicitDefault: 'no limit', field: 'maxClockOffsetTicks' },
     ),
     clockGuard: flag(
@@ -134,11 +134,11 @@ const settings = map(
       { implicitDefault: 'actor' },
     ),
     tombstoneGrace: duration(
-      'Minimum time to keep tombstones and expired values, from when they were written. In production, the default is normally 90s.',
+      'Minimum time to keep tombstones and expired values, from when they were written. With the production preset, the default depends on other settings, and is 90s if you change none.',
       { implicitDefault: 'never purge', field: 'graceTicks' },
     ),
     tombstoneRetention: duration(
-      'With `atomic`, a longer time for which to keep tombstones while memory allows. In production, the default is 240min unless `tombstoneGrace` is set.',
+      'With `atomic`, a longer time for which to keep tombstones while memory allows. With the production preset, the default is 240min unless `tombstoneGrace` is set.',
       { implicitDefault: 'tombstoneGrace', field: 'retentionTicks' },
     ),
     maxMemory: {

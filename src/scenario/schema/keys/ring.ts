@@ -41,7 +41,7 @@ const settings = withShorthand(
         { builderDefault: 'address' },
       ),
       pending: word(
-        'How quorums treat a replica that is still receiving a token range. `none` ignores it, and `inflate` requires one more acknowledgment. `slot` counts it and the replica that it replaces as one, if both acknowledge.',
+        'How quorums treat a replica that is still receiving a token range. `none` ignores it, and `inflate` requires one more acknowledgment. With `slot`, the replica that it replaces counts toward a quorum only if both of them acknowledge.',
         ['none', 'inflate', 'slot'],
         { builderDefault: 'none' },
       ),

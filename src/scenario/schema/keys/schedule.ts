@@ -40,6 +40,8 @@ export const schedule = map(
       implicitDefault: 'never',
       field: 'maxDelayTicks',
     }),
-    pause: flag("Makes a node's due timers wait until just after the next event that it handles."),
+    pause: flag(
+      "Holds back each node's timers, as if the node were paused. A timer that is due fires only on a `wake` step, or just after the node handles another event.",
+    ),
   },
 );

@@ -36,7 +36,10 @@ const SELECTORS = {
     }),
     'Selects the nodes whose ring position lies in the inclusive range `[from, to]`, going clockwise.',
   ),
-  draw: word("Selects random consecutive nodes, as the course's tests do.", ['one', 'half']).schema,
+  draw: word(
+    "Selects `one` random node, or a random `half` of the nodes with consecutive numbers, as the course's tests do.",
+    ['one', 'half'],
+  ).schema,
 };
 
 export const TARGET_KEYS = {

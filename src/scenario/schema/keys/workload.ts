@@ -97,11 +97,11 @@ const mix: typeof shares = {
 
 const clientKeys = {
   libraryClients: count(
-    'Number of clients, starting with c1, that run the code of `ringsim/client` and `proxy`. They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
+    'How many of the `clients`, counting from c1, run the real client library (`ringsim/client`). They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
   ),
   grpcClients: count(
-    'Number of clients, ending with the last, that behave like gRPC clients: they retry writes through other nodes with a request ID. They ignore `stamp`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
+    'How many of the `clients`, counting back from the last, behave like gRPC clients: they retry writes through other nodes with a request ID. They ignore `stamp`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'grpcCount' },
   ),
   cache,
@@ -118,7 +118,7 @@ const clientKeys = {
     field: 'ttlTicks',
   }),
   stamp: word(
-    'Whether each attempt of a write gets a new version (`coordinator`), or all share one (`client`). Ignored with `replication.atomic`, where only library and gRPC clients retry writes.',
+    'Who assigns the version of a write. With `coordinator`, each retry gets a new version, so it can overwrite a later write. With `client`, all attempts share one version. Ignored with `replication.atomic`, where only library and gRPC clients retry writes.',
     ['coordinator', 'client'],
     { implicitDefault: '`coordinator`, but `client` with vector clocks and retries' },
   ),
@@ -143,7 +143,7 @@ const clientKeys = {
 };
 
 const clientCount = count(
-  'Number of clients, named c1, c2 and so on. Initially, c1 uses n1, and so on.',
+  'Number of clients, named c1, c2 and so on. At first, c1 sends its requests to n1, c2 to n2, and so on.',
   {
     min: 1,
     max: CLIENTS_MAX,
