@@ -24,21 +24,29 @@ and the \`.cure.yaml\` scenario passes:
 ./Application run testcases/anomalies/S01-stale-read.cure.yaml --seeds 100
 \`\`\`
 
-\`make docs\` generates this page by running each scenario with seed ${SEED}. Each diagram follows one key, and omits the write of
-its initial value if that is \`v0\`. Similar events within 20 ms share a row. The scenario files have the exact faults.
+Each entry names the [check](../reference/scenarios.md#expect) that fails and the setting that fixes it. Settings are
+under \`cluster\` in the scenario file, except for \`workload\`. N is the number of replicas per key, and R and W are
+the read and write quorums; the [glossary](../glossary.md) defines the other terms.
+
+Each diagram follows one key, with a column for each node (n1) or client (c1). The column is blank while the node is
+down. Most keys start with the value \`v0\`, whose write is omitted, and similar events within 20 ms share a row.
+\`make docs\` generates the diagrams with seed ${SEED}.
 
 | Mark | Meaning |
 | --- | --- |
 | \`update v1\`, \`=ok v1\` | The node starts to coordinate a write, or returns its outcome |
 | \`read v1\` | The node returns the result of a read |
-| \`has v1\` | The replica's value after a request |
+| \`=unknown\` | The write ends without a quorum, but may still take effect |
+| \`v1.6\` | A generated value, written by client 1 in its request 6 |
+| \`has v1\`, \`has none\` | The replica's value after a request, or the lack of one |
 | \`has v1 (2)\` | The second version with that value, as after a retry |
 | \`rejects\` | The replica rejects a write |
+| \`purge\` | The replica discards the key's tombstone |
 | \`hand off\` | The node drops a key that it no longer owns |
 | \`copy v1\`, \`hint v1\` | The node stores a value copied from another replica, or a hint for another replica |
 | \`cache v1\`, \`hit v1\` | The client caches a value, or returns it from its cache |
 | \`ring 2\` | The node switches to version (epoch) 2 of the ring |
-| \`/3\`, \`!3\` | A message to n3 is blocked or dropped |
+| \`/3\`, \`!3\` | A message to n3 is blocked by a cut link (\`/\`), or dropped for another reason (\`!\`) |
 | \`..\` | Further events are omitted |
 `;
 

@@ -75,6 +75,7 @@ export class RunDiagram implements EventSink {
   readonly kinds = [
     ...LIFECYCLE_EVENTS,
     ...OPERATION_EVENTS,
+    'clientStarted',
     'dropped',
     'cacheRead',
     'answered',
@@ -84,6 +85,8 @@ export class RunDiagram implements EventSink {
   private readonly marks: PendingMark[] = [];
   private readonly lifecycles = new Lifecycles();
   private readonly written: WrittenValue[] = [];
+  /** Successful reads, which reveal the values of versions that consensus wrote. */
+  private readonly reads: Pick<EventData, 'value' | 'version'>[] = [];
   /** Whether the operation that is about to end is a cache hit. */
   private isCacheHit = false;
 
@@ -101,7 +104,8 @@ export class RunDiagram implements EventSink {
       const text = abbreviate(labelOf(toSimulationEvent(event)));
       // A first boot is routine.
       this.addMark(event, kind === 'started' && event.boot === 1 ? 1 : 2, () => text);
-    } else if (kind === 'dropped') this.onDropped(event);
+    } else if (kind === 'clientStarted') this.lifecycles.on(event);
+    else if (kind === 'dropped') this.onDropped(event);
     else if (kind === 'cacheRead') this.isCacheHit = data.result !== 'miss';
     else if (kind === 'answered') {
       if (this.isCacheHit) this.addMark(event, 1, () => `hit ${data.value}`, data);
@@ -158,6 +162,7 @@ export class RunDiagram implements EventSink {
       const has = () => `has ${this.nameOf(version, value)}`;
       this.addMark(event, weight, isRead || outcome === 'ok' ? has : () => 'rejects', data);
     } else if (isRead) {
+      if (outcome === 'ok') this.reads.push({ value, version });
       this.addMark(event, weight, () => `read ${outcome === 'ok' ? value : 'fails'}`, data);
     } else {
       this.recordWrite(data, isWrite ? value : 'deleted');
@@ -195,8 +200,9 @@ export class RunDiagram implements EventSink {
    */
   private nameOf(version: Version, fallback = 'value'): string {
     if (compareVersions(version, NO_VERSION) === 0) return 'none';
-    const known = this.written.find((one) => compareVersions(one.version, version) === 0);
-    if (known === undefined) return fallback;
+    const isSame = (one: { version: Version }) => compareVersions(one.version, version) === 0;
+    const known = this.written.find(isSame);
+    if (known === undefined) return this.reads.find(isSame)?.value ?? fallback;
     const { key, value } = known;
     const before = this.written.filter((one) => {
       return one.key === key && one.value === value && compareVersions(one.version, version) < 0;

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# A replica misses a delete and stays down until the hint expires and the others purge the
-# tombstone. They then copy the deleted value from it.
+# n3 is down and misses a delete. Before it returns, the hint for it expires, and n1 and n2 purge
+# the tombstone. No record of the delete remains, so they copy the old value back from n3.
 name: a deleted value comes back
 duration: 50s
 cluster:

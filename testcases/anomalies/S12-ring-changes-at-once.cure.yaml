@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S12-ring-changes-at-once.fault.yaml.
-# While n4 receives its data, writes go to both rings. n3 and n4 count as one vote, and only if both
-# acknowledge.
+# While n4 receives its data, writes go to both n3 and n4. The pair counts as one replica toward W,
+# and only if both acknowledge, so a write has a quorum on the old ring and on the new one.
 name: quorums intersect during a ring change
 duration: 30s
 cluster:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# n8 and n34 hash to the same token. Each gives it to the member that it discovered first, itself,
-# so equal views produce different rings.
+# n8 and n34 hash to the same token. A node breaks the tie in favor of the member that it discovered
+# first, so each of the two picks itself. They agree on the members, but not on who stores the key.
 name: two nodes claim the same token
 duration: 40s
 cluster:

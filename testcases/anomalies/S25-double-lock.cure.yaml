@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Fixes S25-double-lock.fault.yaml.
-# With `setIfAbsent`, a majority reports the current value first, so Bob's write fails.
+# The clients can then use `setIfAbsent` instead of `create`. It reads the key from a majority
+# before it writes, so Bob's attempt finds Alice's lock and fails.
 name: only one client takes the lock
 duration: 15s
 cluster:
