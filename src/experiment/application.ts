@@ -5,7 +5,7 @@
  */
 
 import type { IdleStep } from './faults/idle-steps';
-import { FaultInjector } from './faults/injector';
+import { FaultInjector, type FaultLane } from './faults/injector';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { isClient } from '../node/base/address';
 import type { Host } from '../node/host/host';
@@ -226,9 +226,12 @@ export class Application {
     this.monitors?.faults.push({ ...fault, at: this.now });
   }
 
-  /** Schedules a fault step. Its tick must not have been processed yet. */
-  addFault(step: FaultStep): void {
-    this.faults.add(step);
+  /**
+   * Schedules a fault step. Its tick must not have been processed yet.
+   * @param lane `plan` runs the step exactly as if it were the scenario's last, as a replay will
+   */
+  addFault(step: FaultStep, lane: FaultLane = 'faults'): void {
+    this.faults.add(step, lane);
   }
 
   /** Schedules an operation. Its tick must not have been processed yet. */

@@ -137,20 +137,17 @@ export class GeneratedRun {
   private *addDeferredFaults(application: Application): Generator<number, void, void> {
     for (const { at, steps } of this.deferred) {
       yield at;
-      // Within a tick, a step that is added now follows the end of an active hold, but in a replay it
-      // comes first, and would catch the released messages.
-      const releases = this.scenario.faults.flatMap((step) =>
-        'link' in step && step.link.hold === true && 'at' in step && step.at < at
-          ? step.at + (step.for ?? Infinity)
-          : [],
-      );
       const added = steps({
         messages: application.sentByKind().flatMap(({ kind, sent }) => (sent > 0 ? kind : [])),
         events: this.events.counts().flatMap(({ kind, runs }) => (runs > 0 ? kind : [])),
-      }).filter((step) => !('at' in step && releases.includes(step.at)));
-      for (const step of added) application.addFault(step);
-      this.scenario = { ...this.scenario, faults: [...this.scenario.faults, ...added] };
+      });
+      this.addFaults(application, added);
     }
+  }
+
+  private addFaults(application: Application, steps: readonly FaultStep[]): void {
+    for (const step of steps) application.addFault(step, 'plan');
+    this.scenario = { ...this.scenario, faults: [...this.scenario.faults, ...steps] };
   }
 
   /**
@@ -205,8 +202,7 @@ export class GeneratedRun {
       overTicks: PROBE_TICKS,
       scan,
     };
-    application.addFault(step);
-    this.scenario = { ...scenario, faults: [...faults, step] };
+    this.addFaults(application, [step]);
     return yield* this.awaitResponses(
       2 * keys.length + Number(scan),
       at,

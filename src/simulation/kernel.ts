@@ -324,9 +324,9 @@ export class Kernel {
 
   /**
    * Schedules `action` for tick `time`. `lane` selects the phase of the tick in which it runs:
-   * `faults` runs after the nodes' own events, and `application` runs last.
+   * `plan` runs after the nodes' own events, then `faults`, and `application` runs last.
    */
-  at(time: number, lane: 'faults' | 'application', action: () => void): void {
+  at(time: number, lane: 'plan' | 'faults' | 'application', action: () => void): void {
     this.scheduler.schedule(time, LANE[lane], 0, ENTRY.action, 0, 0, 0, 0, 0, action);
   }
 

@@ -33,6 +33,7 @@ export const LANES = [
   'disk',
   'membership',
   'store',
+  'plan',
   'faults',
   'application',
 ] as const;
@@ -41,8 +42,9 @@ export const LANE = {
   disk: 1,
   membership: 2,
   store: 3,
-  faults: 4,
-  application: 5,
+  plan: 4,
+  faults: 5,
+  application: 6,
 } as const;
 
 /** The types of events in the scheduler's queue. */

@@ -48,6 +48,12 @@ export interface InjectorContext {
 
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 
+/**
+ * Within a tick, the steps of the scenario (`plan`) precede those that arise during the run
+ * (`faults`), such as the restart after a crash.
+ */
+export type FaultLane = 'plan' | 'faults';
+
 type StepOf<Kind extends keyof Faults> = Faults[Kind] & FaultStep;
 type Handler = (step: FaultStep, occurrence: Occurrence) => Action | undefined;
 
@@ -121,14 +127,14 @@ export class FaultInjector {
         this.onDiskFailed(node, time);
       },
     });
-    for (const step of plan) this.add(step);
+    for (const step of plan) this.add(step, 'plan');
   }
 
   /** Schedules an additional fault step, for the current tick or later. */
-  add(step: FaultStep): void {
+  add(step: FaultStep, lane: FaultLane): void {
     this.idle.set(step, 'it never came to it');
     for (const target of targetsOf(step)) if ('nodeOf' in target) this.trackEvent(target.nodeOf);
-    this.queue(step);
+    this.queue(step, lane);
   }
 
   private trackEvent(kind: string): void {
@@ -157,13 +163,13 @@ export class FaultInjector {
     return this.kernel.net.isLost(from, to, step.at, order);
   }
 
-  private queue(step: FaultStep): void {
+  private queue(step: FaultStep, lane: FaultLane = 'faults'): void {
     if ('at' in step) {
-      this.schedule({ id: step.id, at: step.at, step, drawn: this.drawn(step) });
+      this.schedule({ id: step.id, at: step.at, step, drawn: this.drawn(step) }, lane);
     } else if ('every' in step) {
       for (let at = step.first, n = 1; at <= step.last; n++) {
         const drawn = this.drawn(step);
-        this.schedule({ id: `${step.id} #${n}`, at, step, drawn });
+        this.schedule({ id: `${step.id} #${n}`, at, step, drawn }, lane);
         at += drawn.every;
       }
     } else this.kernel.subscribe(this.trigger(step));
@@ -178,7 +184,7 @@ export class FaultInjector {
       if (seen === times || !matchesPattern(event, when)) return;
       seen++;
       const drawn = this.drawn(step);
-      this.schedule({ id: `${id} #${seen}`, at: event.time + drawn.after, step, drawn });
+      this.schedule({ id: `${id} #${seen}`, at: event.time + drawn.after, step, drawn }, 'faults');
     };
     return { kinds: kindsOfPattern(when), on };
   }
@@ -195,12 +201,12 @@ export class FaultInjector {
     return isFraction(range) ? stream.between(low, high) : stream.integer(low, high);
   }
 
-  private schedule(occurrence: Occurrence): void {
+  private schedule(occurrence: Occurrence, lane: FaultLane): void {
     const { at, step } = occurrence;
     // Tell the network now which message to drop. Doing so at the step's tick would be too late,
     // because nodes send their messages before that tick's faults are applied.
     if ('lose' in step) this.kernel.net.lose(step.lose.from, step.lose.to, at, step.lose.order);
-    this.kernel.at(at, 'faults', () => {
+    this.kernel.at(at, lane, () => {
       this.apply(occurrence);
     });
   }

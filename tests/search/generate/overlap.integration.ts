@@ -43,3 +43,18 @@ test('purges and compactions overlap ring changes, and the resulting scenario re
   expect(plan.faults.filter(({ id }) => id.includes('observed step'))).not.toEqual([]);
   expect(runToEnd(scenarioOf(toYaml(run.scenario)), SEED).fingerprint).toBe(fingerprint);
 });
+
+test('a run replays exactly if a deferred fault starts in the tick at which another fault ends', () => {
+  const seed = '18';
+  const written = scenarioOf(`duration: 4s
+cluster: { nodes: 4, preset: production }
+network: { latency: 2ms }`);
+  const run = new GeneratedRun(written, seed);
+  const application = createApplication(run.scenario, seed, run.sinks);
+  for (const tick of run.direct(application)) application.advanceTo(tick);
+  const { plan, fingerprint } = application.run();
+  const ends = plan.faults.filter(({ id }) => /(heal|restart)$/.test(id)).map(({ at }) => at);
+  const deferred = plan.faults.filter((step) => 'link' in step && step.id.includes('observed'));
+  expect(deferred.filter(({ at }) => ends.includes(at))).not.toEqual([]);
+  expect(runToEnd(run.scenario, seed).fingerprint).toBe(fingerprint);
+});
