@@ -14,7 +14,9 @@ import { createPlugins } from '../../../src/scenario/builder/plugins';
 
 const SEARCHES = Number(process.env['SEARCHES'] ?? 1);
 const SEEDS_MAX = 1_000;
-const CPU_SECONDS_MAX = process.env['BLIND'] === '1' ? 60 : Infinity;
+const CPU_SECONDS_MAX = Number(
+  process.env['CPU_SECONDS'] ?? (process.env['BLIND'] === '1' ? 60 : 180),
+);
 
 /** The median cost of the searches. A lower bound if `isFound` is false. */
 export interface SearchResult {

@@ -2,6 +2,7 @@
  * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
  * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` runs the blind trial instead.
+ * `CPU_SECONDS` changes the time after which a search gives up.
  */
 
 import { execFile } from 'node:child_process';
