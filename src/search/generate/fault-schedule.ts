@@ -59,8 +59,10 @@ const TICKS_MIN = 3;
 const PROBABILITIES = { equal: 1 / 3, main: 3 / 4, minor: 1 / 8 };
 /** The least number of the named kinds that an average run has. */
 const NAMED_PER_RUN = 2;
-/** One recovery run in this many tests only a rebuild, which other faults usually interrupt. */
-const RUNS_PER_REBUILD = 8;
+/** Long sequences that other faults usually interrupt, so some recovery runs have only one of them. */
+const ISOLATED_KINDS = ['rebuild with a stale source', 'early purge'];
+/** Each of `ISOLATED_KINDS` gets one recovery run in this many. */
+const RUNS_PER_ISOLATED_KIND = 8;
 
 export interface FaultSettings {
   /** Prepended to every step ID. */
@@ -183,10 +185,10 @@ function kindsFor(
 ): { table: FaultKinds; required: readonly string[] } {
   const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
   if (shape === 'recovery') {
-    const rebuild = 'rebuild with a stale source';
-    if (draw.below(RUNS_PER_REBUILD) > 0 || !isPossible(KINDS[rebuild]!, tolerance, targets))
+    const only = ISOLATED_KINDS[draw.below(RUNS_PER_ISOLATED_KIND)];
+    if (only === undefined || !isPossible(KINDS[only]!, tolerance, targets))
       return { table: KINDS, required };
-    return { table: { [rebuild]: KINDS[rebuild]!, ...needed }, required: [rebuild, ...required] };
+    return { table: { [only]: KINDS[only]!, ...needed }, required: [only, ...required] };
   }
   const isSingle = shape === 'single fault';
   const [name, kind] = oneOf(draw, mainFaultsOf(shape, tolerance));

@@ -1,0 +1,10 @@
+import { generate } from '../../../src/search/generate/generate-scenario';
+import { scenarioOf } from '../../support/yaml-files';
+
+const WRITTEN = scenarioOf('duration: 16s\ncluster: { nodes: 5, preset: production }');
+
+test('some runs have only an early purge, because other faults would block it', () => {
+  const { kinds } = generate(WRITTEN, '62');
+  const enabled = [...kinds].flatMap(([name, ids]) => (ids.length > 0 ? name : []));
+  expect(enabled).toEqual(['early purge']);
+});
