@@ -5,6 +5,7 @@
 
 import { readFileSync } from 'node:fs';
 import { crashOf, type Failure } from '../../../src/search/failure-identity';
+import { generate } from '../../../src/search/generate/generate-scenario';
 import { seedResultOf } from '../../../src/search/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../support/audit-explanation';
@@ -25,6 +26,8 @@ export interface SearchResult {
   readonly cpuSeconds: number;
   /** The checks that failed. */
   readonly checks: readonly string[];
+  /** The shape of each run that failed. */
+  readonly shapes: readonly string[];
   /** What is wrong with the explanation of the first failure. */
   readonly explanationFaults: readonly string[];
 }
@@ -75,11 +78,14 @@ function matters({ failure, seeds, cpuSeconds }: Search): boolean {
 // Interleave the searches, so that they share the JIT warm-up cost.
 while (searches.some(matters)) searches.filter(matters).forEach(tryNextSeed);
 
+const failed = searches.filter(({ failure }) => failure !== undefined);
+const lastSeedOf = ({ firstSeed, seeds }: Search) => String(firstSeed + seeds - 1);
+
 /** Explains the first failure, as `explain --faults` does. A crash has no check to explain. */
 function auditFirstFailure(): string[] {
-  const found = searches.find(({ failure }) => failure !== undefined && failure.check !== 'crash');
+  const found = failed.find(({ failure }) => failure!.check !== 'crash');
   if (found === undefined) return [];
-  const seed = String(found.firstSeed + found.seeds - 1);
+  const seed = lastSeedOf(found);
   return auditCheck(runGenerated(scenarioFor(seed), seed).scenario, seed, found.failure!.check);
 }
 
@@ -89,6 +95,7 @@ const searched: SearchResult = {
   seeds: median('seeds'),
   cpuSeconds: median('cpuSeconds'),
   checks: [...new Set(checks)],
+  shapes: failed.map(lastSeedOf).map((seed) => generate(scenarioFor(seed), seed).shape),
   explanationFaults: auditFirstFailure(),
 };
 console.log(JSON.stringify(searched));

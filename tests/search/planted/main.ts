@@ -119,6 +119,10 @@ async function main(): Promise<void> {
     'Tuned',
     rows.filter(({ isTuned }) => isTuned),
   );
+  const shapes = rows.flatMap((row) => row.shapes).sort();
+  console.log('\n| Shape of the first failing run | Searches |\n|---|---|');
+  for (const shape of new Set(shapes))
+    console.log(`| ${shape} | ${shapes.filter((each) => each === shape).length} |`);
   const missed = rows.filter(({ isFound }) => !isFound).length;
   console.log(missed === 0 ? '\nAll bugs were found.' : `\nBugs not found: ${missed}.`);
   if (missed > 0) process.exitCode = 1;
