@@ -41,7 +41,7 @@ export const nodeInternalMethods: Readonly<Record<string, Method>> = {
 const TIMESTAMP_ERRORS: Readonly<Record<string, string>> = {
   'clock ahead': "the timestamp is ahead of this node's clock; check both clocks and retry",
   stale:
-    'the timestamp is too old for tombstoneGrace; check that it is a Unix time in nanoseconds, or use Put',
+    'the timestamp is so old that a later delete may have been purged; check that it is a Unix time in nanoseconds, or use Put',
 };
 
 async function replicate(request: ReplicateRequest, { submit, services }: CallContext) {

@@ -118,7 +118,9 @@ export async function printSearch(
   const color = await loadColors();
   const paint = code !== 0 ? color.red : color.green;
   const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} met the expectations.`;
-  const verdict = [...(problems.length > 0 ? problems : [allMet]), ...faults];
+  const gaps =
+    missing.length > 0 ? ['The search is undecided, because some seeds did not run.'] : [];
+  const verdict = [...(problems.length > 0 ? problems : [allMet, ...gaps]), ...faults];
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
 }

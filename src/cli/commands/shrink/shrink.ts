@@ -117,7 +117,8 @@ async function shrinkAndReport(
   const { again } = await directory.write(shrunk, failure, text);
   if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   const end = signal.aborted ? 'Interrupted' : 'Done';
-  const became = `${end}: reduced ${describeSize(scenario)} to ${describeSize(shrunk.scenario)}.`;
+  const [before, after] = [describeSize(scenario), describeSize(shrunk.scenario)];
+  const became = `${end}: ${before === after ? 'the scenario still has' : `reduced ${before} to`} ${after}.`;
   printProse(escapeControlCharacters(became), `Rerun: ${again}`);
   return signal.aborted ? (signal.reason as number) : 0;
 }

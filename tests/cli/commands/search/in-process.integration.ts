@@ -50,6 +50,13 @@ test('reports success if no seed fails', async () => {
   ]);
 });
 
+test('a merge that lacks a shard says that it is undecided', async () => {
+  a.here.write('good.yaml', 'duration: 30s\ncluster: { nodes: 3 }\nexpect: [viewsAgree]\n');
+  await search('good.yaml', '--seeds', '4', '--shard', '1/2', '--out', '1.json');
+  const { code, lastLine } = await search('--merge', '1.json');
+  expect([code, lastLine]).toEqual([3, expect.stringContaining('some seeds did not run')]);
+});
+
 test('merging shards in any order gives the same report as a single search', async () => {
   const whole = await search('flaky.yaml', '--seeds', '3..13');
   for (const shard of [1, 2, 3, 4]) {
