@@ -14,7 +14,7 @@ export const cache = map(
   'Read cache of each of the `libraryClients`.',
   {
     policy: word(
-      'How entries are kept fresh: `ttl`, `invalidate` or `validate`. With `mixed`, the clients use these three in turn. `none` only measures the reads.',
+      'Use an entry until it times out (`ttl`), until a node reports a change (`invalidate`), or after a quorum confirms its version (`validate`). `mixed` assigns these three to the clients in turn. `none` only measures the reads.',
       ['none', ...CACHE_POLICIES, 'mixed'],
     ),
   },
@@ -23,14 +23,18 @@ export const cache = map(
       default: `${CACHE_DEFAULTS.ttlTicks / 1000}s`,
       field: 'ttlTicks',
     }),
-    maxEntries: count('Number of entries.', {
+    maxEntries: count('Maximum number of cached keys.', {
       min: 1,
       max: CACHE_ENTRIES_MAX,
       default: CACHE_DEFAULTS.maxEntries,
     }),
-    prefetch: word('Which keys to read ahead after a miss.', PREFETCH_MODES, {
-      default: CACHE_DEFAULTS.prefetch,
-    }),
+    prefetch: word(
+      'Which keys to read ahead after a miss: those with the next numbers (`sequential`), or those that followed the key last time (`successor`).',
+      PREFETCH_MODES,
+      {
+        default: CACHE_DEFAULTS.prefetch,
+      },
+    ),
     prefetchDepth: count('Number of keys to read ahead.', {
       min: 1,
       max: PREFETCHES_MAX,

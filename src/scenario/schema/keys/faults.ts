@@ -201,7 +201,9 @@ export const FAULTS = {
     ),
   ),
   restore: nodeFault(
-    nodeTarget('Restores the nodes that have backups, restarting those that are running.'),
+    nodeTarget(
+      'Restores the data of nodes from their latest `backup`, if any, restarting those that are running.',
+    ),
     { ifOutdated },
   ),
   clone: nodeFault(
@@ -263,7 +265,9 @@ export const FAULTS = {
       command: text('Match only this Redis command or method of `ringsim/client`.'),
       key: text('Match only calls on this key.'),
       skip: count('Number of matching calls to let pass first.', { implicitDefault: 0 }),
-      distinct: flag('Match only the first call of each command from each source line.'),
+      distinct: flag(
+        'Match only the first call of each command from each source line, so that `skip` counts a call in a loop once.',
+      ),
       within: duration('Time after which the step stops waiting.', {
         implicitDefault: 'unlimited',
         field: 'withinTicks',

@@ -41,7 +41,7 @@ const settings = withShorthand(
         { builderDefault: 'address' },
       ),
       pending: word(
-        'How quorums treat a replica that is still receiving a token range. `none` ignores it, and `inflate` requires one more acknowledgment. With `slot`, the replica that it replaces counts toward a quorum only if both of them acknowledge.',
+        'How quorums treat a pending replica, which is still receiving a token range. `none` ignores it, and `inflate` requires one more acknowledgment. With `slot`, the pending replica and the one that it replaces share one vote, which counts only if both acknowledge.',
         ['none', 'inflate', 'slot'],
         { builderDefault: 'none' },
       ),
