@@ -1,5 +1,6 @@
 /** Compiles a user's TypeScript or JavaScript module, with its imports, into one script. */
 
+import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 import { pathToFileURL } from 'node:url';
@@ -60,6 +61,27 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Bundl
   } catch (error) {
     const purpose = platform === 'browser' ? ' for the viewer, which runs in a browser' : '';
     throw compilerErrors(error, path, purpose);
+  }
+}
+
+/** Lists a module and the files that it imports, except for packages. */
+export function localFilesOf(file: string): string[] {
+  try {
+    const { metafile } = loadEsbuild().buildSync({
+      entryPoints: [file],
+      absWorkingDir: process.cwd(),
+      write: false,
+      bundle: true,
+      packages: 'external',
+      loader: { '.node': 'empty' },
+      platform: 'node',
+      metafile: true,
+      logLevel: 'silent',
+    });
+    return Object.keys(metafile.inputs).filter((input) => existsSync(input));
+  } catch {
+    // CommonJS runs without the compiler, even if an unused `require` names a missing file.
+    return [file];
   }
 }
 

@@ -50,6 +50,8 @@ export interface Search {
   readonly file: string;
   /** Digest of the scenario file. */
   readonly digest: string;
+  /** Digest of the plug-ins and programs, if any. Formats before version 4 lack it. */
+  readonly codeDigest?: string | undefined;
   /** Path of the `--protocol` module. */
   readonly protocol?: string | undefined;
   /** Path of the `--store` module. */
@@ -109,6 +111,7 @@ const validateSearchFile = object<SearchFile>({
     ringsim: text,
     file: text,
     digest: text,
+    codeDigest: optional(text),
     protocol: optional(text),
     store: optional(text),
     faults: faultMode,
@@ -197,7 +200,7 @@ export interface MergedSearch {
 /**
  * Merges shards, given in any order.
  * @param parts at least one shard, by file name
- * @throws InputError if the shards overlap or belong to different searches
+ * @throws InputError if the shards overlap, ran different code or belong to different searches
  */
 export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSearch {
   const sorted = [...parts].sort(([, a], [, b]) => a.part.first - b.part.first);
@@ -213,6 +216,12 @@ export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSear
     if (identityOf(other) !== identityOf(search)) {
       throw new InputError(file, `belongs to a different search than ${firstFile}`);
     }
+    if (other.codeDigest !== search.codeDigest) {
+      throw new InputError(
+        file,
+        `ran a different plug-in or program than ${firstFile}; rerun the shards with the same code`,
+      );
+    }
     if (part.first < next)
       throw new InputError(file, 'its seeds overlap with another file; list each shard once');
     skipTo(part.first);
@@ -226,8 +235,8 @@ export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSear
 
 /**
  * Returns a string that is equal for all shards of one search. It omits file paths, which may
- * differ between machines.
+ * differ between machines, and the code digest, which has its own error.
  */
-function identityOf({ file: _, protocol, store, ...search }: Search): string {
+function identityOf({ file: _, codeDigest: __, protocol, store, ...search }: Search): string {
   return canonicalJson({ ...search, plugins: [protocol !== undefined, store !== undefined] });
 }

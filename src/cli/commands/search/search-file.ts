@@ -1,12 +1,16 @@
 /** Reads the result files of `search` and verifies that their scenario is unchanged. */
 
-import { statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { digestOf } from '../../../history/canonical-json';
 import { InputError } from '../../../common/input-error';
 import { decodeText } from '../../../common/text-encoding';
 import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
 import { readLimited, readYamlBytes } from '../../../io/load-scenario';
+import { localFilesOf } from '../../../io/compile-module';
+import { resolveModule } from '../../../io/load-plugin';
+import { pluginSourcesOf } from '../../../scenario/builder/plugins';
+import type { Scenario } from '../../../scenario/model/scenario';
 
 const SEARCH_FILE = 'search.json';
 const BYTES_MAX = 64 << 20;
@@ -53,5 +57,24 @@ export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
   throw new InputError(
     file,
     'the scenario file has changed since the search started: restore it or start a new search',
+  );
+}
+
+/**
+ * Adds the digest of the scenario's plug-ins and programs, which depends on no path, to a search.
+ * @throws InputError if the search started with different code
+ */
+export function withCodeDigest(search: Search, scenario: Scenario): Search {
+  const code = [
+    ...pluginSourcesOf(scenario)
+      .flatMap(({ path }) => localFilesOf(resolveModule(path!)))
+      .map((file) => readFileSync(file, 'utf8')),
+    ...(scenario.apps ?? []).map(({ digest }) => digest),
+  ];
+  const codeDigest = code.length === 0 ? undefined : digestOf(code);
+  if ([undefined, codeDigest].includes(search.codeDigest)) return { ...search, codeDigest };
+  throw new InputError(
+    search.file,
+    'a plug-in, a program or one of their imports has changed since the search started: restore it or start a new search',
   );
 }

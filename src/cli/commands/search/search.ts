@@ -38,6 +38,7 @@ import {
   readSearchFile,
   readUnchangedScenario,
   resolveSearchFile,
+  withCodeDigest,
 } from './search-file';
 import { printSearch, formatSeedRange, formatSearchCommand } from './search-report';
 import { createScenarioFactory, type SearchJobData, searchJob } from './search-runs';
@@ -276,6 +277,7 @@ async function searchSeeds(
   const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed };
   const scenarioFor = await createScenarioFactory(searched);
   const scenario = scenarioFor(String(firstSeed));
+  const saved = kept === undefined ? search : withCodeDigest(search, scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
   if (!isJson)
     printLine(escapeControlCharacters(`${scenario.name}: ${formatSeedRange(part)}${shard}`));
@@ -295,7 +297,7 @@ async function searchSeeds(
     signal,
     stopAfter,
   });
-  kept?.write(`${formatJson(searchFile({ ...begun, found }))}\n`);
+  kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
   const next =
     found.runs < countOf(part) ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrinking = shrinks ? { directory, signal } : undefined;
