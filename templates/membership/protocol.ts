@@ -10,7 +10,7 @@ export default membershipProtocol({
     periodTicks: { what: 'Gossip interval.', kind: 'time', min: 1, default: '500ms', inCourse: 1 },
     removeTicks: { what: 'Removal timeout.', kind: 'time', min: 1, default: '10s', inCourse: 20 },
   },
-  // The checks expect every node to remove a failed member within this time.
+  // The time for every node to remove a failed member. The checks allow about twice as long.
   noticeTicks: ({ removeTicks }) => 2 * removeTicks,
 
   // Runs each time a node boots.

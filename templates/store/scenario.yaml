@@ -9,7 +9,11 @@ workload:
   from: 5s
   ratePerClient: 5/s
   keys: 10
-  mix: { read: 60%, put: 40% }
+  mix: { read: 60%, put: 30%, delete: 10% }
   retries: 0
 faults: [{ at: 10s, crash: { random: 1 } }]
-expect: [acknowledgedWritesSurvive, readsWereWritten, { availability: { atLeast: 80% } }]
+expect:
+  - acknowledgedWritesSurvive
+  - deletesStayDeleted
+  - readsWereWritten
+  - availability: { atLeast: 80% }
