@@ -54,7 +54,7 @@ export interface ProtocolDefinition<
   Memory,
   OptionsOf<Declared>
 > {
-  /** Maximum ticks for the sides of a healed partition to merge. Default: `noticeTicks`. */
+  /** Extra ticks that checks allow for the sides of a healed partition to merge. Default: 0. */
   mergeTicks?(options: OptionsOf<Declared>, nodes: number): number;
   /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
   pauseToleranceTicks?(options: OptionsOf<Declared>, nodes: number): number;

@@ -27,7 +27,7 @@ export interface Guarantees<Options> {
   noticeTicks(options: Options, nodes: number): number;
   /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
   patienceTicks?(options: Options, nodes: number): number;
-  /** Maximum ticks for the sides of a healed partition to merge. Default: `noticeTicks`. */
+  /** Extra ticks that checks allow for the sides of a healed partition to merge. Default: 0. */
   mergeTicks?(options: Options, nodes: number): number;
   /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
   readonly lossStood?: number;

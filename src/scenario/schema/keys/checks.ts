@@ -53,14 +53,21 @@ function withTimeWindow(whole: CheckKind): CheckKind {
 }
 
 const deadlineKeys = {
-  within: duration('Deadline, measured from the last fault.', {
-    min: 0,
-    field: 'withinTicks',
-  }),
-  after: word('Event from which the `within` deadline is measured.', ['lastFault'], {
-    implicitDefault: 'lastFault',
-    field: false,
-  }),
+  within: duration(
+    'Deadline, measured from the last fault; for `failedRemoved`, from each failure.',
+    {
+      min: 0,
+      field: 'withinTicks',
+    },
+  ),
+  after: word(
+    'Event from which the `within` deadline is measured; `failedRemoved` ignores it.',
+    ['lastFault'],
+    {
+      implicitDefault: 'lastFault',
+      field: false,
+    },
+  ),
 };
 
 const operation: ValueKind<string, string> = {
