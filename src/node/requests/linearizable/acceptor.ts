@@ -158,7 +158,7 @@ export class Acceptor {
       .flatMap(({ results }) => results)
       .reduce((left, result) => left - bytesOfResult(result), RESULT_BYTES_MAX);
     const evidence =
-      inquiry && this.histories.evidenceOf(key, version, inquiry, held!.ballot, room);
+      inquiry && this.histories.evidenceOf(key, version, ballot, inquiry, held!.ballot, room);
     recordEvent(host, { kind: 'promised', key, ballot });
     this.send(to, {
       kind: 'keyPromise',

@@ -104,6 +104,12 @@ export class KeyHistories implements RetryTable, WriteObserver {
       if (known !== undefined) known.forgotten = laterVersion(known.forgotten, version);
     } else if (known !== undefined || isAccept || this.isRecent(version)) {
       const history = this.historyOf(key, before);
+      const purged = this.withPurges(key, history.forgotten);
+      // The mark may be far in the future, but a purged tombstone is older than the key's next value.
+      history.forgotten = laterVersion(
+        history.forgotten,
+        covers(version, purged) ? purged : version,
+      );
       if (isBallot(version)) {
         if (!isAccept) history.copied = version;
         this.add(history, 'round', version);
@@ -170,12 +176,14 @@ export class KeyHistories implements RetryTable, WriteObserver {
 
   /**
    * @param version the version of the key's record
+   * @param ballot the ballot that is being promised
    * @param held the ballot whose lineage the coordinator already has
    * @param room the limit on the results of the receipts, in bytes
    */
   evidenceOf(
     key: string,
     version: Version,
+    ballot: Version,
     { writes }: Inquiry,
     held: Version,
     room: number,
@@ -201,8 +209,10 @@ export class KeyHistories implements RetryTable, WriteObserver {
       const span = firstSpanAbove(spans, stamp);
       if (span !== undefined) relevant.add(span);
     }
+    const purged = this.withPurges(key, forgotten);
     return {
-      forgotten,
+      // A ballot is admitted below the mark only if the mark is too far ahead to apply.
+      forgotten: covers(ballot, purged) ? purged : forgotten,
       copied: isBallot(version) && !covers(accepted, version) ? version : copied,
       accepted,
       lineage:
@@ -218,6 +228,16 @@ export class KeyHistories implements RetryTable, WriteObserver {
   shrink(): void {
     for (let i = 0; i < EVICTION_BATCH && this.oldest !== undefined; i++, this.evictions++)
       this.forgetOldest();
+  }
+
+  /**
+   * Raises the version up to which facts may be missing to the purge mark, if the key has no value. A
+   * command may have taken effect before a delete whose tombstone is gone (Once lemma).
+   */
+  private withPurges(key: string, forgotten: Version): Version {
+    const { store, replica } = this.context;
+    const mark = store.purgeMark.version;
+    return covers(forgotten, mark) || replica.stateOf(key)?.deleted === false ? forgotten : mark;
   }
 
   /** Whether the replica is still receiving the key, so that others acknowledged what it has missed. */
