@@ -5,7 +5,14 @@
  */
 
 import type { ChangeResult } from '../../data/change';
-import { covers, isSameVersion, laterVersion, NO_VERSION, type Version } from '../../data/record';
+import {
+  covers,
+  isSameVersion,
+  laterVersion,
+  NO_VERSION,
+  type Version,
+  versionAt,
+} from '../../data/record';
 import { RequestMap } from '../../messages/request-map';
 import { ExpiringTable } from '../../replica/expiring-table';
 import type { RetryTable } from '../../replica/retry-memory';
@@ -96,6 +103,22 @@ export class KeyHistories implements RetryTable, WriteObserver {
     return this.context.clock.wall.now() - timestamp <= this.windowTicks;
   }
 
+  /**
+   * The version up to which commands may have taken effect before the key was deleted and purged
+   * (Once lemma). The purge mark stands in for purges that the replica no longer remembers, but only
+   * as far as clocks within `maxClockOffset` could have raised it. A mark in the future would
+   * otherwise make every write of a new key uncertain.
+   */
+  purgedUpTo(key: string): Version {
+    const { store, replica, options, clock } = this.context;
+    const mark = store.purgeMark.version;
+    if (mark === NO_VERSION || replica.stateOf(key)?.deleted === false) return NO_VERSION;
+    const { graceTicks = 0, maxClockOffsetTicks = Infinity } = options;
+    const limit = clock.wall.now() + 2 * maxClockOffsetTicks - Math.floor(graceTicks / 2);
+    const timestamp = Math.max(0, Math.min(mark.timestamp, limit));
+    return laterVersion(versionAt({ timestamp }, 0, 0), replica.purged.get(key));
+  }
+
   onWrite(key: string, before: Version, version: Version, isAccept: boolean): void {
     if (covers(before, version)) return;
     const known = this.byKey.get(key);
@@ -104,8 +127,8 @@ export class KeyHistories implements RetryTable, WriteObserver {
       if (known !== undefined) known.forgotten = laterVersion(known.forgotten, version);
     } else if (known !== undefined || isAccept || this.isRecent(version)) {
       const history = this.historyOf(key, before);
-      const purged = this.withPurges(key, history.forgotten);
-      // The mark may be far in the future, but a purged tombstone is older than the key's next value.
+      const purged = this.purgedUpTo(key);
+      // The history must not claim to have forgotten more than this write, or no stamp would do.
       history.forgotten = laterVersion(
         history.forgotten,
         covers(version, purged) ? purged : version,
@@ -209,10 +232,10 @@ export class KeyHistories implements RetryTable, WriteObserver {
       const span = firstSpanAbove(spans, stamp);
       if (span !== undefined) relevant.add(span);
     }
-    const purged = this.withPurges(key, forgotten);
+    const purged = this.purgedUpTo(key);
     return {
-      // A ballot is admitted below the mark only if the mark is too far ahead to apply.
-      forgotten: covers(ballot, purged) ? purged : forgotten,
+      // A ballot is admitted below a purge only if that is too far ahead to apply.
+      forgotten: covers(ballot, purged) ? laterVersion(forgotten, purged) : forgotten,
       copied: isBallot(version) && !covers(accepted, version) ? version : copied,
       accepted,
       lineage:
@@ -228,16 +251,6 @@ export class KeyHistories implements RetryTable, WriteObserver {
   shrink(): void {
     for (let i = 0; i < EVICTION_BATCH && this.oldest !== undefined; i++, this.evictions++)
       this.forgetOldest();
-  }
-
-  /**
-   * Raises the version up to which facts may be missing to the purge mark, if the key has no value. A
-   * command may have taken effect before a delete whose tombstone is gone (Once lemma).
-   */
-  private withPurges(key: string, forgotten: Version): Version {
-    const { store, replica } = this.context;
-    const mark = store.purgeMark.version;
-    return covers(forgotten, mark) || replica.stateOf(key)?.deleted === false ? forgotten : mark;
   }
 
   /** Whether the replica is still receiving the key, so that others acknowledged what it has missed. */

@@ -190,9 +190,8 @@ export class KeyQueue {
     // Release 0.3 discards its receipts on a plain put, which makes the commands in transit stale.
     if (replicas.some((node) => !context.isCurrent(node) && context.isReachable(node)))
       return false;
-    // Below the purge mark, a rejected put would leave no evidence, and could not get a new stamp.
-    if (context.store.purgeMark.covers(stamp) && context.replica.mayHavePurged(key, stamp))
-      return false;
+    // Once such a put had been sent, no evidence could show that it may get a new stamp.
+    if (!covers(stamp, context.histories.purgedUpTo(key))) return false;
     return covers(stamp, context.floorOf(key)) && covers(stamp, this.oldestStamp);
   }
 

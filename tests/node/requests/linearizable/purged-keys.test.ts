@@ -1,5 +1,6 @@
 import { runToEnd } from '../../../../src/experiment/create-application';
 import type { EventView } from '../../../../src/node/base/events';
+import { PurgedVersions } from '../../../../src/node/replica/purged-versions';
 import { scenarioOf } from '../../../support/yaml-files';
 
 /**
@@ -30,10 +31,17 @@ faults:
   return reads;
 }
 
+afterEach(() => jest.restoreAllMocks());
+
 test('a late retry does not bring back a purged key', () => {
   expect(readAfterLateRetry('other')).toEqual(['no such key']);
 });
 
 test('a late retry is not applied to a value that was written after the purge', () => {
   expect(readAfterLateRetry('k')).toEqual(['10']);
+});
+
+test('the purge mark stops the retry if the replicas no longer remember the purge', () => {
+  jest.spyOn(PurgedVersions.prototype, 'add').mockReturnValue();
+  expect(readAfterLateRetry('other')).toEqual(['no such key']);
 });
