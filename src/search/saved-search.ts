@@ -205,6 +205,8 @@ export interface MergedSearch {
 export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSearch {
   const sorted = [...parts].sort(([, a], [, b]) => a.part.first - b.part.first);
   const [[firstFile, { search }]] = sorted as [[string, SavedSearch]];
+  // Shards of earlier releases have no digest.
+  const digested = sorted.find(([, part]) => part.search.codeDigest !== undefined);
   const accumulator = new ResultAccumulator();
   const missing: SeedRange[] = [];
   let next = search.seeds.first;
@@ -216,10 +218,10 @@ export function mergeShards(parts: ReadonlyMap<string, SavedSearch>): MergedSear
     if (identityOf(other) !== identityOf(search)) {
       throw new InputError(file, `belongs to a different search than ${firstFile}`);
     }
-    if (other.codeDigest !== search.codeDigest) {
+    if (other.codeDigest !== undefined && other.codeDigest !== digested![1].search.codeDigest) {
       throw new InputError(
         file,
-        `ran a different plug-in or program than ${firstFile}; rerun the shards with the same code`,
+        `ran a different plug-in or program than ${digested![0]}; rerun the shards with the same code`,
       );
     }
     if (part.first < next)

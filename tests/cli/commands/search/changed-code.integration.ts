@@ -38,4 +38,10 @@ test.each([
   await runShard('2');
   const merged = await search('--merge', '1.json', '2.json');
   expect([merged.code, merged.stderr]).toEqual([2, expect.stringContaining('different plug-in')]);
+
+  // A shard without a digest, as earlier releases wrote, still merges.
+  const withoutDigest = (name: string, value: unknown) =>
+    name === 'codeDigest' ? undefined : value;
+  a.here.write('1.json', JSON.stringify(JSON.parse(a.here.read('1.json'), withoutDigest)));
+  expect((await search('--merge', '1.json', '2.json')).code).toBe(0);
 });
