@@ -80,7 +80,7 @@ export function renderPlaygroundHtml(home?: string): string {
 /**
  * Assembles an HTML page with its styles, scripts and data inlined.
  * @param data values to embed as JSON, keyed by element ID
- * @param hasLua whether to embed the Lua engine, which adds 170 KB
+ * @param hasLua whether to embed the Lua engine, which adds 130 KB
  */
 function renderPage(
   name: string,
@@ -116,9 +116,12 @@ function embedWorker(name: string, prefix = ''): string {
   return embedText(name, gzipSync(prefix + readViewerAsset(`${name}.js`)).toString('base64'));
 }
 
-/** The statement that gives the simulator's worker the Lua engine. */
+/**
+ * The statement that gives the simulator's worker the Lua engine. Hexadecimal compresses better than
+ * Base64, because it always encodes the same bytes as the same text.
+ */
 function luaDefinition(): string {
-  return `"use strict";const RINGSIM_LUA="${Buffer.from(readLuaBinary()).toString('base64')}";`;
+  return `"use strict";const RINGSIM_LUA="${Buffer.from(readLuaBinary()).toString('hex')}";`;
 }
 
 /** A Content Security Policy that blocks injected scripts and all network requests. */
