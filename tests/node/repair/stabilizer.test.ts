@@ -244,6 +244,21 @@ test('a purged tombstone is no longer offered', () => {
   expect(stores.start(5).notifyRing().unacknowledged).toBe(0);
 });
 
+test('an offered version is acknowledged only once it is on disk', () => {
+  const stores = new Stores().start(1, 3).notifyRing().give(1, 'key 1', recordOf(1)).run(5);
+  const { world, sentSoFar } = stores;
+  const copy = { kind: 'copy', key: 'key 1', record: recordOf(2) };
+  const offer = { kind: 'offer', entries: [{ key: 'key 1', version: copy.record.version }] };
+  const acknowledgments = () => world.sentOf('held', sentSoFar).filter(({ from }) => from === 1);
+  world.diskWorks = false;
+  for (const message of [copy, offer]) world.reactor(1).onMessage(3, message);
+  stores.run(2);
+  expect(acknowledgments()).toEqual([]);
+  world.diskWorks = true;
+  stores.run(2);
+  expect(acknowledgments()).toMatchObject([{ to: 3, message: { entries: offer.entries } }]);
+});
+
 describe('stabilization under faults', () => {
   const lossy = (seed: string, share: number, doubled: number) => {
     const draw = new RandomRoot(seed).stream('trouble');
