@@ -3,10 +3,10 @@
  * later corrected, while keys have TTLs.
  */
 
-import type { Address } from '../../node/base/address';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot, Stream } from '../../simulation/random';
+import type { FaultTargets, Span } from './fault-kind';
 import { logUniform, oneOf } from './random-choice';
 
 /**
@@ -26,8 +26,8 @@ export function survivesClockJumps({ store, nodes }: Scenario['cluster']): boole
 
 export function clockJump(
   draw: Stream,
-  { id, at, ticks }: { readonly id: string; readonly at: number; readonly ticks: number },
-  { nodes }: { readonly nodes: readonly Address[] },
+  { id, at, ticks }: Span,
+  { nodes, clients, keyOn, isProduction }: FaultTargets,
 ): FaultStep[] {
   // Always jump the second node's clock. Using a single node keeps a majority of the clocks correct
   // when jumps overlap. The first node is unsuitable, because it creates the cluster before it has
@@ -37,10 +37,18 @@ export function clockJump(
   // Sometimes restart the node too, so that it boots with a wrong clock and cannot observe the jump
   // itself.
   const reboot = { id: `${id} reboots`, at, crash: clock, restartAfter: Math.ceil(ticks / 4) };
+  // The workload usually overwrites a value that expired early before anyone reads it, so each jump
+  // has a key of its own.
+  const burst = { burst: clients.slice(0, 1), keys: [keyOn(nodes[1]!, `expiring ${at} `)] };
+  const requests: FaultStep[] = [
+    { id: `${id} writes`, at, ...burst, operations: ['put', 'expire'], overTicks: ticks },
+    { id: `${id} reads`, at: at + ticks, ...burst, operations: ['read'] },
+  ];
   return [
     { id, at, clock, stepTicks },
     ...(draw.below(3) === 0 ? [reboot] : []),
     { id: `${id} ends`, at: at + ticks, clock, stepTicks: -stepTicks },
+    ...(isProduction && clients.length > 0 ? requests : []),
   ];
 }
 

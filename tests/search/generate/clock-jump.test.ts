@@ -1,0 +1,17 @@
+import { generateScenario } from '../../../src/search/generate/generate-scenario';
+import { scenarioOf } from '../../support/yaml-files';
+
+const WRITTEN = scenarioOf('duration: 16s\ncluster: { nodes: 5, preset: production }');
+
+test('a key gets a TTL during a clock jump, and is read when the jump ends', () => {
+  const { faults } = generateScenario(WRITTEN, '30');
+  const step = (name: string) =>
+    faults.find(({ id }) => id.endsWith(name)) as { at: number; keys?: string[] };
+  const writes = step('clock jump 1 writes');
+  expect(writes).toMatchObject({ at: step('clock jump 1').at, operations: ['put', 'expire'] });
+  expect(step('clock jump 1 reads')).toMatchObject({
+    at: step('clock jump 1 ends').at,
+    keys: writes.keys,
+    operations: ['read'],
+  });
+});
