@@ -42,7 +42,7 @@ export class FrameReader {
     // Concatenate a large frame only once, after all of it has arrived.
     if (this.size < LENGTH_BYTES || this.size < LENGTH_BYTES + this.nextFrameLength())
       return this.isWithinLimit();
-    let rest = this.chunks.length === 1 ? chunk : Buffer.concat(this.chunks);
+    let rest = this.chunks.length === 1 ? this.chunks[0]! : Buffer.concat(this.chunks);
     while (rest.length >= LENGTH_BYTES) {
       const length = rest.readUInt32LE(0);
       if (length > FRAME_BYTES_MAX) return false;
