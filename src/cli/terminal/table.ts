@@ -19,6 +19,7 @@ const WIDTH_MIN = 8;
  * Formats a table with a heading line and aligned columns.
  * @param rows one cell per column, without line breaks
  * @param maxWidth maximum line width; to fit it, headings are wrapped first, then the widest columns
+ * between words, and only then within words
  */
 export function formatTable(
   columns: readonly Column[],
@@ -27,9 +28,7 @@ export function formatTable(
 ): string {
   const body = rows.map((cells) => cells.map(String));
   const lines = [columns.map(({ head }) => head), ...body];
-  const bodyWidths = columns.map((_, i) =>
-    body.reduce((widest, cells) => Math.max(widest, columnsOf(cells[i]!)), 0),
-  );
+  const bodyWidths = columns.map((_, i) => widestOf(body.map((cells) => cells[i]!)));
   const widths = columns.map(({ head }, i) => Math.max(columnsOf(head), bodyWidths[i]!));
   const lineOf = (cells: readonly string[]) =>
     cells.map((cell, i) => {
@@ -38,10 +37,18 @@ export function formatTable(
     });
   const left = maxWidth - COLUMN_GAP.length * (columns.length - 1);
   const isFolded = narrowColumns(widths, bodyWidths, left);
-  narrowColumns(widths, [], left);
+  if (isFolded) {
+    const words = columns.map((_, i) => body.flatMap((cells) => cells[i]!.split(/(?<=[./])| /)));
+    narrowColumns(widths, words.map(widestOf), left);
+    narrowColumns(widths, [], left);
+  }
   const shown = isFolded ? lines.flatMap((cells) => wrapRow(cells, widths)) : lines;
   // Trim the padding of the last column.
   return shown.map((cells) => lineOf(cells).join(COLUMN_GAP).replace(/ +$/, '')).join('\n');
+}
+
+function widestOf(texts: readonly string[]): number {
+  return texts.reduce((widest, text) => Math.max(widest, columnsOf(text)), 0);
 }
 
 /**
@@ -73,6 +80,8 @@ function wrapRow(cells: readonly string[], widths: readonly number[]): string[][
 /** Wraps a cell after spaces, dots and slashes, or mid-word if a word is too long. */
 function wrapCell(cell: string, width: number): string[] {
   if (columnsOf(cell) <= width) return [cell];
-  const parts = cell.match(new RegExp(`[^ ./]{1,${width - 1}}[ ./]?|[ ./]`, 'gu')) ?? [];
+  const parts =
+    cell.match(new RegExp(`[^ ./]{${width}}(?: |$)|[^ ./]{1,${width - 1}}[ ./]?|[ ./]`, 'gu')) ??
+    [];
   return wrapWords(parts, width, { widthOf: columnsOf });
 }

@@ -44,3 +44,13 @@ test('a table that is too wide wraps its headers first, then its widest column',
 test('a table without rows has only the header', () => {
   expect(formatTable([{ head: 'key', align: 'left' }], [])).toBe('key');
 });
+
+test('a word is broken only if wrapping between words is not enough', () => {
+  const columns = ['scenario', 'note'].map((head) => ({ head, align: 'left' as const }));
+  const rows = [['msgdropsinglefailure or read', 'no graded log for create']];
+  expect(formatTable(columns, rows, 32).split('\n').slice(1)).toEqual([
+    'msgdropsinglefailure  no graded',
+    'or read               log for',
+    '                      create',
+  ]);
+});

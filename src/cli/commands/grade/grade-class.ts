@@ -2,6 +2,7 @@
 
 import { relative } from 'node:path';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { ASSIGNMENT_POINTS } from '../../../course/grade/detect-scenario';
 import { formatCsv } from '../../terminal/csv';
 import { gradeLog } from './log-grader';
 import { formatJson } from '../../terminal/json';
@@ -14,6 +15,7 @@ import { pluralize } from '../../../common/pluralize';
 
 /**
  * Grades the logs of all students. Returns exit code 0 if every log earned full points, otherwise 1.
+ * Missing logs do not affect the exit code, because an instructor may collect only some scenarios.
  * @param given the scenario of all logs; undefined to detect it from each log
  * @param again returns the command that regrades a path
  */
@@ -36,12 +38,18 @@ export async function gradeClass(
   } else if (format === 'csv') {
     process.stdout.write(formatCsv([COLUMNS.map(({ head }) => head), ...rows]));
   } else {
-    printLine(formatTable(COLUMNS, rows));
+    // The last two columns are merged, because each can hold a scenario's long name.
+    const merged = rows.map((cells) => [...cells.slice(0, -2), cells.slice(-2).join('  ').trim()]);
+    printLine(formatTable([...COLUMNS.slice(0, -2), { head: 'details', align: 'left' }], merged));
     const color = await loadColors();
+    const missing = students.flatMap((each) => each.assignments).flatMap((each) => each.noLogOf);
+    const problems = [];
+    if (bad.length > 0) problems.push(`${bad.length} of ${what} did not earn full points.`);
+    if (missing.length > 0) problems.push(`${pluralize(missing.length, 'missing log')} scored 0.`);
     const verdict =
-      bad.length === 0
+      problems.length === 0
         ? color.green(`All ${what} earned full points.`)
-        : color.red(`${bad.length} of ${what} did not earn full points.`);
+        : color.red(problems.join(' '));
     printLine('');
     const lacking = bad.find((log) => 'grade' in log);
     if (lacking !== undefined)
@@ -104,20 +112,21 @@ const COLUMNS: readonly Column[] = [
 
 /**
  * Builds the table rows. Each student gets one row per log, one per assignment and one for the
- * total.
+ * total, which includes the scenarios that have no log.
  */
 function buildRows(students: readonly StudentReport[], directory: string): Cell[][] {
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');
     const note =
       several === '' ? '' : `multiple logs were found for ${several}; the lowest score is used`;
+    const possible = Math.max(of, assignments.length * ASSIGNMENT_POINTS);
     return [
       ...logs.map((report) => [student, ...buildCells(report, relative(directory, report.log))]),
       ...assignments.map(({ assignment, noLogOf, ...sum }) => {
         const missing = noLogOf.length === 0 ? '' : `no graded log for ${noLogOf.join(', ')}`;
         return [student, assignment, sum.points, sum.of, '', missing];
       }),
-      [student, 'total', points, of, '', note],
+      [student, 'total', points, possible, '', note],
     ].map((cells) => cells.map(printable));
   });
 }

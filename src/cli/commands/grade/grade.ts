@@ -213,7 +213,7 @@ export async function gradeCommand(flags: GradeFlags): Promise<number> {
     addRun(run, totals, lost);
   }
   const tests = [...totals.values()];
-  if (flags.json) printLine(formatJson({ runs, passed, tests, lost }));
+  if (flags.json) printLine(formatJson({ runs, passed, tests, lost: lost.slice(0, REPORTED_MAX) }));
   else {
     const again =
       formatSeedRangeCommand('grade', flags.files, seeds, flags.part) +
@@ -255,7 +255,8 @@ function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoin
     total.of += of;
     total.runs++;
     if (points === of) total.passed++;
-    else if (lost.length < REPORTED_MAX) {
+    // The first failure of every test is kept, for the text report.
+    else if (lost.length < REPORTED_MAX || total.runs - total.passed === 1) {
       const explain = run.explain(run.evaluation.unmet.find(({ name }) => name === test)!);
       lost.push({ file, scenario, test, seed, lost: of - points, ...reasons, replay, explain });
     }
@@ -265,7 +266,7 @@ function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoin
 const COLUMNS: readonly Column[] = [
   { head: 'scenario', align: 'left' },
   { head: 'test', align: 'left' },
-  { head: 'points', align: 'right' },
+  { head: 'mean points', align: 'right' },
   { head: 'of', align: 'right' },
   { head: 'pass rate', align: 'right' },
 ];
@@ -280,26 +281,34 @@ async function printGrades(
   const rows = tests.map(({ scenario, test, points, of, passed: full, runs: all }) => [
     scenario,
     test,
-    points,
-    of,
+    roundDown(points / all),
+    of / all,
     `${((100 * full) / all).toFixed(1)}%`,
   ]);
   printLine(formatTable(COLUMNS, rows));
-  for (const { scenario, test, seed, lost: points, replay, explain, ...reasons } of lost) {
-    printLine(`\n${scenario}, ${test}, seed ${seed}: ${points} points lost`);
-    for (const line of formatLostPoints(reasons)) printLine(line);
-    printLine(`  replay   ${replay}`);
-    if (explain !== undefined) printLine(`  explain  ${explain}`);
+  for (const { file, scenario, test, runs: all, passed: full } of tests) {
+    const first = lost.find((each) => each.file === file && each.test === test);
+    if (first === undefined) continue;
+    printLine(
+      `\n${scenario}, ${test}: failed in ${all - full} of ${pluralize(all, 'run')}; seed ${first.seed} lost ${pluralize(first.lost, 'point')}`,
+    );
+    for (const line of formatLostPoints(first)) printLine(line);
+    printLine(`  replay   ${first.replay}`);
+    if (first.explain !== undefined) printLine(`  explain  ${first.explain}`);
   }
-  const failed = tests.reduce((sum, total) => sum + total.runs - total.passed, 0);
-  if (failed > lost.length)
-    printLine(`\n${failed - lost.length} additional failed tests are not shown`);
+  const mean = (field: 'points' | 'of') =>
+    roundDown(tests.reduce((sum, test) => sum + test[field] / test.runs, 0));
+  printLine(`\nMean score: ${mean('points')} of ${mean('of')} points`);
   const color = await loadColors();
-  printLine('');
   if (passed === runs) {
     printLine(`${color.green(`${formatAllRuns(runs)} earned full points.`)} Rerun: ${again}`);
   } else {
     const verdict = color.red(`${runs - passed} of ${runs} runs lost points.`);
     printLine(`${verdict} Replay the first: ${lost[0]?.replay ?? ''}`);
   }
+}
+
+/** Rounds down, so that a rare loss never shows as full points. */
+function roundDown(points: number): number {
+  return Math.floor(points * 100 + 1e-9) / 100;
 }

@@ -38,16 +38,17 @@ test('gives points for each test of each scenario, and the pass rate', async () 
   expect(lines[1]?.trimEnd().split(/ {2,}/)).toEqual([
     'scenario',
     'test',
-    'points',
+    'mean points',
     'of',
     'pass rate',
   ]);
-  const rows = lines.slice(2, -2).map((line) => line.trimEnd().split(/ {2,}/));
+  const rows = lines.slice(2, -3).map((line) => line.trimEnd().split(/ {2,}/));
   expect(rows).toHaveLength(23);
   expect([...new Set(rows.map(([scenario]) => scenario))]).toEqual(SCENARIOS);
-  expect(rows).toContainEqual(['read', 'T3 part 2', '20', '20', '100.0%']);
+  expect(rows).toContainEqual(['read', 'T3 part 2', '10', '10', '100.0%']);
   const of = rows.reduce((sum, row) => sum + Number(row[3]), 0);
-  expect(of).toBe(2 * (90 + 90));
+  expect(of).toBe(90 + 90);
+  expect(lines.at(-2)).toBe('Mean score: 180 of 180 points');
   expect(lastLine).toMatch(
     /^All 14 runs earned full points\. Rerun: \.\/Application grade testcases\/create\.conf .* --seeds 1\.\.2$/,
   );
@@ -62,16 +63,16 @@ test('explains each lost point and prints a replay command', async () => {
   here.write('x.conf', QUICK);
   const result = await runCli(here, 'grade', 'x.conf', 'short.conf', '--seeds', '3..4');
   expect(result.code).toBe(1);
-  expect(result.stdout).toMatch(/^short +T3 part 2 +0 +20 +0\.0% *$/m);
-  expect(result.stdout).toMatch(/^x +create +6 +6 +100\.0% *$/m);
+  expect(result.stdout).toMatch(/^short +T3 part 2 +0 +10 +0\.0% *$/m);
+  expect(result.stdout).toMatch(/^x +create +3 +3 +100\.0% *$/m);
   expect(result.stdout).toContain(
-    '\nshort, T5, seed 4: 3 points lost\n' +
+    '\nshort, T5: failed in 2 of 2 runs; seed 3 lost 3 points\n' +
       '  verifies that an operation on a missing key fails\n' +
       '  expected 3 or 4 fail lines for invalidKey from time 285\n' +
       '  found    1\n' +
       '  missing  A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
       '           A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
-      '  replay   ./Application run short.conf --seed 4 --no-logs\n',
+      '  replay   ./Application run short.conf --seed 3 --no-logs\n',
   );
   const explained = await runCliCommand(here, /^ {2}explain +(.*)$/m.exec(result.stdout)![1]!);
   expect(explained.stdout).toMatch(/This test verifies that re-replication.*\nAt tick 275 /s);
@@ -79,6 +80,14 @@ test('explains each lost point and prints a replay command', async () => {
   const again = await runCliCommand(here, result.replay);
   expect(again.code).toBe(1);
   expect(again.stdout).toMatch(/^T5: 0 of 3 points: .*; found 1$/m);
+});
+
+test('explains each failing test once, and prints the score of an average run', async () => {
+  a.here.write('a.conf', SHORT);
+  a.here.write('b.conf', SHORT);
+  const { stdout } = await runCli(a.here, 'grade', 'a.conf', 'b.conf', '--seeds', '8');
+  expect(stdout.match(/^[ab](?=, T.*: failed in 8 of 8 runs)/gm)!.join('')).toBe('aaabbb');
+  expect(stdout).toContain('Mean score: 42 of 80 points');
 });
 
 test('--json prints one document with every lost point in it', async () => {

@@ -338,22 +338,22 @@ describe('a directory', () => {
     expect(result.code).toBe(1);
     expect(result.firstLine).toBe('Grading class: 4 logs from 2 students');
     expect(result.lines.slice(1, -3).map(cells)).toEqual([
-      ['student', 'scenario', 'points', 'of', 'log', 'note'],
+      ['student', 'scenario', 'points', 'of', 'details'],
       ['Ann', 'msgdropsinglefailure', '30', '30', 'mp1/msgdropsinglefailure/dbg.log'].map((cell) =>
         cell.startsWith('mp1') ? `Ann/${cell}` : cell,
       ),
       ['Ann', 'multifailure', '30', '30', 'Ann/mp1/multi/dbg.log'],
       ['Ann', 'membership', '60', '90', 'no graded log for singlefailure'],
-      ['Ann', 'total', '60', '60'],
+      ['Ann', 'total', '60', '90'],
       ['bob', 'create', '3', '3', 'bob/dbg.create.log'],
       ['bob', 'read', '31', '40', 'bob/dbg.read.log', 'lost: T2'],
       ['bob', 'store', '34', '90', 'no graded log for delete, update'],
-      ['bob', 'total', '34', '43'],
+      ['bob', 'total', '34', '90'],
     ]);
     const why = './Application grade --log class/bob/dbg.read.log';
     expect(result.lines.at(-2)).toBe(`To see why the first failing log lost points, run: ${why}`);
     expect(result.lastLine).toBe(
-      '1 of 4 logs from 2 students did not earn full points. Rerun: ./Application grade --log class',
+      '1 of 4 logs from 2 students did not earn full points. 3 missing logs scored 0. Rerun: ./Application grade --log class',
     );
     expect((await runCliCommand(here, why)).stdout).toContain('T2: 9 points lost');
   });
@@ -368,10 +368,10 @@ describe('a directory', () => {
       const { code, firstLine, lines } = await runCli(here, 'grade', '--log', name);
       expect(code).toBe(0);
       expect(firstLine).toBe(`Grading ${name}: 2 logs from 1 student`);
-      expect(cells(lines.at(-3))).toEqual([name, 'total', '10', '10']);
+      expect(cells(lines.at(-3))).toEqual([name, 'total', '10', '90']);
     }
     expect((await runCli(here, 'grade', '--log', 'bob')).lastLine).toBe(
-      'All 2 logs from 1 student earned full points. Rerun: ./Application grade --log bob',
+      '2 missing logs scored 0. Rerun: ./Application grade --log bob',
     );
   });
 
@@ -438,7 +438,7 @@ describe('a directory', () => {
     put(here, 'ann/3.log', fullMarks('read'));
     const { lines } = await runCli(here, 'grade', '--log', 'ann');
     const note = 'multiple logs were found for read; the lowest score is used';
-    expect(cells(lines.at(-4))).toEqual(['ann', 'total', '37', '40', note]);
+    expect(cells(lines.at(-4))).toEqual(['ann', 'total', '37', '90', note]);
   });
 
   test('applies --scenario to every log', async () => {
@@ -496,10 +496,10 @@ describe('a directory', () => {
       'student,scenario,points,of,log,note',
       `"'=1+2, ""x""",create,3,3,"'=1+2, ""x""/dbg.log",`,
       `"'=1+2, ""x""",store,3,90,,"no graded log for delete, read, update"`,
-      `"'=1+2, ""x""",total,3,3,,`,
+      `"'=1+2, ""x""",total,3,90,,`,
       String.raw`ann\u000a,create,3,3,ann\u000a/dbg.log,`,
       String.raw`ann\u000a,store,3,90,,"no graded log for delete, read, update"`,
-      String.raw`ann\u000a,total,3,3,,`,
+      String.raw`ann\u000a,total,3,90,,`,
       '',
     ]);
   });
