@@ -284,11 +284,18 @@ test.each([
     });
     expect(npm('run', 'check')).toMatchObject({ code: 0 });
     expect(npm('test').stderr).toMatch(
-      /View: npx ringsim view shrunk\/.*^Tests: +1 failed, 2 todo, 1 passed, 4 total$/ms,
+      /View: npx ringsim view shrunk\/.*^Tests: +[12] failed, 2 todo, 1 passed,/ms,
     );
     expect(npm('run', 'grade').code).toBe(1);
     project.write(join(template, skeleton), project.read(join('examples', solution)));
     expect(npm('run', 'grade')).toMatchObject({ code: 0 });
+    if (template !== 'store') return;
+    expect(npm('test')).toMatchObject({ code: 0 });
+    const withoutCopies = project
+      .read(join('examples', solution))
+      .replace('else this.store(message.key, message.entry);', '');
+    project.write(join(template, skeleton), withoutCopies);
+    expect(npm('test', '--', '-t', 'keys survive').stderr).toMatch(/^Tests: +1 failed/m);
   },
   180_000,
 );
