@@ -198,7 +198,9 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     const [first, second, third] = stdout.match(/\d+(?=:0)/g)!.map((number) => `n${number}`);
     const text = `Replicas of "${key}": ${first} primary, ${second} secondary, ${third} tertiary.`;
     await page.locator('.replicas', { hasText: key }).waitFor();
-    expect(await page.locator('.replicas').textContent()).toBe(text);
+    expect(await page.locator('.replicas').textContent()).toMatch(
+      new RegExp(`^${text} .*only the running nodes.*its own view`),
+    );
   });
 
   describe('a Raft that votes twice in a term', () => {

@@ -134,9 +134,12 @@ function placedOf(all: readonly RingNode[], own: readonly PlacedNode[]): RingNod
 }
 
 /** The text equivalent of the key and the replicas on the ring. */
-export function describePlacement({ key, replicas }: KeyPlacement): string {
+export function describePlacement({ key, replicas, isOwned }: KeyPlacement): string {
   const roles = replicas.map((node, i) => `${nodeName(node)} ${roleOf(i)}`);
-  return `Replicas of ${JSON.stringify(key)}: ${roles.join(', ') || 'none'}.`;
+  const basis = isOwned
+    ? 'This is the newest ring, which a coordinator may not know yet.'
+    : 'This ring has only the running nodes. A coordinator uses its own view, which may still include a crashed node.';
+  return `Replicas of ${JSON.stringify(key)}: ${roles.join(', ') || 'none'}. ${basis}`;
 }
 
 function roleOf(index: number): string {

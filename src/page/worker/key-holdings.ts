@@ -43,6 +43,8 @@ export interface KeyPlacement {
   readonly key: string;
   /** Primary first. */
   readonly replicas: readonly Address[];
+  /** Whether nodes agree on the ring's owners, instead of each deriving a ring from its view. */
+  readonly isOwned: boolean;
 }
 
 const ROWS_MAX = 8;
@@ -82,8 +84,11 @@ export class KeyHoldings {
     const rows = latest.map(([key, copies]) => {
       return { key, holdings: this.holdings(key, copies, copies.expiresAt <= now) };
     });
+    const isOwned = ringPlan(this.scenario.cluster).owners !== undefined;
     const placement =
-      selected === '' ? undefined : { key: selected, replicas: this.copies.replicasOf(selected) };
+      selected === ''
+        ? undefined
+        : { key: selected, replicas: this.copies.replicasOf(selected), isOwned };
     return { place, rows, count: found.length, placement };
   }
 
