@@ -4,7 +4,7 @@
  */
 
 import { UNREACHED } from '../analysis/checks/apps-pass';
-import type { RunEvaluation } from '../experiment/run-evaluator';
+import type { RunEvaluation, UnmetExpectation } from '../experiment/run-evaluator';
 import type { Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
@@ -79,10 +79,11 @@ export const NO_RESULTS: SearchResults = {
 };
 
 /** Summarizes the evaluation of one run as the result that a search records for its seed. */
-export function seedResultOf({
-  expected = [],
-  unmet,
-}: Pick<RunEvaluation, 'expected' | 'unmet'>): SeedResult {
+export function seedResultOf(
+  { expected = [], unmet: all }: Pick<RunEvaluation, 'expected' | 'unmet'>,
+  counts: (unmet: UnmetExpectation) => boolean = () => true,
+): SeedResult {
+  const unmet = all.filter(counts);
   const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return appGoals(verdict);
     const runs = Number(verdict.evidence.length > 0);
@@ -99,6 +100,27 @@ export function seedResultOf({
     ? { goals, caveats }
     : { undecided: failure, goals, caveats };
 }
+
+/** Combines the results of the runs of one seed. */
+export function combineResults(runs: readonly SeedResult[]): SeedResult {
+  const failure = runs.find((run) => run.failure)?.failure;
+  const undecided = runs.find((run) => run.undecided)?.undecided;
+  const caveats = runs.flatMap((run) => run.caveats ?? []);
+  const hasChecks = caveats.filter(({ kind }) => kind === 'noChecks').length < runs.length;
+  return {
+    ...runs[0]!,
+    failure,
+    undecided: failure ? undefined : undecided,
+    caveats: distinct(caveats, caveatKey).filter(({ kind }) => kind !== 'noChecks' || !hasChecks),
+  };
+}
+
+/** Keeps the last item with each key, at the position of the first. */
+function distinct<T>(items: readonly T[], keyOf: (item: T) => string): T[] {
+  return [...new Map(items.map((item) => [keyOf(item), item])).values()];
+}
+
+const caveatKey = ({ kind, subject }: Caveat) => `${kind} ${subject}`;
 
 function appGoals({ sometimes = [], assertions = [], milestones = [] }: Verdict): Goal[] {
   return [
@@ -167,7 +189,7 @@ export class ResultAccumulator {
     addRuns(this.failures, failures, identityKey);
     addRuns(this.undecided, undecided, identityKey);
     addRuns(this.goals, goals, ({ goal }) => goal);
-    addRuns(this.caveats, caveats, ({ kind, subject }) => `${kind} ${subject}`);
+    addRuns(this.caveats, caveats, caveatKey);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.skipped, coverage.skipped ?? [], ({ kind }) => kind);
     addRuns(this.events, coverage.events, ({ kind }) => kind);

@@ -31,8 +31,11 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   const omitted = withOmittedChecks(written, generated);
   if (omitted === undefined) return run;
   const unmet = runAsWritten(omitted, { seed }).expected.flatMap((each) => {
-    const { result, verdict } = each;
-    if (result === 'pass' || (result === 'unknown' && isDecidedUnderFaults(each, written)))
+    const { result, verdict, expectation, isToFail } = each;
+    if (
+      result === 'pass' ||
+      (result === 'unknown' && !isToFail && isDecidedUnderFaults(expectation, written))
+    )
       return [];
     // The evidence belongs to the other run.
     const reason = `without generated faults, ${verdict.reason}`;

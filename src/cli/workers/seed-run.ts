@@ -1,7 +1,8 @@
 /** Runs one seed of a search with fresh plug-in modules and a time limit for each handler. */
 
 import type { FaultMode } from '../../search/saved-search';
-import { type SeedOptions, type SeedRun, seedSteps } from '../../search/seed-run';
+import { type SeedOptions, seedSteps } from '../../search/seed-run';
+import type { SeedRun } from '../../search/single-run';
 import { advanceTo, isHang } from './advance';
 import type { SeededScenario } from './drive-run';
 import { startRun } from './start-run';
@@ -12,7 +13,7 @@ export async function runSeed(
   mode: FaultMode,
   options?: SeedOptions,
 ): Promise<SeedRun> {
-  const steps = seedSteps(seeded, mode, isHang, options);
+  const steps = seedSteps({ ...seeded, mode, isHang, ...options });
   let next = steps.next();
   while (next.done !== true) {
     const step = next.value;

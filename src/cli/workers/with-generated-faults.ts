@@ -2,7 +2,7 @@
 
 import type { FaultMode } from '../../search/saved-search';
 import type { SeededScenario } from './drive-run';
-import type { SeedRun } from '../../search/seed-run';
+import type { SeedRun } from '../../search/single-run';
 
 /**
  * Returns the scenario with its generated faults, or unchanged if `mode` is `none`. This runs the

@@ -2,7 +2,6 @@
 
 import { settleTicksOf } from '../../analysis/checks/settle-time';
 import { canonicalJson } from '../../history/canonical-json';
-import type { ExpectationResult } from '../../history/verdict';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -69,13 +68,10 @@ export function withOmittedChecks(written: Scenario, generated: Scenario): Scena
  * Whether a listed check may stay undecided on the scenario as written, which can be too short or
  * lack a crash. Generated runs decide it, unless they ignore the user's deadline.
  */
-export function isDecidedUnderFaults(
-  { expectation, isToFail }: ExpectationResult,
-  written: Scenario,
-): boolean {
+export function isDecidedUnderFaults(expectation: Expectation, written: Scenario): boolean {
   const hasDeadline =
     expectation.check === 'failedRemoved' && expectation.withinTicks !== undefined;
-  return !isToFail && !hasDeadline && !skippedChecks(written).includes(expectation.check);
+  return !hasDeadline && !skippedChecks(written).includes(expectation.check);
 }
 
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */

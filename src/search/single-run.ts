@@ -1,0 +1,120 @@
+/**
+ * Executes one run of a search. A run is a generator of steps, because the library executes them
+ * synchronously, and the CLI asynchronously.
+ */
+
+import type { Application, ApplicationOptions } from '../experiment/application';
+import { RunEvaluator, type UnmetExpectation } from '../experiment/run-evaluator';
+import type { EventSink } from '../node/base/events';
+import type { Scenario } from '../scenario/model/scenario';
+import type { SeededScenario } from '../scenario/model/seeding';
+import { stepId } from '../scenario/parts/schedule';
+import { UnsupportedError } from '../simulation/execution-context';
+import { caveatsOf } from './caveats';
+import { crashOf, NONDETERMINISM } from './failure-identity';
+import type { GeneratedRun, SearchEvaluation } from './generated-run';
+import { type SeedResult, seedResultOf } from './results';
+import type { FaultMode } from './saved-search';
+
+/** One seed of a search, with the scenario as the user wrote it. */
+export interface Seed extends SeededScenario {
+  readonly mode: FaultMode;
+  /** Recognizes the error of the caller's own time limit. */
+  readonly isHang?: (error: unknown) => boolean;
+}
+
+export interface SeedRun {
+  /** A scenario that reproduces the run with the same seed. */
+  readonly scenario: Scenario;
+  readonly result: SeedResult;
+  /** Undefined if the run crashed. */
+  readonly evaluation?: SearchEvaluation;
+  /** The number of events; undefined if the run crashed. */
+  readonly events?: number;
+  /** The tick at which a handler threw or hung, if one did. */
+  readonly crashTick?: number | undefined;
+  /** Computed only for a finished run with apps. */
+  readonly fingerprint?: string;
+}
+
+/** Creates a simulation, or processes its events before a tick. */
+type Step =
+  | { readonly start: readonly [Scenario, string, readonly EventSink[], ApplicationOptions] }
+  | { readonly application: Application; readonly tick: number };
+
+/** The caller passes back the simulation of each step, or throws its error into the generator. */
+export type Steps<Result = SeedRun> = Generator<Step, Result, Application>;
+
+/** Has a run's scenario and checks, and decides when it ends. */
+export type Director = Pick<GeneratedRun, 'scenario' | 'sinks' | 'direct'> &
+  Partial<Pick<GeneratedRun, 'dropped' | 'coverage'>>;
+
+/** Whether a failed or undecided check counts against the search. */
+export type Counts = (unmet: UnmetExpectation) => boolean;
+
+/** Runs a scenario to its end, and adds nothing to it. */
+export function plainDirector(scenario: Scenario): Director {
+  const evaluator = new RunEvaluator(scenario);
+  return {
+    scenario,
+    sinks: evaluator.sinks,
+    *direct(application) {
+      yield scenario.durationTicks;
+      return evaluator.finish(application.run());
+    },
+  };
+}
+
+/** A failure of apps is run twice, because their code may not be deterministic. */
+export function* runConfirmed(seed: Seed, create: () => Director, counts?: Counts): Steps {
+  const first = yield* runOnce(seed, create(), counts);
+  if (first.fingerprint === undefined || first.result.failure === undefined) return first;
+  if ((yield* runOnce(seed, create())).fingerprint === first.fingerprint) return first;
+  const reason =
+    'two runs of this seed differ: a program probably keeps state on a built-in object';
+  const failure = { check: NONDETERMINISM, code: 'fingerprintsDiffer', reason };
+  return { ...first, result: { ...first.result, failure } };
+}
+
+/** An exception becomes the run's failure. */
+export function* runOnce(
+  { scenario, seed, mode, isHang }: Seed,
+  run: Director,
+  counts?: Counts,
+): Steps {
+  const hasFingerprint = scenario.apps !== undefined;
+  let application: Application | undefined;
+  try {
+    application = yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] };
+    application.trackHandlers();
+    const ticks = run.direct(application);
+    let next = ticks.next();
+    for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };
+    const result = seedResultOf(next.value, counts);
+    const steps = [
+      ...scenario.faults.map(({ id }) => id),
+      ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),
+    ];
+    const idle = application.idleSteps().flatMap(({ id }) => (steps.includes(id) ? id : []));
+    const isIdle = mode === 'none' && idle.length > 0 && idle.length === steps.length;
+    const caveats = [
+      ...result.caveats!,
+      ...caveatsOf('unevaluated', run.dropped ?? []),
+      ...caveatsOf('idleStep', idle),
+      ...(isIdle ? caveatsOf('noSteps') : []),
+    ];
+    return {
+      scenario: run.scenario,
+      evaluation: next.value,
+      events: application.kernel.log.count,
+      result: { ...result, caveats, coverage: run.coverage?.(application) },
+      ...(hasFingerprint && { fingerprint: application.run().fingerprint }),
+    };
+  } catch (error) {
+    if (error instanceof UnsupportedError) throw error;
+    const event = application?.trackHandlers().event ?? 0;
+    const crash = { event, isHang: isHang?.(error) === true };
+    const failure = { ...crashOf(error, crash.isHang), crash };
+    return { scenario: run.scenario, result: { failure, goals: [] }, crashTick: application?.now };
+  }
+}
