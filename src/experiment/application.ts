@@ -24,6 +24,7 @@ import {
   type Scenario,
   startingNodes,
   startTick,
+  pluginMessagesOf,
 } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../node/base/events';
 import { Kernel } from '../simulation/kernel';
@@ -43,7 +44,8 @@ import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
 import type { CustomStoreNode } from '../node/plugin/custom-store-node';
 import type { PluginMonitors } from './plugin-monitors';
-import { pluginsIn, serves } from '../scenario/model/cluster-plugins';
+import { LinkGuarantees } from '../simulation/network/link-guarantees';
+import { linksOf, pluginsIn, serves } from '../scenario/model/cluster-plugins';
 import type { ProposedFault } from '../node/plugin/plugin-api';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
@@ -142,9 +144,14 @@ export class Application {
     // Verify that nodes do not mutate messages, but only if they run user code. The built-in code
     // never mutates them.
     const checkMessages = origin !== undefined;
+    const links = linksOf(cluster);
     this.kernel = new Kernel({
       seed,
       network,
+      guarantees:
+        links.fifo || links.reliable
+          ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links)
+          : undefined,
       disk,
       reactor,
       nodes,

@@ -1,6 +1,6 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
-import type { FaultKindName } from '../common/fault-kinds';
+import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { storeBehind } from '../node/plugin/attached-store';
 import { customProtocolOf } from '../node/membership/protocols';
 import { hasWal } from '../node/storage/storage-options';
@@ -13,7 +13,7 @@ import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-trait
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
-import { hasPluginDisk } from '../scenario/model/cluster-plugins';
+import { hasPluginDisk, linksOf } from '../scenario/model/cluster-plugins';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
@@ -100,11 +100,14 @@ export function faultToleranceOf(
 ): FaultTolerance {
   const { cluster } = scenario;
   const store = storeBehind(cluster.customStore);
-  const ofProtocol = customProtocolOf(cluster.membership)?.tolerates;
+  const declared = customProtocolOf(cluster.membership)?.tolerates;
+  const allowed = linksOf(cluster).reliable
+    ? (declared ?? FAULT_KINDS).filter((kind) => kind !== 'loss' && kind !== 'duplicate')
+    : declared;
   const ofStore = store && (store.tolerates ?? COURSE_KINDS);
-  const kinds = named ?? ofStore?.filter((kind) => ofProtocol?.includes(kind) !== false);
+  const kinds = named ?? ofStore?.filter((kind) => allowed?.includes(kind) !== false);
   const derived = toleranceOfSettings(scenario);
-  if (kinds === undefined) return { ...derived, kinds: ofProtocol };
+  if (kinds === undefined) return { ...derived, kinds: allowed };
   const lostNodes =
     store === undefined
       ? Math.max(derived.lostNodes, lastingFaultsOf(scenario).stopsNodes ? 0 : 1)

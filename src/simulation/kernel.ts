@@ -13,6 +13,7 @@ import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
 import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
+import type { LinkGuarantees } from './network/link-guarantees';
 import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../node/base/events';
 import { HangError } from './hang-error';
 import { withLeakGuard } from './leak-guard';
@@ -31,6 +32,7 @@ const { crashed, clientCrashed } = KERNEL_EVENTS;
 export interface KernelOptions {
   readonly seed: string;
   readonly network: NetworkOptions;
+  readonly guarantees?: LinkGuarantees | undefined;
   readonly disk: DiskOptions;
   readonly reactor: ReactorEntry;
   /** Number of nodes. Addresses start at 1, and no node runs until it is started. */
@@ -90,8 +92,14 @@ export class Kernel {
     const { hasFingerprint = true } = options;
     this.log = new EventLog(reactor.events.kinds(), reactor.messages, hasFingerprint);
     this.scheduler = new Scheduler({ lanes: LANES.length, ranks: falling ? nodes + 1 : 1 });
-    this.net = new EmulNet(network, nodes, this.random, this.log, this.transport(), (address) =>
-      this.exists(address),
+    this.net = new EmulNet(
+      network,
+      nodes,
+      this.random,
+      this.log,
+      this.transport(),
+      (address) => this.exists(address),
+      options.guarantees,
     );
     const sent =
       options.checkMessages === true ? new MutationDetector(reactor.messages) : undefined;

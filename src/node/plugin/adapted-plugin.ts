@@ -20,6 +20,7 @@ export interface AdaptedPlugin {
   readonly records: Declarations | undefined;
   /** Undefined if the plug-in does not declare the faults that it tolerates. */
   readonly tolerates: readonly FaultKindName[] | undefined;
+  readonly links: { readonly fifo?: boolean; readonly reliable?: boolean };
   readonly parameters: Readonly<Record<string, Parameter>>;
   readonly ownsNode: boolean;
   readonly invariants: (options: object) => Map<string, Property>;

@@ -43,7 +43,7 @@ export interface PluginForm {
 const TABLES = ['messages', 'events', 'records'];
 const FUNCTIONS = ['create', 'problem', 'memory', 'settleTicks', 'noticeTicks', 'ringPlace'];
 export const SHARED_KEYS = [
-  ...['name', ...TABLES, 'parameters', 'ownsNode', 'tolerates'],
+  ...['name', ...TABLES, 'parameters', 'ownsNode', 'tolerates', 'links'],
   ...['invariants', 'eventually', 'assumptions', ...FUNCTIONS],
 ];
 const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
@@ -92,6 +92,7 @@ export function adaptPlugin(
     parameters: requireParameters(parameters, origin),
     tolerates:
       tolerates === undefined ? undefined : requireFaultKinds(`${origin}: tolerates`, tolerates),
+    links: requireLinks(members['links'] ?? {}, reject),
     invariants: functions('invariants'),
     eventually: functions('eventually'),
     assumptions: functions('assumptions'),
@@ -170,6 +171,13 @@ function functionsIn(member: string, table: unknown, reject: Reject): Map<string
   for (const [name, each] of entries)
     if (typeof each !== 'function') reject(`${member}.${name}`, 'must be a function');
   return new Map(entries);
+}
+
+function requireLinks(given: unknown, reject: Reject): AdaptedPlugin['links'] {
+  if (Object.values(Object(given) as object).some((each) => typeof each !== 'boolean'))
+    reject('links', 'must be an object such as { fifo: true, reliable: true }');
+  for (const { message } of unknownKeys(given, ['fifo', 'reliable'])) reject('links', message);
+  return tableOf(given, 'links', reject);
 }
 
 function requireHandlers(node: unknown, plugin: AdaptedPlugin, form: PluginForm): void {

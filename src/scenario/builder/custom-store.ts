@@ -81,6 +81,7 @@ const FORMERLY_FREE: Readonly<Record<string, (value: unknown) => boolean>> = {
   settleTicks: isFunction,
   assumptions: (value) => [value, ...valuesOf(value)].some(isFunction),
   parameters: (value) => valuesOf(value).some((each) => 'kind' in Object(each)),
+  links: (value) => ['fifo', 'reliable'].some((key) => key in Object(value)),
   operations: (value) => Array.isArray(value) && typeof value[0] === 'string',
 };
 

@@ -96,6 +96,13 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
    * `delay` and `crash` for a store.
    */
   readonly tolerates?: readonly FaultKindName[];
+  /** What the network guarantees for the plug-in's messages. Default: nothing. */
+  readonly links?: {
+    /** Messages from one node to another arrive in the order in which they were sent. */
+    readonly fifo?: boolean;
+    /** A partition delays messages until it heals, and a search neither loses nor duplicates any. */
+    readonly reliable?: boolean;
+  };
   /** Creates the `memory` that the properties share during one run. Default: an empty object. */
   memory?(): Memory;
   /** Conditions by name that must hold after every handler. */

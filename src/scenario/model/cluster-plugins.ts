@@ -38,6 +38,15 @@ export function propertiesOf(cluster: Cluster, check: 'invariants' | 'eventually
   ]);
 }
 
+/** Returns what the links guarantee for the messages of the cluster's plug-ins. */
+export function linksOf(cluster: Selection): Required<AdaptedPlugin['links']> {
+  const plugins = pluginsIn(cluster);
+  return {
+    fifo: plugins.some(({ links }) => links.fifo),
+    reliable: plugins.some(({ links }) => links.reliable),
+  };
+}
+
 export function hasPluginDisk(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ records }) => records !== undefined);
 }

@@ -2,7 +2,7 @@
 
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../node/base/address';
-import { noticeTicksOf, optionsOf, pluginsIn, serves } from '../../scenario/model/cluster-plugins';
+import { noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
 import {
   pluginMessagesOf,
   type Scenario,
@@ -11,6 +11,7 @@ import {
 } from '../../scenario/model/scenario';
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import type { RandomRoot } from '../../simulation/random';
+import { assumptionsRestrictOrder } from '../assumption-scope';
 import { type FaultTolerance, isTolerated } from '../fault-tolerance';
 import { faultTargetsOf } from '../generate/fault-targets';
 import { withGeneratedWorkload } from '../generate/workload';
@@ -50,10 +51,7 @@ export function orderLimitsOf(
   const { nodes, store, customStore, preset } = cluster;
   const allows = (...needs: FaultKindName[]) => isTolerated({ needs }, tolerance);
   if (pluginMessagesOf(cluster).length === 0 || preset !== undefined) return undefined;
-  // An assumption can judge each crash, but not the link faults and pauses that a schedule implies.
-  const hasAssumptions = pluginsIn(cluster).some(
-    (each) => each.assumptions(optionsOf(each, cluster)).size > 0,
-  );
+  const hasAssumptions = nodes <= NODES_MAX && assumptionsRestrictOrder(cluster);
   // Without delay faults, only the range of the scenario's own latency leaves a choice.
   const latency = allows('delay') && !hasAssumptions ? undefined : scenario.network.delay;
   if (nodes > NODES_MAX || (latency && latency.distribution !== 'uniform')) return undefined;

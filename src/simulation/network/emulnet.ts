@@ -15,6 +15,7 @@ import {
   type EventLog,
   KERNEL_EVENTS,
 } from '../../node/base/events';
+import type { LinkGuarantees } from './link-guarantees';
 import { LinkLoad } from './link-load';
 import { LinkRules } from './link-rules';
 import type { LinkRule, LinkSettings } from './links';
@@ -181,6 +182,7 @@ export class EmulNet {
     private readonly log: EventLog,
     private readonly transport: Transport,
     private readonly hasLinks: (address: number) => boolean = () => false,
+    private readonly guarantees?: LinkGuarantees,
   ) {
     this.draws = new MessageRandomness(random);
     const { delay, loss, duplicate = 0, reorder = 0, linkCapacity: capacity = Infinity } = options;
@@ -196,7 +198,7 @@ export class EmulNet {
     };
     this.lossy = { ...this.lossless, loss: loss?.probability ?? 0 };
     if (capacity !== Infinity) this.load = new LinkLoad();
-    const isPlain = capacity === Infinity && !isRandomized(this.lossless);
+    const isPlain = capacity === Infinity && !isRandomized(this.lossless) && !guarantees;
     this.fastPathTicks = isPlain && delay.distribution === 'constant' ? delay.ticks : 0;
   }
 
@@ -204,7 +206,7 @@ export class EmulNet {
   addRule(name: string, rule: LinkRule): void {
     this.rules.add(name, rule);
     if (rule.capacity !== undefined) this.load ??= this.countLoad();
-    if (rule.hold !== undefined) this.releaseHeld();
+    this.releaseHeld(rule);
   }
 
   /**
@@ -212,8 +214,7 @@ export class EmulNet {
    * another rule still suspends their link. Throws if no rule has this name.
    */
   removeRule(name: string): void {
-    const { hold } = this.rules.remove(name);
-    if (hold !== undefined) this.releaseHeld();
+    this.releaseHeld(this.rules.remove(name));
   }
 
   /** Whether the named rule has matched any message. */
@@ -333,7 +334,7 @@ export class EmulNet {
     else {
       this.enter(from, to);
       const boot = this.transport.bootOf(to);
-      if (link.hold) this.held.push({ from, to, boot, parcel: { ...parcel }, sentId, time, order });
+      if (link.hold) this.hold({ from, to, boot, parcel: { ...parcel }, sentId, time, order });
       else this.depart(link, from, to, boot, parcel, sentId, time, order);
     }
   }
@@ -344,20 +345,35 @@ export class EmulNet {
     from: number,
     to: number,
     boot: number,
-    { type, content, bytes }: Parcel,
+    { kind, type, content, bytes }: Parcel,
     sentId: number,
     time: number,
     order: number,
   ): void {
     const { draws, transport } = this;
     const sendTicks = this.transmit(link, from, to, bytes);
-    const ticks = sendTicks + draws.ticks(link, from, to, time, order);
+    const ticks = this.delayOf(
+      from,
+      to,
+      kind,
+      sendTicks + draws.ticks(link, from, to, time, order),
+    );
     transport.scheduleDelivery(from, to, boot, type, content, sentId, ticks);
     if (!draws.isDuplicated(link, from, to, time, order)) return;
     if (this.inFlight >= this.options.maxInFlight || this.isFull(link, from, to)) return;
     this.countDuplicate(from, to);
-    const copyTicks = sendTicks + draws.copyTicks(link, from, to, time, order);
+    const drawnTicks = sendTicks + draws.copyTicks(link, from, to, time, order);
+    const copyTicks = this.delayOf(from, to, kind, drawnTicks);
     transport.scheduleDelivery(from, to, boot, type, content, sentId, copyTicks);
+  }
+
+  private delayOf(from: number, to: number, kind: string, ticks: number): number {
+    return this.guarantees?.delayOf(from, to, kind, this.log.time, ticks) ?? ticks;
+  }
+
+  private hold(message: HeldMessage): void {
+    this.held.push(message);
+    this.guarantees?.noteHeld(message.from, message.to, message.parcel.kind);
   }
 
   /** Returns the whole ticks until a message has left its sender. */
@@ -370,13 +386,15 @@ export class EmulNet {
   }
 
   /** Sends the queued messages whose links are no longer suspended, in their original order. */
-  private releaseHeld(): void {
+  private releaseHeld(changed: Partial<LinkSettings>): void {
+    if (changed.hold === undefined && (changed.cut === undefined || !this.guarantees)) return;
+    this.guarantees?.clearHeld();
     const waiting = this.held;
     this.held = [];
     for (const message of waiting) {
       const { from, to, boot, parcel, sentId, time, order } = message;
       const link = this.linkOf(from, to, parcel);
-      if (link.hold) this.held.push(message);
+      if (link.hold) this.hold(message);
       else this.depart(link, from, to, boot, parcel, sentId, time, order);
     }
   }
@@ -390,7 +408,8 @@ export class EmulNet {
     const { loss } = this.options;
     const { time } = this.log;
     const isCalm = loss === undefined || time < loss.firstTick || time > loss.lastTick;
-    return this.rules.applyTo(isCalm ? this.lossless : this.lossy, from, to, message);
+    const link = this.rules.applyTo(isCalm ? this.lossless : this.lossy, from, to, message);
+    return this.guarantees?.settingsOf(link, from, to, message.kind) ?? link;
   }
 
   private isFull(link: LinkSettings, from: number, to: number): boolean {

@@ -1,0 +1,42 @@
+/** Makes links FIFO or reliable for some kinds of message. */
+
+import { LINK_SPAN, type LinkSettings } from './links';
+
+export class LinkGuarantees {
+  private readonly lastArrivals = new Map<number, number>();
+  /** The links that hold a message, behind which later ones must wait. */
+  private readonly blocked = new Set<number>();
+
+  constructor(
+    private readonly kinds: ReadonlySet<string>,
+    private readonly model: { readonly fifo: boolean; readonly reliable: boolean },
+  ) {}
+
+  /** Returns the settings that apply to a message, given those of its link. */
+  settingsOf(link: LinkSettings, from: number, to: number, kind: string): LinkSettings {
+    if (!this.kinds.has(kind)) return link;
+    if (link.cut && this.model.reliable) return { ...link, cut: false, hold: true };
+    return this.blocked.has(from * LINK_SPAN + to) ? { ...link, hold: true } : link;
+  }
+
+  noteHeld(from: number, to: number, kind: string): void {
+    if (this.isOrdered(kind)) this.blocked.add(from * LINK_SPAN + to);
+  }
+
+  clearHeld(): void {
+    this.blocked.clear();
+  }
+
+  /** Extends a delay so that the message overtakes none. Ties are delivered in the order sent. */
+  delayOf(from: number, to: number, kind: string, now: number, ticks: number): number {
+    if (!this.isOrdered(kind)) return ticks;
+    const link = from * LINK_SPAN + to;
+    const arrival = Math.max(now + ticks, this.lastArrivals.get(link) ?? 0);
+    this.lastArrivals.set(link, arrival);
+    return arrival - now;
+  }
+
+  private isOrdered(kind: string): boolean {
+    return this.model.fifo && this.kinds.has(kind);
+  }
+}
