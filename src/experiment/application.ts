@@ -150,7 +150,9 @@ export class Application {
       network,
       guarantees:
         links.fifo || links.reliable
-          ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links)
+          ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links, (node) =>
+              startTick(scenario, node),
+            )
           : undefined,
       disk,
       reactor,

@@ -1,6 +1,7 @@
 /** Finds out whether a plug-in's assumptions are about crashes alone. */
 
-import type { Assumption, ProposedFault, RunContext } from '../node/plugin/plugin-api';
+import type { Assumption } from '../node/plugin/plugin-api';
+import { nodeFault } from '../node/plugin/property-monitor';
 import { optionsOf, pluginsIn } from '../scenario/model/cluster-plugins';
 import { allNodes, type Scenario } from '../scenario/model/scenario';
 
@@ -22,6 +23,7 @@ export function assumptionsRestrictOrder(cluster: Scenario['cluster']): boolean 
  * allows that fault in every state.
  */
 function isAboutCrashes(assumption: Assumption, options: object, nodeCount: number): boolean {
+  // Counted as well as thrown, because the assumption may catch the error.
   let reads = 0;
   const read = () => {
     reads++;
@@ -35,33 +37,14 @@ function isAboutCrashes(assumption: Assumption, options: object, nodeCount: numb
       { get, has: read, ownKeys: read, getOwnPropertyDescriptor: read },
     ) as never;
   };
-  const answer = (...args: Parameters<Assumption>) => {
-    try {
-      return assumption(...args);
-    } catch {
-      return undefined;
-    }
-  };
-  const nodes = allNodes(nodeCount).map((address) => ({ node: `n${address}` as const, address }));
-  const pauses = nodes.map((node) => ({ kind: 'pause' as const, ...node }));
+  const pauses = allNodes(nodeCount).map((node) => nodeFault('pause', node));
   const links = ['link', 'partition'].map((kind) =>
     only({ kind, node: undefined, address: undefined }),
   );
   const run = only({ options, memory: only(), byAddress: only(), faults: only() });
-  if (![...links, ...pauses].every((fault) => answer(fault, only(), run)) || reads > 0)
+  try {
+    return [...links, ...pauses].every((fault) => assumption(fault, only(), run)) && reads === 0;
+  } catch {
     return false;
-
-  // Implied faults are missing from `run.faults`, so the answer for a crash must not depend on them.
-  const groups = nodes.map(({ node }) => [node]);
-  const implied: ProposedFault[] = [{ kind: 'link' }, { kind: 'partition', groups }, ...pauses];
-  const history = implied.map((fault) => ({ ...fault, at: 0 }));
-  return nodes.every((node) => {
-    const after = (faults: RunContext['faults']) =>
-      answer(
-        { kind: 'crash', ...node },
-        new Map(),
-        only({ options, now: 0, memory: {}, byAddress: new Map(), faults }),
-      );
-    return after([]) === after(history);
-  });
+  }
 }

@@ -7,6 +7,7 @@ import type { Address } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
 import type { Message } from '../../node/base/message';
 import { customProtocolOf, protocolOf } from '../../node/membership/protocols';
+import { linksOf } from '../../scenario/model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import type { Schedule } from '../../scenario/parts/schedule';
 import type { StorageOperation } from '../../simulation/disk';
@@ -41,7 +42,9 @@ export class HeldEvents implements EventSink {
   private readonly builtIn;
   /** The send times of the messages to hold, by the IDs of their `sent` events. */
   private readonly sentAt = new Map<number, number>();
-  private readonly released = new Set<number>();
+  /** How many copies of each message are on their way back to `intercept`. */
+  private readonly released = new Map<number, number>();
+  private readonly links;
 
   constructor(
     private readonly kernel: Kernel,
@@ -51,6 +54,7 @@ export class HeldEvents implements EventSink {
     const { membership, nodes } = cluster;
     this.pluginKinds = pluginMessagesOf(cluster);
     this.builtIn = customProtocolOf(membership) ? undefined : protocolOf(membership).messages;
+    this.links = linksOf(cluster);
     kernel.subscribe(this);
     kernel.at(schedule.from, 'faults', () => {
       for (let node = 1; node <= nodes; node++) this.nodes.set(node, { awakeAt: -1, due: [] });
@@ -90,11 +94,16 @@ export class HeldEvents implements EventSink {
     kernel.requeue(node, state.due.splice(0));
   }
 
+  /** On a FIFO link, the messages ahead of this one arrive first. */
   deliver(message: HeldMessage, keepsCopy = false): void {
     const { from, to, event } = message;
+    const { fifo } = this.links;
+    for (const ahead of fifo ? this.messages.slice(0, this.messages.indexOf(message)) : [])
+      if (ahead.from === from && ahead.to === to) this.deliver(ahead);
     if (keepsCopy) this.kernel.net.countDuplicate(from, to);
     else this.messages.splice(this.messages.indexOf(message), 1);
-    this.released.add(event.cause);
+    // Of two copies in one tick, the second waits again, unless that would break the link's order.
+    this.released.set(event.cause, 1 + (fifo ? (this.released.get(event.cause) ?? 0) : 0));
     this.wake(to);
     // Any boot of the receiver accepts a message for boot 0.
     this.kernel.requeue(to, [{ ...event, boot: 0 }]);
@@ -111,12 +120,15 @@ export class HeldEvents implements EventSink {
     state.stalled = undefined;
   }
 
-  /** Lets the run continue normally. Waiting messages are lost, unless their delay has a limit. */
+  /** Lets the run continue normally. Waiting messages are lost, unless they are certain to arrive. */
   end(): void {
     const { kernel, nodes, schedule } = this;
     for (const node of nodes.keys()) this.sync(node);
     nodes.clear();
-    if (schedule.maxDelayTicks !== undefined) return;
+    const isBounded = schedule.maxDelayTicks !== undefined;
+    if (isBounded ? this.links.fifo : this.links.reliable)
+      for (const message of [...this.messages]) this.deliver(message);
+    if (isBounded) return;
     for (const { from, to, event } of this.messages.splice(0))
       kernel.net.purge(from, to, event.data, event.cause, 'cut');
   }
@@ -147,7 +159,10 @@ export class HeldEvents implements EventSink {
     const { kernel, messages } = this;
     const { x: from, cause, ref } = event;
     const sentAt = this.sentAt.get(cause);
-    if (sentAt === undefined || from === to || this.released.delete(cause)) return false;
+    if (sentAt === undefined || from === to) return false;
+    const copies = this.released.get(cause) ?? 0;
+    this.released.set(cause, Math.max(0, copies - 1));
+    if (copies > 0) return false;
     const message = { kind: (ref as Message).kind, from, to, sentAt, event };
     messages.push(message);
     const { maxDelayTicks } = this.schedule;

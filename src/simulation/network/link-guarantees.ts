@@ -7,9 +7,11 @@ export class LinkGuarantees {
   /** The links that hold a message, behind which later ones must wait. */
   private readonly blocked = new Set<number>();
 
+  /** @param startTickOf when a node starts as the cluster boots */
   constructor(
     private readonly kinds: ReadonlySet<string>,
     private readonly model: { readonly fifo: boolean; readonly reliable: boolean },
+    private readonly startTickOf: (node: number) => number,
   ) {}
 
   /** Returns the settings that apply to a message, given those of its link. */
@@ -20,23 +22,21 @@ export class LinkGuarantees {
   }
 
   noteHeld(from: number, to: number, kind: string): void {
-    if (this.isOrdered(kind)) this.blocked.add(from * LINK_SPAN + to);
+    if (this.model.fifo && this.kinds.has(kind)) this.blocked.add(from * LINK_SPAN + to);
   }
 
   clearHeld(): void {
     this.blocked.clear();
   }
 
-  /** Extends a delay so that the message overtakes none. Ties are delivered in the order sent. */
+  /** Extends a delay past the receiver's start and the previous arrival. Ties keep their order. */
   delayOf(from: number, to: number, kind: string, now: number, ticks: number): number {
-    if (!this.isOrdered(kind)) return ticks;
+    if (!this.kinds.has(kind)) return ticks;
+    const earliest = Math.max(now + ticks, this.model.reliable ? this.startTickOf(to) + 1 : 0);
+    if (!this.model.fifo) return earliest - now;
     const link = from * LINK_SPAN + to;
-    const arrival = Math.max(now + ticks, this.lastArrivals.get(link) ?? 0);
+    const arrival = Math.max(earliest, this.lastArrivals.get(link) ?? 0);
     this.lastArrivals.set(link, arrival);
     return arrival - now;
-  }
-
-  private isOrdered(kind: string): boolean {
-    return this.model.fifo && this.kinds.has(kind);
   }
 }
