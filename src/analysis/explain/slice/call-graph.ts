@@ -9,6 +9,8 @@ export interface Call {
   readonly trigger: SimulationEvent;
   /** The message that the call handles, if any. */
   readonly input: Message | undefined;
+  /** If the call handles a plug-in's timer, the call that set it. */
+  readonly setter: Call | undefined;
   readonly effects: SimulationEvent[];
   readonly outputs: Message[];
 }
@@ -70,7 +72,9 @@ export class CallGraph {
 
   private begin(trigger: SimulationEvent): Call {
     const input = trigger.kind === 'delivered' ? this.messages.get(trigger.cause) : undefined;
-    const call = { trigger, input, effects: [], outputs: [] };
+    const isOwnTimer = trigger.kind === 'timer' && ['protocol', 'store'].includes(trigger.timer);
+    const setter = isOwnTimer ? this.callOf.get(trigger.cause) : undefined;
+    const call = { trigger, input, setter, effects: [], outputs: [] };
     input?.receivers.push(call);
     this.calls.push(call);
     return call;

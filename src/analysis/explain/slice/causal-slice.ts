@@ -10,7 +10,16 @@ import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { CallGraph } from './call-graph';
 import { ThreadDescriber } from './describe-thread';
 import { type Hazard, repeatedReply, repeatedWrite, unsyncedReplies } from './hazards';
-import { isSameOperation, operationsBefore, relatedTo, type Thread, threadOf } from './threads';
+import {
+  isSameOperation,
+  operationsBefore,
+  relatedTo,
+  settersOf,
+  type Thread,
+  threadOf,
+  withTimerSetters,
+} from './threads';
+import { waitingMessages } from './waiting-messages';
 
 const THREADS_MAX = 4;
 const ANCHORS_MAX = 8;
@@ -72,22 +81,33 @@ export class CausalSlice implements Explainer {
       if (!threads.some(({ subject }) => isSameOperation(start, subject)))
         threads.push(threadOf(start, graph, this.event.id));
     }
-    const parts = threads.map((thread) => new ThreadDescriber(thread, graph, context).section());
+    const describe = (thread: Thread) =>
+      new ThreadDescriber(withTimerSetters(thread), graph, context).section();
+    const parts = threads.map(describe);
     const changes = this.lastChanges
       .flatMap((id) => graph.callOf.get(id) ?? [])
       .filter((call) => call !== graph.callOf.get(this.event.id));
     const changed = { subject: this.event, calls: new Map(changes.map((call) => [call, 0])) };
     const title = `Last change to each ${this.event.node ? 'other ' : ''}node involved`;
-    if (changes.length > 0)
-      parts.splice(1, 0, { ...new ThreadDescriber(changed, graph, context).section(), title });
+    if (changes.length > 0) parts.splice(1, 0, { ...describe(changed), title });
+    // A timeout is often the result of a message that its setter sent in vain.
+    const unanswered = settersOf([...calls, ...changes])
+      .flatMap(({ outputs }) => outputs)
+      .filter(({ fate }) => fate !== 'arrived');
     const inputs = changes.flatMap(({ input }) => input ?? []);
-    const messages = [...new Set([...calls.flatMap(({ outputs }) => outputs), ...inputs])];
-    const marks = messages.flatMap((message) => {
+    const messages = [
+      ...new Set([...calls.flatMap(({ outputs }) => outputs), ...inputs, ...unanswered]),
+    ];
+    const nodes = [...suspects, ...calls, ...changes]
+      .flatMap(({ trigger }) => trigger.node ?? [])
+      .concat(unanswered.map(({ to }) => to));
+    const waiting = waitingMessages(this.event, nodes, graph, context);
+    const marks = [...new Set([...messages, ...waiting.messages])].flatMap((message) => {
       const { sender, receivers } = message;
       const isSuspect = [sender, ...receivers].some((call) => suspects.includes(call));
       return marksOf([message], {
         arrived: isSuspect ? 3 : 2,
-        failed: message.fate === 'under way' ? 1 : 2,
+        failed: message.fate === 'under way' && !waiting.messages.includes(message) ? 1 : 2,
       });
     });
     const effects = calls.flatMap((call) => call.effects);
@@ -104,9 +124,9 @@ export class CausalSlice implements Explainer {
       why: [...hazards.map(({ text }) => text), ...fates].join(' '),
       parts: [],
       marks: [...marks, ...faultMarksOf(messages, context)],
-      nodes: [...suspects, ...calls, ...changes].flatMap(({ trigger }) => trigger.node ?? []),
+      nodes,
       events: effects.filter(isSignificant).map(({ id }) => id),
-      slice: parts,
+      slice: [...parts, waiting.section],
     };
   }
 

@@ -71,8 +71,10 @@ export class ThreadDescriber {
     };
   }
 
-  private describeTrigger({ trigger, input }: Call): string {
+  private describeTrigger({ trigger, input, setter }: Call): string {
     if (trigger.kind === 'timer' && trigger.timer === 'askAgain') return 'on its retry timer';
+    if (setter?.trigger.kind === 'started') return 'on a timer from its boot';
+    if (setter) return `on a timer from its step at ${timeOf(setter.trigger.time, this.context)}`;
     if (trigger.kind === 'timer') return `on timer ${quoteValue(trigger.timer)}`;
     if (trigger.kind === 'command' && 'operation' in trigger) return 'on a new operation';
     if (input === undefined) return describeAction(trigger, this.context);

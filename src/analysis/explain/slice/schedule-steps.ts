@@ -57,6 +57,9 @@ export function* withScheduleSteps(
     else if (['command', 'crashed', 'started', 'stored'].includes(kind))
       handling = own.findLast(({ step }) => isStepwise || step.at >= time - 1);
     handling?.handlers.push(id);
+    const setter = kind === 'timer' ? rows.findIndex((row) => row.handlers.includes(cause)) : -1;
+    if (setter >= 0 && rows[setter] !== handling)
+      handling?.effects.add(`the timer of step ${setter + 1} fired`);
     const event = toSimulationEvent(view);
     if (event.kind === 'sent' && kinds.includes(event.type)) {
       const text = `${formatMessage(event.type, event.message ?? {})} from ${event.node}, sent at ${timeOf(time, scenario)}`;

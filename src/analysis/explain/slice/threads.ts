@@ -56,6 +56,17 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph, until = sub
   return { subject, calls };
 }
 
+/** Returns the calls that set the timers of these calls. A boot does too much else to be shown. */
+export function settersOf(calls: readonly Call[]): Call[] {
+  return calls.flatMap(({ setter }) => (setter && setter.trigger.kind !== 'started' ? setter : []));
+}
+
+/** Adds the call that set each timer, but not its causes: a periodic timer leads back to the boot. */
+export function withTimerSetters({ subject, calls }: Thread): Thread {
+  const setters = settersOf([...calls.keys()]);
+  return { subject, calls: new Map([...setters.map((call) => [call, 1] as const), ...calls]) };
+}
+
 /** Returns a call and the calls whose messages led to it, latest first. */
 function pathTo(call: Call): Call[] {
   const path = [call];
@@ -76,7 +87,14 @@ export function relatedTo({ subject, calls }: Thread, graph: CallGraph): Simulat
     ...path.map(({ input }) => input?.fields() ?? {}),
     ...storeEventsOf(path).map(({ fields }) => fields),
   ];
-  const recorded = storeEventsOf(earlier).reverse();
+  // If a violation names the nodes in conflict, a match on another node is a coincidence.
+  const named = new Set(
+    subject.kind === 'invariantViolated' ? subject.detail.match(/\bn\d+\b/g) : [],
+  );
+  const isFirstBoot = ({ trigger }: Call) => trigger.kind === 'started' && trigger.boot === 1;
+  const recorded = storeEventsOf(earlier.filter((call) => !isFirstBoot(call)))
+    .filter(({ node }) => named.size < 2 || named.has(node))
+    .reverse();
   // Look for an earlier event that shares a field value, such as a term, ballot or key.
   const alike = recorded.find(({ fields }) => {
     return Object.entries(fields).every(([name, value]) =>

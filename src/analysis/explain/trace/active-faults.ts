@@ -77,6 +77,9 @@ export class ActiveFaults {
 
   /** Returns the step that held a message or, failing that, the one that set its latency. */
   findHoldOrDelay(link: Link, message: number): ResolvedFault | undefined {
+    // A message that survives a cut is on a reliable link.
+    const cutting = this.findLinkRule('cut', link, message);
+    if (cutting?.rule.cut === true) return cutting.step;
     const holding = this.findLinkRule('hold', link, message);
     return (holding?.rule.hold === true ? holding : this.findLinkRule('delay', link, message))
       ?.step;

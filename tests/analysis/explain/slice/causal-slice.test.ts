@@ -1,7 +1,8 @@
+import chord from '../../../../examples/chord/chord';
 import gossip from '../../../../examples/gossip-membership';
 import { formatMessage } from '../../../../src/analysis/explain/format/message-fields';
 import { History } from '../../../../src/history/history';
-import { fields, keyValueStore } from '../../../../src/index';
+import { fields, keyValueStore, membershipProtocol } from '../../../../src/index';
 import { createPlugins } from '../../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
 import { explained, explainedCheck, unwrap } from '../../../support/explained-runs';
@@ -158,7 +159,8 @@ test.each([true, false])('shows both elections of a double vote (events: %s)', (
   expect(text).toContain(
     'n3 sent vote {term: 7} to n1 at 1.001 s, and its ask handler sent the same to n2 at 2.001 s.',
   );
-  expect(text).toMatch(/n1 on timer "store": sent ask.*n2 on timer "store": sent ask/s);
+  expect(text).toMatch(/n1 on a timer from its boot: sent ask.*n2 on a timer.*: sent ask/s);
+  expect(text).not.toContain('joinRequest');
 });
 
 test("shows a custom protocol's last messages before a removal, and the fault that hit them", () => {
@@ -176,4 +178,52 @@ test('bounds the fields of a message', () => {
     'm {list: [1, 2, 3, 2 more]}',
   );
   expect(formatMessage('m', { list: Array(3).fill('ab'.repeat(90)) }).length).toBeLessThan(210);
+});
+
+describe('a node that times out while messages wait', () => {
+  const protocol = membershipProtocol({
+    name: 'impatient',
+    ownsNode: true,
+    links: { reliable: true },
+    messages: { go: { fields: {} }, work: { fields: { n: fields.counter } } },
+    create(host) {
+      let isDone = false;
+      if (host.self === 2)
+        host.setTimer(10, () => {
+          host.send(1, { kind: 'go' });
+          for (const n of [1, 2, 3]) host.send(3, { kind: 'work', n });
+        });
+      return { onMessage: () => host.setTimer(50, () => (isDone = true)), inspect: () => isDone };
+    },
+    invariants: { waits: (nodes) => nodes.get('n1') !== true },
+  });
+  const explainWith = (more: string) =>
+    explain({ protocol }, `duration: 1s\ncluster: { nodes: 3 }\n${more}`, 'invariants');
+
+  test('in a timed run', () => {
+    const text = explainWith('faults: [{ at: 5ms, partition: { groups: [[n2], [n3]] } }]');
+    expect(text).toMatch(
+      /11 ms n1 on go from n2: sent nothing\s+61 ms n1 on a timer from its step at 11 ms/,
+    );
+    expect(text).toContain(
+      'work {n: 1} from n2 to n3, sent at 10 ms (delayed by step "partition at 5ms"), and 2 later ones',
+    );
+  });
+
+  test('in a schedule', () => {
+    const text = explainWith(`schedule:
+  pause: true
+  steps: [{ at: 20ms, wake: n2 }, { at: 30ms, deliver: go, from: n2, to: n1 }, { at: 90ms, wake: n1 }]`);
+    expect(text).toContain('the timer of step 2 fired');
+    expect(text).toMatch(/had not arrived:\s+work {n: 1} from n2 to n3, sent at 20 ms/);
+  });
+});
+
+test('a split ring is explained by the request that timed out, and not by the start-up', () => {
+  const yaml = `duration: 4s
+cluster: { nodes: 6 }
+faults: [{ at: 3s, partition: { groups: [[n1, n4, n5], [n2, n3, n6]], for: 500ms } }]`;
+  const text = explain({ store: chord }, yaml, 'invariants');
+  expect(text).toContain('never received: link cut');
+  expect(text).not.toMatch(/n\d started/);
 });
