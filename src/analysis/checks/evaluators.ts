@@ -31,6 +31,7 @@ import { detectionTime, disseminationTime } from './membership/detection-time';
 import { failedRemoved } from './membership/failed-removed';
 import { falseSuspicions } from './membership/false-suspicions';
 import { messageLoad } from './membership/message-load';
+import { NewerIncarnations } from './membership/newer-incarnations';
 import { noFalseRemovals } from './membership/no-false-removals';
 import { OneRingPerEpoch } from './ring/one-ring-per-epoch';
 import { healthyScope, RingChangesFinish } from './ring/ring-changes-finish';
@@ -85,6 +86,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const views = sinks.of(ViewTracker);
     return () => noFalseRemovals(views, options, tickMicros);
   },
+  newerIncarnations: (sinks) => verdictOf(sinks.add(new NewerIncarnations())),
   oneRingPerEpoch: (sinks, { tickMicros }) => verdictOf(sinks.add(new OneRingPerEpoch(tickMicros))),
   ringChangesFinish: (sinks, scenario, { withinTicks, healthyOnly }) => {
     const changes = sinks.add(new RingChangesFinish(startingNodes(scenario.cluster)));

@@ -12,12 +12,8 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { timedScenario } from '../../scenario/fluent/timed-scenario';
 import type { EventSink } from '../../node/base/events';
 import { type ConformanceCase, ms, type ProtocolTiming } from './case';
-import {
-  NewerIncarnations,
-  checkRestartsKnown,
-  checkSelfJoined,
-  Unsuspected,
-} from './incarnation-checks';
+import { NewerIncarnations } from '../../analysis/checks/membership/newer-incarnations';
+import { checkRestartsKnown, checkSelfJoined, Unsuspected } from './incarnation-checks';
 import { ownerOf } from '../../scenario/model/cluster-plugins';
 import { InputError } from '../../common/input-error';
 
@@ -138,7 +134,7 @@ export class CaseChecker {
       checkRestartsKnown(this.views),
     ];
     const more = [...own, ...this.unsuspected.map((fold) => fold.verdict())];
-    const failing = more.filter(({ verdict }) => verdict !== 'pass');
+    const failing = more.filter(({ verdict }) => verdict === 'fail');
     const results = [...expected.map(({ result }) => result), ...failing.map((v) => v.verdict)];
     const unmet = expected.flatMap(({ result, verdict }) => (result === 'pass' ? [] : [verdict]));
     return {

@@ -11,40 +11,6 @@ import type { ViewTracker } from '../../analysis/checks/membership/view-tracker'
 import { nodeName } from '../../node/base/address';
 import type { EventSink, ViewFor } from '../../node/base/events';
 
-/**
- * Checks that a node adds a removed member back only if the member's incarnation number has
- * increased.
- */
-export class NewerIncarnations implements EventSink {
-  readonly kinds = ['started', 'joined', 'returned'] as const;
-  /** The latest incarnation number that each node knows for each member, keyed in that order. */
-  private readonly known = new Map<number, Map<number, number>>();
-  private readonly problems: Problem[] = [];
-  private readonly evidence: number[] = [];
-
-  on({ kind, id, node, data }: ViewFor<NewerIncarnations>): void {
-    if (kind === 'started') {
-      this.known.set(node, new Map());
-      return;
-    }
-    const { member, incarnation } = data;
-    const known = this.known.get(node)!;
-    const before = known.get(member);
-    known.set(member, incarnation);
-    if (before === undefined || incarnation > before) return;
-    const what = `${nodeName(member)} again at incarnation ${incarnation}, although it had already seen incarnation ${before}`;
-    this.problems.push({ code: 'oldIncarnation', description: `${nodeName(node)} added ${what}` });
-    this.evidence.push(id);
-  }
-
-  verdict(): RawVerdict {
-    if (this.problems.length > 0) {
-      return reportProblems('newerIncarnations', 'fail', this.problems, this.evidence);
-    }
-    return pass('newerIncarnations', 'every node that returned had a newer incarnation');
-  }
-}
-
 /** Checks that a given node is never suspected. */
 export class Unsuspected implements EventSink {
   readonly kinds = ['suspected'] as const;

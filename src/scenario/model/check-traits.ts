@@ -44,6 +44,7 @@ export const CHECK_TRAITS = {
   viewsAgree: row('views', 'convergence', 'effect', ['readmission']),
   failedRemoved: row('views', 'convergence', 'effect', []),
   noFalseRemovals: row('views', 'performance', 'effect', []),
+  newerIncarnations: row('views', 'safety', 'effect', []),
   oneRingPerEpoch: row('ring', 'safety', 'effect', []),
   // Ring states spread only among the members of each other's views.
   ringChangesFinish: row('ring', 'convergence', 'cause', ['readmission']),

@@ -85,6 +85,7 @@ function clusterChecks(scenario: Scenario): Expectation[] {
   return selectChecks<GuaranteeOn<'views' | 'ring'>>({
     viewsAgree: viewsConverge,
     failedRemoved: viewsConverge,
+    newerIncarnations: false,
     oneRingPerEpoch: hasConsensus && keepsVotes,
     ringChangesFinish: hasConsensus && keepsVotes && !stopsNodes && !separatesNodes,
   });

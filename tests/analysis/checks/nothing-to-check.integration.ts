@@ -49,6 +49,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   viewsAgree: [ALONE + GONE.replace('n3', 'n1'), 'live nodes', IDLE],
   failedRemoved: [IDLE, 'failure', FAILED],
   noFalseRemovals: [ALONE, 'view', IDLE],
+  newerIncarnations: [ALONE, 'view', IDLE],
   falseSuspicions: [ALONE, 'nodes to suspect', IDLE, '{ atMost: 0 }'],
   detectionTime: [IDLE, 'failure', FAILED, '{ first: 40s }'],
   disseminationTime: [IDLE, 'failure', FAILED, '{ atMost: 40s }'],

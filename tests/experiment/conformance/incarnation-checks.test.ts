@@ -1,5 +1,5 @@
+import { NewerIncarnations } from '../../../src/analysis/checks/membership/newer-incarnations';
 import {
-  NewerIncarnations,
   checkRestartsKnown,
   Unsuspected,
 } from '../../../src/experiment/conformance/incarnation-checks';

@@ -116,6 +116,9 @@ export const CHECKS = {
       atMost: count('Number of false removals to tolerate.', { implicitDefault: 0 }),
     },
   ),
+  newerIncarnations: check(
+    'A node adds a member to its view again only with a higher incarnation.',
+  ),
   oneRingPerEpoch: check(
     'Under `ring: operator`, all nodes that adopt a ring epoch adopt the same ring.',
   ),

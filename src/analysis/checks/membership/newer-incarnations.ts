@@ -1,0 +1,36 @@
+/** Checks that a node adds a member again only with a higher incarnation. */
+
+import type { RawVerdict } from '../../../history/verdict';
+import { nodeName } from '../../../node/base/address';
+import type { EventSink, ViewFor } from '../../../node/base/events';
+import { Violations } from '../violations';
+
+export class NewerIncarnations implements EventSink {
+  readonly kinds = ['started', 'joined', 'returned'] as const;
+  /** The latest incarnation number that each node knows for each member, keyed in that order. */
+  private readonly known = new Map<number, Map<number, number>>();
+  private readonly violations = new Violations();
+
+  on({ kind, id, node, data }: ViewFor<NewerIncarnations>): void {
+    if (kind === 'started') {
+      this.known.set(node, new Map());
+      return;
+    }
+    const { member, incarnation } = data;
+    const known = this.known.get(node)!;
+    const before = known.get(member);
+    known.set(member, incarnation);
+    this.violations.hasChecked ||= member !== node;
+    if (before === undefined || incarnation > before) return;
+    const description = `${nodeName(node)} added ${nodeName(member)} again at incarnation ${incarnation}, although it had already seen incarnation ${before}`;
+    this.violations.add({ code: 'oldIncarnation', description }, id);
+  }
+
+  verdict(): RawVerdict {
+    return this.violations.verdict(
+      'newerIncarnations',
+      'every node that returned had a newer incarnation',
+      'views to check: no node ever added another',
+    );
+  }
+}
