@@ -56,9 +56,18 @@ export function threadOf(subject: SimulationEvent, graph: CallGraph, until = sub
   return { subject, calls };
 }
 
-/** Returns the calls that set the timers of these calls. A boot does too much else to be shown. */
+/**
+ * Returns the calls that set the timers of these calls. It omits a boot, which does too much else,
+ * and the previous round of a periodic timer.
+ */
 export function settersOf(calls: readonly Call[]): Call[] {
-  return calls.flatMap(({ setter }) => (setter && setter.trigger.kind !== 'started' ? setter : []));
+  const outlineOf = ({ trigger, effects }: Call) =>
+    [trigger, ...effects].map((each) => (each.kind === 'sent' ? each.type : each.kind)).join();
+  return calls.flatMap((call) => {
+    const { setter } = call;
+    if (setter === undefined || setter.trigger.kind === 'started') return [];
+    return outlineOf(setter) === outlineOf(call) ? [] : setter;
+  });
 }
 
 /** Adds the call that set each timer, but not its causes: a periodic timer leads back to the boot. */

@@ -227,3 +227,30 @@ faults: [{ at: 3s, partition: { groups: [[n1, n4, n5], [n2, n3, n6]], for: 500ms
   expect(text).toContain('never received: link cut');
   expect(text).not.toMatch(/n\d started/);
 });
+
+test('a revived member fails newerIncarnations, without earlier rounds of a periodic timer', () => {
+  const protocol = membershipProtocol({
+    name: 'forgetful',
+    ownsNode: true,
+    messages: { beat: { fields: {} } },
+    create(host) {
+      const beat = () => {
+        host.send(1, { kind: 'beat' });
+        host.setTimer(100, beat);
+      };
+      if (host.self === 2) host.setTimer(100, beat);
+      host.setTimer(350, () => {
+        host.updateView(2, 'removed');
+      });
+      return {
+        onMessage(from) {
+          host.updateView(from, 'alive', 0);
+        },
+      };
+    },
+  });
+  const yaml = 'duration: 1s\ncluster: { nodes: 2 }\nexpect: [newerIncarnations]';
+  expect(explain({ protocol }, yaml, 'newerIncarnations')).toContain(
+    '(n1 added n2 to its view): 400 ms n2 on a timer from its step at 300 ms',
+  );
+});
