@@ -58,6 +58,8 @@ export interface DiskOptions {
   readonly latencyTicks: number;
   /** Extra latency of an fsync in ticks, on top of `latencyTicks`. Default: 0. */
   readonly fsyncTicks?: number;
+  /** Whether a full disk also fails half of its other changes to files, and of its fsyncs. */
+  readonly copyOnWrite?: boolean;
   /** The maximum number of records that the disk can store. Files are not limited. */
   readonly maxRecords: number;
 }
@@ -93,7 +95,7 @@ export class SimulatedDisk {
   constructor(
     private readonly node: number,
     private readonly options: DiskOptions,
-    /** The source of randomness for the length of partial writes. */
+    /** The source of randomness for partial writes and for failures on a full disk. */
     private readonly draws: RandomSource = { below: () => 0 },
   ) {
     this.table = new SimulatedTable(this, draws);
@@ -135,6 +137,7 @@ export class SimulatedDisk {
         this.records.set(operation.key, operation.value);
         return DONE;
       case 'remove':
+        if (this.errors.includes('write')) return FAILED;
         this.records.delete(operation.key);
         return DONE;
       case 'scan':
@@ -190,10 +193,6 @@ export class SimulatedDisk {
       case 'append':
       case 'writeFile':
         return this.writeToFile(operation);
-      case 'writeAgain':
-        if (errors.includes('write')) return FAILED;
-        files.writeAgain(operation.file);
-        return DONE;
       case 'readFile':
         if (errors.includes('read')) return FAILED;
         return {
@@ -202,27 +201,28 @@ export class SimulatedDisk {
           bytes: files.read(operation.file, operation.range),
           size: operation.range && files.sizeOf(operation.file),
         };
-      case 'fsync':
-        if (errors.includes('sync')) {
-          files.failToSync(operation.file);
-          return FAILED;
-        }
-        files.sync(operation.file);
-        return DONE;
-      case 'unlink':
-        files.unlink(operation.file);
-        return DONE;
-      case 'truncate':
-        files.truncate(operation.file, operation.size);
-        return DONE;
-      case 'rename':
-        files.rename(operation.file, operation.to);
-        return DONE;
-      case 'fsyncNames':
-        if (errors.includes('sync')) return FAILED;
-        files.syncDirectory();
-        return DONE;
+      default: {
+        const isSync = operation.kind === 'fsync' || operation.kind === 'fsyncNames';
+        const result = errors.includes(isSync ? 'sync' : 'write') ? FAILED : this.findSpace();
+        if (result.ok) this.changeInPlace(operation);
+        else if (operation.kind === 'fsync') files.failToSync(operation.file);
+        return result;
+      }
     }
+  }
+
+  private findSpace(): StorageResult {
+    const mayFail = this.isFull && this.options.copyOnWrite === true;
+    return mayFail && this.draws.below(2) === 0 ? FULL : DONE;
+  }
+
+  private changeInPlace(operation: Exclude<FileOperation, FileWrite | { kind: 'readFile' }>): void {
+    const { files } = this;
+    if (operation.kind === 'fsyncNames') files.syncDirectory();
+    else if (operation.kind === 'truncate') files.truncate(operation.file, operation.size);
+    else if (operation.kind === 'rename') files.rename(operation.file, operation.to);
+    else if (operation.kind === 'fsync') files.sync(operation.file);
+    else files[operation.kind](operation.file);
   }
 
   private writeToFile({ kind, file, bytes }: FileWrite): StorageResult {

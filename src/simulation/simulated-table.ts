@@ -47,6 +47,7 @@ export class SimulatedTable implements Table {
   }
 
   setAside(): boolean {
+    if (this.disk.errors.includes('write')) return false;
     this.restore([]);
     return true;
   }

@@ -194,8 +194,9 @@ export class Deployment {
       if (kernel.isUp(address)) client.onClosed(contact, delay);
   }
 
-  private flagsOf(node: Address): ClusterNodeOptions {
+  flagsOf(node: Address): ClusterNodeOptions {
     const { founders, scenario } = this;
+    const store = { ...scenario.cluster.store!, guardsFiles: true };
     const isFounder = founders.includes(node);
     const isPlain = isFounder && founders.length === 1;
     return {
@@ -204,7 +205,7 @@ export class Deployment {
       join: isPlain ? [] : this.seeds(),
       bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
       isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
-      settings: scenario.cluster,
+      settings: { ...scenario.cluster, store },
       ...this.discovery?.flags(node),
     };
   }

@@ -10,6 +10,7 @@ import type { TableOperation } from '../host/table';
  * A generator that yields disk operations and is resumed with their results. A full disk or a
  * damaged table is passed to the generator as a failed result; any other error aborts the task. The
  * generator can yield `pause` to let the node handle other events, or `backoff` before a retry.
+ * On a copy-on-write file system, even a truncation, a deletion or an fsync can find the disk full.
  */
 export type DiskTask<T> = Generator<
   FileOperation | TableOperation | 'pause' | 'backoff',
@@ -26,4 +27,12 @@ export const SYNC_DIRECTORY: FileOperation = { kind: 'fsyncNames' };
 export function* inOrder(operations: readonly FileOperation[]): DiskTask<boolean> {
   for (const operation of operations) if (!(yield operation).ok) return false;
   return true;
+}
+
+/** Repeats a task until the disk has space for it. `onFull` is called after each failure. */
+export function* untilDone(task: () => DiskTask<boolean>, onFull?: () => void): DiskTask<void> {
+  while (!(yield* task())) {
+    onFull?.();
+    yield 'backoff';
+  }
 }

@@ -2,21 +2,18 @@
 
 import type { FileOperation } from '../host/host';
 import { ChunkedFile } from './chunked-file';
-import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
+import { type DiskTask, inOrder, SYNC_DIRECTORY, untilDone } from './disk-task';
 import { DAMAGED, RECORD_FILES, STORAGE_FILES } from './file-names';
 
-/**
- * Returns false if the disk is full.
- * @param guardsFiles see `StorageRuntimeOptions`
- */
-export function* setAside(boot: number, guardsFiles: boolean): DiskTask<boolean> {
+/** @param guardsFiles see `StorageRuntimeOptions` */
+export function* setAside(boot: number, guardsFiles: boolean): DiskTask<void> {
   let number = boot;
   // Boot numbers repeat if `node.json` was restored from a backup.
   while (guardsFiles && (yield* isTaken(DAMAGED + String(number)))) number++;
   const renames = (guardsFiles ? STORAGE_FILES : RECORD_FILES).map((file): FileOperation => {
     return { kind: 'rename', file, to: file + DAMAGED + String(number) };
   });
-  return yield* inOrder([...renames, SYNC_DIRECTORY]);
+  yield* untilDone(() => inOrder([...renames, SYNC_DIRECTORY]));
 }
 
 function* isTaken(suffix: string): DiskTask<boolean> {

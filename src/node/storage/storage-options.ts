@@ -61,7 +61,7 @@ export interface StorageRuntimeOptions {
   readonly reportsRecovered?: boolean;
   /**
    * Whether storage guards against single files being deleted, truncated or restored while the node
-   * is down; false by default, because no simulated fault does that.
+   * is down; true for `serve` and the production preset.
    */
   readonly guardsFiles?: boolean;
 }

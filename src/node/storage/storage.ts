@@ -18,7 +18,7 @@ export interface StorageListener {
   recovered(): void;
   /**
    * Called when a put or removal completes. If `ok` is true, it is as durable as the engine's
-   * settings allow. Otherwise it had no effect.
+   * settings allow. Otherwise it had no effect. Consecutive failures may be reported in any order.
    */
   done(token: StorageToken, ok: boolean): void;
 }

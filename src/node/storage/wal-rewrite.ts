@@ -6,7 +6,7 @@
 
 import type { FileOperation } from '../host/host';
 import { CHUNK_BYTES, type ChunkedFile } from './chunked-file';
-import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
+import { type DiskTask, inOrder, SYNC_DIRECTORY, untilDone } from './disk-task';
 import { NEW_WAL } from './file-names';
 
 /**
@@ -17,13 +17,24 @@ export function* rewriteWal(log: ChunkedFile, size: number): DiskTask<void> {
   const isCopied = yield* writeChunks(log, size, (bytes, offset) => {
     return { kind: offset === 0 ? 'writeFile' : 'append', file: NEW_WAL, bytes };
   });
-  const file = log.name;
-  const rename: FileOperation = { kind: 'rename', file: NEW_WAL, to: file };
+  const rename: FileOperation = { kind: 'rename', file: NEW_WAL, to: log.name };
   if (isCopied && (yield* inOrder([{ kind: 'fsync', file: NEW_WAL }, rename, SYNC_DIRECTORY])))
     return;
-  yield { kind: 'unlink', file: NEW_WAL };
-  yield* writeChunks(log, size, (bytes, offset) => ({ kind: 'writeAgain', file, bytes, offset }));
-  yield* inOrder([{ kind: 'truncate', file, size }, { kind: 'fsync', file }, SYNC_DIRECTORY]);
+  yield* untilDone(() => overwrite(log, size));
+}
+
+function* overwrite(log: ChunkedFile, size: number): DiskTask<boolean> {
+  const file = log.name;
+  return (
+    (yield { kind: 'unlink', file: NEW_WAL }).ok &&
+    (yield* writeChunks(log, size, (bytes, offset) => ({
+      kind: 'writeAgain',
+      file,
+      bytes,
+      offset,
+    }))) &&
+    (yield* inOrder([{ kind: 'truncate', file, size }, { kind: 'fsync', file }, SYNC_DIRECTORY]))
+  );
 }
 
 function* writeChunks(

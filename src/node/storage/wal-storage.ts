@@ -11,7 +11,7 @@ import { invariant } from '../base/invariant';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import { COMMIT_BYTES } from './disk-budget';
 import { DiskTaskRunner } from './disk-task-runner';
-import { SYNC_DIRECTORY } from './disk-task';
+import { type DiskTask, inOrder, SYNC_DIRECTORY, untilDone } from './disk-task';
 import { encodeHeader, HEADER_BYTES } from './file-header';
 import { OLD_WAL } from './file-names';
 import { encodeEntries, entrySize, concatBytes, type WalEntry } from './wal-format';
@@ -39,7 +39,7 @@ interface Change {
   readonly bytes: number;
 }
 
-const BACKOFF_MAX_TICKS = 0x4000_0000;
+const BACKOFF_MAX_TICKS = 5_000;
 /**
  * The maximum number of changes in a group commit. All of them are acknowledged in one event, so a
  * larger commit would block the node for too long.
@@ -164,9 +164,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
   /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
   private setAside(damage: FileDamage): void {
     recordEvent(this.host, { kind: 'storageDamaged', ...damage });
-    this.disk.start(setAside(this.host.boot, this.options.guardsFiles), (ok) => {
-      // If the rename failed, stop the node, because it must not append to the damaged WAL.
-      if (!ok) this.host.abort();
+    this.disk.start(setAside(this.host.boot, this.options.guardsFiles), () => {
       this.disk.start(this.state.startEmpty(), (empty) => {
         this.begin(empty);
       });
@@ -186,8 +184,8 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
       this.begin(found);
     };
     if (!this.hasDirectoryEntry)
-      this.run(this.hasOldLog || found.number > 0 ? [SYNC_DIRECTORY] : [], begin);
-    else if (this.options.fsync === 'never') this.run([this.truncateTo(logBytes)], begin);
+      this.runUntilDone(this.hasOldLog || found.number > 0 ? [SYNC_DIRECTORY] : [], begin);
+    else if (this.options.fsync === 'never') this.runUntilDone([this.truncateTo(logBytes)], begin);
     else this.disk.start(rewriteWal(log, logBytes), begin);
   }
 
@@ -267,10 +265,13 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     const added = encodeEntries(entries, this.options.checksum);
     const bytes = this.logBytes === 0 ? concatBytes([encodeHeader(), added]) : added;
     const names = this.hasDirectoryEntry ? [] : [SYNC_DIRECTORY];
-    this.run([{ kind: 'append', file: 'log', bytes }, SYNC_WAL, ...names], (ok) => {
-      if (ok) this.onCommitted(changes, entries, bytes.length);
-      else this.onDiskFull(changes);
-    });
+    this.disk.start(
+      this.perform([{ kind: 'append', file: 'log', bytes }, SYNC_WAL, ...names]),
+      (ok) => {
+        if (ok) this.onCommitted(changes, entries, bytes.length);
+        else this.onDiskFull(changes);
+      },
+    );
   }
 
   /** Removes the changes of the next group commit from the queue. */
@@ -310,19 +311,30 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     else this.resumeCommits();
   }
 
-  /** Handles a full disk: truncates the partial append, fails the puts and retries the removals. */
+  /**
+   * Handles a full disk: truncates the partial append, fails the puts and retries the removals. Until
+   * the truncation is durable, a restart could recover these puts, so only later ones may fail.
+   */
   private onDiskFull(changes: readonly Change[]): void {
-    this.run([this.truncateTo(this.logBytes), SYNC_WAL], () => {
-      this.failedRemovals = changes.filter(({ record }) => record === undefined);
+    const rollBack = () => this.perform([this.truncateTo(this.logBytes), SYNC_WAL]);
+    const failWaiting = () => {
+      const { waiting } = this;
+      this.waiting = waiting.filter(isRemoval);
+      this.failPuts(waiting);
+    };
+    this.disk.start(untilDone(rollBack, failWaiting), () => {
+      this.failedRemovals = changes.filter(isRemoval);
       if (this.failedRemovals.length > 0 && this.removalRetry === undefined) {
         this.removalRetry = this.host.setTimer(this.backoffTicks, this.removalsDue);
         this.backoffTicks = Math.min(2 * this.backoffTicks, BACKOFF_MAX_TICKS);
       }
-      for (const { token, record } of changes) {
-        if (record !== undefined) this.listener.done(token, false);
-      }
+      this.failPuts(changes);
       this.resumeCommits();
     });
+  }
+
+  private failPuts(changes: readonly Change[]): void {
+    for (const change of changes) if (!isRemoval(change)) this.listener.done(change.token, false);
   }
 
   /** Rotates the WAL, then writes a snapshot to replace the old WAL. */
@@ -373,10 +385,18 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     return { kind: 'truncate', file: 'log', size };
   }
 
+  private runUntilDone(operations: readonly FileOperation[], then: () => void): void {
+    this.disk.start(untilDone(this.perform.bind(this, operations)), then);
+  }
+
   /** Performs disk operations in order, skipping fsyncs if the setting is `never`. */
-  private run(operations: readonly FileOperation[], then: (ok: boolean) => void): void {
+  private perform(operations: readonly FileOperation[]): DiskTask<boolean> {
     const isSynced = this.options.fsync !== 'never';
     const isSync = ({ kind }: FileOperation) => kind === 'fsync' || kind === 'fsyncNames';
-    this.disk.run(isSynced ? operations : operations.filter((each) => !isSync(each)), then);
+    return inOrder(isSynced ? operations : operations.filter((each) => !isSync(each)));
   }
+}
+
+function isRemoval({ record }: Change): boolean {
+  return record === undefined;
 }

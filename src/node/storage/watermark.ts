@@ -49,6 +49,9 @@ export class WatermarkWriter {
 
   private write(): void {
     const bytes = encodeTrailer({ number: this.durable, count: 0 }, true);
-    this.disk.run([{ kind: 'writeFile', file: WATERMARK, bytes }], () => undefined);
+    this.disk.run([{ kind: 'writeFile', file: WATERMARK, bytes }], (ok) => {
+      // A failed write may have destroyed the previous watermark.
+      if (!ok) this.advance(this.durable, false);
+    });
   }
 }

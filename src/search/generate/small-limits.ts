@@ -78,7 +78,15 @@ export function withSmallLimits(
     },
     withFastMembership(scenario, roundTripTicks),
   );
-  return withSlowDisks(limited, random, roundTripTicks);
+  return withSlowDisks(withCopyOnWrite(limited, random), random, roundTripTicks);
+}
+
+/** A failed fsync loses unsynced writes, so the node must not have acknowledged any. */
+function withCopyOnWrite(scenario: Scenario, random: RandomRoot): Scenario {
+  const { preset, storage } = scenario.cluster;
+  const isTolerated = preset !== undefined && hasWal(storage) && storage.fsync !== 'never';
+  if (!isTolerated || random.stream('search: copy-on-write').below(2) === 0) return scenario;
+  return { ...scenario, disk: { copyOnWrite: true, ...scenario.disk } };
 }
 
 /**

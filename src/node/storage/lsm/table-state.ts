@@ -7,7 +7,7 @@ import type { Host } from '../../host/host';
 import type { StoredRecord } from '../../data/record';
 import { TABLE, type TableFailure } from '../../host/table';
 import { REMOVE_OLD_WAL } from '../compaction';
-import type { DiskTask } from '../disk-task';
+import { type DiskTask, inOrder } from '../disk-task';
 import { abortOnDiskError, type DiskTaskRunner } from '../disk-task-runner';
 import { TABLE_FORMAT_VERSION } from '../file-header';
 import { findNewerFormat, type NewerFormat, openFiles } from '../recovery';
@@ -121,7 +121,7 @@ export class TableState implements WalState {
     if (!renameBeforeTruncate) yield REMOVE_OLD_WAL;
     yield* this.writer.flush();
     yield* this.writer.untilDone(() => writeCheckpoint(number));
-    if (renameBeforeTruncate) yield REMOVE_OLD_WAL;
+    if (renameBeforeTruncate) yield* this.writer.untilDone(() => inOrder([REMOVE_OLD_WAL]));
     return true;
   }
 

@@ -1,6 +1,6 @@
 /** The `disk` section of a scenario file. */
 
-import { count, duration } from '../core/scalar-kinds';
+import { count, duration, flag } from '../core/scalar-kinds';
 import { map } from '../core/container-kinds';
 
 const RECORDS_MAX = 10_000_000;
@@ -19,6 +19,9 @@ export const disk = map(
       implicitDefault: '0s',
       field: 'fsyncTicks',
     }),
+    copyOnWrite: flag(
+      'Whether a full disk also fails half of its truncations, renames, deletions, overwrites and fsyncs.',
+    ),
     maxRecords: count('Capacity of the disk, in records.', {
       max: RECORDS_MAX,
       default: RECORDS_MAX,

@@ -178,7 +178,7 @@ export const FAULTS = {
         field: 'stallTicks',
       }),
       fails: list(
-        'Operations that fail, until a step sets `[]`. A failed write stores part of its data, and any failure makes the node exit.',
+        'Operations that fail, until a step sets `[]`. `write` includes truncations, renames and deletions. A failed write stores part of its data, and any failure makes the node exit.',
         word('A disk operation.', DISK_ERRORS),
       ),
       restartAfter: duration('Delay before restarting a node that exited because of `fails`.'),
