@@ -388,7 +388,7 @@ export interface HintedEvent extends NodeEvent {
   readonly version: Version;
 }
 
-/** A hint was delivered, or it expired because it was too old or its replica left the ring. */
+/** A hint was delivered, or it expired because it was too old, or its replica left the ring or refused it. */
 export interface HintEndedEvent extends NodeEvent {
   readonly kind: 'hintDelivered' | 'hintExpired';
   readonly key: string;

@@ -185,8 +185,7 @@ const dispatch = dispatchTable<ReplicatedStore, NodeMessage>({
 
   // Repair and streaming.
   offer: ({ repairs }, from, { entries }) => repairs.onOffer(from, entries),
-  want: ({ repairs }, from, { keys, generation }) =>
-    repairs.exchange.sendCopies(from, keys, generation),
+  want: ({ repairs }, from, { keys, generation }) => repairs.onWant(from, keys, generation),
   copy: ({ store }, from, copy) => store.onCopy(from, copy),
   held: ({ repairs, eventual }, from, { entries, mayHavePromised }) => {
     repairs.stabilizer.onHeld(from, entries);

@@ -118,7 +118,7 @@ export class ActiveNode {
       servesRing: (tag) => store.guard.servesRing(tag),
       syncRingWith: context.onRingMismatch.bind(context),
       keysFrom: (point, count) => store.keysFrom(point, count),
-      status: () => store.status(),
+      status: () => ({ ...store.status(), isRebuilding: this.mayLackData }),
     });
     this.clients = new ClientService(
       context,
@@ -154,6 +154,10 @@ export class ActiveNode {
     return command.operation === 'read' ? undefined : forwarder.cancel.bind(forwarder, command);
   }
 
+  get mayLackData(): boolean {
+    return this.store.store.recovery.mayLackData;
+  }
+
   status(): NodeStatus {
     const status = this.node.status();
     return { ...status, ring: status.ring && withProgress(status.ring, this.progress) };
@@ -186,7 +190,7 @@ export class ActiveNode {
   /** Returns the current and pending ring owners, or undefined during recovery or a rebuild. */
   trustedOwners(): Address[] | undefined {
     const { store, ring } = this.node.status();
-    if (!store!.isRecovered || store!.isRebuilding) return undefined;
+    if (!store!.isRecovered || this.mayLackData) return undefined;
     return ownersOf(ring!).map((name) => parseAddress(name)!);
   }
 

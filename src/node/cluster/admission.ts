@@ -40,6 +40,7 @@ export interface AdmissionListener {
   activated(): void;
   disconnected(peer: Address): void;
   store(): StoreStatus | undefined;
+  mayLackData(): boolean;
   conditions(): readonly string[] | undefined;
   /**
    * Returns the current and pending ring owners, or undefined while this node's ring may be
@@ -177,7 +178,7 @@ export class Admission {
   private get profile(): OwnProfile {
     const { identity, durable, isAtomic } = this.identityStore;
     const state = this.state === 'activating' ? 'starting' : this.state;
-    const isRebuilding = this.listener.store()?.isRebuilding === true;
+    const isRebuilding = this.listener.mayLackData();
     const conditions = this.listener.conditions();
     const inputs = [identity, durable, isAtomic, state, isRebuilding, conditions?.join()];
     if (this.built?.inputs.every((input, i) => input === inputs[i])) return this.built.profile;

@@ -138,6 +138,7 @@ export class ClusterNode implements NodeBoundary {
       },
       disconnected: (peer) => this.active?.onDisconnected(peer),
       store: () => this.active?.store.status(),
+      mayLackData: () => this.active?.mayLackData === true,
       conditions: () => this.active?.conditionsOf(identity.number),
       owners: () => this.active?.trustedOwners(),
     });

@@ -194,6 +194,13 @@ export class HintedHandoff {
       this.handOff(home, replicaHints);
   }
 
+  /** Deletes a hint that can no longer be delivered, if it exists. */
+  discard(home: Address, key: string): void {
+    if (this.hints.get(home)?.records.get(key) === undefined) return;
+    this.deleteHint(home, key);
+    recordEvent(this.host, { kind: 'hintExpired', key, home });
+  }
+
   onUp(home: Address): void {
     this.downSince.delete(home);
     const replicaHints = this.hints.get(home);
@@ -280,7 +287,10 @@ export class HintedHandoff {
         return;
       }
       const [key, record] = next.value;
-      if (this.isTooOld(record)) continue;
+      if (this.isTooOld(record)) {
+        this.discard(home, key);
+        continue;
+      }
       const copy: StabilizationMessage = { kind: 'copy', key, record };
       this.host.send(home, copy);
       replicaHints.inFlight++;
@@ -307,9 +317,7 @@ export class HintedHandoff {
         return;
       }
       const [home, key, record] = next.value;
-      if (this.view.isOwner(home) && !this.isTooOld(record)) continue;
-      this.deleteHint(home, key);
-      recordEvent(this.host, { kind: 'hintExpired', key, home });
+      if (!this.view.isOwner(home) || this.isTooOld(record)) this.discard(home, key);
     }
     this.host.setTimer(0, this.expiryBatchDue);
   }

@@ -47,6 +47,7 @@ const SLOTS_PER_WIDTH = 256;
  * expiry from delaying client writes for long.
  */
 const SWEEP_KEYS = 250;
+const FULL_DISK_PAUSE_TICKS = 1_000;
 
 /** A group of keys that share one expiry timer. */
 interface Slot {
@@ -96,6 +97,14 @@ export class ExpiryScheduler {
     if (slot.timer !== undefined) this.host.cancel(slot.timer);
     this.closeSlot(slot);
     this.due.delete(slot);
+  }
+
+  /** Tries again after a pause, which all keys share because the disk would reject them too. */
+  onExpiryFailed(key: string): void {
+    const record = this.listener.get(key);
+    if (record?.deleted === false) this.onStored(key, record);
+    if (this.sweepTimer !== undefined) this.host.cancel(this.sweepTimer);
+    this.sweepTimer = this.host.setTimer(FULL_DISK_PAUSE_TICKS, this.sweepDue);
   }
 
   /**

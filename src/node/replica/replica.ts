@@ -622,8 +622,11 @@ export class Replica {
       if (stored) this.reply(waiting, request, '', made, before);
       else this.reply(waiting, request, 'full');
       if (stored) this.listener.written(key, request.replicas);
-    } else if (purpose.kind === 'expiry') this.expiriesInFlight--;
-    else {
+    } else if (purpose.kind === 'expiry') {
+      this.expiriesInFlight--;
+      // A table keeps listing the deadline until the tombstone is stored.
+      if (!stored && this.table === undefined) this.expiryScheduler.onExpiryFailed(key);
+    } else {
       if (stored) {
         const { version } = this.records.get(key)!;
         recordEvent(this.host, { kind: 'copied', key, from: purpose.from, version });

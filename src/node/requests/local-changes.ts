@@ -42,7 +42,7 @@ export function localChanges(
   store: Store,
   { ranges, known }: ChangesRequest,
 ): ChangesPage | undefined {
-  if (store.recovery.isRebuilding) return undefined;
+  if (store.recovery.mayLackData) return undefined;
   const merged = mergeRanges(ranges);
   const times = new Map(known);
   const records: [string, StoredRecord][] = [];

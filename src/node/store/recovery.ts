@@ -53,8 +53,18 @@ export class Recovery {
     });
   }
 
-  get isRebuilding(): boolean {
+  get mayLackData(): boolean {
     return this.missingRanges.length > 0;
+  }
+
+  /**
+   * A node that is not on the ring has nothing to rebuild. Its ring may be outdated, though, so
+   * decisions that affect safety must use `mayLackData`.
+   */
+  get isRebuilding(): boolean {
+    return (
+      this.mayLackData && (this.isWaiting || this.dependencies.ring().hasOwner(this.host.self))
+    );
   }
 
   /**
@@ -62,7 +72,7 @@ export class Recovery {
    * after a loss of storage until that loss is recorded on disk. Senders retry ignored records.
    */
   get acceptsCopies(): boolean {
-    return !this.parts.replica.recovering && (!this.isRebuilding || this.identity.isLossRecorded);
+    return !this.parts.replica.recovering && (!this.mayLackData || this.identity.isLossRecorded);
   }
 
   /** Whether a ring version or a promise that this node has lost with its disk may still matter. */
@@ -74,7 +84,7 @@ export class Recovery {
   isIntact(key: string): boolean {
     const { replica, index } = this.parts;
     if (replica.recovering) return false;
-    return !this.isRebuilding || !rangesContain(this.missingRanges, index.tokenOf(key));
+    return !this.mayLackData || !rangesContain(this.missingRanges, index.tokenOf(key));
   }
 
   areRangesIntact(ranges: readonly TokenRange[]): boolean {

@@ -124,7 +124,7 @@ export class Repairs {
       },
     });
     this.digests = isMerkle ? new RangeDigests(index) : undefined;
-    const isWhole = () => !replica.recovering && !store.recovery.isRebuilding;
+    const isWhole = () => !replica.recovering && !store.recovery.mayLackData;
     const synced = { ...listed, digests: this.digests, ring, isUp, isWhole };
     this.antiEntropy =
       antiEntropy && new AntiEntropy(host, { ...antiEntropy, replicas, offerRetryTicks }, synced);
@@ -191,6 +191,17 @@ export class Repairs {
       from,
       owned.filter(({ key }) => this.isSettled(key)),
     );
+  }
+
+  /**
+   * A replica that may have purged a key refuses its hint, and asks for this node's record instead.
+   * If there is none, nothing would ever acknowledge the hint.
+   */
+  onWant(from: Address, keys: readonly string[], generation?: number): void {
+    this.exchange.sendCopies(from, keys, generation);
+    if (generation === undefined) return;
+    for (const key of keys)
+      if (this.store.replica.peek(key) === undefined) this.hints?.discard(from, key);
   }
 
   onSyncKeys(from: Address, lists: readonly KeyList[]): void {

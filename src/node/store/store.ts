@@ -212,6 +212,9 @@ export class Store {
     // Let the sender discard a hint for a former replica. A pending one streams the key.
     else if (!this.guard.isCurrentReplica(this.host.self, key))
       this.repairs.exchange.sendHeld(from, offer);
+    // The same goes for a sender that is not a replica, because it has no record to ask for.
+    else if (this.repairs.isSettled(key) && !this.guard.isCurrentReplica(from, key))
+      this.repairs.exchange.sendHeld(from, offer);
     // Ask for the sender's current record. An older release's answer would look like its next hint.
     else if (this.dependencies.lacks?.(from, 'purgeGuard') !== true)
       this.repairs.onOffer(from, offer);

@@ -76,7 +76,7 @@ export class HintExplainer implements Explainer {
     if (this.event.kind === 'hintDelivered') return `${home} acknowledged the write.`;
     if (this.event.kind !== 'hintExpired') return '';
     if (version.timestamp + graceTicks > this.event.time)
-      return `Either ${home} had left the ring, or the grace period had ended by ${this.hint.node}'s clock.`;
+      return `Either ${home} had left the ring or may have purged the key, or the grace period had ended by ${this.hint.node}'s clock.`;
     return `Hints expire with the tombstone grace period, ${durationOf(graceTicks, scenario)} after the write, and ${home} had not acknowledged this one since it was stored at ${timeOf(time, scenario)}.`;
   }
 

@@ -256,7 +256,7 @@ export class KeyHistories implements RetryTable, WriteObserver {
   /** Whether the replica is still receiving the key, so that others acknowledged what it has missed. */
   private isCatchingUp(key: string): boolean {
     const { context } = this;
-    if (context.store.recovery.isRebuilding) return true;
+    if (context.store.recovery.mayLackData) return true;
     const ring = context.ring();
     if (ring.next === undefined) return false;
     return !ring
