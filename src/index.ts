@@ -218,6 +218,7 @@ export type {
   PeerFailedEvent,
   DiskStalledEvent,
   RingChangeStalledEvent,
+  WorkPendingEvent,
   ScannedEvent,
   DiskResumedEvent,
   KeyBlockedEvent,

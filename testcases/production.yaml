@@ -12,6 +12,7 @@ workload:
   # Like a gRPC client, c4 retries writes through other nodes with a request ID.
   grpcClients: 1
   from: 1s
+  to: 14s
   thinkTime: 200ms
   keys: 5
   mix:
@@ -29,4 +30,4 @@ workload:
   # Like a Redis client, c3 never retries a write.
   retries: 2
 # The search adds every other check that these settings guarantee.
-expect: [viewsAgree, linearizable]
+expect: [viewsAgree, linearizable, goesQuiet]

@@ -492,6 +492,15 @@ export interface RingChangeStalledEvent extends NodeEvent {
   readonly from: readonly NodeName[];
 }
 
+/** `node` had unfinished work. Recorded twice per second, and only for the check `goesQuiet`. */
+export interface WorkPendingEvent extends NodeEvent {
+  readonly kind: 'workPending';
+  /** The kind of work, such as `stream` or `hint`. */
+  readonly work: string;
+  /** For an `expiry` or a `purge`, one of the overdue keys. */
+  readonly key?: string;
+}
+
 /** A key scan by the library client `node` ended (production preset only). */
 export interface ScannedEvent extends NodeEvent {
   readonly kind: 'scanned';
@@ -760,6 +769,7 @@ export type SimulationEvent =
   | KeyBlockedEvent
   | KeyUnblockedEvent
   | RingChangeStalledEvent
+  | WorkPendingEvent
   | ScannedEvent
   | RebuiltEvent
   | RecoveredEvent

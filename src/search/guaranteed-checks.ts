@@ -28,6 +28,7 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
   return selectChecks<Exclude<GuaranteeOn<'clients' | 'replicas'>, 'healthyQuorumServes'>>({
     acknowledgedWritesSurvive: true,
     noLostUpdates: false,
+    goesQuiet: false,
     readsWereWritten: true,
     versionsNeverFall: true,
     quorumsMeet: true,

@@ -13,7 +13,8 @@ export function notApplicable(
 ): RawVerdict | undefined {
   const { customStore, preset } = cluster;
   const undecided = (reason: string) => reportProblem(check, 'unknown', 'notApplicable', reason);
-  if (check === 'healthyQuorumServes' && preset === undefined && customStore === undefined)
+  const needsPreset = check === 'healthyQuorumServes' || check === 'goesQuiet';
+  if (needsPreset && preset === undefined && customStore === undefined)
     return undecided('needs `preset: production`');
   if (customStore === undefined || !needsStore(check)) return undefined;
   if (CHECK_TRAITS[check].reads !== 'clients')

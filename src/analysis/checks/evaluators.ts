@@ -7,6 +7,7 @@ import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-rea
 import { AvailabilityCheck } from './store/availability';
 import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
+import { GoesQuiet } from './store/goes-quiet';
 import { HealthyQuorumServes } from './store/healthy-quorum-serves';
 import { LemmasHold } from './consensus/lemmas-hold';
 import { LinearizableCheck } from './store/linearizable';
@@ -114,6 +115,8 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const deadline = deadlineOf(scenario, withinTicks, antiEntropyCycleTicks(scenario));
     return (_run, now) => replicasAgree(replicas, purges, now, ...deadline);
   },
+  goesQuiet: (sinks, scenario, { withinTicks }) =>
+    verdictOf(sinks.add(new GoesQuiet(scenario, sinks.health(scenario), withinTicks))),
   readsAreMonotone: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new ReadsAreMonotone(sinks.purgeTracker(), tickMicros))),
   linearizable: (sinks, scenario, options) => {

@@ -1,18 +1,18 @@
 /** Explains the verdict of a check, usually by explaining the first event in its evidence. */
 
 import type { Verdict } from '../../history/verdict';
-import type { Address } from '../../node/base/address';
+import { type Address, nodeName } from '../../node/base/address';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import type { Expectation } from '../../scenario/model/expectation';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
-import type { Scenario } from '../../scenario/model/scenario';
+import { allNodes, type Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
 import { RunChecks } from '../checks/run-checks';
 import { explainAppEvent } from './apps/explain-apps';
 import { DuplicateSiblingsFinder } from './consistency/siblings';
 import type { OperationEndEvent } from './consistency/stale-read';
 import { ValueOrigins } from './consistency/value-origins';
-import { type Evidence, explainEvent, firstPass } from './explain-event';
+import { type Evidence, explainEvent, explainWith, firstPass } from './explain-event';
 import type { Passes } from './passes';
 import { explainReplicas } from './explain-replicas';
 import { explainWholeRun } from './explanation';
@@ -25,6 +25,7 @@ import {
 import { MessageLoadCounter } from './network/message-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
+import { NO_EXPLAINER } from './select-explainer';
 import type { Explanation } from './types';
 import { LinearizableCheck } from '../checks/store/linearizable';
 
@@ -131,6 +132,8 @@ function* explainByCheck(
       const [first] = verdict.evidence;
       return first === undefined ? undefined : yield* explainAppEvent(scenario, first, true);
     }
+    case 'goesQuiet':
+      return yield* explainActivity(scenario, verdict);
     case 'eventually': {
       // Any fault of the run may be the one that the cluster did not recover from.
       const found = yield* explainEvidence(scenario, verdict.evidence[0]);
@@ -164,6 +167,20 @@ export function* explainEvidence(
   if (id === undefined) return undefined;
   const found = yield* explainEvent(scenario, id, evidence);
   return 'events' in found ? undefined : found;
+}
+
+/** Explains the last sign of unfinished work. Any disruption of the run may have caused it. */
+function* explainActivity(
+  scenario: Scenario,
+  { evidence: [id] }: Verdict,
+): Passes<Explanation | undefined> {
+  if (id === undefined) return undefined;
+  const { event: start } = yield* firstPass(scenario, 1, []);
+  const ancestry = yield* firstPass(scenario, id, []);
+  const why = 'The node did not return to normal after the faults and requests had stopped.';
+  const nodes = allNodes(scenario.cluster.nodes).map(nodeName);
+  const explainer = { ...NO_EXPLAINER, analyze: () => ({ why, parts: [], marks: [], nodes }) };
+  return yield* explainWith(scenario, ancestry.event!, ancestry, explainer, { earlier: [start!] });
 }
 
 /** Describes how each replica that served a read obtained the value it returned. */

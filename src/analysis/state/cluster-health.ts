@@ -188,6 +188,11 @@ export class ClusterHealth implements EventSink {
     });
   }
 
+  /** Whether a node is a current or pending owner of the newest ring. */
+  isOwner(node: Address): boolean {
+    return this.ringsOf(this.epochs.at(-1)!.epoch).some((ring) => ring.ownerOf(node) !== undefined);
+  }
+
   /** Whether the healthy nodes can agree on a successor of an epoch's ring. */
   canDecide(epoch: number, isHealthy: (node: Address) => boolean): boolean {
     const { replicas, writeQuorum } = this.scenario.cluster.store!;

@@ -7,6 +7,8 @@
 import { type Address, nodeName } from '../../node/base/address';
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import type { Contact } from '../../node/base/contact';
+import { WORK_SAMPLE_TICKS } from '../../node/cluster/cluster-events';
+import { pendingWorkOf } from '../../node/cluster/pending-work';
 import { isRolledBack } from '../../node/cluster/rollback';
 import type { Host } from '../../node/host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
@@ -57,6 +59,8 @@ export class Deployment {
         kernel.at(kernel.now + 1, 'faults', this.resetConnections.bind(this, client));
       },
     });
+    const { expect, expectFailure } = scenario;
+    if ([...expect, ...expectFailure].some(({ check }) => check === 'goesQuiet')) this.sampleWork();
   }
 
   server(node: Address): Server {
@@ -168,6 +172,16 @@ export class Deployment {
   /** The current addresses of the initial nodes, which later nodes and clients contact first. */
   seeds(): Contact[] {
     return this.founders.map((founder) => this.addressOf(founder));
+  }
+
+  private sampleWork(): void {
+    const { kernel } = this;
+    kernel.at(kernel.now + WORK_SAMPLE_TICKS, 'application', () => {
+      for (const node of kernel.upNodes())
+        for (const work of pendingWorkOf(this.server(node).reactor!.active))
+          kernel.record(node, { kind: 'workPending', ...work });
+      this.sampleWork();
+    });
   }
 
   /** Tells the nodes that a client's process has ended. */

@@ -109,7 +109,7 @@ export class ActiveNode {
     this.drain = new Drain(context, {
       announce,
       connectedPeers: () => peers.present.map(({ number }) => number).filter(isConnected),
-      isBusy: () => this.commands > 0 || this.store.isCoordinating,
+      isBusy: () => this.isBusy,
     });
     this.scan = new ClusterScan(host, settings.store!, {
       isConnected,
@@ -152,6 +152,10 @@ export class ActiveNode {
       done(result);
     });
     return command.operation === 'read' ? undefined : forwarder.cancel.bind(forwarder, command);
+  }
+
+  get isBusy(): boolean {
+    return this.commands > 0 || this.store.isCoordinating;
   }
 
   get mayLackData(): boolean {

@@ -1,7 +1,7 @@
 /** Events that a node records about its startup, its peers and its own condition. */
 
 import type { Address } from '../base/address';
-import { address, counter, listOf, oneOf, text } from '../base/fields';
+import { address, counter, listOf, oneOf, optional, text } from '../base/fields';
 import { Catalog } from '../base/message';
 import { keyField } from '../data/record';
 
@@ -42,9 +42,37 @@ export interface ScannedEvent {
   readonly error: string;
 }
 
+const WORK = [
+  'startup',
+  'request',
+  'write',
+  'promise',
+  'stream',
+  'rebuild',
+  'offer',
+  'hint',
+  'expiry',
+  'purge',
+  'memory',
+] as const;
+
+export interface PendingWork {
+  /** `memory` is no work itself, but means that repairs may have to wait for free memory. */
+  readonly work: (typeof WORK)[number];
+  readonly key?: string | undefined;
+}
+
+/** The interval at which the simulator records `workPending` events. */
+export const WORK_SAMPLE_TICKS = 500;
+
 const sentence = text(0xffff);
 
-export type ClusterEvent = StartupEvent | PeerFailedEvent | ConditionEvent | ScannedEvent;
+export type ClusterEvent =
+  | StartupEvent
+  | PeerFailedEvent
+  | ConditionEvent
+  | ScannedEvent
+  | (PendingWork & { readonly kind: 'workPending' });
 
 export const clusterEvents = Catalog.of<ClusterEvent>({
   startup: { number: 140, fields: { step: oneOf(...STEPS), text: sentence } },
@@ -55,4 +83,5 @@ export const clusterEvents = Catalog.of<ClusterEvent>({
   keyUnblocked: { number: 148, fields: { key: keyField } },
   ringChangeStalled: { number: 144, fields: { from: listOf(address, 0xffff) } },
   scanned: { number: 149, fields: { ticks: counter, error: sentence } },
+  workPending: { number: 150, fields: { work: oneOf(...WORK), key: optional(keyField) } },
 });

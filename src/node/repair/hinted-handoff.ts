@@ -121,6 +121,10 @@ export class HintedHandoff {
     this.conflicts = conflictResolutionOf(options);
   }
 
+  get isEmpty(): boolean {
+    return [...this.hints.values()].every(({ records }) => records.isEmpty());
+  }
+
   /** Serves a request as the fallback node for a replica that is down. */
   onRequest(from: Address, request: ReplicaRequest): void {
     const { key, operation } = request;

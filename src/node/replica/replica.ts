@@ -244,6 +244,10 @@ export class Replica {
     return this.table?.status().expiring ?? this.expiringKeys;
   }
 
+  get isWriting(): boolean {
+    return this.writes.size + this.removals.size > 0;
+  }
+
   /** The number of removals in flight. */
   get removalCount(): number {
     return this.removals.size;
@@ -422,7 +426,7 @@ export class Replica {
     return write !== undefined || removed !== undefined;
   }
 
-  inspect(): unknown {
+  inspect(): Record<string, StoredRecord> {
     return Object.fromEntries(
       this.records instanceof HashTrie ? this.records : this.records.entries(),
     );

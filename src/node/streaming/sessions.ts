@@ -155,6 +155,10 @@ export class StreamSessions {
     this.opened = (host.boot % STREAMS_PER_BOOT) * STREAMS_PER_BOOT;
   }
 
+  get size(): number {
+    return this.open.size + this.deferred.length;
+  }
+
   /** Starts streaming ranges of ring positions from a source. */
   begin(asked: SessionOptions, ranges: readonly TokenRange[]): StreamSession {
     const stream: StreamSession = {

@@ -56,6 +56,7 @@ export const CHECK_TRAITS = {
   readsWereWritten: row('clients', 'safety', 'effect', ['plainWrites']),
   writesReachQuorum: row('replicas', 'safety', 'effect', ['plainWrites']),
   replicasAgree: row('replicas', 'convergence', 'effect', ['antiEntropy']),
+  goesQuiet: row('replicas', 'convergence', 'effect', ['readmission']),
   readsAreMonotone: row('replicas', 'safety', 'effect', []),
   linearizable: row('clients', 'safety', 'effect', ['singleValue', 'freshReads']),
   lemmasHold: row('replicas', 'safety', 'effect', []),

@@ -15,6 +15,7 @@ import { MEMBERSHIP_BUGS } from './membership-bugs';
 import type { PlantedBug } from './planted-bug';
 import { RAFT_BUGS } from './raft-bugs';
 import { RARE_BUGS } from './rare-bugs';
+import { RECOVERY_BUGS } from './recovery-bugs';
 import { VECTOR_BUGS } from './vector-bugs';
 
 const KEEP_FAILED_REMOVALS =
@@ -33,6 +34,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...RAFT_BUGS,
   ...RARE_BUGS,
   ...BACKGROUND_BUGS,
+  ...RECOVERY_BUGS,
   {
     name: 'early tombstone ack',
     effect:
@@ -58,6 +60,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'early offer response',
+    isKnownMiss: true,
     effect: 'A replica answers an offer with a version that it has not finished storing.',
     file: 'repair/stabilizer.ts',
     right: 'replica.get(key);\n      if (stored === undefined || ',

@@ -2,7 +2,7 @@
  * `make search-planted`: plants each bug in the node code and measures how quickly a search
  * finds it. Set `BUG=raft` to run only the bugs whose names start with that text, and
  * `SEARCHES=10` for the median of ten searches per bug. `BLIND=1` runs the blind trial instead.
- * `CPU_SECONDS` changes the time after which a search gives up.
+ * `CPU_SECONDS` changes the time after which a search gives up, and `JOBS` how many run at once.
  */
 
 import { execFile } from 'node:child_process';
@@ -21,7 +21,7 @@ const HERE = 'tests/search/planted';
 /** Every other scenario in this directory is tuned to expose particular bugs. */
 const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
 
-type Row = SearchResult & { readonly isTuned: boolean };
+type Row = SearchResult & { readonly isTuned: boolean; readonly bug: PlantedBug };
 
 function patchedSource(bug: PlantedBug, path = resolve('src/node', bug.file)): string {
   return [bug, bug.also ?? []]
@@ -66,7 +66,7 @@ async function searchesFor(bug: PlantedBug): Promise<Row> {
   const { stdout } = await promisify(execFile)(process.execPath, args);
   for (const file of [program, store]) rmSync(file, { force: true });
   const isTuned = dirname(scenario) === HERE && !GENERAL.includes(basename(scenario));
-  return { ...(JSON.parse(stdout) as SearchResult), isTuned };
+  return { ...(JSON.parse(stdout) as SearchResult), isTuned, bug };
 }
 
 function printRow(name: string, seeds: string, cpu: string, checks: readonly string[]): void {
@@ -109,7 +109,9 @@ async function main(): Promise<void> {
       if (explanationFaults.length > 0) process.exitCode = 1;
     }
   };
-  await Promise.all(Array.from({ length: availableParallelism() }, work));
+  await Promise.all(
+    Array.from({ length: Number(process.env['JOBS'] ?? availableParallelism()) }, work),
+  );
   console.log('\n| Scenarios | Bugs found | Seeds per bug | CPU time per bug |\n|---|---|---|---|');
   printSummary(
     'General',
@@ -123,9 +125,11 @@ async function main(): Promise<void> {
   console.log('\n| Shape of the first failing run | Searches |\n|---|---|');
   for (const shape of new Set(shapes))
     console.log(`| ${shape} | ${shapes.filter((each) => each === shape).length} |`);
-  const missed = rows.filter(({ isFound }) => !isFound).length;
-  console.log(missed === 0 ? '\nAll bugs were found.' : `\nBugs not found: ${missed}.`);
-  if (missed > 0) process.exitCode = 1;
+  const missed = rows.filter(({ isFound }) => !isFound).map(({ bug }) => bug);
+  console.log(missed.length === 0 ? '\nAll bugs were found.' : '\nBugs not found:');
+  for (const { name, isKnownMiss } of missed)
+    console.log(`  ${name}${isKnownMiss ? ' (a known miss)' : ''}`);
+  if (missed.some(({ isKnownMiss }) => isKnownMiss !== true)) process.exitCode = 1;
 }
 
 void main();

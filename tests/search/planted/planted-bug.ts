@@ -17,4 +17,6 @@ export interface PlantedBug extends Patch {
   readonly scenario?: string;
   /** Whether `file` is a custom store, which the scenario runs. */
   readonly isStore?: true;
+  /** Whether the search is known to need more than its budget. A unit test must cover such a bug. */
+  readonly isKnownMiss?: true;
 }

@@ -1,5 +1,6 @@
 /** One-line descriptions of simulation events. */
 
+import { describeWork } from '../../checks/store/goes-quiet';
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
 import { isInternalClient } from '../../../history/internal-client';
 import type { DropReason } from '../../../node/base/events';
@@ -251,6 +252,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
       return `could not connect to ${event.address} (${event.rejection || 'no response'})`;
     case 'ringChangeStalled':
       return 'reported that the ring change had stalled';
+    case 'workPending':
+      return describeWork(event);
     case 'scanned':
       return [
         `${actor}'s `,

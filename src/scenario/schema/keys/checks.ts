@@ -165,6 +165,11 @@ export const CHECKS = {
     {},
     deadlineKeys,
   ),
+  goesQuiet: check(
+    'After faults and clients stop, nodes finish all background work, keep probing, and send only periodic messages. Needs `preset: production`.',
+    {},
+    deadlineKeys,
+  ),
   readsAreMonotone: check(
     'Once a read has returned a version of a key, no later read returns an older version.',
   ),

@@ -1,0 +1,211 @@
+/**
+ * Checks that a cluster goes quiet once its faults and clients have stopped: its nodes finish their
+ * work and keep probing, and only periodic messages and timers remain.
+ */
+
+import { formatTime } from '../../../common/time-format';
+import type { RunRecord } from '../../../history/run';
+import {
+  nothingToCheck,
+  pass,
+  type PendingProblem,
+  type RawVerdict,
+  reportPendingProblems,
+  reportProblem,
+} from '../../../history/verdict';
+import { type Address, isClient, nodeName } from '../../../node/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { WORK_SAMPLE_TICKS } from '../../../node/cluster/cluster-events';
+import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
+import { allNodes, type Scenario } from '../../../scenario/model/scenario';
+import type { ClusterHealth } from '../../state/cluster-health';
+import {
+  antiEntropyCycleTicks,
+  mergeTicksOf,
+  ringBackoffTicks,
+  settleTicksOf,
+} from '../settle-time';
+
+const CHECK = 'goesQuiet';
+const PROBES = ['ping', 'gossip', 'beat'];
+/** Includes the steps of expiries and purges, which can fall due at any time and are judged by key. */
+const PERIODIC = {
+  sent: new Set([
+    ...['ack', 'pingRequest', 'nack', 'connect', 'connected', 'pushPull', 'pushPullReply'],
+    ...['greeting', 'greetingReply', 'clockProbe', 'clockReply', 'ringState', 'clientRing'],
+    ...['syncDigests', 'tombstones', 'tombstonesHeld', 'forget', 'forgotten', 'clientInvalidate'],
+  ]),
+  timer: new Set([
+    ...['probe', 'help', 'relay', 'push-pull', 'contact', 'period', 'silence', 'greetingRound'],
+    ...['identitySaved', 'clockProbe', 'ringRetry', 'antiEntropy', 'requestTimer', 'retention'],
+    ...['lifetime', 'sweepTable', 'tellOfTombstones', 'forget', 'batch', 'watermark'],
+  ]),
+};
+/** The work that a node can finish whatever the state of its peers. */
+const LOCAL_WORK = ['write', 'expiry'];
+
+/** A period in which a node kept showing one kind of activity. */
+interface Activity {
+  readonly node: Address;
+  readonly code: string;
+  readonly text: string;
+  /** The activity has ended once it has not been seen for this long. */
+  readonly gapTicks: number;
+  readonly from: number;
+  readonly until: number;
+  readonly event: number;
+}
+
+export function describeWork({ work, key }: { work: string; key?: string | undefined }): string {
+  if (work === 'memory') return 'had no free memory';
+  return `had an unfinished ${work}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
+}
+
+export class GoesQuiet implements EventSink {
+  readonly kinds = [
+    'workPending',
+    'sent',
+    'timer',
+    'command',
+    'asked',
+    'answered',
+    'scanned',
+  ] as const;
+  /** The latest period of each activity, by node and text. */
+  private readonly activities = new Map<string, Activity>();
+  private readonly probes = new Map<Address, { readonly id: number; readonly time: number }>();
+  private lastRequest = 0;
+  /** When a node was last seen without free memory. */
+  private fullUntil = 0;
+
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly health: ClusterHealth,
+    private readonly withinTicks: number | undefined,
+  ) {}
+
+  on(event: ViewFor<GoesQuiet>): void {
+    const { kind, data, time } = event;
+    if (kind === 'workPending' && data.work === 'memory') this.fullUntil = time;
+    else if (kind === 'workPending')
+      this.observe(event, data.work, describeWork(data), WORK_SAMPLE_TICKS);
+    else if (kind === 'timer') this.onTraffic(event, data);
+    else if (kind === 'sent' && data!.kind !== 'tcpSegment') this.onTraffic(event, data!.kind);
+    else this.lastRequest = time;
+  }
+
+  verdict(run: RunRecord, now: number): RawVerdict {
+    const { health, scenario, fullUntil } = this;
+    const lasting = health.lasting(run);
+    const faultsOf = (node: Address) =>
+      lasting.filter(({ hosts }) => hosts === 'all' || hosts.includes(node));
+    const isHealthy = (node: Address) => faultsOf(node).length === 0;
+    const nodes = allNodes(scenario.cluster.nodes);
+    if (!nodes.some(isHealthy)) return nothingToCheck(CHECK, 'healthy node at the end of the run');
+    const since = health
+      .impairments(run)
+      .reduce(
+        (last, { from, until }) => Math.max(last, until < now ? until : from),
+        this.lastRequest,
+      );
+    const stop = `faults and requests stopped at ${formatTime(since, scenario.tickMicros)}`;
+    const neededTicks = since + 2 * WORK_SAMPLE_TICKS + 1;
+    if (now < neededTicks)
+      return { ...reportProblem(CHECK, 'unknown', 'tooEarly', stop), neededTicks };
+    const activities = [...this.activities.values()];
+    // A node that has left the ring must not keep the others busy by being down.
+    const isDegraded =
+      fullUntil + WORK_SAMPLE_TICKS >= now ||
+      nodes.some(
+        (node) =>
+          !isHealthy(node) &&
+          (health.isOwner(node) || faultsOf(node).every(({ cause }) => cause !== 'down')),
+      );
+    const judged = isDegraded
+      ? activities.filter(({ node, code }) => isHealthy(node) && LOCAL_WORK.includes(code))
+      : activities;
+    const problems = [...judged, ...this.silences(nodes.filter(isHealthy), since, now)]
+      .sort((a, b) => a.gapTicks - b.gapTicks)
+      .flatMap(
+        (each) => this.problemOf(each, isDegraded ? since : Math.max(since, fullUntil), now) ?? [],
+      );
+    if (problems.length > 0) return reportPendingProblems(CHECK, now, problems);
+    return pass(
+      CHECK,
+      isDegraded
+        ? 'a fault or a lack of memory remains, so only the writes, expiries and probes of healthy nodes were checked'
+        : `the cluster went quiet after ${stop}`,
+    );
+  }
+
+  private onTraffic(event: EventView<'sent' | 'timer'>, name: string): void {
+    const { kind, node, id, time } = event;
+    if (kind === 'sent' && PROBES.includes(name)) this.probes.set(node, { id, time });
+    else if (
+      time > this.lastRequest + WORK_SAMPLE_TICKS &&
+      !isClient(node) &&
+      !PERIODIC[kind].has(name)
+    ) {
+      const text = kind === 'sent' ? `kept sending ${name}` : `kept setting the timer ${name}`;
+      this.observe(
+        event,
+        kind,
+        text,
+        WORK_SAMPLE_TICKS + 2 * this.scenario.cluster.store!.offerRetryTicks,
+      );
+    }
+  }
+
+  private observe(
+    { node, id, time }: EventView,
+    code: string,
+    text: string,
+    gapTicks: number,
+  ): void {
+    const name = `${node} ${text}`;
+    const known = this.activities.get(name);
+    const from = known !== undefined && time <= known.until + gapTicks ? known.from : time;
+    this.activities.set(name, { node, code, text, gapTicks, from, until: time, event: id });
+  }
+
+  /** Finds the nodes that have stopped probing. A single node has no peer to probe. */
+  private silences(nodes: readonly Address[], since: number, now: number): Activity[] {
+    const earliest = Math.max(since, now - noticeTicksOf(this.scenario.cluster));
+    return nodes.flatMap((node) => {
+      const { id: event = 0, time: from = 0 } = this.probes.get(node) ?? {};
+      if (nodes.length < 2 || from >= earliest) return [];
+      return {
+        node,
+        code: 'noProbes',
+        text: 'sent no probe',
+        gapTicks: 0,
+        from,
+        until: now,
+        event,
+      };
+    });
+  }
+
+  /** An activity that has passed its deadline is a problem even if it has ended since. */
+  private problemOf(
+    { node, code, text, gapTicks, from, until, event }: Activity,
+    since: number,
+    now: number,
+  ): PendingProblem | undefined {
+    const deadline = Math.max(from, since) + (this.withinTicks ?? this.limitOf(code));
+    const isLate = until > deadline;
+    if (!isLate && until + gapTicks < now) return undefined;
+    const period = [from, until].map((tick) => formatTime(tick, this.scenario.tickMicros));
+    const description = `${nodeName(node)} ${text} from ${period.join(' to ')}`;
+    return { code, description, event, decidedAt: isLate ? until : deadline + gapTicks + 1 };
+  }
+
+  /** Hints wait for neither anti-entropy nor ring consensus. With a longer limit, they would expire first. */
+  private limitOf(code: string): number {
+    const { scenario, health } = this;
+    const ticks = health.recoveryTicks + settleTicksOf(scenario) + mergeTicksOf(scenario);
+    return (
+      ticks + (code === 'hint' ? 0 : antiEntropyCycleTicks(scenario) + ringBackoffTicks(scenario))
+    );
+  }
+}
