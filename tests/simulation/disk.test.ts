@@ -115,3 +115,33 @@ test('an image includes unsynced writes, never changes, and is restored durably'
     });
   }
 });
+
+describe.each([
+  ['write', { kind: 'truncate', file: 'log', size: 0 }],
+  ['write', { kind: 'rename', file: 'log', to: 'other' }],
+  ['write', { kind: 'unlink', file: 'log' }],
+  ['write', { kind: 'writeAgain', file: 'log', bytes: Uint8Array.of(7) }],
+  ['sync', { kind: 'fsync', file: 'log' }],
+  ['sync', { kind: 'fsyncNames' }],
+] as const)('the %s operation %j', (error, operation) => {
+  test.each([
+    ['failed', { errors: [error] }, false],
+    ['full', { isFull: true }, true],
+  ])('can end as %s, and then changes nothing', (reason, fault, copyOnWrite) => {
+    const storage = new SimulatedDisk(1, { latencyTicks: 0, maxRecords: 0, copyOnWrite });
+    storage.perform({ kind: 'append', file: 'log', bytes: Uint8Array.of(7) });
+    const before = storage.copy();
+    expect(Object.assign(storage, fault).perform(operation)).toEqual({ ok: false, reason });
+    expect(storage.copy()).toEqual(before);
+  });
+
+  test('needs no space by default', () => {
+    expect(Object.assign(disk(), { isFull: true }).perform(operation).ok).toBe(true);
+  });
+});
+
+test('write errors also fail the removal of a record or a table', () => {
+  const storage = Object.assign(disk(), { errors: ['write'] });
+  expect(storage.perform({ kind: 'remove', key: 'a' }).ok).toBe(false);
+  expect(storage.table.setAside()).toBe(false);
+});

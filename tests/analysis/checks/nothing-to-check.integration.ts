@@ -75,6 +75,11 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   oneVersionPerRequest: [IDLE, 'write', WRITTEN],
   storageKeepsAcknowledged: [LOGS, 'recoveries', LOGS + CRASH],
   healthyQuorumServes: [SERVERS.replace(/workload.*\n/, ''), 'request', SERVERS],
+  goesQuiet: [
+    SERVERS + GONE.replace('n3', '[n1, n2, n3]'),
+    'healthy node',
+    SERVERS.replace('keys', 'to: 2s, keys'),
+  ],
   availability: [IDLE, 'operation', WRITTEN, '{ atLeast: 50% }'],
 };
 

@@ -274,3 +274,20 @@ test('a replica stores a recent hint, although it did not request it', () => {
   const record = storeOf(sim.wait(0.1), 1).replica.get('k')!;
   expect(deliver(sim, { kind: 'copy', key: 'missed', record })).toEqual(record);
 });
+
+test('a hint for a purged key is dropped, whether or not a replica holds it', () => {
+  const sim = start({ nodes: 4 });
+  const all = { nodes: [1, 2, 3, 4] };
+  const home = storeOf(sim, 1).guard.replicasOf('k')[0]!;
+  sim.request(1, 'put', 'k', 'old');
+  const record = storeOf(sim.wait(0.1), home).replica.get('k')!;
+  sim.request(1, 'delete', 'k');
+  for (const stepTicks of [HOUR, -HOUR]) sim.inject({ clock: all, stepTicks }).wait(7);
+  const holders = all.nodes
+    .filter((node) => node !== home)
+    .map((node) => storeOf(sim, node).repairs.hints!);
+  for (const hints of holders) hints.onMissed(home, 'k', record);
+  expect(holders.map(({ isEmpty }) => isEmpty)).toEqual([false, false, false]);
+  expect(storeOf(sim.wait(9), home).replica.get('k')).toBeUndefined();
+  expect(holders.map(({ isEmpty }) => isEmpty)).toEqual([true, true, true]);
+});

@@ -85,7 +85,7 @@ test('the faults of a production cluster change only together with the generator
   const runs = SEEDS.map((seed) => generate(PRODUCTION, seed));
   expect(new Set(runs.map(({ shape }) => shape)).size).toBe(5);
   expect([GENERATOR_VERSION, digestOf(runs.map(({ scenario }) => scenario.faults))]).toEqual([
-    9,
+    10,
     'bd0c7262b75a8cae',
   ]);
 });

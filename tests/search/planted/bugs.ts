@@ -18,8 +18,7 @@ import { RARE_BUGS } from './rare-bugs';
 import { RECOVERY_BUGS } from './recovery-bugs';
 import { VECTOR_BUGS } from './vector-bugs';
 
-const KEEP_FAILED_REMOVALS =
-  'this.failedRemovals = changes.filter(({ record }) => record === undefined)';
+const KEEP_FAILED_REMOVALS = 'this.failedRemovals = changes.filter(isRemoval)';
 
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...CACHE_BUGS,
@@ -120,10 +119,8 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     effect:
       'When a group commit fails on a full disk, only its first three changes get a response.',
     file: 'storage/wal-storage.ts',
-    right:
-      '      for (const { token, record } of changes) {\n        if (record !== undefined) this.listener.done(token, false);',
-    wrong:
-      '      for (const { token, record } of changes.slice(0, 3)) {\n        if (record !== undefined) this.listener.done(token, false);',
+    right: 'this.failPuts(changes);',
+    wrong: 'this.failPuts(changes.slice(0, 3));',
   },
   {
     name: 'waiter replaced',

@@ -33,7 +33,15 @@ const PERIODIC = {
   sent: new Set([
     ...['ack', 'pingRequest', 'nack', 'connect', 'connected', 'pushPull', 'pushPullReply'],
     ...['greeting', 'greetingReply', 'clockProbe', 'clockReply', 'ringState', 'clientRing'],
-    ...['syncDigests', 'tombstones', 'tombstonesHeld', 'forget', 'forgotten', 'clientInvalidate'],
+    ...[
+      'syncDigests',
+      'syncKeys',
+      'tombstones',
+      'tombstonesHeld',
+      'forget',
+      'forgotten',
+      'clientInvalidate',
+    ],
   ]),
   timer: new Set([
     ...['probe', 'help', 'relay', 'push-pull', 'contact', 'period', 'silence', 'greetingRound'],
