@@ -208,12 +208,15 @@ export class GoesQuiet implements EventSink {
     return { code, description, event, decidedAt: isLate ? until : deadline + gapTicks + 1 };
   }
 
-  /** Hints wait for neither anti-entropy nor ring consensus. With a longer limit, they would expire first. */
+  /** Hints and local work get a shorter limit, or the end of the grace period would hide them. */
   private limitOf(code: string): number {
     const { scenario, health } = this;
     const ticks = health.recoveryTicks + settleTicksOf(scenario) + mergeTicksOf(scenario);
     return (
-      ticks + (code === 'hint' ? 0 : antiEntropyCycleTicks(scenario) + ringBackoffTicks(scenario))
+      ticks +
+      (code === 'hint' || LOCAL_WORK.includes(code)
+        ? 0
+        : antiEntropyCycleTicks(scenario) + ringBackoffTicks(scenario))
     );
   }
 }
