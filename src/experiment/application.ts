@@ -159,7 +159,9 @@ export class Application {
       nodes,
       nodeOrder,
       checkMessages,
-      hasFingerprint: options.hasFingerprint ?? true,
+      hasFingerprint:
+        options.hasFingerprint !== false ||
+        [...scenario.expect, ...scenario.expectFailure].some(({ check }) => check === 'assertion'),
       ...(clientSetting === undefined
         ? {}
         : { clients: (clientSetting.clients?.count ?? 0) + appMachines(scenario).length }),

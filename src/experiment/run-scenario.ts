@@ -24,5 +24,5 @@ export function simulation(scenario: Scenario, options: SimulationOptions = {}):
 
 /** Runs a scenario from its first tick to its last. */
 export function runAsWritten(scenario: Scenario, options: SimulationOptions = {}): Run {
-  return simulation(scenario, options).finish();
+  return simulation(scenario, options).finishSilently();
 }

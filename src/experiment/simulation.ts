@@ -13,7 +13,7 @@ import {
   requireQuorumIntersection,
   requireOperation,
 } from '../scenario/validate/operations';
-import { InputError } from '../common/input-error';
+import { escapeControlCharacters, InputError } from '../common/input-error';
 import { rejectExtraArgument, requireKnownOptions } from '../common/options';
 import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
@@ -254,8 +254,15 @@ export class Simulation implements Observation {
     return this.application.run();
   }
 
-  /** Runs the rest of the scenario. */
+  /** Runs the rest of the scenario, and prints a note if a fault step was never triggered. */
   finish(): Run {
+    const run = this.finishSilently();
+    noteUntriggeredSteps(this.scenario, run);
+    return run;
+  }
+
+  /** @internal For a search, which reports on the steps of all its runs together. */
+  finishSilently(): Run {
     this.runUntil(this.scenario.durationTicks);
     const record = this.application.run();
     const { verdicts, expected } = this.checks.finish(record);
@@ -451,6 +458,19 @@ export class SimulatedNode {
 }
 
 const warnedSubjects = new Set<string>();
+
+/** Names each step once, because a test may run the scenario with many seeds. */
+export function noteUntriggeredSteps({ name, faults }: Scenario, { seed, idleSteps }: Run): void {
+  for (const step of faults) {
+    if (!idleSteps.some(({ id, why }) => id === step.id && why === 'it never came to it')) continue;
+    const subject = JSON.stringify([name, step]);
+    if (warnedSubjects.has(subject)) continue;
+    warnedSubjects.add(subject);
+    const note = `${name}, seed ${seed}: ${step.id} was never triggered, so it had no effect.`;
+    // eslint-disable-next-line no-restricted-globals -- The run is over, so output cannot affect it.
+    console.info(escapeControlCharacters(note));
+  }
+}
 
 /** Each run has its own instance of a module, which would repeat the warnings of the first. */
 function warnOnce(scenario: Scenario, warning: Error): void {

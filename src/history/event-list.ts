@@ -31,7 +31,7 @@ export interface EventList extends ReadonlyArray<SimulationEvent> {
   /**
    * Returns the events that match a filter, in order. `{}` matches all events.
    * @throws InputError if the filter names a kind that is not recorded, a field that no such event
-   * has, or a node or a time window that the run does not have
+   * has, or a node that the run does not have
    */
   where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[];
   readonly filter: Selector<'all'>;

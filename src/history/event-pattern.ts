@@ -114,8 +114,6 @@ function resolveTime(time: unknown, scenario: Scenario | undefined): number | As
   const { from = 0, to = Infinity } = time;
   const [first, last] = [tickOf(from), tickOf(to)];
   if (first > last) throw new InputError(place, 'the window ends before it starts');
-  if (first >= (scenario?.durationTicks ?? Infinity))
-    throw new InputError(place, 'the window starts after the last tick of the run');
   return { asymmetricMatch: (tick) => first <= Number(tick) && Number(tick) <= last };
 }
 

@@ -7,6 +7,7 @@ import { type Address, nodeName, type NodeName } from '../node/base/address';
 import type { StoreCompletedEvent, Outcome } from '../node/messages/store-events';
 import type { OperationName, Reason } from '../node/messages/store-messages';
 import type { EventSink, ViewFor, EventName, EventView } from '../node/base/events';
+import type { EventList } from './event-list';
 import type { History } from './history';
 
 /** An operation issued by a scenario step, by library code, or by a workload client. */
@@ -141,4 +142,13 @@ class OperationEvents implements EventSink {
     const end = this.completed.get(name);
     return end !== undefined && isFinalResult(end);
   }
+}
+
+/** Returns the ID of the event with which an operation ended, if it has. */
+export function endEventOf(
+  { client = 0, request }: ClientOperation,
+  events: EventList,
+): number | undefined {
+  const ends = events.where({ kind: client === 0 ? 'completed' : 'answered' });
+  return ends.find((end) => end.client === client && end.request === request)?.id;
 }

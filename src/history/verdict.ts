@@ -67,6 +67,7 @@ export interface ExpectationResult {
   readonly result: Verdict['verdict'];
 }
 
+export const NOTHING_TO_CHECK = 'nothingToCheck';
 export const EVIDENCE_MAX = 10;
 /** Maximum number of problems that a verdict describes. It reports any others as "and N more". */
 export const PROBLEMS_MAX = 3;
@@ -80,7 +81,7 @@ export function pass(check: string, reason: string): RawVerdict {
  * @param what completes the reason "no ...", such as `reads to check`
  */
 export function nothingToCheck(check: string, what: string): RawVerdict {
-  return { ...reportProblem(check, 'unknown', 'nothingToCheck', `no ${what}`), isEmpty: true };
+  return { ...reportProblem(check, 'unknown', NOTHING_TO_CHECK, `no ${what}`), isEmpty: true };
 }
 
 export function reportProblem(

@@ -66,9 +66,7 @@ export function createReproducer(
       ({ kind }) => `To run the file, set its \`${kind}\` to a module with that default export.`,
     );
   if (problem !== undefined) notes.push(problem);
-  if (check === ASSERTION)
-    notes.push('The file repeats the run, but does not contain the assertion.');
-  else if (!isMinimal && file !== undefined)
+  if (!isMinimal && file !== undefined && check !== ASSERTION)
     notes.push(`Shrink further: ${commandFor('shrink', file)}`);
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
@@ -95,13 +93,14 @@ function save(shrunk: SeededScenario, check: string): SavedScenario {
   }
 }
 
-export function reproducerLines(reproducer: Reproducer): string[] {
+export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}): string[] {
   const { file, scenario, isMinimal, changes, cause, view, notes } = reproducer;
   const yaml = scenario.trimEnd().split('\n');
   const isShown = yaml.length <= SHOWN_MAX || file === undefined;
+  const title = isMinimal ? 'Minimal' : isShrunk ? 'Partly shrunk' : 'Original';
   return [
     ...(changes.length === 0 ? [] : [...changes, '']),
-    `${isMinimal ? 'Minimal' : 'Partly shrunk'} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
+    `${title} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
     ...(isShown ? yaml : [`(${yaml.length} lines)`]).map((line) => `  ${line}`),
     '',
     ...cause,

@@ -1,9 +1,10 @@
 /** Evaluates a scenario check against a finished or unfinished run. */
 
-import { Expectations } from '../analysis/checks/expectations';
+import { RunEvaluator } from '../experiment/run-evaluator';
+import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
 import { type CheckToExplain, replayPasses } from '../experiment/explain-run';
-import { type Address, nodeName } from '../node/base/address';
+import { type Address, nodeName, parseAddress } from '../node/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/passes';
 import { object } from '../common/validators';
@@ -12,12 +13,33 @@ import { type EventSink, RENAMED_EVENTS } from '../node/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
+import { parsePercentage, parseRate } from '../scenario/parts/quantities';
 import { ticksOf } from '../scenario/parts/ticks';
 import { pluginEventsOf } from '../scenario/model/cluster-plugins';
 
-/** Returns the name that scenario files use for a time parameter. Other names stay as they are. */
+const FILE_KEYS: Readonly<Record<string, string>> = {
+  firstTick: 'from',
+  lastTick: 'to',
+  kind: 'event',
+};
+
+/** Returns the name that scenario files use for a parameter. */
 function fileKeyOf(field: string): string {
-  return field === 'firstTick' ? 'from' : field === 'lastTick' ? 'to' : field.replace(/Ticks$/, '');
+  return FILE_KEYS[field] ?? field.replace(/Ticks$/, '');
+}
+
+/** Converts a node, percentage or rate as a file writes it. Other values stay as they are. */
+function parseValue(place: string, value: unknown, tickMicros: number | undefined): unknown {
+  if (Array.isArray(value)) return value.map((each) => parseValue(place, each, tickMicros));
+  if (typeof value !== 'string') return value;
+  if (/\.(except|node|member)$/.test(place)) return parseAddress(value) ?? value;
+  if (place === 'availability.atLeast') return parsePercentage(value) ?? value;
+  const rate = place === 'messageLoad.atMost' ? parseRate(value) : undefined;
+  if (rate === undefined) return value;
+  const { count, per } = rate;
+  return (
+    (1000 * count) / ('ticks' in per ? per.ticks : ticksOf(place, `${per.micros}us`, tickMicros))
+  );
 }
 
 /** Returns the check with a matcher's parameters. Throws if they are invalid for the run. */
@@ -34,7 +56,8 @@ export function expectationOf(
   for (const [key, value] of Object.entries(parameters as Readonly<Record<string, unknown>>)) {
     const field = fieldsByKey.get(key)!;
     if (field in inTicks) throw new TypeError(`give either ${field} or ${fileKeyOf(field)}`);
-    inTicks[field] = key === field ? value : ticksOf(`${check}.${key}`, value, scenario.tickMicros);
+    const parse = key !== field && field.includes('Tick') ? ticksOf : parseValue;
+    inTicks[field] = parse(`${check}.${key}`, value, scenario.tickMicros);
   }
   object(checks[check])(inTicks, check);
   const expectation = { check, ...inTicks } as Expectation;
@@ -51,17 +74,18 @@ export function expectationOf(
   return expectation;
 }
 
-export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdict {
-  const scenario = { ...run.scenario, expect: [expectation], expectFailure: [] };
-  const expectations = new Expectations(scenario);
-  const { sinks } = expectations;
+export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdict & MatchedCheck {
+  const scenario = { ...run.scenario, rubric: undefined, expect: [expectation], expectFailure: [] };
+  const evaluator = new RunEvaluator(scenario);
+  const { sinks } = evaluator;
   const recorded = asRecorded(run);
   if (sinks.every(({ kinds }) => kinds.every((kind) => run.events.kinds.includes(kind))))
     for (const sink of sinks) run.events.replayInto(sink);
   // The check needs events that the history does not keep, so produce them again.
   else if (recorded === undefined) replayPasses(run.record(), run.now, onePass(sinks));
   else recorded.runPasses(onePass(sinks));
-  return expectations.finish(run.record(), run.now)[0]!.verdict;
+  const { expected, unmet } = evaluator.finish(run.record(), run.now);
+  return { ...expected![0]!.verdict, expectation, unmet: unmet[0] };
 }
 
 function* onePass(sinks: readonly EventSink[]): Passes<void> {

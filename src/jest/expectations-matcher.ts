@@ -24,6 +24,8 @@ export function toMeetExpectations(this: MatcherContext, received: unknown): Mat
     expected: 'every expectation to be met',
     negated: 'an expectation to fail',
     received: (unmet.length > 0 ? unmet : expected).map(describeResult),
+    checks:
+      this.isNot === true || unmet.some(({ isToFail }) => isToFail) ? [] : run.scenario.expect,
     toExplain: () => unmet.find(({ verdict }) => isExplainable(verdict)),
   });
 }

@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
 import { type CheckToExplain, explainRun, explanationOf } from '../experiment/explain-run';
 import { replayScenario } from '../history/replay-scenario';
+import { matcherLogOf } from '../search/assertion';
 import { asRecorded, type ObservedRun } from './observation';
 import { seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
@@ -30,7 +31,8 @@ export function explanationLines(
   what: number | CheckToExplain | undefined,
 ): readonly string[] {
   const setting = process.env[VARIABLE] ?? '';
-  if (setting === '') return commandsFor(running, run, what !== undefined);
+  // A search adds its own explanation and commands.
+  if (setting === '') return matcherLogOf(run) ? [] : commandsFor(running, run, what !== undefined);
   if (setting.endsWith('.html')) return [writePage(setting, run)];
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
   const explained = id ?? what;

@@ -51,6 +51,7 @@ function matchRun(
       verdict === 'fail'
         ? formatTimeline(check.timeline()!)
         : [verdict === 'unknown' ? `undecided: ${reason}` : reason],
+    checks: context.isNot === true ? [] : [expectation],
     toExplain: () => findCheckToExplain(expectation, run),
   });
 }

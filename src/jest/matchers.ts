@@ -16,7 +16,9 @@ type CheckMatcher = (this: MatcherContext, received: unknown, parameters?: objec
 
 /** Exposes every scenario check as a matcher with the same name. */
 const checkMatchers: Readonly<Record<string, CheckMatcher>> = Object.fromEntries(
-  (Object.keys(checks) as Expectation['check'][]).map((check) => [check, matcherOf(check)]),
+  (Object.keys(checks) as Expectation['check'][])
+    .filter((check) => check !== 'assertion')
+    .map((check) => [check, matcherOf(check)]),
 );
 
 function matcherOf(check: Expectation['check']): CheckMatcher {
@@ -33,6 +35,7 @@ function matcherOf(check: Expectation['check']): CheckMatcher {
       expected: `${check} to pass`,
       negated: `${check} to fail`,
       received: [verdict === 'unknown' ? `undecided: ${reason}` : reason],
+      checks: this.isNot === true || check === 'sometimes' ? [] : [expectation],
       toExplain: () => findCheckToExplain(expectation, run),
     });
   };

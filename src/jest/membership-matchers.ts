@@ -183,6 +183,7 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
     expected: 'a live node to have been removed',
     negated: 'no live node to have been removed',
     received: falseRemovalCount === 0 ? ['no live node was removed'] : [...shown, ...more],
+    checks: this.isNot === true ? [{ check: 'noFalseRemovals' }] : [],
     toExplain: () => findCheckToExplain({ check: 'noFalseRemovals' }, run),
   });
 }

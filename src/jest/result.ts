@@ -5,6 +5,9 @@ import type { CheckToExplain } from '../experiment/explain-run';
 import { ineffectiveStepLines } from '../analysis/summary/run-summary';
 import { type ObservedRun, describeRun } from './observation';
 import { explanationLines } from './explanation';
+import type { Expectation } from '../scenario/model/expectation';
+import { matcherLogOf } from '../search/assertion';
+import { evaluateCheck } from './evaluate-check';
 import { callingTest } from './seeds';
 
 export interface MatcherFinding {
@@ -15,6 +18,8 @@ export interface MatcherFinding {
   readonly negated?: string;
   /** The lines after "Received:". */
   readonly received: readonly string[];
+  /** The checks that assert the same as the matcher, including its `.not`. */
+  readonly checks?: readonly Expectation[];
   /** Returns the event id or the check to explain if the assertion fails. */
   readonly toExplain?: () => number | CheckToExplain | undefined;
 }
@@ -28,7 +33,7 @@ export function buildResult(
   run: ObservedRun,
   matcher: string,
   args: readonly unknown[],
-  { pass, expected, negated = `not ${expected}`, received, toExplain }: MatcherFinding,
+  { pass, expected, negated = `not ${expected}`, received, checks = [], toExplain }: MatcherFinding,
 ): MatcherResult {
   const { isNot, utils } = context;
   const [first, second] = args
@@ -38,14 +43,21 @@ export function buildResult(
     isNot: isNot === true,
     ...(second === undefined ? {} : { secondArgument: second }),
   };
-  const why = () => {
-    const lines = explanationLines(callingTest(context), run, toExplain?.());
-    return lines.length === 0 ? [] : ['', ...lines];
-  };
+  const log = matcherLogOf(run);
+  const isMet = pass !== (isNot === true);
+  const matched = checks.map((expectation) =>
+    log && !isMet ? evaluateCheck(expectation, run) : { expectation, unmet: undefined },
+  );
+  const failed = matched.find(({ unmet }) => unmet?.isUndecided === false);
+  if (failed === undefined) log?.checks.push(...matched);
+  // A search judges an undecided check over all its seeds, so the assertion continues.
+  const isDeferred = failed === undefined && matched.some(({ unmet }) => unmet);
   return {
-    pass,
-    message: () =>
-      [
+    pass: isDeferred ? !pass : pass,
+    message: () => {
+      const subject = toExplain?.();
+      const why = explanationLines(callingTest(context), run, subject);
+      const message = [
         utils.matcherHint(matcher, 'run', first ?? '', options),
         '',
         `Expected: ${utils.EXPECTED_COLOR(isNot === true ? negated : expected)}`,
@@ -54,9 +66,16 @@ export function buildResult(
           return `${label} ${utils.RECEIVED_COLOR(line)}`;
         }),
         `Run:      ${describeRun(run)}`,
-        ...ineffectiveStepLines(idleSoFar(run)),
-        ...why(),
-      ].join('\n'),
+        // Many generated steps have no effect.
+        ...ineffectiveStepLines(log ? [] : idleSoFar(run)),
+        ...(why.length === 0 ? [] : ['', ...why]),
+      ].join('\n');
+      if (log === undefined) return message;
+      const cited =
+        typeof subject === 'object' ? evaluateCheck(subject.expectation, run).evidence : subject;
+      log.lastFailure = { message, check: failed, events: [cited ?? []].flat() };
+      return message;
+    },
   };
 }
 

@@ -8,12 +8,12 @@ import type { SimulationOptions } from '../experiment/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
-import { type Assertion, evaluateAssertion } from '../search/assertion';
+import { type Assertion, type AssertionResult, evaluateAssertion } from '../search/assertion';
+import { ASSERTION } from '../search/failure-identity';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
 import { ResultAccumulator, type SearchResults, type SeedResult } from '../search/results';
 import { runSeedSync } from '../search/seed-run';
 import type { SeedRun } from '../search/single-run';
-import type { AssertedRun } from '../search/shrink/shrink-assertion';
 import { verdictOf } from '../search/verdict';
 import { requireOptions } from './observation';
 import {
@@ -50,7 +50,7 @@ export interface SearchingTest {
    * command that opens the viewer. An undecided search fails too. If `RINGSIM_SEED` is set, only
    * that seed runs.
    * @param scenario the scenario, or a function that builds one for each seed
-   * @param assertion checks each finished run; the search then adds nothing but faults
+   * @param assertion checks a run of each seed, to which the search adds nothing but faults
    */
   search: typeof searchScenario;
 }
@@ -70,7 +70,7 @@ export function searchingTest(add: AddTest, running: () => RunningTest): Searchi
 /**
  * Runs the search of `test.search` at once, for `node:test` and other test runners.
  * @param scenario the scenario, or a function that builds one for each seed
- * @param assertion checks each finished run; the search then adds nothing but faults
+ * @param assertion checks a run of each seed, to which the search adds nothing but faults
  * @throws Error with the report, if the search fails or is undecided
  */
 export function searchScenario(
@@ -92,8 +92,8 @@ function prepareSearch(
   if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
   // `test` takes a timeout here, which a search does not need.
   const assertion = typeof third === 'number' ? undefined : third;
-  const isFixed = assertion !== undefined;
-  if (isFixed && (typeof assertion !== 'function' || assertion.length > 1))
+  const hasAssertion = assertion !== undefined;
+  if (hasAssertion && (typeof assertion !== 'function' || assertion.length > 1))
     throw new InputError('assertion', 'must be a function of the run, with no other parameter');
   const watched = assertion && watchAssertion(assertion, running);
   const maxMs = parseMaxTime('maxTime', options.maxTime);
@@ -104,9 +104,9 @@ function prepareSearch(
   const first = scenarioFor({ seed: listOf(options.seeds)[0]! });
   const { name, expect, expectFailure } = first;
   const mode = faultModeOf(options, first);
-  if (isFixed && Array.isArray(mode) && mode.includes('load'))
+  if (hasAssertion && Array.isArray(mode) && mode.includes('load'))
     throw new InputError('faults', 'load would change the workload of the assertion; remove it');
-  if (mode === 'none' && !isFixed && expect.length + expectFailure.length === 0) {
+  if (mode === 'none' && !hasAssertion && expect.length + expectFailure.length === 0) {
     throw new RangeError(
       `a search requires checks or an assertion, but ${name} has no expect or expectFailure`,
     );
@@ -114,23 +114,35 @@ function prepareSearch(
   const site = { stack: '' };
   Error.captureStackTrace(site, caller);
   // The test runner shows the source at the top of the stack, which must be the user's call.
-  const fail = (lines: readonly string[]) => {
+  const errorOf = (lines: readonly string[]) => {
     const error = new Error(lines.join('\n'));
     error.stack = site.stack.replace(/.*/, () => String(error));
-    throw error;
+    return error;
   };
+  let repeatPass: (() => AssertionResult) | undefined;
   const runSeed = ({ seed }: SeedContext): SeedResult => {
     const written = scenarioFor({ seed });
-    const run = runSeedSync({ scenario: written, seed }, mode, { isFixed, checksAll: true });
-    const { scenario, result } = run;
-    if (result.failure !== undefined) fail(failureLines(written, run, seed, shrink, running()));
-    if (watched === undefined) return result;
-    requireAssertion(
-      { written, scenario, options: { seed, events }, assertion: watched.assertion },
-      shrink,
-      running(),
-    );
-    return { ...result, caveats: result.caveats!.filter(({ kind }) => kind !== 'noChecks') };
+    const runOf = (scenario: Scenario) => runAsWritten(scenario, { seed, events });
+    const assert = (scenario: Scenario): AssertionResult => {
+      const found = evaluateAssertion(watched!.assertion, runOf(scenario));
+      if (found.failure === undefined) repeatPass = () => assert(scenario);
+      return found;
+    };
+    const seedOptions = { assert: watched && assert, checksAll: true };
+    const run = runSeedSync({ scenario: written, seed }, mode, seedOptions);
+    if (run.result.failure === undefined) return run.result;
+    const original = run.asserted?.failure;
+    if (original === undefined) throw errorOf(failureLines(written, run, seed, shrink, running()));
+    const asserted = { ...watched!, written, scenario: run.scenario, seed, run: runOf, repeatPass };
+    const { failure, lines } = shrink
+      ? loadShrinker().shrinkFailedAssertion(asserted, original, running().testPath, site.stack)
+      : { failure: original, lines: [] };
+    const { check, reason, thrown } = failure;
+    const verdict = check === ASSERTION ? 'the assertion failed' : `${check}: failed: ${reason}`;
+    const title = prose(`${written.name}, seed ${seed}: ${verdict}`);
+    // With the assertion's own error, the test runner shows its diff and source line.
+    const error = typeof thrown === 'string' ? errorOf([thrown]) : thrown;
+    throw appendToError(error, [...title, ...lines].join('\n'));
   };
   const search = () => {
     const results = new ResultAccumulator();
@@ -141,8 +153,8 @@ function prepareSearch(
       if (process.uptime() >= deadline) break;
     }
     const { hasPassed, lines } = summarize(name, results.results(), list, running());
-    if (!hasPassed) fail(lines);
-    if (watched?.isVacuous() === true && !isReplay()) fail(prose(NOTHING_ASSERTED));
+    if (!hasPassed) throw errorOf(lines);
+    if (watched?.isVacuous() === true && !isReplay()) throw errorOf(prose(NOTHING_ASSERTED));
     if (lines.length > 0) console.info([`${escapeControlCharacters(name)}:`, ...lines].join('\n'));
   };
   return { name, search };
@@ -153,22 +165,6 @@ const loadShrinker = () => require('./shrink-failure') as typeof import('./shrin
 
 function prose(text: string): string[] {
   return wrapLine(escapeControlCharacters(text));
-}
-
-/** Rethrows the assertion's own error, so that the test runner shows its diff and source line. */
-function requireAssertion(
-  asserted: AssertedRun,
-  shrinks: boolean,
-  { testPath }: RunningTest,
-): void {
-  const { scenario, options, assertion } = asserted;
-  const failure = evaluateAssertion(assertion, runAsWritten(scenario, options));
-  if (failure === undefined) return;
-  const { thrown, lines } = shrinks
-    ? loadShrinker().shrinkFailedAssertion(asserted, failure, testPath)
-    : { ...failure, lines: [] };
-  const title = prose(`${scenario.name}, seed ${options.seed}: ${failure.reason}`);
-  throw appendToError(thrown, [...title, ...lines].join('\n'));
 }
 
 function failureLines(
@@ -199,9 +195,10 @@ function summarize(
   running: RunningTest,
 ) {
   const ifMissed = isReplay() ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
-  const { result, goalLines, notes, problems, faults } = verdictOf(found, ifMissed);
+  const verdict = verdictOf(found, ifMissed, (index) => seeds[index]!);
+  const { result, goalLines, notes, problems, faults } = verdict;
   if (result === 'pass') return { hasPassed: true, lines: notes.flatMap(prose) };
-  const undecided = found.undecided.flatMap(({ check, reason, seed }) => [
+  const undecided = verdict.undecided.flatMap(({ check, reason, seed }) => [
     ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),
     `Replay: ${replayCommand(seeds[seed]!, running)}`,
   ]);

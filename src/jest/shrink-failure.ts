@@ -1,12 +1,13 @@
 /** Shrinks the failure that `test.search` found, and reports it as the CLI does. */
 
 import { fileURLToPath } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
 import { formatHeadline } from '../analysis/explain/format/describe-event';
-import { wrapLine } from '../analysis/explain/format/wrap-line';
+import { WIDTH, wrapLine } from '../analysis/explain/format/wrap-line';
+import { siteOf, siteOfStack } from '../common/failure-site';
 import { InputError } from '../common/input-error';
 import { runToEnd } from '../experiment/create-application';
 import type { Run } from '../experiment/run';
-import { runAsWritten } from '../experiment/run-scenario';
 import { loadPlugin } from '../io/load-plugin';
 import { createReproducer, reproducerLines, type ShrunkFailure } from '../io/reproducer';
 import {
@@ -15,16 +16,17 @@ import {
   pluginSourcesOf,
   withPlugin,
 } from '../scenario/builder/plugins';
+import type { Expectation } from '../scenario/model/expectation';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { type AssertionFailure, evaluateAssertion } from '../search/assertion';
+import type { AssertionFailure } from '../search/assertion';
 import { causeOf } from '../search/cause';
 import { changeLines } from '../search/changes';
 import type { FailureIdentity } from '../search/failure-identity';
 import { SEARCH_EFFORT, shrink } from '../search/shrink/shrink';
 import { type AssertedRun, shrinkAssertion } from '../search/shrink/shrink-assertion';
 
-const EVENTS_MAX = 8;
+const MESSAGE_MAX = 300;
 
 /** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
 export function shrinkFailure(
@@ -39,46 +41,63 @@ export function shrinkFailure(
   return report({ ...shrunk, check: failure.check, changes, cause: causeOf(shrunk) }, testPath);
 }
 
-/** Returns the error that the assertion throws for the minimal scenario, and the report. */
+/**
+ * Returns the failure of the minimal scenario, and the report.
+ * @param callStack the stack of the call that defined the search
+ */
 export function shrinkFailedAssertion(
   asserted: AssertedRun,
-  failure: AssertionFailure,
+  original: AssertionFailure,
   testPath: string | undefined,
-): { readonly thrown: unknown; readonly lines: readonly string[] } {
-  const { written, scenario, options, assertion } = asserted;
-  const shrunk = finish(shrinkAssertion(asserted, failure), options.seed);
-  const run = shrunk && runAsWritten(shrunk.scenario, options);
-  const last = run && evaluateAssertion(assertion, run);
-  if (shrunk === undefined || last === undefined) {
-    const lines = ['Not shrunk: a second run did not fail in the same way.'];
-    return { thrown: failure.thrown, lines };
-  }
-  const changes = changeLines(written, scenario, shrunk.scenario);
-  // The file would evaluate the checks, which shrinking has ignored.
-  const unchecked = { ...shrunk.scenario, expect: [], expectFailure: [] };
-  const found = { ...shrunk, scenario: unchecked, check: failure.check, changes };
-  return {
-    thrown: last.thrown,
-    lines: report({ ...found, cause: eventLines(run!, last) }, testPath),
+  callStack: string,
+): { readonly failure: AssertionFailure; readonly lines: readonly string[] } {
+  const { written, scenario: whole, seed } = asserted;
+  const result = shrinkAssertion(asserted, original);
+  const isShrunk = typeof result !== 'string';
+  const { run, failure, isMinimal } = isShrunk
+    ? result
+    : { run: asserted.run(whole), failure: original, isMinimal: false };
+  const { check, events = [], frames } = failure;
+  const [message, before] = [summaryOf(failure), summaryOf(original)];
+  const saved: Expectation = failure.expectation ?? {
+    check: 'assertion',
+    source: siteOfStack(frames) || siteOf(/[^(\s]+:\d+(?=:\d+\)?$)/m.exec(callStack) ?? []),
+    message,
+    fingerprint: run.fingerprint,
+    ...(events.length > 0 && { events }),
   };
+  // The file omits the listed checks, which shrinking has ignored.
+  const scenario = { ...run.scenario, expect: [], expectFailure: [saved] };
+  const notes = [
+    !isShrunk &&
+      `Not shrunk: ${result}. It may keep state, such as a mock's calls; assert on the run instead.`,
+    before !== message && `Before shrinking: ${before}`,
+  ];
+  const changes = [
+    ...notes.flatMap((note) => (note === false ? [] : wrapLine(note))),
+    ...changeLines(written, whole, scenario),
+  ];
+  const selection = failure.expectation || events.length === 0 ? [] : eventLines(run, events);
+  const cause = [...selection, ...causeOf({ scenario, seed })];
+  const found = { scenario, seed, isMinimal, check, changes, cause };
+  return { failure, lines: report(found, testPath, { isShrunk }) };
 }
 
-function eventLines({ events, plan, scenario }: Run, { selected }: AssertionFailure): string[] {
-  const kind = ['crashed', 'stopped', 'paused', 'resumed', 'changed', 'completed'] as const;
-  const steps = events
-    .where({ kind })
-    .filter((event) => event.kind !== 'completed' || event.client === 0);
-  const [title, all] =
-    selected.length > 0
-      ? ['Events that the assertion last selected:', selected]
-      : ['Faults and scripted operations:', steps];
-  if (all.length === 0) return ['The assertion selected no events.'];
+/** Returns the start of a failure's message as one line. Long lines are dumps of the values. */
+function summaryOf({ reason }: AssertionFailure): string {
+  const lines = stripVTControlCharacters(reason)
+    .trim()
+    .split(/\s*\n\s*/);
+  const text = lines.filter((line, i) => i === 0 || line.length <= WIDTH).join('; ');
+  const cut = text.length > MESSAGE_MAX ? `${text.slice(0, MESSAGE_MAX)}…` : text;
+  return cut.replace(/ +/g, ' ').replace(/\.$/, '');
+}
+
+function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): string[] {
   const timed = { ...plan, tickMicros: scenario.tickMicros };
-  return [
-    title,
-    ...all.slice(0, EVENTS_MAX).flatMap((event) => wrapLine(`  ${formatHeadline(event, timed)}`)),
-    ...(all.length > EVENTS_MAX ? [`  ... and ${all.length - EVENTS_MAX} more`] : []),
-  ];
+  const selected = events.filter(({ id }) => ids.includes(id));
+  const lines = selected.flatMap((event) => wrapLine(`  ${formatHeadline(event, timed)}`));
+  return ['Events that the assertion last selected:', ...lines, ''];
 }
 
 function finish(trials: Generator<Scenario, boolean>, seed: string): ShrunkFailure | undefined {
@@ -91,10 +110,11 @@ function finish(trials: Generator<Scenario, boolean>, seed: string): ShrunkFailu
 function report(
   shrunk: Parameters<typeof createReproducer>[0],
   testPath: string | undefined,
+  options?: Parameters<typeof reproducerLines>[1],
 ): string[] {
   const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
   const commandFor = (name: string, file: string) => `npx ringsim ${name} ${file}`;
-  return ['', ...reproducerLines(createReproducer({ ...shrunk, scenario }, commandFor))];
+  return ['', ...reproducerLines(createReproducer({ ...shrunk, scenario }, commandFor), options)];
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
 import { ReplicaTracker } from '../analysis/checks/trackers/replica-tracker';
-import type { ClientOperation } from '../history/operation';
+import { type ClientOperation, endEventOf } from '../history/operation';
 import type { OperationHandle } from '../experiment/simulation';
 import type { ViewFor } from '../node/base/events';
 import type { Outcome } from '../node/messages/store-events';
@@ -166,7 +166,7 @@ export function toHaveOutcome(
     received: [
       found === undefined ? 'the operation has not started' : describeOperation(found, run),
     ],
-    toExplain: () => (found === undefined ? undefined : endOf(found, run)),
+    toExplain: () => (found === undefined ? undefined : endEventOf(found, run.events)),
   });
 }
 
@@ -194,15 +194,6 @@ function idOf(operation: unknown): string {
       : (operation as Partial<OperationHandle> | null | undefined)?.id;
   if (typeof id === 'string') return id;
   throw new TypeError('toHaveOutcome requires an operation handle or a step name');
-}
-
-/** Returns the id of the event that reported the operation's outcome to its caller. */
-function endOf(
-  { client = 0, request }: ClientOperation,
-  { events }: ObservedRun,
-): number | undefined {
-  const ends = events.where({ kind: client === 0 ? 'completed' : 'answered' });
-  return ends.find((end) => end.client === client && end.request === request)?.id;
 }
 
 function describeOperation(found: ClientOperation, run: ObservedRun): string {

@@ -9,6 +9,7 @@ import type { ExpectedEvent } from './event-matchers';
 import type { Observers } from './membership-matchers';
 import type { ExpectedOutcome, Replication } from './store-matchers';
 import type { OperationHandle } from '../experiment/simulation';
+import type { CheckSpec } from '../scenario/generated/input-types';
 import type { CheckOptions } from '../scenario/generated/validators';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
 
@@ -27,9 +28,9 @@ export type CheckParameters<T> =
 
 /** One matcher per scenario check, with the same name and parameters. */
 export type CheckMatchers<R> = {
-  [K in keyof CheckOptions]: object extends CheckOptions[K]
-    ? (parameters?: CheckParameters<CheckOptions[K]>) => R
-    : (parameters: CheckParameters<CheckOptions[K]>) => R;
+  [K in Exclude<keyof CheckOptions, 'assertion'>]: object extends CheckOptions[K]
+    ? (parameters?: CheckParameters<CheckOptions[K]> | CheckSpec[K]) => R
+    : (parameters: CheckParameters<CheckOptions[K]> | NonNullable<CheckSpec[K]>) => R;
 };
 
 /**

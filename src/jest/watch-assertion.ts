@@ -14,7 +14,11 @@ export function watchAssertion(given: Assertion, running: () => RunningTest) {
   const assertion: Assertion = (run) => {
     const before = running().assertionCalls;
     const returned = given(run);
-    hasChecked ||= returned === true || before === undefined || running().assertionCalls !== before;
+    hasChecked ||=
+      returned === true ||
+      returned === '' ||
+      before === undefined ||
+      running().assertionCalls !== before;
     isCountable ||= returned !== undefined;
     return returned;
   };

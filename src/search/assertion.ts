@@ -2,49 +2,88 @@
 
 import { InputError } from '../common/input-error';
 import type { Run } from '../experiment/run';
+import type { UnmetExpectation } from '../experiment/run-evaluator';
 import { limitAssertion } from '../experiment/run-limits';
-import type { SimulationEvent } from '../history/event';
+import type { Expectation } from '../scenario/model/expectation';
 import { HangError } from '../simulation/hang-error';
-import { ASSERTION, type Failure } from './failure-identity';
+import { ASSERTION, type Failure, failureOf } from './failure-identity';
 
-/** Checks a finished run, and fails by throwing or by returning false. It must be synchronous. */
+/**
+ * Checks a finished run. It fails by throwing, or by returning false, an Error or a description of
+ * the problem. It must be synchronous.
+ */
 export type Assertion = (run: Run) => unknown;
+
+/** A check that a matcher evaluated. */
+export interface MatchedCheck {
+  readonly expectation: Expectation;
+  /** Undefined if the check passed. */
+  readonly unmet: UnmetExpectation | undefined;
+}
+
+/** What ringsim's matchers found while an assertion ran. */
+interface MatcherLog {
+  readonly checks: MatchedCheck[];
+  lastFailure?: {
+    readonly message: string;
+    readonly check: MatchedCheck | undefined;
+    readonly events: readonly number[];
+  };
+}
 
 export interface AssertionFailure extends Failure {
   readonly thrown: unknown;
-  /** The result of the assertion's last query of the event log. */
-  readonly selected: readonly SimulationEvent[];
+  readonly message: string;
+  /** The stack inside the assertion. Its columns distinguish the calls on one line. */
+  readonly frames: string;
+  /** The check that fails in the same way, if a matcher has one. */
+  readonly expectation?: Expectation;
+  /** The IDs of the events that a ringsim matcher cites; undefined for another failure. */
+  readonly events: readonly number[] | undefined;
 }
 
-const QUERIES: readonly PropertyKey[] = ['where', 'filter', 'find', 'findLast', 'at'];
+export interface AssertionResult {
+  readonly failure?: AssertionFailure;
+  readonly checks: readonly MatchedCheck[];
+}
+
+/** Registered globally, because `jest.resetModules` loads a second copy of the library. */
+const LOG = Symbol.for('ringsim.matcherLog');
+
+/** Returns undefined unless a search is evaluating its assertion on this run. */
+export function matcherLogOf(run: object): MatcherLog | undefined {
+  return Reflect.get(run, LOG) as MatcherLog | undefined;
+}
 
 /** @throws InputError if the assertion is asynchronous */
-export function evaluateAssertion(assertion: Assertion, run: Run): AssertionFailure | undefined {
-  let selected: SimulationEvent[] = [];
-  const events = new Proxy(run.events, {
-    get(log, name) {
-      const member: unknown = Reflect.get(log, name);
-      if (!QUERIES.includes(name) || typeof member !== 'function') return member;
-      return (...args: unknown[]) => {
-        const found = member.apply(log, args) as SimulationEvent | SimulationEvent[] | undefined;
-        selected = [found ?? []].flat();
-        return found;
-      };
-    },
-  });
-  const failure = (code: string, thrown: unknown, site?: string) => {
-    return { check: ASSERTION, code, site, reason: 'the assertion failed', thrown, selected };
+export function evaluateAssertion(assertion: Assertion, run: Run): AssertionResult {
+  const log: MatcherLog = { checks: [] };
+  const failed = (thrown: unknown, frames = framesOf(thrown)): AssertionResult => {
+    const message = String((Object(thrown) as { message?: unknown }).message ?? thrown);
+    // The assertion may have caught the matcher's error, and thrown another.
+    const matcher = [log.lastFailure].find((last) => last && message.includes(last.message));
+    const identity = matcher?.check
+      ? { ...failureOf(matcher.check.unmet!), expectation: matcher.check.expectation }
+      : { check: ASSERTION, code: 'failed', reason: message };
+    const events = matcher?.events;
+    return { checks: [], failure: { ...identity, thrown, message, frames, events } };
   };
   let returned: unknown;
+  Object.defineProperty(run, LOG, { value: log, configurable: true });
   try {
-    limitAssertion(() => (returned = assertion(Object.assign(run, { events }))));
+    limitAssertion(() => (returned = assertion(run)));
   } catch (thrown) {
     if (thrown instanceof HangError) throw thrown;
-    return failure('thrown', thrown, framesOf(thrown));
+    return failed(thrown);
+  } finally {
+    Reflect.deleteProperty(run, LOG);
   }
-  if (returned === false) return failure('false', new Error('The assertion returned false.'));
+  if (returned === false) return failed('The assertion returned false.', '');
+  if (typeof returned === 'string' && returned !== '') return failed(returned, '');
+  // An error from another realm is not an instance of Error.
+  if (Object.prototype.toString.call(returned) === '[object Error]') return failed(returned);
   const promise = Object(returned) as Partial<PromiseLike<unknown>>;
-  if (typeof promise.then !== 'function') return undefined;
+  if (typeof promise.then !== 'function') return { checks: log.checks };
   // An unhandled rejection would end the test process.
   promise.then(undefined, () => undefined);
   throw new InputError(
@@ -53,10 +92,7 @@ export function evaluateAssertion(assertion: Assertion, run: Run): AssertionFail
   );
 }
 
-/**
- * Returns the stack inside the assertion, or the thrown value if it has none. This site is never
- * saved, so it can have columns, which distinguish the assertions on one line.
- */
+/** Returns the stack inside the assertion, or the thrown value if it has none. */
 function framesOf(thrown: unknown): string {
   const { stack } = Object(thrown) as Partial<Error>;
   if (typeof stack !== 'string') return String(thrown);

@@ -4,6 +4,7 @@ export const CAVEAT_KINDS = [
   'asWritten',
   'undecidedAsWritten',
   'unevaluated',
+  'notAdded',
   'idleStep',
   'waiting',
   'noChecks',
@@ -36,6 +37,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Checked on the scenario as written, without generated faults', 'asWritten'),
     ...line('Undecided on the scenario as written', 'undecidedAsWritten'),
     ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
+    ...line('Checks that a search with an assertion requires only if you list them', 'notAdded'),
     ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(

@@ -7,7 +7,11 @@
 import { settleTicksOf } from '../analysis/checks/settle-time';
 import { ClusterHealth } from '../analysis/state/cluster-health';
 import type { Application } from '../experiment/application';
-import { type RunEvaluation, RunEvaluator } from '../experiment/run-evaluator';
+import {
+  type RunEvaluation,
+  RunEvaluator,
+  type UnmetExpectation,
+} from '../experiment/run-evaluator';
 import { isBurstRequest } from '../experiment/workload/burst-runner';
 import { clientAddress } from '../node/base/address';
 import type { EventSink, EventView } from '../node/base/events';
@@ -44,6 +48,9 @@ type Phase = Generator<number, number, void>;
 
 export type SearchEvaluation = Pick<RunEvaluation, 'unmet' | 'expected'>;
 
+/** Whether a failed or undecided check counts against the search. */
+export type Counts = (unmet: UnmetExpectation) => boolean;
+
 export class GeneratedRun {
   /**
    * The scenario that reproduces this run. As the run proceeds, it gains the deferred faults and
@@ -70,6 +77,7 @@ export class GeneratedRun {
     private readonly written: Scenario,
     seed: string,
     private readonly options?: GenerateOptions,
+    private readonly counts: Counts = () => true,
   ) {
     ({
       scenario: this.scenario,
@@ -112,7 +120,8 @@ export class GeneratedRun {
       yield tick;
       const run = application.run();
       const isSettled = this.evaluator.isSettled(run, tick);
-      if (!isSettled && hasViolation(this.evaluator.finish(run, tick))) break;
+      if (!isSettled && hasViolation(this.evaluator.finish(run, tick).unmet.filter(this.counts)))
+        break;
       const isQuiescent: boolean = isSettled && wasSettled;
       wasSettled = isSettled;
       if (!isQuiescent) tick += pollTicks;
@@ -236,10 +245,10 @@ export class GeneratedRun {
    * cluster was still changing at the end of the run.
    */
   private finish({ unmet, expected = [] }: RunEvaluation, end: number): SearchEvaluation {
+    const listed = this.options?.checks ?? this.written.expect;
     const dropped = unmet
       .filter(({ name, isUndecided, isExplainable }) => {
-        const isListed =
-          name === 'appsPass' || this.written.expect.some(({ check }) => check === name);
+        const isListed = name === 'appsPass' || listed.some(({ check }) => check === name);
         return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
       })
       .map(({ name }) => name);
@@ -254,6 +263,6 @@ export class GeneratedRun {
 }
 
 /** Whether a check has failed that no amount of recovery can make pass. */
-function hasViolation({ unmet }: RunEvaluation): boolean {
+function hasViolation(unmet: readonly UnmetExpectation[]): boolean {
   return unmet.some(({ name, isUndecided }) => !isUndecided && !isConvergenceCheck(name));
 }

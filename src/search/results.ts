@@ -5,7 +5,7 @@
 
 import { UNREACHED } from '../analysis/checks/apps-pass';
 import type { RunEvaluation, UnmetExpectation } from '../experiment/run-evaluator';
-import type { Verdict } from '../history/verdict';
+import { NOTHING_TO_CHECK, type Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import { type Caveat, caveatsOf } from './caveats';
@@ -42,6 +42,10 @@ export interface SeedResult {
   /** The first undecided check, if no check failed. */
   readonly undecided?: Finding | undefined;
   readonly goals: readonly Goal[];
+  /** The failed checks that do not count against the search. */
+  readonly broken?: readonly Failure[];
+  /** Has 1 run for each check that was decided, and 0 for each that had to be but was not. */
+  readonly decided?: readonly KindCount[];
   readonly caveats?: readonly Caveat[];
   readonly coverage?: Coverage | undefined;
 }
@@ -62,6 +66,10 @@ export interface SearchResults {
   readonly failures: readonly FailureGroup[];
   /** The groups of undecided runs, ordered by their lowest seed. */
   readonly undecided: readonly FailureGroup[];
+  /** A group for each check that broke under generated faults, but is not required under them. */
+  readonly broken: readonly FailureGroup[];
+  /** The number of runs that decided each check. */
+  readonly decided: readonly KindCount[];
   readonly goals: readonly Goal[];
   readonly caveats: readonly Caveat[];
   /** Empty unless the search generates faults. */
@@ -73,6 +81,8 @@ export const NO_RESULTS: SearchResults = {
   unknown: 0,
   failures: [],
   undecided: [],
+  broken: [],
+  decided: [],
   goals: [],
   caveats: [],
   coverage: { faults: [], events: [] },
@@ -91,27 +101,49 @@ export function seedResultOf(
   });
   const waiting = expected.flatMap(({ verdict }) => verdict.waiting ?? []);
   const caveats = expected.length === 0 ? caveatsOf('noChecks') : caveatsOf('waiting', waiting);
-  const first = unmet.find(({ isUndecided }) => !isUndecided) ?? unmet[0];
-  if (first === undefined) return { goals, caveats };
-  const failure = failureOf(first);
-  if (!first.isUndecided) return { failure, goals, caveats };
+  const failed = unmet.find(({ isUndecided }) => !isUndecided);
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
-  return unmet.length === 1 && failure.code === UNREACHED
-    ? { goals, caveats }
-    : { undecided: failure, goals, caveats };
+  const open = unmet.filter((each) => each.isUndecided && failureOf(each).code !== UNREACHED);
+  const closed = expected.filter(({ result }) => result !== 'unknown');
+  return {
+    failure: failed && failureOf(failed),
+    undecided: failed ? undefined : firstUndecided(open.map((each) => failureOf(each))),
+    broken: all.filter((each) => !each.isUndecided && !counts(each)).map((each) => failureOf(each)),
+    decided: [
+      ...closed.map(({ verdict }) => ({ kind: verdict.check, runs: 1 })),
+      ...open.map(({ name }) => ({ kind: name, runs: 0 })),
+    ],
+    goals,
+    caveats,
+  };
+}
+
+export function hasNothingToCheck(unmet: UnmetExpectation): boolean {
+  return failureOf(unmet).code === NOTHING_TO_CHECK;
+}
+
+/** Other seeds can make up for a check that had nothing to examine, so it must hide no other. */
+function firstUndecided(all: readonly Finding[]): Finding | undefined {
+  return all.find(({ code }) => code !== NOTHING_TO_CHECK) ?? all[0];
 }
 
 /** Combines the results of the runs of one seed. */
 export function combineResults(runs: readonly SeedResult[]): SeedResult {
   const failure = runs.find((run) => run.failure)?.failure;
-  const undecided = runs.find((run) => run.undecided)?.undecided;
+  const broken = runs.flatMap((run) => run.broken ?? []);
+  const decided = runs.flatMap((run) => run.decided ?? []);
+  const goals = runs.flatMap((run) => run.goals);
   const caveats = runs.flatMap((run) => run.caveats ?? []);
   const hasChecks = caveats.filter(({ kind }) => kind === 'noChecks').length < runs.length;
   return {
-    ...runs[0]!,
     failure,
-    undecided: failure ? undefined : undecided,
+    undecided: failure ? undefined : firstUndecided(runs.flatMap((run) => run.undecided ?? [])),
+    broken: distinct(broken, ({ check }) => check),
+    // One run is enough to leave a check undecided, or to reach a goal.
+    decided: distinct([...decided, ...decided.filter((each) => !each.runs)], ({ kind }) => kind),
+    goals: distinct([...goals, ...goals.filter((each) => each.runs)], ({ goal }) => goal),
     caveats: distinct(caveats, caveatKey).filter(({ kind }) => kind !== 'noChecks' || !hasChecks),
+    coverage: runs.findLast((run) => run.coverage)?.coverage,
   };
 }
 
@@ -155,6 +187,8 @@ export class ResultAccumulator {
   private unknown = 0;
   private readonly failures = new Map<string, FailureGroup>();
   private readonly undecided = new Map<string, FailureGroup>();
+  private readonly broken = new Map<string, FailureGroup>();
+  private readonly decided = new Map<string, KindCount>();
   private readonly goals = new Map<string, Goal>();
   private readonly caveats = new Map<string, Caveat>();
   private readonly faults = new Map<string, KindCount>();
@@ -165,10 +199,8 @@ export class ResultAccumulator {
     this.addAll(before);
   }
 
-  add(
-    seed: number,
-    { failure, undecided, goals, caveats = [], coverage = NO_RESULTS.coverage }: SeedResult,
-  ): void {
+  add(seed: number, result: SeedResult): void {
+    const { failure, undecided, broken = [], decided = [], goals, caveats = [] } = result;
     const groups = (finding?: Failure) =>
       finding ? [{ ...finding, example: finding.reason, runs: 1, seed }] : [];
     this.addAll({
@@ -176,18 +208,23 @@ export class ResultAccumulator {
       unknown: undecided === undefined ? 0 : 1,
       failures: groups(failure),
       undecided: groups(undecided),
+      broken: broken.flatMap(groups),
+      decided,
       goals,
       caveats,
-      coverage,
+      coverage: result.coverage ?? NO_RESULTS.coverage,
     });
   }
 
   /** Merges in the results of a range of seeds that follows all the seeds added so far. */
-  addAll({ runs, unknown, failures, undecided, goals, caveats, coverage }: SearchResults): void {
+  addAll(found: SearchResults): void {
+    const { runs, unknown, failures, undecided, broken, decided, goals, caveats, coverage } = found;
     this.runs += runs;
     this.unknown += unknown;
     addRuns(this.failures, failures, identityKey);
     addRuns(this.undecided, undecided, identityKey);
+    addRuns(this.broken, broken, ({ check }) => check);
+    addRuns(this.decided, decided, ({ kind }) => kind);
     addRuns(this.goals, goals, ({ goal }) => goal);
     addRuns(this.caveats, caveats, caveatKey);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
@@ -201,6 +238,8 @@ export class ResultAccumulator {
       unknown: this.unknown,
       failures: [...this.failures.values()],
       undecided: [...this.undecided.values()],
+      broken: [...this.broken.values()],
+      decided: [...this.decided.values()],
       goals: [...this.goals.values()],
       caveats: [...this.caveats.values()],
       coverage: {

@@ -2,8 +2,8 @@
 
 import { requireKnownOptions } from '../common/options';
 import type { Run } from '../experiment/run';
-import { runAsWritten } from '../experiment/run-scenario';
-import type { SimulationOptions } from '../experiment/simulation';
+import { runAsWritten, simulation } from '../experiment/run-scenario';
+import { noteUntriggeredSteps, type SimulationOptions } from '../experiment/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from './generate/checks';
@@ -23,11 +23,12 @@ export function runScenario(scenario: Scenario, options: RunOptions = {}): Run {
   requireKnownOptions('runScenario', options, ['seed', 'events', 'faults', 'beyond']);
   const { faults: _faults, beyond: _beyond, ...others } = options;
   const mode = faultModeOf(options, scenario);
-  if (mode === 'none') return runAsWritten(scenario, others);
+  if (mode === 'none') return simulation(scenario, others).finish();
   const { scenario: written, seed = '1' } = resolveSeed(scenario, options.seed);
   // The first run finds out when the cluster converges, which decides the length and the final reads.
   const generated = runSeedSync({ scenario: written, seed }, mode).scenario;
   const run = runAsWritten(generated, { ...others, seed });
+  noteUntriggeredSteps(written, run);
   const omitted = withOmittedChecks(written, generated);
   if (omitted === undefined) return run;
   const unmet = runAsWritten(omitted, { seed }).expected.flatMap((each) => {

@@ -27,7 +27,7 @@ import {
 } from './results';
 
 const FORMAT = 'ringsim search';
-const VERSION = 4;
+const VERSION = 5;
 /** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
 export const UNCLASSIFIED = 'unclassified';
 
@@ -124,6 +124,8 @@ const validateSearchFile = object<SearchFile>({
     unknown: count,
     failures: groups,
     undecided: groups,
+    broken: groups,
+    decided: kinds,
     coverage: object<Coverage>({ faults: kinds, events: kinds, skipped: optional(kinds) }),
     goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),
     caveats: list(object<Caveat>({ kind: oneOf(...CAVEAT_KINDS), subject: text, runs: count })),
@@ -171,11 +173,13 @@ function upgraded(file: UnvalidatedFile): object {
     isCondition: !/^the (assertion at|point where) /.test(goal?.goal ?? ''),
   });
   const found = {
+    caveats: [],
+    broken: [],
+    decided: [],
     ...file.found,
     failures: upgrade(failures),
     undecided: upgrade(undecided),
-    goals: Array.isArray(goals) ? goals.map(classify) : goals,
-    caveats: [],
+    goals: file.version < 4 && Array.isArray(goals) ? goals.map(classify) : goals,
     coverage,
   };
   return { ...file, version: VERSION, search: { ...file.search, ...generator }, found };

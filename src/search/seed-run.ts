@@ -1,13 +1,22 @@
 /** The runs that a search performs for one seed, and the checks of each. */
 
 import { createApplication } from '../experiment/create-application';
+import { pluginsIn } from '../scenario/model/cluster-plugins';
+import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
+import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';
-import { isDecidedUnderFaults, withOmittedChecks } from './generate/checks';
+import {
+  checksOf,
+  isDecidedUnderFaults,
+  isExempt,
+  isRequiredUnderFaults,
+  withOmittedChecks,
+} from './generate/checks';
 import type { GenerateOptions } from './generate/generate-scenario';
 import { GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
-import { combineResults } from './results';
+import { combineResults, hasNothingToCheck, type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import {
   type Counts,
@@ -19,8 +28,8 @@ import {
 } from './single-run';
 
 export interface SeedOptions {
-  /** Whether to add nothing but faults to the scenario. */
-  readonly isFixed?: boolean;
+  /** Runs a scenario, and evaluates the test's assertion on it. */
+  readonly assert?: ((scenario: Scenario) => AssertionResult) | undefined;
   /** Whether to include the run without generated faults, which a replay with them omits. */
   readonly checksAll?: boolean;
 }
@@ -32,6 +41,9 @@ type OptionalRun = Steps<SeedRun | undefined>;
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,
   asWrittenRun,
+  exemptRun,
+  assertedRun,
+  longerRun,
 ];
 
 /** Returns the seed's result, with the run that explains it. Stops at the first failure. */
@@ -51,10 +63,14 @@ export function* seedSteps(seed: SearchSeed): Steps {
 
 /** Varies the faults, settings, workload and order, with the checks that must hold despite them. */
 function* mainRun(seed: SearchSeed): OptionalRun {
-  const { scenario, mode, isFixed = false } = seed;
+  const { scenario, mode, assert } = seed;
   if (mode === 'none') return yield* runConfirmed(seed, () => plainDirector(scenario));
-  const timed = yield* runWithFaults(seed, { isFixed });
-  return isFixed ? timed : yield* searchOrders(seed, timed);
+  if (assert !== undefined && scenario.expect.length === 0) return undefined;
+  // A test with an assertion has never had to pass the checks that the search adds.
+  const counts: Counts = ({ name }) =>
+    assert === undefined || scenario.expect.some(({ check }) => check === name);
+  const timed = yield* runWithFaults(seed, {}, counts);
+  return yield* searchOrders(seed, timed, counts);
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */
@@ -77,10 +93,65 @@ function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRu
   return { ...run, result: { ...run.result, failure, undecided, caveats } };
 }
 
+/** Adds only faults, and has the listed checks that a correct cluster can fail under them. */
+function* exemptRun(seed: SearchSeed): OptionalRun {
+  const { scenario, mode, assert } = seed;
+  const { expect, expectFailure } = scenario;
+  const checks = mode === 'none' ? [] : expect.filter((each) => isExempt(each, scenario));
+  if (checks.length === 0) return undefined;
+  // Faults that the user named, with nothing else to test, can only be meant for these checks.
+  const areTargeted =
+    Array.isArray(mode) && !assert && checks.length === expect.length + expectFailure.length;
+  const counts: Counts = ({ index, isUndecided }) =>
+    isRequiredUnderFaults(checks[index]!) || (areTargeted && !isUndecided);
+  return yield* runForChecks(seed, checks, counts);
+}
+
+/** Adds only faults, because the assertion may depend on any setting, and on the workload. */
+function* assertedRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun {
+  const { scenario: written, mode, assert } = seed;
+  if (assert === undefined) return undefined;
+  // The main run decides the listed checks that have nothing to examine here.
+  const counts: Counts = (unmet) => !hasNothingToCheck(unmet);
+  const run = mode === 'none' ? main! : yield* runWithFaults(seed, { isFixed: true }, counts);
+  if (run.result.failure !== undefined) return run;
+  // If all listed checks are exempt, `toMeetExpectations` can only mean those.
+  const { expect } = run.scenario.expect.length === 0 ? written : run.scenario;
+  const scenario = { ...run.scenario, expect };
+  const asserted = assert(scenario);
+  const checks = asserted.checks.filter((each) => !needsLongerRun(each, seed));
+  const isUntested = main === undefined && pluginsIn(written.cluster).length > 0;
+  const own: SeedResult = {
+    ...seedResultOf({ unmet: checks.flatMap(({ unmet }) => unmet ?? []) }),
+    failure: asserted.failure,
+    decided: checks.map(({ expectation, unmet }) => ({ kind: expectation.check, runs: +!unmet })),
+    caveats: caveatsOf('notAdded', isUntested ? checksOf(written).map(({ check }) => check) : []),
+  };
+  return { ...run, scenario, asserted, result: combineResults([run.result, own]) };
+}
+
+/** Continues the assertion's run for its matchers that a late fault left undecided. */
+function* longerRun(seed: SearchSeed, earlier: readonly SeedRun[]): OptionalRun {
+  const checks = (earlier.at(-1)!.asserted?.checks ?? [])
+    .filter((each) => needsLongerRun(each, seed))
+    .map(({ expectation }) => expectation);
+  return checks.length === 0 ? undefined : yield* runForChecks(seed, checks);
+}
+
+function needsLongerRun({ unmet }: MatchedCheck, { mode }: Seed): boolean {
+  return mode !== 'none' && unmet !== undefined && !hasNothingToCheck(unmet);
+}
+
+/** Contributes only the results of its checks, because the report's coverage is of another run. */
+function* runForChecks(seed: Seed, checks: Scenario['expect'], counts?: Counts): Steps {
+  const run = yield* runWithFaults(seed, { isFixed: true, checks }, counts);
+  return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
+}
+
 function runWithFaults(seed: Seed, options: GenerateOptions, counts?: Counts): Steps {
   const { scenario, mode } = seed;
   const faults = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
-  const create = () => new GeneratedRun(scenario, seed.seed, { ...faults, ...options });
+  const create = () => new GeneratedRun(scenario, seed.seed, { ...faults, ...options }, counts);
   return runConfirmed(seed, create, counts);
 }
 

@@ -4,15 +4,16 @@
  */
 
 import type { Application, ApplicationOptions } from '../experiment/application';
-import { RunEvaluator, type UnmetExpectation } from '../experiment/run-evaluator';
+import { RunEvaluator } from '../experiment/run-evaluator';
 import type { EventSink } from '../node/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';
+import type { AssertionResult } from './assertion';
 import { caveatsOf } from './caveats';
 import { crashOf, NONDETERMINISM } from './failure-identity';
-import type { GeneratedRun, SearchEvaluation } from './generated-run';
+import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 
@@ -35,6 +36,8 @@ export interface SeedRun {
   readonly crashTick?: number | undefined;
   /** Computed only for a finished run with apps. */
   readonly fingerprint?: string;
+  /** What the test's assertion found, if it saw this run. */
+  readonly asserted?: AssertionResult;
 }
 
 /** Creates a simulation, or processes its events before a tick. */
@@ -49,8 +52,7 @@ export type Steps<Result = SeedRun> = Generator<Step, Result, Application>;
 export type Director = Pick<GeneratedRun, 'scenario' | 'sinks' | 'direct'> &
   Partial<Pick<GeneratedRun, 'dropped' | 'coverage'>>;
 
-/** Whether a failed or undecided check counts against the search. */
-export type Counts = (unmet: UnmetExpectation) => boolean;
+export type { Counts };
 
 /** Runs a scenario to its end, and adds nothing to it. */
 export function plainDirector(scenario: Scenario): Director {
@@ -69,7 +71,7 @@ export function plainDirector(scenario: Scenario): Director {
 export function* runConfirmed(seed: Seed, create: () => Director, counts?: Counts): Steps {
   const first = yield* runOnce(seed, create(), counts);
   if (first.fingerprint === undefined || first.result.failure === undefined) return first;
-  if ((yield* runOnce(seed, create())).fingerprint === first.fingerprint) return first;
+  if ((yield* runOnce(seed, create(), counts)).fingerprint === first.fingerprint) return first;
   const reason =
     'two runs of this seed differ: a program probably keeps state on a built-in object';
   const failure = { check: NONDETERMINISM, code: 'fingerprintsDiffer', reason };

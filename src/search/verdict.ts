@@ -1,11 +1,13 @@
 /** Decides whether a search passed, failed or is undecided. */
 
 import { describeFailedRuns, type RunEvaluation } from '../experiment/run-evaluator';
+import { NOTHING_TO_CHECK } from '../history/verdict';
 import { type CaveatKind, caveatLines } from './caveats';
 import { describeInjected, injectedKinds } from './coverage-report';
 import type { Goal, SearchResults } from './results';
 
-export interface SearchVerdict {
+/** Its undecided runs exclude those that had nothing to check, if other runs decided the check. */
+export interface SearchVerdict extends Pick<SearchResults, 'unknown' | 'undecided'> {
   readonly result: RunEvaluation['result'];
   readonly passed: number;
   /** One line for each `sometimes` condition and each assertion that no run reached. */
@@ -18,12 +20,28 @@ export interface SearchVerdict {
   readonly faults: readonly string[];
 }
 
+const HOW_TO_REQUIRE =
+  'To require such a check, list it under expect or, if it is already there, give it `underFaults: true`.';
+
 /**
  * @param ifMissed the result if a `sometimes` condition occurred in no run, which is a failure only
  * after all seeds have run; `pass` for a shard or a replay, which need not test everything
  */
-export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result']): SearchVerdict {
-  const { runs, unknown, failures, goals, caveats, coverage } = found;
+export function verdictOf(
+  found: SearchResults,
+  ifMissed: SearchVerdict['result'],
+  seedOf: (number: number) => string = String,
+): SearchVerdict {
+  const { runs, failures, broken, decided, goals, caveats, coverage } = found;
+  const runsDeciding = (check: string) => decided.find(({ kind }) => kind === check)?.runs ?? 0;
+  // A run is grouped by only one of its undecided checks, so all of them must have been decided.
+  const excused = found.undecided.filter(
+    ({ check, code }) =>
+      code === NOTHING_TO_CHECK &&
+      runsDeciding(check) > 0 &&
+      decided.every((each) => each.runs > 0),
+  );
+  const unknown = excused.reduce((left, group) => left - group.runs, found.unknown);
   const failed = failures.reduce((sum, failure) => sum + failure.runs, 0);
   const conditions = goals.filter(({ isCondition }) => isCondition);
   const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'pass';
@@ -52,11 +70,24 @@ export function verdictOf(found: SearchResults, ifMissed: SearchVerdict['result'
   return {
     result: hasFailed ? 'fail' : isUndecided ? 'unknown' : missed,
     passed: runs - failed - unknown,
+    unknown,
+    undecided: found.undecided.filter((group) => !excused.includes(group)),
     goalLines: [
       ...conditions.map((goal) => goalLine(goal, runs)),
       ...unreached.map(({ goal }) => `No run reached ${goal}`),
     ],
-    notes: caveatLines(caveats, runs),
+    notes: [
+      ...caveatLines(caveats, runs),
+      ...excused.map(
+        ({ check, reason }) =>
+          `${check} was decided in ${formatShare(runsDeciding(check), runs)}. In others: ${reason}`,
+      ),
+      ...broken.map(
+        (group) =>
+          `${group.check} broke under generated faults in ${formatShare(group.runs, runs)} (first seed: ${seedOf(group.seed)}): ${group.reason}`,
+      ),
+      ...(broken.length > 0 ? [HOW_TO_REQUIRE] : []),
+    ],
     problems: problems.filter((problem) => problem !== false),
     faults: isVacuous || injected?.length ? [describeInjected(coverage)] : [],
   };

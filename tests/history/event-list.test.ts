@@ -82,7 +82,6 @@ test.each([
 
 test.each([
   [{ from: 2, to: 1 }, 'ends before it starts'],
-  [{ from: '1s' }, 'after the last tick'],
   [{ until: 5 }, 'until'],
   [{ to: NaN }, 'expected a tick'],
   [[1, 2], 'expected a tick'],

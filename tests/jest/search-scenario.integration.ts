@@ -1,4 +1,6 @@
 import assert from 'node:assert';
+import { readFileSync } from 'node:fs';
+import '../../src/jest';
 import { cluster, loadScenario, type Run, runScenario } from '../../src/index';
 import { searchScenario } from '../../src/jest/search';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
@@ -97,6 +99,84 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
     expect(savedIn(report).faults).toHaveLength(1);
   });
 
+  test.each(['a node crashed', new Error('a node crashed')])('fails by returning %p', (value) => {
+    const report = reportOf(scenarioOf(CRASH), { seeds: 1 }, () => value);
+    expect(savedIn(report).expectFailure).toMatchObject([
+      { message: 'a node crashed', source: expect.stringMatching(/^search-scenario/) as string },
+    ]);
+  });
+
+  test('leaves a plug-in the runs that find Figure 8', () => {
+    const example = (name: string) => readFileSync(`${ROOT}/examples/${name}`, 'utf8');
+    const broken = example('raft-store.ts').replace(' && this.termAt(stored) === this.term', '');
+    a.here.write('figure8.ts', broken);
+    a.here.write('raft.yaml', `store: ./figure8.ts\n${example('raft.yaml')}`);
+    const scenario = loadScenario(a.here.at('raft.yaml'));
+    const options = { seeds: 100, faults: true, shrink: false };
+    const report = reportOf(scenario, options, (run) => {
+      expect(run.scenario.workload).toEqual(scenario.workload);
+    });
+    expect(report).toContain('invariants: failed');
+    expect(report).toBe(reportOf(scenario, options));
+  });
+
+  test.each<[string, (seen: number) => unknown, string[]]>([
+    ['a count', (seen) => seen === 0 || `${seen} removals`, ['24']],
+    ['a flag', (seen) => seen === 0, ['24']],
+    ['a flag after a pass', (seen) => seen === 0, ['1', '24']],
+  ])('that keeps %s is reported with the unshrunk run', (_, judge, seeds) => {
+    let seen = 0;
+    const scenario = cluster({ duration: '60s', nodes: 3 });
+    const report = reportOf(scenario, { ...PARTITIONS, seeds }, (run) =>
+      judge((seen += removals(run).length)),
+    );
+    expect(report).toMatch(/Not shrunk.*Original scenario/s);
+    expect(removals(runScenario(savedIn(report)))).not.toHaveLength(0);
+  });
+
+  test('also reports its original message', () => {
+    const report = reportOf(scenarioOf(THREE), PARTITIONS, ({ scenario: { faults } }) =>
+      faults.length === 0 ? true : `${faults.length} faults`,
+    );
+    expect(report).toMatch(/^1 faults.*Before shrinking: \d+ faults/s);
+  });
+
+  test.each<[string, (run: Run) => unknown]>([
+    ['a second filter', (run) => removals(run).filter(({ node }) => node === 'n2').length === 0],
+    ['every', (run) => removals(run).every(({ node }) => node !== 'n2')],
+    ['some', (run) => !run.events.some(({ kind, node }) => kind === 'removed' && node === 'n2')],
+    [
+      'a loop',
+      (run) => {
+        for (const { node } of removals(run)) assert.notEqual(node, 'n2');
+      },
+    ],
+  ])('saves the event that it selected with %s', (_, assertion) => {
+    const saved = savedIn(reportOf(scenarioOf(CRASH), { seeds: 1 }, assertion));
+    const { id } = removals(runScenario(saved)).find(({ node }) => node === 'n2')!;
+    expect(saved.expectFailure).toMatchObject([{ events: [id] }]);
+  });
+
+  test('continues after a matcher that has nothing to check', () => {
+    const report = (result: boolean) =>
+      reportOf(scenarioOf(THREE), { seeds: 2 }, (run) => {
+        expect(run).failedRemoved();
+        return result;
+      });
+    expect(report(false)).toMatch(/^The assertion returned false/);
+    expect(report(true)).toContain('failedRemoved: undecided');
+  });
+
+  test('gets a longer run for a matcher that a late fault left undecided', () => {
+    const scenario = scenarioOf('duration: 9s\ncluster: { nodes: 3 }');
+    const report = (within: '10s' | '40s') =>
+      reportOf(scenario, { seeds: 8, faults: ['crash'], shrink: false }, (run) => {
+        expect(run).failedRemoved({ within });
+      });
+    expect(report('40s')).toMatch(/^passed/);
+    expect(report('10s')).toContain('failedRemoved: failed');
+  });
+
   test.each([
     [() => Promise.reject(new Error('late')), 'must not be async'],
     ['viewsAgree', 'must be a function'],
@@ -147,6 +227,84 @@ expect: [healthyQuorumServes]`);
 workload: { operations: [{ at: 2s, operation: read, key: k }] }`);
     expect(reportOf(scenario, { seeds: 1 })).toContain('undecided');
   });
+});
+
+describe('a check that is exempt from generated faults', () => {
+  const search = (checks: string, ...flags: string[]) => {
+    a.here.write('x.yaml', `duration: 60s\ncluster: { nodes: 3 }\nexpect: [${checks}]`);
+    const seeds = ['--seeds', '22..24', '--jobs', '1'];
+    return runCli(a.here, 'search', 'x.yaml', '--fault-kinds', 'partition', ...seeds, ...flags);
+  };
+
+  test('is reported if it breaks, also by a saved search', async () => {
+    const first = await search('noFalseRemovals, viewsAgree', '--out', 'saved');
+    for (const { code, stdout, lastLine } of [
+      first,
+      await runCli(a.here, 'search', '--merge', 'saved'),
+    ]) {
+      expect(stdout).toMatch(/noFalseRemovals broke.* 1 of 3 runs.*seed:\s+24/s);
+      expect([code, lastLine]).toEqual([0, expect.stringContaining('noFalseRemovals broke in 1')]);
+    }
+  });
+
+  test.each(['noFalseRemovals', '{ noFalseRemovals: { underFaults: true } }, viewsAgree'])(
+    'fails the search and its replay: %s',
+    async (checks) => {
+      const { code, stdout } = await search(checks);
+      expect([code, stdout]).toEqual([1, expect.stringContaining('Minimal scenario')]);
+      expect((await runCliCommand(a.here, /Replay: (.*)/.exec(stdout)![1]!)).code).toBe(1);
+    },
+  );
+
+  test('is what toMeetExpectations checks if there is no other', () => {
+    const scenario = cluster({ duration: '60s', nodes: 3, expect: ['noFalseRemovals'] });
+    const report = reportOf(scenario, { ...PARTITIONS, seeds: ['24'] }, (run) => {
+      expect(run).toMeetExpectations();
+    });
+    expect(savedIn(report).expectFailure).toEqual([{ check: 'noFalseRemovals' }]);
+  });
+});
+
+describe('a seed with nothing to check', () => {
+  const READS = 'workload: { clients: 2, ratePerClient: 50/s, keys: 1 }\n';
+  const report = (...texts: string[]) =>
+    reportOf(({ seed }) => scenarioOf(STORE + texts[Number(seed) - 1]!), { seeds: texts.length });
+
+  test('passes if another seed decided the check', () => {
+    const listed = 'expect: [linearizable]';
+    expect(report(listed, READS + listed)).toMatch(/^passed.*decided in 1 of 2 runs/s);
+  });
+
+  test('hides neither a check that no seed decided, nor an exhausted budget', () => {
+    const both = 'expect: [linearizable, failedRemoved]';
+    expect(report(both, READS + both)).toContain('failedRemoved: undecided');
+    const starved = `${READS}expect: [failedRemoved, { linearizable: { budget: 1 } }]`;
+    expect(report(starved, `${READS}expect: [linearizable]`)).toContain('linearizable: undecided');
+  });
+});
+
+test('runScenario notes a step that is never triggered, once', () => {
+  const info = jest.spyOn(console, 'info').mockImplementation();
+  const scenario = cluster({ nodes: 3, duration: '2s' }).when({ event: 'removed' }).crash('n2');
+  for (const seed of ['1', '2']) runScenario(scenario, { seed });
+  expect(info.mock.calls).toEqual([[expect.stringContaining('was never triggered')]]);
+  info.mockRestore();
+});
+
+test('a matcher takes its parameters as a scenario file writes them', () => {
+  const run = runScenario(
+    scenarioOf(
+      `${STORE}workload: { clients: 1, ratePerClient: 9/s, timeout: 200ms, retries: 0 }\nfaults: [{ at: 3s, crash: n3 }]`,
+    ),
+  );
+  expect(run).availability({ atLeast: '10%' });
+  expect(run).not.availability({ atLeast: '99%' });
+  expect(run).messageLoad({ atMost: '100/s' });
+  expect(run).not.messageLoad({ atMost: '100/min' });
+  expect(run).noFalseRemovals({ except: ['n1'] });
+  expect(run).sometimes({ event: 'crashed', node: 'n3' });
+  expect(run).not.sometimes({ event: 'crashed', node: 'n2' });
+  expect(run.events.where({ time: { from: '1min' } })).toEqual([]);
 });
 
 test('a step without effect is reported, and is undecided if it is the only one', () => {

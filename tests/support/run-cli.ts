@@ -26,7 +26,7 @@ class CapturedStream extends Writable {
 }
 
 /** Runs the CLI with `here` as its working directory. */
-export function runCli(here: TempDirectory, ...args: string[]): Promise<Result> {
+export function runCli(here: Pick<TempDirectory, 'path'>, ...args: string[]): Promise<Result> {
   return captureOutput(here, () => runCommandLine(args));
 }
 
@@ -44,7 +44,7 @@ export function runCliOnTerminal(
  * a process has only one working directory.
  */
 export async function captureOutput(
-  here: TempDirectory,
+  here: Pick<TempDirectory, 'path'>,
   part: () => Promise<number>,
   stdout = new CapturedStream(),
 ): Promise<Result> {

@@ -42,6 +42,7 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from './settle-time';
+import { savedAssertion } from './saved-assertion';
 import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
 import { viewsAgree } from './membership/views-agree';
@@ -178,6 +179,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const apps = sinks.add(new AppsPass(scenario));
     return (_run, now) => apps.verdict(now);
   },
+  assertion: (_sinks, _, saved) => (run) => savedAssertion(saved, run),
   sometimes: (sinks, _, options) => verdictOf(sinks.add(new Sometimes(options))),
 };
 

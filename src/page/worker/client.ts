@@ -97,7 +97,9 @@ function showOutcome(
   const failed = checks.filter(({ hasFailed }) => hasFailed).map(({ name }) => name);
   // A shrunk scenario expects its failure, but that is still a bug.
   const isReproduced = result === 'pass' && failed.length > 0;
-  const text = isReproduced ? `reproduces the failure of ${failed.join(', ')}` : summary;
+  const gone = checks.find(({ isExpectedToFail, hasFailed }) => isExpectedToFail && !hasFailed);
+  const other = gone ? `does not reproduce the failure of ${gone.name}: ${gone.text}` : summary;
+  const text = isReproduced ? `reproduces the failure of ${failed.join(', ')}` : other;
   verdict.textContent = recorded?.notes.join(' ') ?? `The run ${text}.`;
   verdict.classList.add(recorded !== undefined ? 'muted' : isReproduced ? 'fail' : result);
   const steps = faults.length + (scenario.schedule?.steps.length ?? 0);

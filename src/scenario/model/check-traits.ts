@@ -81,6 +81,7 @@ export const CHECK_TRAITS = {
   invariants: row('counts', 'safety', 'effect', []),
   eventually: row('counts', 'convergence', 'effect', []),
   appsPass: row('counts', 'safety', 'effect', []),
+  assertion: row('counts', 'performance', 'effect', []),
   sometimes: row('counts', 'safety', 'effect', []),
 } satisfies Record<keyof CheckOptions, ReturnType<typeof row>>;
 

@@ -42,7 +42,7 @@ export function withAvailabilityChecks(
   return [...kept, { check: 'healthyQuorumServes' }];
 }
 
-/** Returns the names of the scenario's checks that no run with generated faults evaluates. */
+/** Returns the names of the scenario's checks that its settings do not guarantee under faults. */
 export function skippedChecks(scenario: Scenario): string[] {
   const { expect, expectFailure } = scenario;
   const checked = checksOf(scenario)
@@ -64,14 +64,22 @@ export function withOmittedChecks(written: Scenario, generated: Scenario): Scena
   return expect.length + written.expectFailure.length === 0 ? undefined : { ...written, expect };
 }
 
+/** Whether a correct cluster can fail a listed check, as written, under generated faults. */
+export function isExempt(listed: Expectation, written: Scenario): boolean {
+  const hasDeadline = listed.check === 'failedRemoved' && listed.withinTicks !== undefined;
+  return hasDeadline || skippedChecks(written).includes(listed.check);
+}
+
+export function isRequiredUnderFaults(listed: Expectation): boolean {
+  return 'underFaults' in listed && listed.underFaults;
+}
+
 /**
- * Whether a listed check may stay undecided on the scenario as written, which can be too short or
- * lack a crash. Generated runs decide it, unless they ignore the user's deadline.
+ * Whether runs with generated faults decide a listed check. It may then stay undecided on the
+ * scenario as written, which can be too short or lack a crash.
  */
-export function isDecidedUnderFaults(expectation: Expectation, written: Scenario): boolean {
-  const hasDeadline =
-    expectation.check === 'failedRemoved' && expectation.withinTicks !== undefined;
-  return !hasDeadline && !skippedChecks(written).includes(expectation.check);
+export function isDecidedUnderFaults(listed: Expectation, written: Scenario): boolean {
+  return !isExempt(listed, written) || isRequiredUnderFaults(listed);
 }
 
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */

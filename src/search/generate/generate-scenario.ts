@@ -44,6 +44,8 @@ export interface GenerateOptions {
   readonly kinds?: readonly FaultKindName[] | undefined;
   /** Whether to keep the nodes, settings and workload, on which a user's assertion may depend. */
   readonly isFixed?: boolean;
+  /** The checks of a fixed run. By default, the listed ones that must hold under faults. */
+  readonly checks?: Scenario['expect'];
 }
 
 export interface GeneratedScenario {
@@ -79,12 +81,12 @@ export function generateScenario(
 export function generate(
   scenario: Scenario,
   seed: string,
-  { beyond = false, kinds: named, isFixed = false }: GenerateOptions = {},
+  { beyond = false, kinds: named, isFixed = false, checks }: GenerateOptions = {},
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
-  if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named);
+  if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named, checks);
+  if (isFixed) return generateFaultsOnly(scenario, random, beyond, named, checks);
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
-  if (isFixed) return generateFaultsOnly(scenario, random, beyond, tolerance);
   const drawn = runShapeOf(scenario, random);
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)
@@ -126,13 +128,16 @@ function generateFaultsOnly(
   scenario: Scenario,
   random: RandomRoot,
   beyond: boolean,
-  tolerated: FaultTolerance,
+  named: GenerateOptions['kinds'],
+  checks: GenerateOptions['checks'],
 ): GeneratedScenario {
+  const tolerated = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
+  const addsLoad = named?.includes('load') === true;
   const shape = 'recovery';
   const toleratesSkew = beyond || withLongerGrace(scenario, [], 0) === scenario.cluster;
   const allowed =
     tolerated.kinds ?? FAULT_KINDS.filter((kind) => kind !== 'clock' || toleratesSkew);
-  const tolerance = { ...tolerated, kinds: allowed.filter((kind) => kind !== 'load') };
+  const tolerance = { ...tolerated, kinds: allowed.filter((kind) => addsLoad || kind !== 'load') };
   const { steps, kinds } = faultsFor(
     scenario,
     scenario,
@@ -145,8 +150,8 @@ function generateFaultsOnly(
     ({ check }) => !skipped.includes(check) && scenario.expect.some((each) => each.check === check),
   );
   // Some kinds send requests of their own.
-  const faults = steps.filter((step) => !('burst' in step));
-  return { scenario: withFaults(scenario, faults, expect), kinds, deferred: [], shape };
+  const faults = steps.filter((step) => addsLoad || !('burst' in step));
+  return { scenario: withFaults(scenario, faults, checks ?? expect), kinds, deferred: [], shape };
 }
 
 /** Lengthens the run only if a check needs the cluster to converge. */
@@ -155,7 +160,10 @@ function withFaults(
   steps: readonly FaultStep[],
   expect: Scenario['expect'],
 ): Scenario {
-  const converges = expect.some(({ check }) => isConvergenceCheck(check));
+  const converges = expect.some(
+    ({ check }) =>
+      isConvergenceCheck(check) || check === 'detectionTime' || check === 'disseminationTime',
+  );
   return {
     ...scenario,
     durationTicks: scenario.durationTicks + (converges ? convergenceTicksOf(scenario) : 0),
@@ -174,6 +182,7 @@ function generateForApps(
   random: RandomRoot,
   beyond: boolean,
   named: GenerateOptions['kinds'],
+  checks: Scenario['expect'] = checksOf(scenario),
 ): GeneratedScenario {
   const shape = 'recovery';
   const aimed = generateAppFaults(scenario, random, prefixFor(scenario.faults), named);
@@ -186,7 +195,7 @@ function generateForApps(
     (aimed.kinds.size === 0 || random.stream('search: cluster faults').below(3) === 0)
       ? faultsFor(scenario, scenario, random, { beyond, shape, tolerance: { ...tolerated, kinds } })
       : { steps: [], kinds: [] };
-  const generated = withFaults(scenario, [...aimed.steps, ...ofCluster.steps], checksOf(scenario));
+  const generated = withFaults(scenario, [...aimed.steps, ...ofCluster.steps], checks);
   return {
     scenario: generated,
     kinds: new Map([...aimed.kinds, ...ofCluster.kinds]),

@@ -4,36 +4,87 @@
  */
 
 import { minimize } from '../../common/delta-debugging';
-import { runAsWritten } from '../../experiment/run-scenario';
-import type { SimulationOptions } from '../../experiment/simulation';
+import type { Run } from '../../experiment/run';
 import type { Scenario } from '../../scenario/model/scenario';
-import { type Assertion, evaluateAssertion } from '../assertion';
-import { crashOf, type FailureIdentity } from '../failure-identity';
+import {
+  type Assertion,
+  type AssertionFailure,
+  type AssertionResult,
+  evaluateAssertion,
+} from '../assertion';
+import { crashOf, identityKey } from '../failure-identity';
+import { watchSelection } from './selection';
 import { fewerOperations, fewerSteps, rounderTimes, SEARCH_EFFORT } from './shrink';
-import { type Trial, Trials } from './trials';
+import { type ShrinkStep, type Trial, Trials } from './trials';
 
 export interface AssertedRun {
   readonly written: Scenario;
   /** The written scenario with its generated faults, if any. */
   readonly scenario: Scenario;
-  readonly options: SimulationOptions & { readonly seed: string };
+  readonly seed: string;
+  readonly run: (scenario: Scenario) => Run;
   readonly assertion: Assertion;
+  /** Evaluates the assertion again on the last run that it passed, if there is one. */
+  readonly repeatPass: (() => AssertionResult) | undefined;
 }
 
-/** Yields and returns the same as `shrink`. */
-export function* shrinkAssertion(
-  { written, scenario: whole, options, assertion }: AssertedRun,
-  failure: FailureIdentity,
-): Generator<Scenario, boolean> {
-  const evaluate = (candidate: Scenario): Trial => {
+export interface ShrunkAssertion {
+  readonly run: Run;
+  readonly failure: AssertionFailure;
+  readonly isMinimal: boolean;
+}
+
+/** Returns the smallest run, or the reason to believe that the assertion keeps state. */
+export function shrinkAssertion(
+  asserted: AssertedRun,
+  original: AssertionFailure,
+): ShrunkAssertion | string {
+  const { scenario, assertion, repeatPass } = asserted;
+  const assert = (candidate: Scenario) => {
+    const run = asserted.run(candidate);
+    return { ...evaluateAssertion(assertion, run), run };
+  };
+  const differs = 'the assertion gave different results for the same run';
+  if (assert(scenario).failure?.message !== original.message || repeatPass?.().failure)
+    return differs;
+  const isSame = (found?: AssertionFailure): found is AssertionFailure =>
+    found?.frames === original.frames && identityKey(found) === identityKey(original);
+  let dependsOnRun = repeatPass !== undefined || original.events !== undefined;
+  const steps = reduce(asserted, original, (candidate) => {
     try {
-      const run = runAsWritten(candidate, options);
-      const found = evaluateAssertion(assertion, run);
-      return { run: run.record(), events: run.counts.events, failures: found ? [found] : [] };
+      const { run, failure } = assert(candidate);
+      dependsOnRun ||= !isSame(failure);
+      // Another call in the assertion may fail the same check.
+      const other = failure ? [{ ...failure, code: 'other' }] : [];
+      const failures = isSame(failure) ? [failure] : other;
+      return { run: run.record(), events: run.counts.events, failures };
     } catch (error) {
       return { events: 0, failures: [crashOf(error)] };
     }
-  };
+  });
+  let next = steps.next();
+  while (next.done !== true) next = steps.next();
+  const { run, failure } = assert(next.value.smallest);
+  if (!isSame(failure)) return differs;
+  const events = failure.events ?? selectedEvents(asserted, run.scenario, failure);
+  const isReduced = run.scenario.faults.length < scenario.faults.length;
+  if (isReduced && !dependsOnRun && events.length === 0)
+    return 'the assertion has failed in every run since, even without the generated faults';
+  return { run, failure: { ...failure, events }, isMinimal: !next.value.isExhausted };
+}
+
+/** Uses an evaluation of its own, because watching could change what the assertion does. */
+function selectedEvents(asserted: AssertedRun, scenario: Scenario, { message }: AssertionFailure) {
+  const run = asserted.run(scenario);
+  const selected = watchSelection(run);
+  return evaluateAssertion(asserted.assertion, run).failure?.message === message ? selected() : [];
+}
+
+function* reduce(
+  { written, scenario: whole, seed }: AssertedRun,
+  failure: AssertionFailure,
+  evaluate: (candidate: Scenario) => Trial,
+): ShrinkStep<Trials> {
   const isOwn = ({ id }: { readonly id: string }) => written.faults.some((step) => step.id === id);
   const partsOf = ({ faults, workload }: Scenario) =>
     faults.filter(isOwn).length + ('operations' in workload ? workload.operations.length : 0);
@@ -47,9 +98,7 @@ export function* shrinkAssertion(
     const failures = control.failures.length === 0 ? trial.failures : [];
     return { ...trial, events: trial.events + control.events, failures };
   };
-  const trials = new Trials(whole, options.seed, failure, SEARCH_EFFORT, true, evaluateWithControl);
-  if (!trials.isFirst) return true;
-  yield whole;
+  const trials = new Trials(whole, seed, failure, SEARCH_EFFORT, true, evaluateWithControl);
   yield* trials.search(minimize(whole.faults.filter((step) => !isOwn(step))), (kept) => {
     return { ...whole, faults: [...written.faults, ...kept] };
   });
@@ -62,5 +111,5 @@ export function* shrinkAssertion(
       ({ list, index }) => list === 'faults' && !isOwn(trials.smallest.faults[index]!),
     );
   }
-  return !trials.isExhausted;
+  return trials;
 }

@@ -41,7 +41,7 @@ function verdictOf(file: string, check: string): string {
  */
 type Check = Exclude<
   Expectation['check'],
-  'outcome' | 'sometimes' | 'invariants' | 'eventually' | 'appsPass'
+  'outcome' | 'sometimes' | 'assertion' | 'invariants' | 'eventually' | 'appsPass'
 >;
 
 /** For each check: a scenario with nothing to check, what it lacks, and a scenario that passes. */

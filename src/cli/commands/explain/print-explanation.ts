@@ -129,7 +129,13 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   else if (failure !== undefined) await printCheck(request, failure);
   else {
     const siblings = await runPasses(explainSiblings(scenario));
-    if (siblings === undefined) return false;
+    if (siblings === undefined) {
+      for (const gone of evaluation.expected?.filter(({ isToFail }) => isToFail) ?? []) {
+        const line = formatVerdictLine(gone.verdict, scenario);
+        printProse(escapeControlCharacters(`The run does not reproduce its failure. ${line}.`));
+      }
+      return false;
+    }
     printTitle('the identical siblings');
     print(siblings, scenario);
     writeDiagram(request, [siblings], 'the siblings');

@@ -68,12 +68,13 @@ export async function printSearch(
   next = formatRerunHint(report),
 ): Promise<number> {
   const { search, found, missing } = report;
-  const { runs, unknown, failures, undecided, goals, caveats, coverage } = found;
+  const { runs, failures, broken, decided, goals, caveats, coverage } = found;
   const skipped =
     search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
   const ifMissed =
     runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
-  const { result, passed, goalLines, notes, problems, faults } = verdictOf(found, ifMissed);
+  const { result, passed, unknown, undecided, ...lines } = verdictOf(found, ifMissed);
+  const { goalLines, notes, problems, faults } = lines;
   const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'pass']);
   if (isJson) {
     const withCommands = [];
@@ -83,8 +84,8 @@ export async function printSearch(
     }
     const injected = injectedKinds(coverage);
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
-    const groups = { failures: withCommands, undecided: open };
-    const tested = { goals, missing, skipped, caveats, injected, coverage };
+    const groups = { failures: withCommands, undecided: open, broken };
+    const tested = { decided, goals, missing, skipped, caveats, injected, coverage };
     printLine(formatJson({ runs, passed, unknown, ...groups, ...tested }));
     return code;
   }
@@ -116,8 +117,10 @@ export async function printSearch(
     print(`\n${reproducerLines(answer).join('\n')}\n`);
   }
   const color = await loadColors();
-  const paint = code !== 0 ? color.red : color.green;
-  const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} met the expectations.`;
+  const paint = code !== 0 ? color.red : broken.length > 0 ? String : color.green;
+  const breaks = broken.map((group) => `${group.check} broke in ${group.runs}`).join(' and ');
+  const met = breaks === '' ? 'met the expectations' : `passed the required checks, but ${breaks}`;
+  const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} ${met}.`;
   const gaps =
     missing.length > 0 ? ['The search is undecided, because some seeds did not run.'] : [];
   const verdict = [...(problems.length > 0 ? problems : [allMet, ...gaps]), ...faults];

@@ -52,6 +52,11 @@ function withTimeWindow(whole: CheckKind): CheckKind {
   };
 }
 
+/** The keys of a check that a correct cluster can fail under generated faults. */
+const exemptKeys = {
+  underFaults: flag('Require the check under generated faults, even if it would be exempt.'),
+};
+
 const deadlineKeys = {
   within: duration(
     'Deadline, measured from the last fault; for `failedRemoved`, from each failure.',
@@ -68,6 +73,7 @@ const deadlineKeys = {
       field: false,
     },
   ),
+  ...exemptKeys,
 };
 
 const operation: ValueKind<string, string> = {
@@ -114,6 +120,7 @@ export const CHECKS = {
         node('A node that may be removed.'),
       ),
       atMost: count('Number of false removals to tolerate.', { implicitDefault: 0 }),
+      ...exemptKeys,
     },
   ),
   newerIncarnations: check(
@@ -134,6 +141,8 @@ export const CHECKS = {
   ),
   healthyQuorumServes: check(
     "No request fails while a quorum of its key's replicas and a majority of the ring owners are healthy. Needs `preset: production`.",
+    {},
+    exemptKeys,
   ),
   replicated: check(
     'At the end of the run, every acknowledged value is fully replicated. Stop clients early with `workload.to`.',
@@ -205,7 +214,7 @@ export const CHECKS = {
   quorumsKeepAcknowledged: check(
     'At all times, every possible read quorum includes a replica that stores the latest acknowledged write.',
   ),
-  oneVersionPerRequest: check('A retried request is applied only once.'),
+  oneVersionPerRequest: check('A retried request is applied only once.', {}, exemptKeys),
   storageKeepsAcknowledged: check(
     'A restarted node recovers every write that it had acknowledged as written to its WAL.',
   ),
@@ -222,12 +231,15 @@ export const CHECKS = {
           implicitDefault: 'the end',
           field: 'lastTick',
         }),
+        ...exemptKeys,
       },
     ),
   ),
-  messageLoad: check('Limits the average message rate per node.', {
-    atMost: rate('Maximum rate.'),
-  }),
+  messageLoad: check(
+    'Limits the average message rate per node.',
+    { atMost: rate('Maximum rate.') },
+    exemptKeys,
+  ),
   detectionTime: check(
     'Limits the time to detect a crashed node.',
     {},
@@ -246,22 +258,29 @@ export const CHECKS = {
       of: word('The event that counts as detection.', ['removal', 'suspicion'], {
         implicitDefault: 'removal',
       }),
+      ...exemptKeys,
     },
     ['first', 'all'],
   ),
-  disseminationTime: check('Limits how long the removal of a failed node takes to spread.', {
-    atMost: duration('Maximum time from the first removal to the last.', {
-      min: 0,
-      field: 'atMostTicks',
-    }),
-  }),
-  falseSuspicions: check('Limits how often live nodes are suspected.', {
-    atMost: count('Number of suspicions to tolerate.'),
-  }),
+  disseminationTime: check(
+    'Limits how long the removal of a failed node takes to spread.',
+    {
+      atMost: duration('Maximum time from the first removal to the last.', {
+        min: 0,
+        field: 'atMostTicks',
+      }),
+    },
+    exemptKeys,
+  ),
+  falseSuspicions: check(
+    'Limits how often live nodes are suspected.',
+    { atMost: count('Number of suspicions to tolerate.') },
+    exemptKeys,
+  ),
   outcome: check(
     'A scripted operation ends with the given outcome.',
     { operation, is: word('Expected outcome.', ['ok', 'fail', 'unknown']) },
-    { value: text('Value that the operation must have read or written.') },
+    { value: text('Value that the operation must have read or written.'), ...exemptKeys },
   ),
   invariants: check('The invariants of a plug-in always hold. Added automatically.'),
   eventually: check(
@@ -269,6 +288,15 @@ export const CHECKS = {
   ),
   appsPass: check(
     'No app violates an assertion, fails with an error, or has a call that never settles, and those with `mustFinish` exit. Added automatically.',
+  ),
+  assertion: check(
+    "The failure of a test's own assertion, which `test.search` saves. It fails in the same run, and is undecided in any other.",
+    {
+      source: text('Where the assertion failed, as `file:line`.'),
+      message: text('The message of the failure.'),
+      fingerprint: text('The fingerprint of the run that failed.'),
+    },
+    { events: list('The events that the assertion selected.', count('Event ID.', { min: 1 })) },
   ),
   sometimes: check(
     'An event occurs in at least one run of a `search`, as in `sometimes: { event: suspected, member: n3 }`. `node`, `member` and `key` narrow the match. A single run always passes.',
