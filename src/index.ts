@@ -47,6 +47,7 @@ export type {
   StoreHost,
   StoreNode,
   StoreOperation,
+  OperationResult,
   StoreResult,
 } from './node/plugin/store-api';
 export type {

@@ -13,7 +13,7 @@ import type { Operation, OperationResponse } from '../messages/store-messages';
 import { NO_VERSION } from '../data/record';
 import type { StoreOptions } from '../store/store-options';
 import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';
-import type { AtomicResult, StoreHost, StoreNode } from './store-api';
+import type { OperationResult, StoreHost, StoreNode } from './store-api';
 import { recordEvent } from '../base/events';
 import { PluginRuntime } from './plugin-runtime';
 import { PluginView } from './plugin-view';
@@ -123,7 +123,7 @@ export class CustomStoreNode implements Reactor {
       options: request.options,
     });
     let hasResponded = false;
-    const respond = (result: AtomicResult, value?: string) => {
+    const respond = (result: OperationResult, value?: string) => {
       if (hasResponded) throw new Error(`respond was called twice for one ${fields.operation}`);
       hasResponded = true;
       const ended = { ...resultFieldsOf(operation, result, value), version: NO_VERSION };

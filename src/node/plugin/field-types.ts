@@ -5,6 +5,7 @@ import * as base from '../base/fields';
 import type { Field } from '../base/fields';
 import { utf8Length } from '../base/utf8';
 import { ALL_OPERATIONS } from '../messages/store-messages';
+import { integerField, jsonField } from './value-fields';
 import { storeOperationField } from './operation-field';
 
 /** `T`, with every property that may be undefined made optional. */
@@ -103,6 +104,33 @@ const boolean = checked(base.flag, (value) =>
   typeof value === 'boolean' ? NONE : wrongType(value, 'true or false'),
 );
 
+const integer = checked(integerField, (value) =>
+  Number.isSafeInteger(value) ? NONE : wrongType(value, 'an integer'),
+);
+
+const JSON_DEPTH_MAX = 100;
+
+/** Rejects the values that would change if a real transport encoded them as JSON. */
+function checkJson(value: unknown, depth = 0): readonly FieldProblem[] {
+  if (value === null || value === undefined || Number.isFinite(value)) return NONE;
+  if (typeof value === 'string' || typeof value === 'boolean') return NONE;
+  if (depth === JSON_DEPTH_MAX) return wrongType(value, `at most ${depth} levels deep`);
+  const isList = Array.isArray(value);
+  if (!isList && Object.prototype.toString.call(value) !== '[object Object]')
+    return wrongType(value, 'a JSON value, which excludes Map, Set, Date and Buffer');
+  for (const key in value) {
+    const found = checkJson((value as Readonly<Record<string, unknown>>)[key], depth + 1);
+    if (found.length > 0) return within(isList ? `[${key}]` : `.${key}`, found);
+  }
+  return NONE;
+}
+
+const anyJson = checked(jsonField, checkJson);
+
+function json<T = unknown>(): Field<T> {
+  return anyJson as Field<T>;
+}
+
 function unsigned(max: number): Field<number> {
   return checked(base.unsigned(max), integerUpTo(max));
 }
@@ -186,6 +214,10 @@ export const fields = {
   counter,
   /** An integer from 0 to a given maximum of at most 2^32 - 1. Takes 1, 2 or 4 bytes. */
   unsigned,
+  /** An integer from -(2^53 - 1) to 2^53 - 1. Takes 8 bytes. */
+  integer,
+  /** Any JSON value, or undefined, as in `fields.json<Entry[]>()`. Adds a 4-byte length prefix. */
+  json,
   /** True or false. Takes 1 byte. */
   boolean,
   /** One of a fixed list of strings. Takes 1 byte. */

@@ -2,16 +2,17 @@
 
 import type { Operation, OperationResponse } from '../messages/store-messages';
 import type { StoreOptions } from '../store/store-options';
-import type { AtomicResult, StoreOperation } from './store-api';
+import type { AtomicResult, OperationResult, StoreOperation } from './store-api';
 
 type Ending = Pick<OperationResponse, 'outcome' | 'reason'>;
 
-const ENDINGS: Readonly<Record<AtomicResult, Ending>> = {
+const ENDINGS: Readonly<Record<OperationResult, Ending>> = {
   ok: { outcome: 'ok', reason: '' },
   notFound: { outcome: 'fail', reason: 'no such key' },
   exists: { outcome: 'fail', reason: 'exists' },
   mismatch: { outcome: 'fail', reason: 'mismatch' },
   notInteger: { outcome: 'fail', reason: 'not an integer' },
+  refused: { outcome: 'fail', reason: 'no quorum' },
   unknown: { outcome: 'unknown', reason: 'no quorum' },
 };
 
@@ -51,10 +52,10 @@ export function eventFieldsOf({ client, request, type, key }: StoreOperation) {
 /** @throws TypeError if the store reports a result that the operation cannot have */
 export function resultFieldsOf(
   { type, value: written }: StoreOperation,
-  result: AtomicResult,
+  result: OperationResult,
   value: unknown,
 ): Ending & { readonly value: string } {
-  const allowed = ['ok', ...REJECTIONS[type], 'unknown'];
+  const allowed = ['ok', ...REJECTIONS[type], 'unknown', 'refused'];
   if (!allowed.includes(result))
     throw new TypeError(`${type} cannot have the result ${result}: expected ${allowed.join(', ')}`);
   const returnsValue = result === 'ok' && (type === 'read' || type === 'increment');

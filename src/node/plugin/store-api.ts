@@ -38,11 +38,14 @@ export type StoreResult = 'ok' | 'notFound' | 'exists' | 'unknown';
  */
 export type AtomicResult = StoreResult | 'mismatch' | 'notInteger';
 
+/** Any result. `refused` means that the node did not serve the operation, which had no effect. */
+export type OperationResult = AtomicResult | 'refused';
+
 /**
  * Ends an operation. Call it at most once, now or from a later handler.
  * @param value the value that a successful read returns, or the sum of a successful `increment`
  */
-export type Respond<Result extends AtomicResult = StoreResult> = (
+export type Respond<Result extends OperationResult = StoreResult> = (
   result: Result,
   value?: string,
 ) => void;
@@ -95,13 +98,15 @@ export interface MembershipChange {
  * A custom store running on one node. Each boot creates a new instance.
  * @typeParam M the messages of the store
  * @typeParam State the result of `inspect`
+ * @typeParam Result the results that it responds with
  */
-export interface StoreNode<M extends Message = Message, State = unknown> extends PluginNode<
-  M,
-  State
-> {
+export interface StoreNode<
+  M extends Message = Message,
+  State = unknown,
+  Result extends OperationResult = AtomicResult,
+> extends PluginNode<M, State> {
   /** Coordinates a client's operation. */
-  onOperation(operation: StoreOperation, respond: Respond<AtomicResult>): void;
+  onOperation(operation: StoreOperation, respond: Respond<Result>): void;
   /** Called after the view has changed. `members` and `replicasOf` already reflect the change. */
   onMembershipChange?(change: MembershipChange): void;
 }
