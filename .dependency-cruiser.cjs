@@ -7,6 +7,7 @@ const LAYERS = [
   'simulation',
   'apps',
   'scenario',
+  'plugins',
   'history',
   'analysis',
   'course',

@@ -1,5 +1,7 @@
 /** Source locations that identify a failure on any machine and in any working directory. */
 
+import { mapStack } from './source-maps';
+
 /** Callers distinguish the assertions that share a helper. More would split a bug into many. */
 const FRAMES_MAX = 3;
 
@@ -32,7 +34,7 @@ export function siteSuffix(thrown: unknown): string {
 
 /** Returns the `file:line:column` of each frame outside Node.js. */
 function locationsIn(stack: string): string[] {
-  const frames = stack.matchAll(/^ +at (?:.*? \((.+:\d+:\d+)\)|(.+:\d+:\d+))$/gm);
+  const frames = mapStack(stack).matchAll(/^ +at (?:.*? \((.+:\d+:\d+)\)|(.+:\d+:\d+))$/gm);
   const locations = Array.from(frames, ([, named, anonymous]) => named ?? anonymous!);
   return locations.filter((location) => !/^(node:|evalmachine)/.test(location));
 }

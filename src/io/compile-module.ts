@@ -6,7 +6,7 @@ import { unescape } from 'node:querystring';
 import { pathToFileURL } from 'node:url';
 import type { BuildFailure, Message } from 'esbuild';
 import { InputErrors } from '../common/input-error';
-import type { CompiledModule } from '../page/compiled-module';
+import type { CompiledModule } from '../plugins/compiled-module';
 
 export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
 

@@ -6,7 +6,8 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { siteSuffix } from '../common/failure-site';
 import { InputError } from '../common/input-error';
-import { evaluateModule, type ModuleFactory, type ModuleObject } from '../page/compiled-module';
+import { mapStackOf } from '../common/source-maps';
+import { evaluateModule, type ModuleFactory, type ModuleObject } from '../plugins/compiled-module';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugins';
 import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from './system-error';
@@ -70,6 +71,7 @@ function loading(path: string, work: () => unknown): unknown {
   try {
     return work();
   } catch (cause) {
+    mapStackOf(cause);
     const problem = `cannot be loaded: ${String(cause)}${siteSuffix(cause)}`;
     throw Object.assign(new InputError(path, problem), { cause });
   }

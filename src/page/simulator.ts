@@ -50,7 +50,7 @@ import {
   PLUGIN_API,
 } from '../scenario/builder/plugins';
 import { attachPrograms } from '../scenario/builder/programs';
-import { evaluateModule } from './compiled-module';
+import { evaluateModule } from '../plugins/compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
 import { formatExplanation } from '../analysis/explain/format/format-explanation';
 

@@ -4,6 +4,7 @@
  */
 
 import { InputError } from '../common/input-error';
+import { mapStackOf } from '../common/source-maps';
 import type { Address } from '../node/base/address';
 import type { EventLog } from '../node/base/events';
 import type { MutationDetector } from './mutation-detector';
@@ -14,6 +15,7 @@ export class ReactorError extends Error {
   override readonly name = 'ProgramError';
 
   static wrap(error: unknown, where: string): ReactorError {
+    mapStackOf(error);
     const what = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     const wrapped = new ReactorError(`${where}: ${what}`, { cause: error });
     // Test runners show the source line of the first frame, and group errors by their frames.

@@ -1,5 +1,7 @@
 /** Prints the console output of simulated code. */
 
+import { mapStack } from '../common/source-maps';
+
 export type Print = (...values: unknown[]) => void;
 
 /** The other methods of the console call these. */
@@ -17,18 +19,20 @@ interface StackHook {
 
 /**
  * Jest's console shows its caller, from a stack trace of its own realm. During the call, that realm
- * uses this realm's source maps, which cover compiled plug-ins, and omits the frames of this bundle.
+ * maps the frames of compiled plug-ins, and omits those of this bundle.
  */
 export function printAsCaller(print: Print, owner: object, values: unknown[]): void {
-  const format = (Error as StackHook).prepareStackTrace;
   const compile = print.constructor as (code: string) => () => StackHook;
-  const realm = format === undefined || print instanceof Function ? {} : compile('return Error')();
+  const realm = print instanceof Function ? {} : compile('return Error')();
   const before = realm.prepareStackTrace;
+  const format = (Error as StackHook).prepareStackTrace ?? before;
   const isOther = (frame: NodeJS.CallSite) => frame.getFileName() !== __filename;
-  realm.prepareStackTrace = (error, frames) => format!(error, frames.filter(isOther));
+  if (format !== undefined)
+    realm.prepareStackTrace = (error, frames) =>
+      mapStack(String(format(error, frames.filter(isOther))));
   try {
     print.apply(owner, values);
   } finally {
-    realm.prepareStackTrace = before;
+    if (format !== undefined) realm.prepareStackTrace = before;
   }
 }

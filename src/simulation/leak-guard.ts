@@ -7,6 +7,7 @@
  * `process.env`, `process.pid`, and the locale methods of arrays and big integers.
  */
 
+import { mapStack } from '../common/source-maps';
 import { CONSOLE_METHODS, labeled, type Print, printAsCaller } from './labeled-console';
 
 /**
@@ -175,6 +176,6 @@ function throwingStub(shown: string): () => never {
 function caller(guard: () => never): string {
   const place = { stack: '' };
   Error.captureStackTrace(place, guard);
-  const line = place.stack.split('\n')[1]?.trim();
+  const line = mapStack(place.stack).split('\n')[1]?.trim();
   return line === undefined ? '' : ` by ${line.replace(/^at /, '')}`;
 }

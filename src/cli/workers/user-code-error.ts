@@ -2,6 +2,7 @@
 
 import { basename, join } from 'node:path';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
+import { mapStack } from '../../common/source-maps';
 import { IS_BUNDLE } from '../../io/bundle';
 import { PACKAGE_ROOT } from '../../io/bundled-scenarios';
 import { LeakError } from '../../simulation/leak-guard';
@@ -66,7 +67,9 @@ function findSourceLocation(error: Error): string {
  * omitted too, unless the plug-in itself is in one.
  */
 function userFrames({ stack = '' }: Error): string[] {
-  const frames = stack.split('\n').filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
+  const frames = mapStack(stack)
+    .split('\n')
+    .filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
   const isOwn = (frame: string) => frame.includes(OWN_CODE) || /node:|evalmachine/.test(frame);
   const others = frames.filter((frame) => !isOwn(frame));
   const local = others.filter((frame) => !frame.includes('node_modules'));

@@ -1,7 +1,7 @@
 /** The data that the CLI embeds in a page, and the messages between the page and its worker. */
 
 import type { RingPlace } from '../../node/plugin/plugin-api';
-import type { CompiledModule } from '../compiled-module';
+import type { CompiledModule } from '../../plugins/compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
 import type { CompiledProgram } from '../../apps/process-types';
 import type { Address } from '../../node/base/address';

@@ -83,6 +83,7 @@ export function adaptPlugin(
   };
   const code = given as Pick<AdaptedPlugin, 'create'> & Partial<AdaptedPlugin>;
   const notice = ['noticeTicks', 'settleTicks'].find((key) => members[key] !== undefined);
+  let isFirstBoot = true;
   const plugin: AdaptedPlugin = {
     ...{ kind, name, path, ownsNode },
     definedAt: callSiteOf(given),
@@ -106,7 +107,9 @@ export function adaptPlugin(
     ringPlace: members['ringPlace'] as AdaptedPlugin['ringPlace'],
     create: (host, options) => {
       const node = code.create(host, options);
-      requireHandlers(node, plugin, form);
+      requireHandlers(node, form);
+      if (isFirstBoot) warnOfMisspelledHandlers(node, plugin, form);
+      isFirstBoot = false;
       return node;
     },
   };
@@ -180,12 +183,17 @@ function requireLinks(given: unknown, reject: Reject): AdaptedPlugin['links'] {
   return tableOf(given, 'links', reject);
 }
 
-function requireHandlers(node: unknown, plugin: AdaptedPlugin, form: PluginForm): void {
+function requireHandlers(node: unknown, form: PluginForm): void {
   requireSynchronous('create', node);
   const lacks = (handler: string) => typeof (node as Members | undefined)?.[handler] !== 'function';
   if (form.handlers.some(lacks))
     throw new TypeError(`create must return an object with ${form.handlers.join(' and ')}`);
-  const missing = form.optionalHandlers.filter(lacks);
+}
+
+function warnOfMisspelledHandlers(node: unknown, plugin: AdaptedPlugin, form: PluginForm): void {
+  const missing = form.optionalHandlers.filter(
+    (name) => typeof (node as Members)[name] !== 'function',
+  );
   const names = [node, Object.getPrototypeOf(node) ?? {}].flatMap(Object.getOwnPropertyNames);
   for (const name of names) {
     const meant = nearestWord(name, missing);
