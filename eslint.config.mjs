@@ -129,7 +129,11 @@ export default tseslint.config(
   },
   {
     // A dispatch table is easier to read with one line for each message.
-    files: ['src/node/replicated-store.ts', 'src/node/cluster/active-node.ts'],
+    files: [
+      'src/node/replicated-store.ts',
+      'src/node/cluster/active-node.ts',
+      'src/apps/runtime/plugin/node.ts',
+    ],
     rules: {
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
     },
@@ -140,7 +144,7 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
   {
-    // Chord's steps pass continuations, which braces would spread over three lines each.
+    // Braces would spread each of Chord's responses over three lines.
     files: ['examples/chord/*.ts'],
     rules: { '@typescript-eslint/no-confusing-void-expression': 'off' },
   },
@@ -154,7 +158,7 @@ export default tseslint.config(
     ...tseslint.configs.disableTypeChecked,
   },
   {
-    files: ['examples/apps/**/*.mjs'],
+    files: ['examples/apps/**/*.mjs', 'examples/existing-code/*.js'],
     languageOptions: {
       globals: {
         console: 'readonly',

@@ -3,6 +3,7 @@
  * evaluated afresh. The runtime is part of the compiled program, so nothing else loads it.
  */
 
+import { openTurn } from '../simulation/leak-guard';
 import { findBuiltIns, SHARED, snapshot } from './built-ins';
 import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
 import type { Realm, Runtime } from './realm';
@@ -33,10 +34,14 @@ type Script = (hidden: object, global: object) => (...values: unknown[]) => unkn
 const scripts = new Map<string, Script>();
 const SCRIPTS_MAX = 64;
 
-let sharedObjects: ReadonlyMap<object, string> | undefined;
+let sharedObjects: Map<object, string> | undefined;
 
 /** Creates one boot of a program. None of the program's code runs before `start`. */
 export function createProcess(program: CompiledProgram, host: ProcessHost): VirtualProcess {
+  return createRuntime(program, host).virtualProcess;
+}
+
+export function createRuntime(program: CompiledProgram, host: ProcessHost): Runtime {
   const global: Record<string, unknown> = { Math: Object.create(Object.prototype, NATIVE_MATH) };
   for (const name of SHARED) global[name] = Reflect.get(globalThis, name);
   global['globalThis'] = global['global'] = global;
@@ -44,8 +49,16 @@ export function createProcess(program: CompiledProgram, host: ProcessHost): Virt
   const evaluate: Realm['evaluate'] = (code, name, value) =>
     scriptOf(code, name)(HIDDEN, global)(value, ...values);
   sharedObjects ??= findBuiltIns({ Date: NativeDate, Math: Object.create(null, NATIVE_MATH) });
-  const realm: Realm = { host, program, NativeDate, NativePromise, sharedObjects, evaluate };
-  return (evaluate(program.runtime, '$realm', realm) as Runtime).virtualProcess;
+  const realm: Realm = {
+    host,
+    program,
+    NativeDate,
+    NativePromise,
+    sharedObjects,
+    openTurn,
+    evaluate,
+  };
+  return evaluate(program.runtime, '$realm', realm) as Runtime;
 }
 
 /**

@@ -21,6 +21,12 @@ export type Replacements = Readonly<Record<string, string>>;
 export const REPLACE_ADVICE =
   'To use a file of your own instead of a module, list it under `replace` in the app.';
 
+export const PLUGIN_REPLACE_ADVICE =
+  'To use a file of your own instead of a module, add `// @ringsim-replace MODULE ./FILE` to the plug-in.';
+
+/** Wall clocks start at this Unix time (2026-01-01) for apps, and for `Date` in plug-ins. */
+export const APPS_EPOCH_MS = 1_767_225_600_000;
+
 export function mapReplacements(
   replace: Replacements,
   map: (path: string) => string,
@@ -47,6 +53,8 @@ export interface CompiledProgram {
   readonly assertions: readonly SourceSite[];
   /** The bundle of `src/apps/runtime`, which every boot evaluates before the program. */
   readonly runtime: string;
+  /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
+  readonly plugin?: { readonly importsDgram: boolean };
 }
 
 /** Why a process ended. `site` is the last position that it reached in the user's files. */

@@ -1,5 +1,7 @@
 /** The contract between `createProcess`, the compiler and the runtime that each boot evaluates. */
 
+import type { AsyncDefinition, RequestDeclarations } from '../node/plugin/async-api';
+import type { PluginHost } from '../node/plugin/plugin-api';
 import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
 
 /** The name of `CompiledProgram.code` in stack traces. */
@@ -14,7 +16,8 @@ export interface Realm {
   readonly NativeDate: DateConstructor;
   readonly NativePromise: PromiseConstructor;
   /** The built-in objects and functions that all processes share with the simulator. */
-  readonly sharedObjects: ReadonlyMap<unknown, string>;
+  readonly sharedObjects: Map<unknown, string>;
+  readonly openTurn: { abort: (() => void) | undefined };
   /** Runs a function body in strict mode, with the process's globals and one more variable. */
   evaluate(code: string, name: string, value: unknown): unknown;
 }
@@ -22,6 +25,29 @@ export interface Realm {
 /** The exports of the runtime's bundle. */
 export interface Runtime {
   readonly virtualProcess: VirtualProcess;
+  readonly loadPlugin: PluginLoader;
+}
+
+/** @param api what the program receives when it imports `ringsim` */
+export type PluginLoader = (api: object) => LoadedPlugin;
+
+export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & {
+  readonly messages?: object;
+};
+
+type Select = (exports: unknown) => unknown;
+
+/** Each method evaluates the module afresh, and finds its definition with `select`. */
+export interface LoadedPlugin {
+  /** The definition's functions must be called through `run`. */
+  define(select: Select): { definition: unknown; run: (work: () => unknown) => unknown };
+  /** Boots a node, and returns synchronous handlers. */
+  create(
+    select: Select,
+    declarations: AsyncDeclarations,
+    host: PluginHost,
+    options: { readonly nodes: readonly number[] },
+  ): object;
 }
 
 /**

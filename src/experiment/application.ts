@@ -169,7 +169,12 @@ export class Application {
     this.deployment = cluster.preset && new extensions!.Deployment(this.kernel, scenario);
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
     if (plugins.length > 0)
-      this.monitors = new extensions!.PluginMonitors(this.kernel, cluster, this.trackHandlers());
+      this.monitors = new extensions!.PluginMonitors(
+        this.kernel,
+        cluster,
+        this.trackHandlers(),
+        scenario.tickMicros,
+      );
     if (views !== undefined) {
       const on = ({ node }: EventView) => {
         views.discardView(node);

@@ -25,6 +25,7 @@ export class PluginMonitors {
     private readonly kernel: Kernel,
     cluster: Scenario['cluster'],
     private readonly handled: LastHandled,
+    readonly tickMicros: number | undefined,
   ) {
     this.all = pluginsIn(cluster).map(
       (each) => new PropertyMonitor(each, optionsOf(each, cluster), this),

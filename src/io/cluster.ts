@@ -10,14 +10,10 @@ import {
   type ScenarioSpec,
   type TimedOptions,
 } from '../scenario/fluent/input-types';
-import {
-  createPlugins,
-  PLUGIN_OPTIONS,
-  type PluginOptions,
-  type Plugins,
-} from '../scenario/builder/plugins';
+import { PLUGIN_OPTIONS, type PluginOptions, type Plugins } from '../scenario/builder/plugins';
 import { seedOf, withSeeding } from '../scenario/model/seeding';
 import { programLoader } from './app-programs';
+import { importedPlugins } from './imported-plugins';
 import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
 import { requireExpectation } from '../scenario/validate/expectation';
@@ -117,7 +113,7 @@ export function cluster(
   requireKnownOptions('cluster', building, ['seed', ...PLUGIN_OPTIONS]);
   const { seed: option, ...given } = building;
   const seed = seedOf(option);
-  const plugins = { ...createPlugins(given), loadProgram: programLoader('.') };
+  const plugins = { ...importedPlugins(given), loadProgram: programLoader('.') };
   if (isTimed(options)) return timedScenario(options, seed, plugins);
   const scenario = tickScenario(options, plugins);
   const common = commonOf(options);

@@ -1,5 +1,6 @@
 /** Compiles a plug-in's module once, into a function that creates a fresh instance for each run. */
 
+import { Socket } from 'node:dgram';
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
@@ -7,12 +8,21 @@ import { pathToFileURL } from 'node:url';
 import { siteSuffix } from '../common/failure-site';
 import { InputError } from '../common/input-error';
 import { mapStackOf } from '../common/source-maps';
+import { asyncDefinition } from '../plugins/async-module';
 import { evaluateModule, type ModuleFactory, type ModuleObject } from '../plugins/compiled-module';
+import { isAsync } from '../scenario/builder/async-definition';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugins';
+import { forbidInRuns } from '../simulation/leak-guard';
+import { compileAsyncPlugin, compileImported } from './async-plugin';
 import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from './system-error';
 
 const TYPESCRIPT = /\.[cm]?tsx?$/i;
+/** Node.js must not execute such a module, whose imports may start timers or open sockets. */
+const DECLARES_ASYNC = /^(?!\s*(\/[/*]|\*)).*\basync['"]?\s*:\s*true\b/m;
+
+// A plug-in that lacks `async: true` has the real module. A socket binds before it sends.
+forbidInRuns(Socket.prototype, 'dgram.Socket.', ['bind']);
 
 /**
  * The paths of the loaded JavaScript modules that may behave differently from their bundles, for
@@ -24,15 +34,33 @@ export function loadPlugin(directory: string, path: string): PluginModule {
   return loadModule(isAbsolute(path) ? path : join(directory, path));
 }
 
+export function loadImported(definition: unknown): unknown {
+  return isAsync(definition) ? compileImported(definition) : definition;
+}
+
+/** Returns undefined if the module's definition turns out not to be async. */
+export function loadAsyncModule(path: string): PluginModule | undefined {
+  inexactBundles.delete(path);
+  const program = compileAsyncPlugin(resolveModule(path));
+  const definition = () => loading(path, () => asyncDefinition(program));
+  return isAsync(definition()) ? { path, definition } : undefined;
+}
+
 /**
  * @param guard wraps the first execution of the module
  * @throws InputError if the module is missing, cannot be compiled or throws
  */
 export function loadModule(path: string, guard = (work: () => unknown) => work()): PluginModule {
   const file = resolveModule(path);
+  const declared =
+    DECLARES_ASYNC.test(loading(path, () => readFileSync(file, 'utf8')) as string) &&
+    loadAsyncModule(path);
+  if (declared) return declared;
   const start = (instantiate: () => unknown): PluginModule => {
     const create = () => definitionIn(instantiate());
     const unused = [loading(path, () => guard(create))];
+    const reexported = isAsync(unused[0]) && loadAsyncModule(path);
+    if (reexported) return reexported;
     return { path, definition: () => unused.pop() ?? loading(path, create) };
   };
   inexactBundles.delete(path);

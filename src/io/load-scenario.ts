@@ -23,11 +23,11 @@ import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import { seedOf, withSeeding } from '../scenario/model/seeding';
 import { describeSystemError } from './system-error';
 import { programLoader } from './app-programs';
+import { importedPlugins } from './imported-plugins';
 import type { Override } from '../scenario/formats/yaml/overrides';
 import { DEFAULT_SEED } from './default-seed';
 import { resolveScenarioPath } from './bundled-scenarios';
 import {
-  createPlugins,
   NO_PLUGINS,
   PLUGIN_OPTIONS,
   type PluginOptions,
@@ -63,7 +63,7 @@ export function loadScenario(file: string, options: LoadOptions = {}): Scenario 
   requireKnownOptions('loadScenario', options, ['seed', 'part', ...PLUGIN_OPTIONS]);
   const { part, protocols = [] } = options;
   const given = seedOf(options.seed);
-  const parsed = readScenarioFile(file, part, createPlugins(options));
+  const parsed = readScenarioFile(file, part, importedPlugins(options));
   const { scenarioFor, drawnFor, warnings } = parsed;
   if (protocols.length > 0 && !isYaml(file)) {
     const problem = 'a .conf file cannot select from `protocols`; pass `protocol` instead';

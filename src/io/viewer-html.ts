@@ -7,12 +7,14 @@ import { gzipSync } from 'node:zlib';
 import type { ViewerRun } from '../page/worker/protocol';
 import { InputError } from '../common/input-error';
 import { PACKAGE_ROOT, readBundledScenarios } from './bundled-scenarios';
-import { pluginSourcesOf } from '../scenario/builder/plugins';
+import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { workloadClientsOf } from '../scenario/model/scenario';
 import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
+import { compileAsyncPlugin } from './async-plugin';
 import { compileModule } from './compile-module';
+import { resolveModule } from './load-plugin';
 
 export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
 
@@ -55,8 +57,12 @@ function mayRunScripts({ scenario }: ViewerRun): boolean {
 }
 
 function withModules(run: ViewerRun): ViewerRun {
-  const compiled = pluginSourcesOf(run.scenario).map(
-    ({ kind, path }) => [kind, compileModule(path!, 'browser')] as const,
+  const compiled = pluginsIn(run.scenario.cluster).map(
+    ({ kind, path, isAsync }) =>
+      [
+        kind,
+        isAsync ? compileAsyncPlugin(resolveModule(path!)) : compileModule(path!, 'browser'),
+      ] as const,
   );
   return compiled.length === 0 ? run : { ...run, modules: Object.fromEntries(compiled) };
 }

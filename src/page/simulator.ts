@@ -50,6 +50,7 @@ import {
   PLUGIN_API,
 } from '../scenario/builder/plugins';
 import { attachPrograms } from '../scenario/builder/programs';
+import { asyncDefinition } from '../plugins/async-module';
 import { evaluateModule } from '../plugins/compiled-module';
 import { Lifecycles } from '../analysis/state/lifecycles';
 import { formatExplanation } from '../analysis/explain/format/format-explanation';
@@ -112,6 +113,11 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
   const definitions: Record<string, unknown> = {};
   const paths: Record<string, string> = {};
   for (const [kind, compiled] of Object.entries(modules)) {
+    if (compiled !== undefined && 'runtime' in compiled) {
+      definitions[kind] = () => asyncDefinition(compiled);
+      paths[kind] = compiled.file;
+      continue;
+    }
     const factory = evaluateModule(compiled!);
     definitions[kind] = () =>
       definitionIn(factory((name) => (name === 'ringsim' ? PLUGIN_API : undefined)));

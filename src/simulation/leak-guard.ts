@@ -8,6 +8,7 @@
  */
 
 import { mapStack } from '../common/source-maps';
+import { ASYNC_ADVICE } from '../node/host/host';
 import { CONSOLE_METHODS, labeled, type Print, printAsCaller } from './labeled-console';
 
 /**
@@ -67,7 +68,7 @@ type Properties = Record<string, unknown>;
 /** Replaces one property. It first adds to `restorers`, because a time limit can abort it. */
 type Patch = () => unknown;
 
-const PATCHES: readonly Patch[] = [
+const PATCHES: Patch[] = [
   // Patch the real `Date` first, for code that already holds a reference to it. Fake timers replace it.
   () => replace(Date, 'now', throwingStub('Date.now')),
   ...forbid(globalThis, '', [...CALLS, ...OBJECTS]),
@@ -78,6 +79,14 @@ const PATCHES: readonly Patch[] = [
   ...forbid(Number.prototype, 'Number.prototype.', ['toLocaleString']),
   ...CONSOLE_METHODS.map(allowOutput),
 ];
+
+/** Adds the methods of an object that only Node.js has. */
+export function forbidInRuns(owner: object, prefix: string, names: readonly string[]): void {
+  PATCHES.push(...forbid(owner, prefix, names));
+}
+
+/** Restores what a turn of an async plug-in has replaced, if a time limit interrupts the turn. */
+export const openTurn: { abort: (() => void) | undefined } = { abort: undefined };
 
 /** Empty unless the guard is active. */
 const restorers: (() => void)[] = [];
@@ -95,6 +104,7 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
     install();
     return slice();
   } finally {
+    openTurn.abort?.();
     liftLeakGuard();
     currentLabel = undefined;
   }
@@ -167,7 +177,7 @@ function forbidStatics(stub: () => never, original: object, shown: string): void
 function throwingStub(shown: string): () => never {
   // Not an arrow function, so that it also works with `new`.
   const stub = function (): never {
-    throw new LeakError(`${shown} was used inside the simulation${caller(stub)}`);
+    throw new LeakError(`${shown} was used inside the simulation${caller(stub)}; ${ASYNC_ADVICE}`);
   };
   return stub;
 }

@@ -150,3 +150,51 @@ test.each(EXTENSIONS)('a syntax error is reported with its position: %s', (exten
   const { code, stderr } = a.here.run('run', 'x.yaml', '--protocol', `p.${extension}`);
   expect([code, stderr]).toEqual([2, expect.stringContaining(`p.${extension}:2:7: `)]);
 });
+
+describe.each([
+  ['jest', 'js', `const ringsim = require('ringsim'), { imported, make } = require('./async.js');`],
+  [
+    'vitest run --globals',
+    'mjs',
+    `import * as ringsim from 'ringsim'; import { imported, make } from './async.mjs';`,
+  ],
+])('under %s', (command, extension, imports) => {
+  test("plug-ins leave the runner's globals alone, and an imported async one runs", () => {
+    const definition = `membershipProtocol({ name: 'a', async: true, ownsNode: true, create(host) {
+      Error.prepareStackTrace = Array.prototype.extra = () => 'changed';
+      (async () => { await host.sleep(5);
+        if (host.self === 2) null.x; })();
+      return {}; } })`;
+    const body = `const imported = ${definition}; function make() { return ${definition}; }`;
+    writeProtocols('exports.note = () => {\n  console.log("noted");\n};');
+    installRingsim();
+    write({
+      'async.js': `const { membershipProtocol } = require('ringsim'); ${body} module.exports = { imported, make };`,
+      'async.mjs': `import { membershipProtocol } from 'ringsim'; ${body} export { imported, make };`,
+      'jest.config.json': '{ "transformIgnorePatterns": ["dist", "node_modules"] }',
+      'vitest.config.mjs': 'export default { test: { server: { deps: { external: [/entry/] } } } }',
+      [`x.test.${extension}`]: `${imports}
+        const run = (nodes, protocol) => ringsim.runScenario(ringsim.cluster({ nodes }, { protocol }));
+        const globals = () => [Error, Object, Reflect, Math, Date, Function.prototype, Array.prototype, console]
+          .map((each) => Object.getOwnPropertyNames(each).map((key) => [key, Object.getOwnPropertyDescriptor(each, key)]))
+          .concat([Object.keys(globalThis), Promise, setTimeout, process.nextTick, process.eventNames()]);
+        test('passes', () => {
+          const before = globals();
+          ringsim.runScenario(ringsim.loadScenario('ts.yaml'));
+          run(1, imported);
+          expect(() => run(2, { ...imported, name: 'copy' })).toThrow('reading');
+          for (const other of [make(), { ...imported, create() {} }])
+            expect(() => run(1, other)).toThrow('at the top level of its own module');
+          expect(globals()).toEqual(before);
+        }, 60000);
+        test('fails here', () => expect(1).toBe(2));
+        test('fails in the plug-in', () => { run(2, imported); }, 60000);`,
+    });
+    const path = `PATH="${join(ROOT, 'node_modules/.bin')}:$PATH"`;
+    const { stdout } = a.here.shell(`${path} NO_COLOR=1 ${command} x.test.${extension} 2>&1`);
+    expect(stdout).toMatch(/Tests:? +2 failed.*1 passed/);
+    expect(stdout).toContain(`x.test.${extension}:15:`);
+    expect(stdout).toContain(`async.${extension}:4:`);
+    if (command === 'jest') expect(stdout).toContain('é%.ts:2:');
+  });
+});

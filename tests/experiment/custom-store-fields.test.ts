@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import {
   cluster,
   type Field,
@@ -7,6 +8,7 @@ import {
   runScenario,
   type StoreHost,
 } from 'ringsim';
+import { catalogOf } from '../../src/node/plugin/declarations';
 
 /** Sends `x` twice in a message and, if asked, stores it. Returns the values that arrive. */
 function send(type: Field<unknown>, x: unknown, { isStored = false } = {}): unknown[] {
@@ -38,6 +40,9 @@ afterEach(() => {
 
 test.each<[Field<unknown>, unknown, string]>([
   [counter, -1.5, 'm.x is -1.5, but must be a non-negative integer'],
+  [fields.integer, -1.5, 'm.x is -1.5, but must be an integer'],
+  [fields.json(), { a: [1, new Map()] }, 'm.x.a[1] is an object, but must be a JSON value'],
+  [fields.json(), [NaN], 'm.x[0] is NaN'],
   [counter, undefined, 'm.x is undefined'],
   [unsigned(9), NaN, 'm.x is NaN, but must be an integer from 0 to 9'],
   [address, 'n1', 'm.x is "n1", but must be a node address'],
@@ -163,4 +168,55 @@ describe('mistakes in a plug-in', () => {
     for (const kind of ['lost', 'vanished'] as never[])
       expect(() => run({}).events.where({ kind })).toThrow('are not recorded');
   });
+});
+
+test('signed integers and JSON values survive encoding', () => {
+  const catalog = catalogOf({
+    m: { number: 1, fields: { any: fields.json(), n: fields.integer } },
+  });
+  fc.assert(
+    fc.property(fc.maxSafeInteger(), fc.option(fc.json({ stringUnit: 'binary' })), (n, json) => {
+      const record = {
+        kind: 'm',
+        n,
+        any: json === null ? undefined : (JSON.parse(json) as unknown),
+      };
+      expect(catalog.decode(catalog.encode(record))).toEqual(record);
+    }),
+  );
+});
+
+test.each([
+  ['refused', false, 'pass'],
+  ['refused', true, 'fail'],
+  ['unknown', true, 'pass'],
+] as const)('a put is %s, and applied: %s', (result, isApplied, verdict) => {
+  const store = keyValueStore({
+    name: 'test',
+    ownsNode: true,
+    operations: ['read', 'put'],
+    messages: {},
+    create() {
+      let stored: string | undefined;
+      return {
+        onMessage: jest.fn(),
+        onOperation({ type, value }, respond) {
+          if (type === 'put' && isApplied) stored = value;
+          respond(type === 'put' ? result : stored ? 'ok' : 'notFound', stored);
+        },
+      };
+    },
+  });
+  const workload = {
+    clients: 1,
+    keys: 1,
+    from: '0s',
+    to: '1s',
+    ratePerClient: '20/s',
+    mix: { read: '50%', put: '50%' },
+  } as const;
+  const run = runScenario(
+    cluster({ nodes: 1, duration: '2s', workload, expect: ['linearizable'] }, { store }),
+  );
+  expect(run.expected.map((each) => each.result)).toEqual([verdict]);
 });

@@ -5,6 +5,10 @@ import {
   type CustomMessage,
   fields,
   type Host,
+  keyValueStore,
+  type AtomicResult,
+  type StoreHost,
+  type StoreOperation,
   loadScenario,
   membershipProtocol,
   runScenario,
@@ -85,4 +89,61 @@ describe('guarantees', () => {
       'lossStood: is the former name of lossTolerance',
     );
   });
+});
+
+test('requests, replies and state are typed in an async plug-in', () => {
+  const { name } = membershipProtocol({
+    name: 'typed',
+    async: true,
+    ownsNode: true,
+    requests: { add: { fields: { n: fields.integer }, reply: fields.integer }, draft: {} },
+    async create(host) {
+      const sum: number = await host.call(1, { kind: 'add', n: -1 });
+      await host.call(1, { kind: 'draft', anything: [] });
+      await host.disk.sync();
+      // @ts-expect-error `n` is a number
+      await host.call(1, { kind: 'add', n: '1' });
+      // @ts-expect-error the kind is not declared
+      await host.call(1, { kind: 'other' });
+      // @ts-expect-error the reply is a number
+      const text: string = await host.call(1, { kind: 'add', n: 1 });
+      return {
+        onRequest: { add: (_, { n }) => n + 1, draft: () => text },
+        inspect: () => ({ sum }),
+      };
+    },
+    invariants: { positive: (nodes) => [...nodes.values()].every(({ sum }) => sum > 0) },
+  });
+  expect(name).toBe('typed');
+});
+
+test('a mock of the host of release 0.6 drives a synchronous store', () => {
+  const mock = jest.fn();
+  const host: StoreHost = {
+    ...{ self: 1, boot: 1, random: { below: mock }, monotonicNow: mock, wallNow: mock },
+    ...{ send: mock, setTimer: mock, cancel: mock, record: mock, measure: mock },
+    ...{ members: mock, stateOf: mock, updateView: mock, replicasOf: mock, recordServed: mock },
+    disk: {
+      recovered: [],
+      append: mock,
+      sync: (done) => {
+        done();
+      },
+    },
+  };
+  const store = keyValueStore({
+    name: 'mocked',
+    messages: {},
+    create: () => ({
+      onMessage: mock,
+      onOperation(_, respond) {
+        respond('ok');
+      },
+    }),
+  });
+  const results: AtomicResult[] = [];
+  store
+    .create(host, {} as never)
+    .onOperation({} as StoreOperation, (result) => results.push(result));
+  expect(results).toEqual(['ok']);
 });

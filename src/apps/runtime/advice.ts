@@ -1,6 +1,6 @@
 /** Names the package behind a refusal. Stack traces differ between engines, so programs see none. */
 
-import { REPLACE_ADVICE } from '../process-types';
+import { PLUGIN_REPLACE_ADVICE, REPLACE_ADVICE } from '../process-types';
 import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { program } from './current-realm';
 
@@ -18,7 +18,7 @@ export function captureAdvice(): (problem: string) => string {
     const cause = packages
       ? ` The call came from the package ${packages}.`
       : last && ` The last package to run was ${last}.`;
-    return `${problem.replace(/\.$/, '')}.${cause} ${REPLACE_ADVICE}`;
+    return `${problem.replace(/\.$/, '')}.${cause} ${program.plugin ? PLUGIN_REPLACE_ADVICE : REPLACE_ADVICE}`;
   };
 }
 

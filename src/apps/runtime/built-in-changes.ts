@@ -5,14 +5,23 @@
  */
 
 import { snapshot } from '../built-ins';
-import { realm } from './current-realm';
+import { program, realm } from './current-realm';
 import { refuse } from './execution';
 
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
-const { sharedObjects } = realm;
+const sharedObjects = program.plugin ? new Map(realm.sharedObjects) : realm.sharedObjects;
 
 /** For each changed object, restores the simulator's state during a turn, and else the process's. */
-const inactive = new Map<object, () => unknown>();
+export type Changes = Map<object, () => boolean>;
+
+let inactive: Changes = new Map();
+let areGuardsInPlace = false;
+
+/** The boots of a plug-in also share the objects of the runtime. */
+export function share<T>(value: T, name: string): T {
+  if (program.plugin) sharedObjects.set(value, name);
+  return value;
+}
 
 /** Returns an object that the program is about to change. */
 export function changing<T>(target: T): T {
@@ -60,17 +69,22 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
   }),
 );
 
-export function applyBuiltInChanges(): void {
+export function applyBuiltInChanges(changes = inactive, isGuarded = true): void {
+  inactive = changes;
+  // A snapshot of `Object` holds the guards if they were in place when it was taken.
+  areGuardsInPlace = isGuarded || inactive.size > 0;
+  if (!areGuardsInPlace) return;
   for (const { owner, name, guard } of GUARDS) owner[name] = guard;
   inactive.forEach(swap);
 }
 
 export function undoBuiltInChanges(): void {
+  if (!areGuardsInPlace && inactive.size === 0) return;
   inactive.forEach(swap);
   for (const { owner, name, native } of GUARDS) owner[name] = native;
 }
 
-function swap(restore: () => unknown, target: object): void {
+function swap(restore: () => boolean, target: object): void {
   inactive.set(target, snapshot(target));
-  restore();
+  if (!restore()) inactive.delete(target);
 }

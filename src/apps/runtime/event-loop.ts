@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'events';
 import { captureAdvice } from './advice';
-import { applyBuiltInChanges, undoBuiltInChanges } from './built-in-changes';
+import { applyBuiltInChanges, type Changes, undoBuiltInChanges } from './built-in-changes';
 import { host } from './current-realm';
 import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
 import { VirtualFunction } from './function';
@@ -43,18 +43,7 @@ export function turn(callback: () => void, site: number): void {
     ticks.add(callback, site);
     return;
   }
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- it is only saved and restored
-  const { stackTraceLimit, prepareStackTrace } = Error;
-  const { constructor } = Function.prototype;
-  restore = () => {
-    undoBuiltInChanges();
-    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-    Function.prototype.constructor = constructor;
-  };
-  Object.assign(Error, { stackTraceLimit: 0, prepareStackTrace: undefined });
-  // Any function leads to this constructor, whose code would see the real globals.
-  Function.prototype.constructor = VirtualFunction;
-  applyBuiltInChanges();
+  beginTurn();
   try {
     resetImmediates();
     execution.site = site;
@@ -66,6 +55,29 @@ export function turn(callback: () => void, site: number): void {
     endTurn();
   }
   reportStop();
+}
+
+const errorHooks = Error as { stackTraceLimit: number; prepareStackTrace?: unknown };
+const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
+
+/** Replaces the simulator's built-ins until `endTurn`. */
+export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
+  const { stackTraceLimit, prepareStackTrace } = errorHooks;
+  const { constructor } = functionPrototype;
+  restore = () => {
+    undoBuiltInChanges();
+    setErrorHooks(stackTraceLimit, prepareStackTrace);
+    functionPrototype.constructor = constructor;
+  };
+  setErrorHooks(0, undefined);
+  // Any function leads to this constructor, whose code would see the real globals.
+  functionPrototype.constructor = VirtualFunction;
+  applyBuiltInChanges(changes, isGuarded);
+}
+
+function setErrorHooks(limit: number, prepare: unknown): void {
+  errorHooks.stackTraceLimit = limit;
+  if (errorHooks.prepareStackTrace !== prepare) errorHooks.prepareStackTrace = prepare;
 }
 
 export function endTurn(): void {

@@ -1,6 +1,7 @@
 /** The entry point of the runtime's bundle. `createProcess` evaluates it once for each boot. */
 
 import type { VirtualProcess } from '../process-types';
+import type { PluginLoader } from '../realm';
 import { captureAdvice } from './advice';
 import { program, realm } from './current-realm';
 import { awaitMain, endTurn, raise, turn, wake } from './event-loop';
@@ -15,7 +16,7 @@ installGlobals();
 export const virtualProcess: VirtualProcess = {
   start() {
     turn(() => {
-      const main = realm.evaluate(program.code, '$sim', probes);
+      const main = (realm.evaluate(program.code, '$sim', probes) as () => unknown)();
       if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
       // Node.js evaluates an ES module in a promise job, so other jobs precede `nextTick` callbacks.
       if (program.isModule) microtasks.drain();
@@ -35,3 +36,6 @@ export const virtualProcess: VirtualProcess = {
     markStopped({ kind: 'killed' });
   },
 };
+
+export const loadPlugin: PluginLoader = (api) =>
+  (require('./plugin') as typeof import('./plugin')).loadPlugin(api);

@@ -24,6 +24,10 @@ class JobQueue {
     this.last = job;
   }
 
+  clear(): void {
+    this.first = this.last = undefined;
+  }
+
   /** If a job throws, the next call continues with the job after it. */
   drain(): void {
     for (let job = this.first; job !== undefined; job = this.first) {

@@ -2,6 +2,7 @@
 
 import type { ProcessLink } from '../process-types';
 import type { Probes } from '../realm';
+import { share } from './built-in-changes';
 import { virtualConsole } from './console';
 import { nodeCrypto } from './crypto';
 import { host, program } from './current-realm';
@@ -55,7 +56,9 @@ const dnsPromises = { lookup: (address: string) => Promise.resolve({ address, fa
 const os = {
   arch: () => virtualProcess.arch,
   availableParallelism: () => 1,
-  cpus: () => [{ model: 'simulated', speed: 0 }],
+  cpus: () => [
+    { model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
+  ],
   endianness: () => 'LE',
   homedir: () => DIRECTORY,
   hostname: () => host.hostname,
@@ -121,14 +124,14 @@ const PARTIAL: Record<string, () => object> = {
   'util/types': () => util.types,
 };
 
-const loaded = new Map<string, unknown>();
+export const loaded = new Map<string, unknown>();
 
 function requireBuiltIn(name: string): unknown {
   if (!loaded.has(name)) {
     const module = COMPLETE[name]?.() ?? partialApi(name, PARTIAL[name]?.() ?? {});
     // A module that is not listed, such as `node:test`, has no known members.
     const isUnknown = typeof module === 'object' && Object.keys(module).length === 0;
-    loaded.set(name, isUnknown ? unsupportedApi(name) : module);
+    loaded.set(name, isUnknown ? unsupportedApi(name) : share(module, name));
   }
   return loaded.get(name);
 }

@@ -6,7 +6,7 @@
 import type { SourceSite } from '../process-types';
 import type { Services } from '../services';
 import { commandCount } from './command-sites';
-import { host } from './current-realm';
+import { host, program } from './current-realm';
 import { currentSite } from './execution';
 
 type Settle<T = unknown> = (value: T) => void;
@@ -20,7 +20,7 @@ const pending = new Set<{ site: SourceSite | undefined; sinceMs: number; isCall:
 let isParked = false;
 
 export function watchPromise<T>(executor: Executor<T>): Executor<T> {
-  if (typeof executor !== 'function') return executor;
+  if (typeof executor !== 'function' || program.plugin) return executor;
   isParked ||= executor.length === 0;
   return (resolve, reject) => {
     const promise = { site: currentSite(), sinceMs: host.monotonicMs(), isCall: false };

@@ -3,7 +3,7 @@
 import { host } from './current-realm';
 import { callHost, execution, refuse } from './execution';
 import { requireCallback } from './jobs';
-import { type Scheduled, TimerHeap } from './timer-heap';
+import { TimerHeap } from './timer-heap';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -13,11 +13,27 @@ const DELAY_MAX_MS = 0x7fffffff;
 /** Stops a program whose timers multiply, before they fill the memory. */
 const TIMERS_MAX = 500_000;
 
+/** The timers of a process, or of one boot of a plug-in. */
+export interface TimerQueue {
+  /** The active timers by ID, and those of them that keep a process alive. */
+  readonly active: Map<number, Timeout>;
+  readonly referenced: Set<Timeout>;
+  lastId: number;
+  /** Returns a function that removes the timer. */
+  add(timer: Timeout, delayMs: number): () => void;
+}
+
 const heap = new TimerHeap<Timeout>();
-/** The active timers by ID, and those of them that keep the process alive. */
-const active = new Map<number, Scheduled<Timeout>>();
-const referenced = new Set<Timeout>();
-let lastId = 0;
+
+export const timers: { queue: TimerQueue } = {
+  queue: {
+    active: new Map(),
+    referenced: new Set(),
+    lastId: 0,
+    add: (timer) => heap.remove.bind(heap, heap.add(timer, timer.dueMs)),
+  },
+};
+
 /** Counts the immediates of the current turn, to notice a program that polls with them. */
 let immediates = 0;
 const IMMEDIATES_PER_TURN = 100;
@@ -27,10 +43,11 @@ export function monotonicMs(): number {
 }
 
 class Timeout {
-  readonly #id = ++lastId;
+  readonly #id = ++timers.queue.lastId;
   readonly #site = execution.site;
   #hasRef = true;
   #isCleared = false;
+  #remove: (() => void) | undefined;
   dueMs = 0;
 
   constructor(
@@ -45,13 +62,13 @@ class Timeout {
 
   ref(): this {
     this.#hasRef = true;
-    if (active.has(this.#id)) referenced.add(this);
+    if (timers.queue.active.has(this.#id)) timers.queue.referenced.add(this);
     return this;
   }
 
   unref(): this {
     this.#hasRef = false;
-    referenced.delete(this);
+    timers.queue.referenced.delete(this);
     return this;
   }
 
@@ -88,17 +105,16 @@ class Timeout {
 
   #schedule(): void {
     this.dueMs = monotonicMs() + this.delayMs;
-    if (active.size === TIMERS_MAX)
+    if (timers.queue.active.size === TIMERS_MAX)
       refuse(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
-    active.set(this.#id, heap.add(this, this.dueMs));
-    if (this.#hasRef) referenced.add(this);
+    timers.queue.active.set(this.#id, this);
+    this.#remove = timers.queue.add(this, this.delayMs);
+    if (this.#hasRef) timers.queue.referenced.add(this);
   }
 
   #unschedule(): void {
-    const entry = active.get(this.#id);
-    if (entry !== undefined) heap.remove(entry);
-    active.delete(this.#id);
-    referenced.delete(this);
+    if (timers.queue.active.delete(this.#id)) this.#remove!();
+    timers.queue.referenced.delete(this);
   }
 }
 
@@ -111,7 +127,7 @@ function delayOf(delay: unknown): number {
 
 function clear(timer: unknown): void {
   if (timer instanceof Timeout) timer.close();
-  else if (timer) active.get(Number(timer))?.timer.close();
+  else if (timer) timers.queue.active.get(Number(timer))?.close();
 }
 
 export const timerFunctions = {
@@ -132,7 +148,7 @@ export function nextTimer(): Timeout | undefined {
 }
 
 export function hasReferencedTimer(): boolean {
-  return referenced.size > 0;
+  return timers.queue.referenced.size > 0;
 }
 
 export function resetImmediates(): void {

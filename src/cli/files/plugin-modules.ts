@@ -2,8 +2,9 @@
 
 import { existsSync } from 'node:fs';
 import { InputError } from '../../common/input-error';
-import { inexactBundles, loadModule, resolveModule } from '../../io/load-plugin';
+import { inexactBundles, loadAsyncModule, loadModule, resolveModule } from '../../io/load-plugin';
 import { PROTOCOLS } from '../../node/membership/protocols';
+import { isAsync } from '../../scenario/builder/async-definition';
 import {
   attachPlugins,
   createPlugins,
@@ -74,7 +75,8 @@ async function importDefinition(path: string, compilerError?: Error): Promise<un
   try {
     const exports = await importModule(resolveModule(path));
     await flushSignals();
-    return withTimeLimit(() => definitionIn(exports));
+    const definition = withTimeLimit(() => definitionIn(exports));
+    return isAsync(definition) ? loadAsyncModule(path)?.definition : definition;
   } catch (error) {
     const isInvalid = error instanceof SyntaxError && compilerError !== undefined;
     throw isInvalid ? compilerError : loadError(path, error);

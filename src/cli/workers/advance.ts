@@ -9,6 +9,7 @@ import type { LastHandled } from '../../experiment/last-handled';
 import { runLimits } from '../../experiment/run-limits';
 import { IS_BUNDLE } from '../../io/bundle';
 import { isHeapFull } from '../../io/heap-limit';
+import { ASYNC_ADVICE } from '../../node/host/host';
 import { HangError } from '../../simulation/hang-error';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { ReactorError } from '../../simulation/execution-context';
@@ -113,9 +114,7 @@ function watchesBuiltInCode({ scenario }: Application): boolean {
 /** Thrown after code that must be synchronous has created a promise. */
 class PromiseCreatedError extends Error {
   constructor(readonly where: string) {
-    super(
-      'plug-in code must be synchronous, but it created a promise; remove async, await and .then()',
-    );
+    super(`plug-in code must be synchronous, but it created a promise; ${ASYNC_ADVICE}`);
   }
 }
 

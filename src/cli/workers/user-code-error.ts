@@ -70,7 +70,8 @@ function userFrames({ stack = '' }: Error): string[] {
   const frames = mapStack(stack)
     .split('\n')
     .filter((line) => /^\s+at .*:\d+:\d+\)?$/.test(line));
-  const isOwn = (frame: string) => frame.includes(OWN_CODE) || /node:|evalmachine/.test(frame);
+  const isOwn = (frame: string) =>
+    frame.includes(OWN_CODE) || /node:|evalmachine|ringsim-program:/.test(frame);
   const others = frames.filter((frame) => !isOwn(frame));
   const local = others.filter((frame) => !frame.includes('node_modules'));
   return (local.length > 0 ? local : others).map((frame) => withoutLoadNumber(frame.trim()));

@@ -4,17 +4,23 @@ import { existsSync, readdirSync } from 'node:fs';
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
+import { PLUGIN_REPLACE_ADVICE } from '../../apps/process-types';
 import { loadEsbuild } from '../compile-module';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
 
 /** @param replacements the absolute path of the file that replaces each module */
-export function bundleProgram(entry: string, base: string, replacements: Record<string, string>) {
+export function bundleProgram(
+  entry: string,
+  base: string,
+  replacements: Record<string, string>,
+  isPlugin: boolean,
+) {
   const build = (missing: string[]) =>
     loadEsbuild().buildSync({
-      ...bundleOptions(entry, base),
+      ...bundleOptions(entry, base, isPlugin),
       alias: aliasesFor(replacements),
-      external: ['ringsim:process', '*.node', ...missing],
+      external: ['ringsim:process', '*.node', ...(isPlugin ? ['ringsim'] : []), ...missing],
       write: false,
       metafile: true,
     });
@@ -31,7 +37,9 @@ export function bundleProgram(entry: string, base: string, replacements: Record<
         /^Could not resolve "[^.]/.test(each.text) ||
         each.location?.file.includes('node_modules')
       )
-        each.text += '; to use a file of your own instead of a module, list it under `replace`';
+        each.text += isPlugin
+          ? `. ${PLUGIN_REPLACE_ADVICE}`
+          : '; to use a file of your own instead of a module, list it under `replace`';
     }
     throw error;
   }
@@ -72,12 +80,14 @@ export function installedPackages(files: readonly string[]): string[] {
   return [...directories].flatMap(namesIn);
 }
 
-function bundleOptions(entry: string, base: string): BuildOptions {
+function bundleOptions(entry: string, base: string, isPlugin: boolean): BuildOptions {
+  const file = JSON.stringify(`./${basename(entry)}`);
+  const start = isPlugin ? `import * as all from ${file}; $sim.exported(all)` : `import ${file}`;
   return {
     // Importing the entry file keeps its exports out of the bundle. The bundler renames any
     // variable that has the name of a global in use, which reserves names for the instrumentation.
     stdin: {
-      contents: `import ${JSON.stringify(`./${basename(entry)}`)}; () => [${RESERVED_NAMES}]`,
+      contents: `${start}; () => [${RESERVED_NAMES}]`,
       resolveDir: dirname(entry),
     },
     absWorkingDir: process.cwd(),

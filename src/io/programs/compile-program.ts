@@ -50,6 +50,7 @@ export function compileProgram(
   path: string,
   baseDirectory: string,
   replace: Replacements = {},
+  isPlugin = false,
 ): CompiledProgram {
   const entry = findEntry(path, baseDirectory);
   const base = realpathSync(baseDirectory);
@@ -60,12 +61,12 @@ export function compileProgram(
     throw new InputError('replace', `"${invalid}" ${problem}`);
   }
   const replacements = mapReplacements(replace, (file) => findEntry(file, baseDirectory));
-  const key = JSON.stringify([base, entry, replacements]);
+  const key = JSON.stringify([base, entry, replacements, isPlugin]);
   let known = compilations.get(key);
   if (known !== undefined && versionsOf(known.inputs) !== known.versions) known = undefined;
   if (known === undefined) {
     try {
-      known = compile(entry, base, replacements);
+      known = compile(entry, base, replacements, isPlugin);
     } catch (error) {
       throw compilerErrors(error, path, '');
     }
@@ -90,21 +91,28 @@ function versionsOf(files: readonly string[]): string {
   return stats.map((stat) => `${stat?.mtimeMs ?? ''} ${stat?.size ?? ''}`).join();
 }
 
-function compile(entry: string, base: string, replacements: Replacements): Compilation {
+function compile(
+  entry: string,
+  base: string,
+  replacements: Replacements,
+  isPlugin: boolean,
+): Compilation {
   const esbuild = loadEsbuild();
   // Only an ES module can have a top-level await, and only a function's await can be lowered.
   // The program is therefore bundled first, and lowered once it is a function.
-  const { outputFiles, metafile } = bundleProgram(entry, base, replacements);
+  const { outputFiles, metafile } = bundleProgram(entry, base, replacements, isPlugin);
   const [mapText, bundle] = outputFiles.map(({ text }) => text) as [string, string];
   const map = JSON.parse(mapText) as SourceMap;
   const sites: SourceSite[] = [];
   const [misplaced] = importersOf('ringsim', metafile);
-  if (misplaced !== undefined)
+  if (misplaced !== undefined && !isPlugin)
     throw new InputError(
       displayPath(base, misplaced),
       'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client',
     );
   const checking = importersOf('ringsim/check', metafile);
+  if (isPlugin && [...checking, ...importersOf('ringsim/client', metafile)].length > 0)
+    throw new InputError(entry, 'ringsim/check and ringsim/client are for apps, not for plug-ins');
   const lines = bundle.split('\n');
   const owners = bundledFiles(lines, metafile);
   const marker = (name: string) =>
@@ -114,7 +122,7 @@ function compile(entry: string, base: string, replacements: Replacements): Compi
   );
   const { script, assertions } = instrument(
     marked.join('') + marker(''),
-    locator(map, owners, entry, base, sites, checking),
+    locator(map, owners, entry, base, sites, checking, isPlugin),
   );
   const { code } = esbuild.transformSync(script, {
     supported: LOWERED,
@@ -122,9 +130,11 @@ function compile(entry: string, base: string, replacements: Replacements): Compi
     legalComments: 'inline',
     logLevel: 'silent',
   });
-  const missing = Object.values(metafile.outputs)
-    .flatMap(({ imports }) => imports.map(({ path }) => path))
-    .filter((name) => !isBuiltin(name));
+  const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
+    imports.map(({ path }) => path),
+  );
+  const importsDgram = imported.some((name) => /^(node:)?dgram$/.test(name));
+  const missing = imported.filter((name) => !isBuiltin(name));
   const files = Object.keys(metafile.inputs)
     .map((input) => resolve(input))
     .filter((file) => existsSync(file));
@@ -136,13 +146,14 @@ function compile(entry: string, base: string, replacements: Replacements): Compi
     digest: sha256(digests.join()),
     code: `Object.assign($sim.externals, ${externals});${code}
 var { __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
-return $main(); //# sourceURL=${PROGRAM_URL}`,
+return $main; //# sourceURL=${PROGRAM_URL}`,
     isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
     replace: mapReplacements(replacements, (file) => displayPath(base, file)),
     sites,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
+    ...(isPlugin && { plugin: { importsDgram } }),
   };
   return { program, inputs: files, versions: versionsOf(files) };
 }
@@ -186,6 +197,7 @@ function locator(
   base: string,
   sites: SourceSite[],
   checking: readonly string[],
+  isPlugin: boolean,
 ) {
   const { TraceMap, traceSegment } =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
@@ -196,7 +208,7 @@ function locator(
     // A library's own source map can name files that do not exist.
     if (packageOf(path, entry) !== '' || isOwn(path) || !existsSync(path)) return undefined;
     const lines = readFileSync(path, 'utf8').split('\n');
-    return { file: displayPath(base, path), lines, ids: [] as number[] };
+    return { file: isPlugin ? path : displayPath(base, path), lines, ids: [] as number[] };
   });
   const origins: Record<string, Origin> = {};
   return (line: number, column: number): Origin | undefined => {
@@ -204,7 +216,7 @@ function locator(
     if (owner === undefined) return undefined;
     const origin = (origins[owner] ??= {
       file: displayPath(base, owner),
-      isEntry: owner === entry,
+      isEntry: owner === entry && !isPlugin,
       packageName: packageOf(owner, entry),
       hasChecks: checking.includes(owner),
     });

@@ -191,3 +191,6 @@ export interface Reactor {
   /** Returns a status summary for operators. */
   status?(): unknown;
 }
+
+/** The fix for code that bypasses its host. */
+export const ASYNC_ADVICE = 'a plug-in needs `async: true` to use promises and Node.js APIs';

@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../base/address';
-import type { TimerKind } from '../host/host';
+import { ASYNC_ADVICE, type TimerKind } from '../host/host';
 import type { Message } from '../base/message';
 import type { Membership, View } from './core/membership';
 
@@ -64,5 +64,7 @@ export function requireSynchronous(handler: string, returned: unknown): void {
   if (typeof (returned as { readonly then?: unknown } | null)?.then !== 'function') return;
   // The error below reports the mistake. An unhandled rejection would end the process as well.
   (returned as PromiseLike<unknown>).then(undefined, () => undefined);
-  throw new TypeError(`${handler} returned a promise, but handlers must be synchronous`);
+  throw new TypeError(
+    `${handler} returned a promise, but handlers must be synchronous; ${ASYNC_ADVICE}`,
+  );
 }

@@ -22,6 +22,8 @@ export interface AdaptedPlugin {
   readonly tolerates: readonly FaultKindName[] | undefined;
   readonly links: { readonly fifo?: boolean; readonly reliable?: boolean };
   readonly parameters: Readonly<Record<string, Parameter>>;
+  /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */
+  readonly isAsync: boolean;
   readonly ownsNode: boolean;
   readonly invariants: (options: object) => Map<string, Property>;
   readonly eventually: (options: object) => Map<string, Property>;

@@ -20,6 +20,11 @@ const TIMERS: Readonly<Record<AdaptedPlugin['kind'], TimerKind>> = {
 };
 const FILES = { protocol: 'protocol-log', store: 'log' };
 
+function rejectAsync(): never {
+  throw new TypeError('host.call and host.sleep need `async: true` in the definition');
+}
+const ASYNC_ONLY = { call: rejectAsync, sleep: rejectAsync };
+
 /** The return values of handlers are checked, because they could be promises. */
 type Handlers<Node> = {
   readonly [K in keyof Node]: NonNullable<Node[K]> extends (...args: infer A) => unknown
@@ -52,7 +57,8 @@ export class PluginRuntime<Extra = unknown> {
    */
   open(extras?: object, onCreated?: () => void): void {
     const create = (recovered: readonly Kinded[]) => {
-      const host = { ...this.pluginHost(recovered), ...extras };
+      const { tickMicros } = this.monitor.run;
+      const host = { ...this.pluginHost(recovered), ...extras, ...ASYNC_ONLY, tickMicros };
       this.node = this.plugin.create(host, { ...this.monitor.options }) as typeof this.node;
       this.afterHandler('create', undefined);
       onCreated?.();

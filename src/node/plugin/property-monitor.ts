@@ -27,7 +27,7 @@ export class PropertyMonitor implements ViewStore {
   constructor(
     readonly plugin: AdaptedPlugin,
     readonly options: object,
-    private readonly run: Pick<RunContext, 'now' | 'faults'>,
+    readonly run: Pick<RunContext, 'now' | 'faults'> & { readonly tickMicros?: number | undefined },
   ) {
     this.holding = plugin.invariants(options);
     this.eventually = plugin.eventually(options);

@@ -1,6 +1,6 @@
 /** The codecs of the field types that only plug-ins use. */
 
-import { counter, type Field } from '../base/fields';
+import { counter, type Field, text } from '../base/fields';
 import { utf8Length } from '../base/utf8';
 
 const WORD = 0x1_0000_0000;
@@ -30,4 +30,26 @@ export const jsonField: Field<unknown> = {
   },
   read: (reader) => parse(reader.utf8(reader.u32())),
   plain: (value) => parse(stringify(value)),
+};
+
+/** The bytes of a datagram, one in each character, so that text stays readable in explanations. */
+export const datagramField: Field<string> = {
+  ...text(0xffff),
+  size: (value) => 2 + value.length,
+  write: (value, writer) => {
+    writer.u16(value.length);
+    writer.narrow(value);
+  },
+  read: (reader) => reader.narrow(reader.u16()),
+  plain(value) {
+    const printable = value.replace(
+      /[^ -~]/g,
+      (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
+    );
+    try {
+      return /^[{[]/.test(value) ? parse(printable) : printable;
+    } catch {
+      return printable;
+    }
+  },
 };

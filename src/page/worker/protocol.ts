@@ -19,7 +19,7 @@ export interface ViewerRun {
   /** For a real cluster, its events in base64, which replace the simulation, and notes to show. */
   readonly recorded?: { readonly events: string; readonly notes: readonly string[] };
   /** The compiled modules of the scenario's plug-ins. */
-  readonly modules?: ByPlugin<CompiledModule>;
+  readonly modules?: ByPlugin<CompiledModule | CompiledProgram>;
   /** The compiled programs of the scenario's `apps`. */
   readonly programs?: readonly CompiledProgram[];
   /** The file or directory named on the command line. It labels the run in a comparison. */

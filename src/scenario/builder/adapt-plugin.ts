@@ -43,7 +43,7 @@ export interface PluginForm {
 const TABLES = ['messages', 'events', 'records'];
 const FUNCTIONS = ['create', 'problem', 'memory', 'settleTicks', 'noticeTicks', 'ringPlace'];
 export const SHARED_KEYS = [
-  ...['name', ...TABLES, 'parameters', 'ownsNode', 'tolerates', 'links'],
+  ...['name', ...TABLES, 'parameters', 'async', 'ownsNode', 'tolerates', 'links'],
   ...['invariants', 'eventually', 'assumptions', ...FUNCTIONS],
 ];
 const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
@@ -86,6 +86,7 @@ export function adaptPlugin(
   let isFirstBoot = true;
   const plugin: AdaptedPlugin = {
     ...{ kind, name, path, ownsNode },
+    isAsync: members['async'] === true,
     definedAt: callSiteOf(given),
     messages: new PluginMessages(kind, table('messages'), [nodeMessages, ...others]),
     events: new Declarations('event', table('events')),
@@ -108,7 +109,12 @@ export function adaptPlugin(
     create: (host, options) => {
       const node = code.create(host, options);
       requireHandlers(node, form);
-      if (isFirstBoot) warnOfMisspelledHandlers(node, plugin, form);
+      if (isFirstBoot)
+        warnOfMisspelledHandlers(
+          plugin.isAsync ? Reflect.get(node, 'wrapped') : node,
+          plugin,
+          form,
+        );
       isFirstBoot = false;
       return node;
     },
@@ -118,6 +124,8 @@ export function adaptPlugin(
   const unknown = unknownKeys(given, form.keys);
   // A misspelled key disables its checks. Only the forms that release 0.5 accepted may have one.
   const isStrict = kind === 'protocol' ? firstNumber !== undefined : ownsNode;
+  for (const key of isStrict ? ['requests', 'datagrams'] : [])
+    if (key in (given as Members)) reject(key, 'needs `async: true` in the definition');
   if (isStrict && unknown[0]) reject('', unknown[0].message);
   const declarationKeys = firstNumber === undefined ? ['number', 'fields'] : ['fields'];
   plugin.messages.warnings.push(

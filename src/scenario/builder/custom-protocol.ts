@@ -20,6 +20,13 @@ import {
   rejecter,
   requireDefinition,
 } from './plugin-definition';
+import type {
+  AsyncDefinition,
+  AsyncHost,
+  Created,
+  RequestDeclarations,
+} from '../../node/plugin/async-api';
+import { withWireMessages } from './async-definition';
 import { adaptPlugin, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
 import {
   type CustomProtocol,
@@ -69,6 +76,33 @@ export interface ProtocolDefinition<
   ): PluginNode<MessageOf<Messages>, State>;
 }
 
+/** The argument of `membershipProtocol`, whose host and handlers depend on `async`. */
+export interface ProtocolInput<
+  Messages extends MessageDeclarations,
+  Events extends MessageDeclarations,
+  Records extends MessageDeclarations,
+  State,
+  Declared,
+  Memory,
+  Async,
+  Requests,
+>
+  extends
+    Omit<
+      ProtocolDefinition<Messages, Events, Records, State, Declared, Memory>,
+      'create' | 'messages'
+    >,
+    AsyncDefinition<Async, Requests> {
+  /** The fields of each message kind. Only an async plug-in may omit this. */
+  readonly messages?: Messages;
+  /** Starts a node. Called on every boot, after the records have been recovered. */
+  create(
+    host: PluginHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>> &
+      ([Async] extends [true] ? AsyncHost<Requests> : unknown),
+    options: OptionsOf<Declared>,
+  ): Created<PluginNode<MessageOf<Messages>, State>, State, Async, Requests>;
+}
+
 const FORMER_NAMES = {
   pauseToleranceTicks: 'patienceTicks',
   lossTolerance: 'lossStood',
@@ -115,13 +149,15 @@ export function membershipProtocol<
   State = unknown,
   const Declared extends { readonly [K in keyof Declared]: Parameter } = object,
   Memory = unknown,
+  Async extends boolean = false,
+  Requests extends RequestDeclarations = RequestDeclarations,
 >(
-  protocol: ProtocolDefinition<Messages, Events, Records, State, Declared, Memory>,
+  protocol: ProtocolInput<Messages, Events, Records, State, Declared, Memory, Async, Requests>,
 ): ProtocolDefinition<Messages, Events, Records, State, Declared, Memory> & {
   readonly name: CustomProtocolName;
 };
 export function membershipProtocol(protocol: object): object {
-  adaptProtocol(protocol);
+  adaptProtocol(withWireMessages(protocol));
   noteCallSite(protocol);
   return protocol;
 }

@@ -5,6 +5,7 @@ import type { Catalog } from '../../node/base/message';
 import type {
   CustomStoreOptions,
   Invariant,
+  OperationResult,
   StoreHost,
   StoreNode,
 } from '../../node/plugin/store-api';
@@ -19,6 +20,13 @@ import {
   rejecter,
   requireDefinition,
 } from './plugin-definition';
+import type {
+  AsyncDefinition,
+  AsyncHost,
+  Created,
+  RequestDeclarations,
+} from '../../node/plugin/async-api';
+import { withWireMessages } from './async-definition';
 import { adaptPlugin, type PluginForm, SHARED_KEYS } from './adapt-plugin';
 import { list, oneOf, optional } from '../../common/validators';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../node/messages/store-messages';
@@ -57,6 +65,30 @@ export interface CustomStore<
     host: StoreHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>>,
     options: CustomStoreOptions & OptionsOf<Declared>,
   ): StoreNode<MessageOf<Messages>, State>;
+}
+
+/** The argument of `keyValueStore`, whose host and handlers depend on `async`. */
+export interface StoreInput<
+  Messages extends MessageDeclarations,
+  Events extends MessageDeclarations,
+  Records extends MessageDeclarations,
+  State,
+  Declared,
+  Memory,
+  Async,
+  Requests,
+>
+  extends
+    Omit<CustomStore<Messages, Events, Records, State, Declared, Memory>, 'create' | 'messages'>,
+    AsyncDefinition<Async, Requests> {
+  /** The fields of each message kind. Only an async plug-in may omit this. */
+  readonly messages?: Messages;
+  /** Starts a node. Called on every boot, after the records have been recovered. */
+  create(
+    host: StoreHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>> &
+      ([Async] extends [true] ? AsyncHost<Requests> : unknown),
+    options: CustomStoreOptions & OptionsOf<Declared>,
+  ): Created<StoreNode<MessageOf<Messages>, State, OperationResult>, State, Async, Requests>;
 }
 
 const FORM: PluginForm = {
@@ -108,14 +140,16 @@ export function keyValueStore<
   State = unknown,
   const Declared extends { readonly [K in keyof Declared]: Parameter } = object,
   Memory = unknown,
+  Async extends boolean = false,
+  Requests extends RequestDeclarations = RequestDeclarations,
 >(
-  store: CustomStore<Messages, Events, Records, State, Declared, Memory>,
+  store: StoreInput<Messages, Events, Records, State, Declared, Memory, Async, Requests>,
 ): Omit<CustomStore<Messages, Events, Records, State, Declared, Memory>, 'invariants'> & {
   /** A test may call an invariant that needs only the nodes. */
   readonly invariants?: Readonly<Record<string, Invariant<State>>>;
 };
 export function keyValueStore(store: object): object {
-  adaptStore(store);
+  adaptStore(withWireMessages(store));
   noteCallSite(store);
   return store;
 }

@@ -76,7 +76,8 @@ const NUMBER_MIN = 224;
 const NUMBER_MAX = 255;
 
 /** Without messages to tell by, a definition is in this form if it was valid in release 0.5. */
-export function isLegacy({ messages, parameters, ownsNode }: Members): boolean {
+export function isLegacy({ messages, parameters, ownsNode, async }: Members): boolean {
+  if (async === true) return false;
   const declared = Object.values(messages as Members);
   if (declared.length === 0) return parameters !== undefined && ownsNode === undefined;
   return declared.some((each) => 'number' in Object(each));

@@ -49,5 +49,4 @@ export function expandVariables(text: string, valueOf: (name: string) => string)
   );
 }
 
-/** In a run with `apps`, wall clocks start at this Unix time (2026-01-01) instead of at 0. */
-export const APPS_EPOCH_MS = 1_767_225_600_000;
+export { APPS_EPOCH_MS } from '../../apps/process-types';

@@ -1,0 +1,131 @@
+/**
+ * One boot of an async plug-in on one node. A runtime takes milliseconds to create, so all boots of
+ * a module share one. That is safe because no job outlasts its turn, and all other state is here.
+ */
+
+import type { DatagramNames } from '../../../node/plugin/async-api';
+import type { PluginHost } from '../../../node/plugin/plugin-api';
+import type { SourceSite } from '../../process-types';
+import type { Changes } from '../built-in-changes';
+import { realm } from '../current-realm';
+import { beginTurn, endTurn } from '../event-loop';
+import { callHost, execution, originOf, resetSteps, siteWithCallers, stop } from '../execution';
+import { microtasks, ticks } from '../jobs';
+import { unhandledRejections } from '../promise';
+import { resetImmediates, type Timeout, type TimerQueue, timers } from '../timers';
+import { loading } from '../unsupported';
+import { format } from '../util';
+
+/** The boot whose code is running. */
+export let current: Boot;
+
+const immediates = new Set<Timeout>();
+const { openTurn } = realm;
+
+export class Boot implements TimerQueue {
+  readonly active = new Map<number, Timeout>();
+  readonly referenced = new Set<Timeout>();
+  lastId = 0;
+  readonly tickMs: number;
+  /** The receivers of the bound UDP ports. */
+  readonly ports = new Map<number, (from: number, datagram: never) => void>();
+  private readonly changes: Changes = new Map();
+
+  constructor(
+    readonly host: PluginHost & { readonly tickMicros?: number },
+    readonly nodes: readonly number[],
+    readonly datagrams?: DatagramNames,
+  ) {
+    this.tickMs = (host.tickMicros ?? 1000) / 1000;
+  }
+
+  /** Each timer is one of the host's, so that schedules and explanations can refer to it. */
+  add(timer: Timeout, delayMs: number): () => void {
+    if (delayMs === 0) {
+      immediates.add(timer);
+      return () => immediates.delete(timer);
+    }
+    const id = this.setTimer(Math.ceil(delayMs / this.tickMs), timer.fire.bind(timer));
+    return () => {
+      this.host.cancel(id);
+    };
+  }
+
+  setTimer(delay: number, callback: () => unknown): number {
+    return callHost(() => this.host.setTimer(delay, this.asTurn(callback)));
+  }
+
+  /** Wraps a callback for the host, which rejects anything but a function. */
+  asTurn(callback: () => unknown): () => void {
+    const { site } = execution;
+    return typeof callback === 'function' ? () => void this.turn(callback, site) : callback;
+  }
+
+  /**
+   * Runs a callback and all jobs that follow from it, and throws any error that they leave unhandled.
+   * @param isGuarded whether to notice changes that `Object.assign` and the like make to built-ins.
+   *   That is slow, and polyfills make them while they load.
+   */
+  turn<T>(callback: () => T, site = -1, isGuarded = false): T {
+    // eslint-disable-next-line @typescript-eslint/no-this-alias -- the globals follow this variable
+    timers.queue = current = this;
+    execution.site = site;
+    resetSteps();
+    resetImmediates();
+    openTurn.abort = abortTurn;
+    beginTurn(this.changes, isGuarded);
+    try {
+      const result = callback();
+      settle();
+      endTurn();
+      return result;
+    } catch (thrown) {
+      const error = failureOf(thrown);
+      abortTurn();
+      throw error;
+    } finally {
+      openTurn.abort = undefined;
+    }
+  }
+}
+
+function settle(): void {
+  for (;;) {
+    ticks.drain();
+    microtasks.drain();
+    if (execution.stop !== undefined) stop(execution.stop);
+    if (!ticks.isEmpty) continue;
+    if (unhandledRejections.size + immediates.size === 0) return;
+    for (const { reason, site } of unhandledRejections.values()) {
+      execution.site = site;
+      throw reason;
+    }
+    immediates.values().next().value!.fire();
+  }
+}
+
+/** Leaves nothing behind for the next run. */
+function abortTurn(): void {
+  endTurn();
+  for (const each of [ticks, microtasks, immediates, unhandledRejections]) each.clear();
+  execution.stop = openTurn.abort = undefined;
+  loading.isPackage = false;
+}
+
+function failureOf(thrown: unknown): unknown {
+  const { stop } = execution;
+  if (stop?.kind === 'host error') return locate(stop.error, siteWithCallers(stop.site));
+  if (stop?.kind === 'unsupported') return locate(new Error(stop.message), stop.site);
+  if (stop !== undefined)
+    return locate(new Error('the plug-in ended its process'), siteWithCallers());
+  return locate(thrown, siteWithCallers(originOf(thrown, execution.site)));
+}
+
+/** Gives an error the stack that reports and test runners read the user's line from. */
+function locate(thrown: unknown, site: SourceSite | undefined): Error {
+  const error = thrown instanceof Error ? thrown : new Error(format('threw %O', thrown));
+  const sites = site === undefined ? [] : [site, ...(site.callers ?? [])];
+  const frames = sites.map(({ file, line }) => `\n    at ${file}:${line}:1`);
+  Reflect.set(error, 'stack', String(error) + [...new Set(frames)].join(''));
+  return error;
+}

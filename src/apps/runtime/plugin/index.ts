@@ -1,0 +1,93 @@
+/** Runs the program as the module of an async plug-in, instead of as a process. */
+
+import type { PluginHost } from '../../../node/plugin/plugin-api';
+import { APPS_EPOCH_MS } from '../../process-types';
+import type { PluginLoader } from '../../realm';
+import { share } from '../built-in-changes';
+import { host, program, realm } from '../current-realm';
+import { refuse, unsupported } from '../execution';
+import { externals, loaded } from '../modules';
+import { probes } from '../probes';
+import { virtualProcess } from '../process';
+import { VirtualPromise } from '../promise';
+import { Boot, current } from './boot';
+import { dgram } from './dgram';
+import { asyncHost, type Handlers, synchronousNode } from './node';
+import { Requests } from './requests';
+
+const WORD = 0x1_0000_0000;
+
+/** Points the runtime at whichever boot is running. */
+function followCurrentBoot(): void {
+  host.wallMs = () => APPS_EPOCH_MS + current.host.wallNow() * current.tickMs;
+  host.monotonicMs = () => current.host.monotonicNow() * current.tickMs;
+  host.random = () => current.host.random.below(WORD) / WORD;
+  host.connect = () =>
+    refuse('a plug-in has no TCP; give the code a transport that uses host.call');
+  Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
+  Object.defineProperty(virtualProcess, 'pid', {
+    get: () => 1000 * current.host.self + current.host.boot,
+  });
+  // A node gets no signals, and a listener must neither hide an error nor outlive its boot.
+  for (const name of ['on', 'addListener', 'prependListener'])
+    Reflect.set(virtualProcess, name, () => virtualProcess);
+  const globals = { globalThis, process, env: process.env, console, Math, Date, Promise, Buffer };
+  for (const [name, value] of Object.entries(globals)) share(value, name);
+}
+
+/** Runs `start` as a turn, within which its result must settle. */
+function awaitNow(boot: Boot, start: () => unknown, what: string): unknown {
+  const results: unknown[] = [];
+  boot.turn(
+    () => VirtualPromise.resolve(start()).then((value: unknown) => results.push(value)),
+    -1,
+    true,
+  );
+  if (results.length > 0) return results[0];
+  throw new TypeError(
+    `${what} cannot wait for a timer, a message or the disk; move that work to an async function, and call it without await`,
+  );
+}
+
+export const loadPlugin: PluginLoader = (api) => {
+  followCurrentBoot();
+  let exports: unknown;
+  const exported = (namespace: unknown) => (exports = namespace);
+  const main = realm.evaluate(program.code, '$sim', { ...probes, exported }) as () => unknown;
+  externals.builtIn = ['ringsim', ...externals.builtIn];
+  loaded.set('ringsim', api).set('dgram', share(dgram, 'dgram'));
+  const instantiate = (boot: Boot, select: (exports: unknown) => unknown) =>
+    awaitNow(boot, () => VirtualPromise.resolve(main()).then(() => select(exports)), 'a module');
+  return {
+    define(select) {
+      // This instance is on no node, so whatever its top-level code starts has no effect.
+      let isLoading = true;
+      const idle = () =>
+        isLoading
+          ? 0
+          : unsupported(
+              'only a node has clocks, timers and random numbers; in a property, use run.now',
+            );
+      const clocks = { wallNow: idle, monotonicNow: idle, setTimer: idle, cancel: idle };
+      // The numbers vary, because a library may draw until it gets a new one.
+      let draws = 0;
+      const random = { below: () => idle() + (Math.imul(++draws, 0x9e3779b9) >>> 0) };
+      const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
+      const boot = new Boot(nowhere as unknown as PluginHost, []);
+      const definition = instantiate(boot, select);
+      isLoading = false;
+      return { definition, run: (work) => boot.turn(work) };
+    },
+    create(select, declarations, pluginHost, options) {
+      const boot = new Boot(pluginHost, options.nodes, declarations.datagrams);
+      const requests = new Requests(boot, declarations.requests ?? {});
+      const definition = instantiate(boot, select) as { create(...args: object[]): unknown };
+      const node = awaitNow(
+        boot,
+        () => definition.create(asyncHost(boot, requests), options),
+        'create',
+      );
+      return synchronousNode(boot, requests, node as Handlers, declarations);
+    },
+  };
+};

@@ -1,0 +1,23 @@
+/** Validates the plug-ins that a program passes to the library. */
+
+import {
+  createPlugins,
+  definitionIn,
+  type PluginOptions,
+  type Plugins,
+} from '../scenario/builder/plugins';
+
+export function importedPlugins({ protocol, store, protocols = [] }: PluginOptions): Plugins {
+  return createPlugins({
+    protocol: prepare(protocol),
+    store: prepare(store),
+    protocols: protocols.map(prepare),
+  });
+}
+
+function prepare(given: unknown): unknown {
+  if (given === undefined) return undefined;
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+  const loader = require('./load-plugin') as typeof import('./load-plugin');
+  return () => loader.loadImported(definitionIn(given));
+}

@@ -1,0 +1,227 @@
+import { createSocket } from 'node:dgram';
+import { cluster, loadScenario, runScenario } from '../../src';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+const RESTART = 'faults: [{ at: 50ms, crash: { nodes: n1, restartAfter: 10ms, unsynced: lost } }]';
+
+/** `body` starts in line 2 of the module, and can set the handlers on `node`. */
+function load(body: string, { members = '', yaml = '', top = '' } = {}) {
+  a.here.write(
+    'mine.ts',
+    `import { fields } from 'ringsim'; ${top}; async function main(host, node, note) {
+    ${body}
+    }
+    export default { name: 'mine', async: true, ownsNode: true,
+      events: { noted: { fields: { value: fields.json() } } },
+      create(host) {
+        const node = {};
+        main(host, node, (value) => host.record({ kind: 'noted', value }));
+        return node;
+      }, ${members} };`,
+  );
+  a.here.write('x.yaml', `protocol: mine.ts\nduration: 2s\ncluster: { nodes: 2 }\n${yaml}`);
+  return loadScenario(a.here.at('x.yaml'));
+}
+
+/** Returns what n1 has noted, with the ticks. */
+function notesOf(scenario: ReturnType<typeof load>, seed = 1) {
+  const events = runScenario(scenario, { seed }).events.where({ kind: 'storeEvent', node: 'n1' });
+  return events.map(({ time, fields }) => [time, fields['value']]);
+}
+
+function stackOf(scenario: ReturnType<typeof load>): string | undefined {
+  try {
+    return runScenario(scenario).fingerprint;
+  } catch (error) {
+    return (error as Error).stack;
+  }
+}
+
+test('jobs and timers run in the order of Node.js', () => {
+  const scenario = load(`await host.sleep(1);
+    setTimeout(() => {
+      setTimeout(note, 5, 'timeout'); clearTimeout(+setTimeout(note, 4, 'cleared'));
+      setImmediate(note, 'immediate'); Promise.resolve('job').then(note); process.nextTick(note, 'tick');
+    }, 1);
+    for await (const each of (async function* () { yield host.sleep(9); })()) note('item');`);
+  expect(notesOf(scenario).join(' ')).toBe('2,tick 2,job 2,immediate 7,timeout 10,item');
+});
+
+test('clocks and timers count milliseconds, whatever the tick', () => {
+  const scenario = load('setTimeout(() => note([new Date(), performance.now()]), 30);', {
+    yaml: 'tick: 100us',
+  });
+  expect(notesOf(scenario)).toEqual([[300, ['2026-01-01T00:00:00.030Z', 30]]]);
+});
+
+test('Date follows a clock fault, and performance.now does not', () => {
+  const yaml = 'faults: [{ at: 10ms, clock: { nodes: n1, jump: 5s } }]';
+  const scenario = load('await host.sleep(30); note([Date.now() % 1e4, performance.now()]);', {
+    yaml,
+  });
+  expect(notesOf(scenario)).toEqual([[30, [5030, 30]]]);
+});
+
+test('random numbers follow the seed', () => {
+  const scenario = load('note([early, Math.random(), crypto.randomUUID()]);', {
+    top: 'const early = Math.random()',
+  });
+  expect(notesOf(scenario, 1)).toEqual(notesOf(scenario, 1));
+  expect(notesOf(scenario, 1)).not.toEqual(notesOf(scenario, 2));
+});
+
+test('a crash ends timers and async functions', () => {
+  const body = `if (host.boot > 1) return; setInterval(note, 40, 'interval');
+    try { await host.sleep(70); } finally { note('resumed'); }`;
+  expect(notesOf(load(body, { yaml: RESTART }))).toEqual([[40, 'interval']]);
+});
+
+test.each([
+  `require('./state.js')`,
+  'globalThis',
+  'process.env',
+  'Array.prototype',
+  `require('os')`,
+])('nodes and boots do not share %s', (owner) => {
+  a.here.write('state.js', 'exports.uses = 0;');
+  const use = `note(${owner}.uses = Number(${owner}.uses ?? 0) + 1);`;
+  const scenario = load(`${use} await host.sleep(5); ${use}`, { yaml: RESTART });
+  expect(notesOf(scenario).join(' ')).toBe('0,1 5,2 60,1 65,2');
+});
+
+test('an awaited sync makes records durable', () => {
+  const body = `note(host.disk.recovered.map(({ n }) => n));
+    host.disk.append({ kind: 'kept', n: -1 }); await host.disk.sync();
+    host.disk.append({ kind: 'kept', n: -2 }); note('synced');`;
+  const members = 'records: { kept: { fields: { n: fields.integer } } }';
+  const notes = notesOf(load(body, { members, yaml: `${RESTART}\ndisk: { fsync: 5ms }` }));
+  expect(notes.map(([, value]) => value)).toEqual([[], 'synced', [-1], 'synced']);
+});
+
+describe('requests', () => {
+  const members = 'requests: { echo: {} }';
+  const ECHO = `node.onRequest = { async echo(from, { list }) { list.push(from); await host.sleep(100); return list; } };
+    await host.sleep(1); const list = [host.boot];
+    host.call(2, { kind: 'echo', list }, 500).then(note, (error) => note(error.name));
+    list.push('later');`;
+
+  test('carry copies of JSON values', () => {
+    expect(notesOf(load(ECHO, { members }))).toEqual([[103, [1, 1]]]);
+  });
+
+  test('ignore the reply to an earlier boot', () => {
+    expect(notesOf(load(ECHO, { members, yaml: RESTART }))).toEqual([[163, [2, 1]]]);
+  });
+
+  test.each(['echo', 'echoReply'])('time out if a fault drops %s', (kind) => {
+    const yaml = `faults: [{ at: 0s, lose: { messages: ${kind}, count: 2 } }]`;
+    expect(notesOf(load(ECHO, { members, yaml }))).toEqual([[501, 'TimeoutError']]);
+  });
+});
+
+test('datagrams have names, and reach the sockets that they address', () => {
+  const body = `const socket = require('dgram').createSocket('udp4').bind(7);
+    socket.on('message', (bytes, { address, port }) => note([bytes.toString('hex'), address, port]));
+    socket.addMembership('239.0.0.1');
+    await host.sleep(1);
+    if (host.self === 1) return;
+    socket.send(Buffer.from([9, 255, 0, 9]), 1, 2, 7, host.ipOf(1));
+    ['n1', '255.255.255.255', '239.0.0.1', '239.0.0.2', 'localhost', '10.0.0.9'].forEach((ip, i) => socket.send(Buffer.from([i]), 7, ip));
+    socket.send('wrong port', 8, 'n1'); socket.send('dropped', 7, 'n1');`;
+  const members = `datagrams: { kinds: ['a', 'b'], kindOf: (_, text) => (text === 'dropped' ? 'b' : 'a') }`;
+  const yaml = 'faults: [{ at: 0s, lose: { messages: b, count: 1 } }]';
+  expect(notesOf(load(body, { members, yaml }))).toEqual(
+    ['ff00', '00', '01', '02'].map((hex) => [2, [hex, '10.0.0.2', 7]]),
+  );
+});
+
+test.each([
+  ['null.x;', 'TypeError: Cannot read'],
+  [`process.on('unhandledRejection', () => {}); Promise.reject('text');`, "threw 'text'"],
+  [`setTimeout(() => { throw new Error('late'); });`, 'late'],
+  [`await host.call(1, { kind: 'echo' }, 3);`, 'TimeoutError: n1 did not reply to echo in 3 ticks'],
+  [`try { await host.call(1, { kind: 'typo' }); } catch {}`, 'typo is not declared'],
+  [`try { note(new Set()); } catch {}`, 'must be a JSON value'],
+  ['for (;;) await null;', 'endless chain of promises'],
+  ['process.exit(0);', 'ended its process'],
+  [`require('net').createServer();`, 'net.createServer is not available'],
+  [`require('net').connect(7, 'n1');`, 'a plug-in has no TCP'],
+  [
+    `require('dgram').createSocket('udp4').send('', 7, 'no node');`,
+    'not the address of a simulated node',
+  ],
+])('%s fails the run at its line', (statement, problem) => {
+  const body = `node.onRequest = { echo: () => host.sleep(9) }; await host.sleep(1);\n${statement}`;
+  const stack = stackOf(load(body, { members: 'requests: { echo: {} }' }));
+  expect(stack).toContain(problem);
+  expect(stack).toMatch(/^.*\n +at .*mine\.ts:3:/);
+});
+
+test('a failed run leaves no jobs for the next', () => {
+  const scenario = load(
+    `setTimeout(() => { queueMicrotask(() => { throw new Error('left over'); }); null.x; });`,
+  );
+  for (let i = 0; i < 2; i++) expect(stackOf(scenario)).toContain('Cannot read');
+});
+
+test.each([
+  ['requests: { a: {} }', 'create must return an object with onRequest.a'],
+  ['requests: { a: {}, aReply: {} }', 'another message is named aReply'],
+  ['requests: { a: { replies: 1 } }', 'replies is an unknown key'],
+  ['requests: { a: { reply: { n: fields.counter } } }', 'must be a field type'],
+  ['requests: {}, messages: {}, async: false', 'needs `async: true`'],
+  ['create: (host) => host.sleep(1)', 'create cannot wait'],
+  ['create: () => ({ inspect() {} }), invariants: { a: () => Date.now() > 0 }', 'use run.now'],
+  [
+    'create: () => ({ async inspect() {} }), invariants: { a: () => true }',
+    'inspect must not be async',
+  ],
+])('%s is an error', (members, problem) => {
+  expect(() => runScenario(load('', { members }))).toThrow(problem);
+});
+
+describe('without `async: true`', () => {
+  test.each([
+    'async create() { Math.random(); }',
+    'create: () => setTimeout(() => {})',
+    'create: (host) => host.sleep(1)',
+  ])('%s gets one error with the fix', (create) => {
+    a.here.write(
+      'mine.js',
+      `module.exports = { name: 'a', ownsNode: true, messages: {}, ${create} };`,
+    );
+    a.here.write('x.yaml', 'protocol: mine.js\nduration: 1s\ncluster: { nodes: 1 }');
+    const { code, stderr } = a.here.run('run', 'x.yaml');
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/^.*`async: true`.*\n$/)]);
+  });
+
+  test('a real socket cannot be bound', () => {
+    const socket = createSocket('udp4').unref();
+    const protocol = {
+      name: 'a',
+      ownsNode: true,
+      messages: {},
+      create: () => socket.bind(0, '127.0.0.1'),
+    };
+    expect(() => runScenario(cluster({ nodes: 1 }, { protocol }))).toThrow(
+      'dgram.Socket.bind was used',
+    );
+    socket.close();
+  });
+});
+
+test('a search shrinks an unhandled rejection, and names its line', async () => {
+  load('await host.sleep(1); if (host.boot > 1) null.x;', { members: `tolerates: ['restart']` });
+  const { stdout, stderr } = await runCli(
+    a.here,
+    'search',
+    'x.yaml',
+    '--faults',
+    '--jobs',
+    '1',
+    '--fail-fast',
+  );
+  expect(stdout + stderr).toMatch(/mine\.ts:2.*Minimal scenario/s);
+});
