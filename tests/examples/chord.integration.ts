@@ -33,7 +33,7 @@ test('the corrected rules pass a search', async () => {
 
 test.each([
   ['ideal did not hold', 'else if (by !== predecessor)', 'else if (false)'],
-  ['keysOnSuccessors did not hold', 'this.transferKeys(from)', '{}'],
+  ['keysOnSuccessors did not hold', 'transferKeys(from)', '{}'],
 ])('a search reports "%s" if a step is missing', async (failure, part, instead) => {
   copy('chord.ts', part, instead);
   expect((await search('churn.yaml --seeds 50')).stdout).toContain(failure);
