@@ -86,6 +86,8 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/chord/original.yaml',
     'examples/chord/properties.ts',
     'examples/chord/split.yaml',
+    'examples/existing-code/adapter.js',
+    'examples/existing-code/gossip.js',
     'examples/gossip-membership.ts',
     'examples/leader-election.mjs',
     'examples/quorum-store.ts',
