@@ -6,18 +6,12 @@ import { fileURLToPath } from 'node:url';
 import type { CompiledProgram } from '../apps/process-types';
 import { InputError } from '../common/input-error';
 import { asyncDefinition } from '../plugins/async-module';
-import {
-  callSiteOf,
-  type Members,
-  noteCallSite,
-  originalOf,
-} from '../scenario/builder/plugin-definition';
+import { originOf } from '../scenario/builder/async-definition';
+import { callSiteOf, type Members, noteCallSite } from '../scenario/builder/plugin-definition';
 import { compileProgram } from './programs/compile-program';
 
 /** A comment, because a module cannot be evaluated until its native add-ons have been replaced. */
 const REPLACEMENT = /^\/\/ @ringsim-replace +(\S+) +(.*\S)/gm;
-/** A stack frame outside any named function, under Node.js, Jest or Vitest. */
-const TOP_LEVEL = /^ +at (?:Object\.<anonymous> \((.+):\d+:\d+\)|(.+):\d+:\d+)$/;
 const TEST_FILE = /\.(test|spec)\.\w+$/;
 
 export function compileAsyncPlugin(file: string): CompiledProgram {
@@ -26,16 +20,11 @@ export function compileAsyncPlugin(file: string): CompiledProgram {
   return compileProgram(file, dirname(file), Object.fromEntries(replace), true);
 }
 
-/**
- * Replaces `create` with that of the compiled module. Only a top-level definition is certain to be
- * the same there, because a function may have received arguments from the test.
- */
+/** Replaces `create` with that of the compiled module. */
 export function compileImported(imported: Members): unknown {
-  const original = originalOf(imported);
+  const { definition: original = imported, module: url } = originOf(imported) ?? {};
   const name = String(original['name']);
   const fix = `ringsim compiles an async plug-in itself, so define it at the top level of its own module, as in \`export default membershipProtocol({ ... })\`, or name its module in a scenario file. For variants, use \`parameters\``;
-  const [, named, url = named] =
-    TOP_LEVEL.exec(callSiteOf(original)?.stack?.split('\n')[3] ?? '') ?? [];
   if (url === undefined || TEST_FILE.test(url)) throw new InputError(name, fix);
   const select = (exports: unknown) => {
     const all = new Set(Object.values(exports as Record<string, Members | undefined>));

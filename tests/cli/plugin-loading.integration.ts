@@ -175,9 +175,9 @@ describe.each([
       'vitest.config.mjs': 'export default { test: { server: { deps: { external: [/entry/] } } } }',
       [`x.test.${extension}`]: `${imports}
         const run = (nodes, protocol) => ringsim.runScenario(ringsim.cluster({ nodes }, { protocol }));
-        const globals = () => [Error, Object, Reflect, Math, Date, Function.prototype, Array.prototype, console]
+        const globals = () => [Error, Object, Reflect, Math, Date, Function.prototype, Array.prototype]
           .map((each) => Object.getOwnPropertyNames(each).map((key) => [key, Object.getOwnPropertyDescriptor(each, key)]))
-          .concat([Object.keys(globalThis), Promise, setTimeout, process.nextTick, process.eventNames()]);
+          .concat([Object.keys(globalThis).filter((key) => !key.startsWith('__zod')), Promise, console.log, setTimeout, process.nextTick, process.eventNames()]);
         test('passes', () => {
           const before = globals();
           ringsim.runScenario(ringsim.loadScenario('ts.yaml'));

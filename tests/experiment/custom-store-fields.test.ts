@@ -201,7 +201,7 @@ test.each([
       return {
         onMessage: jest.fn(),
         onOperation({ type, value }, respond) {
-          if (type === 'put' && isApplied) stored = value;
+          if (type === 'put' && isApplied) stored ??= value;
           respond(type === 'put' ? result : stored ? 'ok' : 'notFound', stored);
         },
       };

@@ -4,7 +4,7 @@ import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
-const RESTART = 'faults: [{ at: 50ms, crash: { nodes: n1, restartAfter: 10ms, unsynced: lost } }]';
+const RESTART = 'faults: [{ at: 50ms, crash: { nodes: n1, restartAfter: 10ms } }]';
 
 /** `body` starts in line 2 of the module, and can set the handlers on `node`. */
 function load(body: string, { members = '', yaml = '', top = '' } = {}) {
@@ -57,7 +57,7 @@ test('clocks and timers count milliseconds, whatever the tick', () => {
 });
 
 test('Date follows a clock fault, and performance.now does not', () => {
-  const yaml = 'faults: [{ at: 10ms, clock: { nodes: n1, jump: 5s } }]';
+  const yaml = 'faults: [{ at: 10ms, clock: { nodes: n1, step: 5s } }]';
   const scenario = load('await host.sleep(30); note([Date.now() % 1e4, performance.now()]);', {
     yaml,
   });
@@ -96,7 +96,12 @@ test('an awaited sync makes records durable', () => {
     host.disk.append({ kind: 'kept', n: -1 }); await host.disk.sync();
     host.disk.append({ kind: 'kept', n: -2 }); note('synced');`;
   const members = 'records: { kept: { fields: { n: fields.integer } } }';
-  const notes = notesOf(load(body, { members, yaml: `${RESTART}\ndisk: { fsync: 5ms }` }));
+  const notes = notesOf(
+    load(body, {
+      members,
+      yaml: `${RESTART.replace('n1', 'n1, unsynced: lost')}\ndisk: { fsync: 5ms }`,
+    }),
+  );
   expect(notes.map(([, value]) => value)).toEqual([[], 'synced', [-1], 'synced']);
 });
 
@@ -116,7 +121,7 @@ describe('requests', () => {
   });
 
   test.each(['echo', 'echoReply'])('time out if a fault drops %s', (kind) => {
-    const yaml = `faults: [{ at: 0s, lose: { messages: ${kind}, count: 2 } }]`;
+    const yaml = `faults: [{ at: 0s, link: { messages: [${kind}], loss: 100% } }]`;
     expect(notesOf(load(ECHO, { members, yaml }))).toEqual([[501, 'TimeoutError']]);
   });
 });
@@ -131,7 +136,7 @@ test('datagrams have names, and reach the sockets that they address', () => {
     ['n1', '255.255.255.255', '239.0.0.1', '239.0.0.2', 'localhost', '10.0.0.9'].forEach((ip, i) => socket.send(Buffer.from([i]), 7, ip));
     socket.send('wrong port', 8, 'n1'); socket.send('dropped', 7, 'n1');`;
   const members = `datagrams: { kinds: ['a', 'b'], kindOf: (_, text) => (text === 'dropped' ? 'b' : 'a') }`;
-  const yaml = 'faults: [{ at: 0s, lose: { messages: b, count: 1 } }]';
+  const yaml = 'faults: [{ at: 0s, link: { messages: [b], loss: 100% } }]';
   expect(notesOf(load(body, { members, yaml }))).toEqual(
     ['ff00', '00', '01', '02'].map((hex) => [2, [hex, '10.0.0.2', 7]]),
   );
@@ -143,8 +148,8 @@ test.each([
   [`setTimeout(() => { throw new Error('late'); });`, 'late'],
   [`await host.call(1, { kind: 'echo' }, 3);`, 'TimeoutError: n1 did not reply to echo in 3 ticks'],
   [`try { await host.call(1, { kind: 'typo' }); } catch {}`, 'typo is not declared'],
-  [`try { note(new Set()); } catch {}`, 'must be a JSON value'],
-  ['for (;;) await null;', 'endless chain of promises'],
+  [`try { host.record({ kind: 'noted', value: new Set() }); } catch {}`, 'must be a JSON value'],
+  ['for (;;);', 'endless loop'],
   ['process.exit(0);', 'ended its process'],
   [`require('net').createServer();`, 'net.createServer is not available'],
   [`require('net').connect(7, 'n1');`, 'a plug-in has no TCP'],

@@ -50,3 +50,36 @@ export function withWireMessages(definition: object, importsDgram = false): obje
   } else if (importsDgram) declare('messages', UNNAMED_DATAGRAM, DATAGRAM);
   return Object.setPrototypeOf({ ...rest, messages }, Reflect.getPrototypeOf(definition)) as object;
 }
+
+const ORIGIN = Symbol.for('ringsim.origin');
+
+export interface Origin {
+  readonly definition: Members;
+  /** The path or URL of the module whose top level defined the plug-in. */
+  readonly module: string;
+}
+
+/**
+ * Notes the origin on `create`, so that it survives in a modified copy of the definition. A
+ * definition inside a function has none, because it may depend on the function's arguments.
+ * @param define the function that the module has called
+ */
+export function noteOrigin(definition: object, define: (definition: never) => unknown): void {
+  if (!isAsync(definition)) return;
+  // Source maps rename the functions in a formatted stack.
+  const hook = Object.getOwnPropertyDescriptor(Error, 'prepareStackTrace');
+  Error.prepareStackTrace = (_, frames) => frames;
+  const trace = { stack: [] as NodeJS.CallSite[] };
+  Error.captureStackTrace(trace, define);
+  const [caller] = trace.stack;
+  if (hook === undefined) Reflect.deleteProperty(Error, 'prepareStackTrace');
+  else Object.defineProperty(Error, 'prepareStackTrace', hook);
+  const module = caller?.getScriptNameOrSourceURL();
+  const isTopLevel = /^(Object\.<anonymous>)?$/.test(caller?.getFunctionName() ?? '');
+  const value = module && isTopLevel ? { definition, module } : undefined;
+  Reflect.defineProperty(definition['create'] as object, ORIGIN, { value });
+}
+
+export function originOf({ create }: Members): Origin | undefined {
+  return Reflect.get(Object(create), ORIGIN) as Origin | undefined;
+}

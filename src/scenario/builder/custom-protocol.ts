@@ -26,7 +26,7 @@ import type {
   Created,
   RequestDeclarations,
 } from '../../node/plugin/async-api';
-import { withWireMessages } from './async-definition';
+import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptPlugin, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
 import {
   type CustomProtocol,
@@ -159,6 +159,7 @@ export function membershipProtocol<
 export function membershipProtocol(protocol: object): object {
   adaptProtocol(withWireMessages(protocol));
   noteCallSite(protocol);
+  noteOrigin(protocol, membershipProtocol);
   return protocol;
 }
 

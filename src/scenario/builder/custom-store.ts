@@ -26,7 +26,7 @@ import type {
   Created,
   RequestDeclarations,
 } from '../../node/plugin/async-api';
-import { withWireMessages } from './async-definition';
+import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptPlugin, type PluginForm, SHARED_KEYS } from './adapt-plugin';
 import { list, oneOf, optional } from '../../common/validators';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../node/messages/store-messages';
@@ -151,6 +151,7 @@ export function keyValueStore<
 export function keyValueStore(store: object): object {
   adaptStore(withWireMessages(store));
   noteCallSite(store);
+  noteOrigin(store, keyValueStore);
   return store;
 }
 

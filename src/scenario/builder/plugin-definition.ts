@@ -198,7 +198,6 @@ export function requireDeclarations(
 }
 
 const DEFINED_AT = Symbol.for('ringsim.definedAt');
-const ORIGINAL = Symbol.for('ringsim.original');
 
 /**
  * Notes where a plug-in was defined. A test passes it as an object, but a reproducer must name its
@@ -206,14 +205,6 @@ const ORIGINAL = Symbol.for('ringsim.original');
  */
 export function noteCallSite(definition: object, value = new Error()): void {
   Reflect.defineProperty(definition, DEFINED_AT, { value });
-  Reflect.defineProperty((definition as { create: object }).create, ORIGINAL, {
-    value: definition,
-  });
-}
-
-/** Returns the definition that a modified copy has taken its `create` from. */
-export function originalOf(definition: Members): Members {
-  return (Reflect.get(Object(definition['create']), ORIGINAL) as Members | undefined) ?? definition;
 }
 
 export function callSiteOf(definition: unknown): Error | undefined {

@@ -116,8 +116,8 @@ function failureOf(thrown: unknown): unknown {
   const { stop } = execution;
   if (stop?.kind === 'host error') return locate(stop.error, siteWithCallers(stop.site));
   if (stop?.kind === 'unsupported') return locate(new Error(stop.message), stop.site);
-  if (stop !== undefined)
-    return locate(new Error('the plug-in ended its process'), siteWithCallers());
+  if (stop !== undefined && 'site' in stop)
+    return locate(new Error('the plug-in ended its process'), stop.site);
   return locate(thrown, siteWithCallers(originOf(thrown, execution.site)));
 }
 
