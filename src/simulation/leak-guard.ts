@@ -142,6 +142,9 @@ function forbid(owner: object, prefix: string, names: readonly string[]): Patch[
     const stub = throwingStub(prefix + name);
     if (OBJECTS.includes(name))
       return () => redefine(owner, name, { get: stub, configurable: true });
+    // In Jest's sandbox, an assignment makes a built-in enumerable unless it has been defined there.
+    const own = getOwnPropertyDescriptor(owner, name);
+    if (own?.enumerable === false) defineProperty(owner, name, own);
     const original: unknown = Reflect.get(owner, name);
     if (typeof original === 'function') forbidStatics(stub, original, prefix + name);
     return () => replace(owner, name, stub);

@@ -63,10 +63,12 @@ const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   const { stackTraceLimit, prepareStackTrace } = errorHooks;
+  const hadHook = 'prepareStackTrace' in errorHooks;
   const { constructor } = functionPrototype;
   restore = () => {
     undoBuiltInChanges();
     setErrorHooks(stackTraceLimit, prepareStackTrace);
+    if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
     functionPrototype.constructor = constructor;
   };
   setErrorHooks(0, undefined);
