@@ -88,6 +88,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/chord/split.yaml',
     'examples/existing-code/adapter.js',
     'examples/existing-code/gossip.js',
+    'examples/existing-code/restart.yaml',
     'examples/gossip-membership.ts',
     'examples/leader-election.mjs',
     'examples/quorum-store.ts',
