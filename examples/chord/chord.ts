@@ -105,7 +105,7 @@ export default keyValueStore({
         if (closer) adopt(x, ...closer.successors);
         host.send(successor, { kind: 'notify' });
       },
-      async notify(by: Address) {
+      async rectify(by: Address) {
         if (between(predecessor!, by, self)) predecessor = by;
         else if (by !== predecessor) await checkPredecessor(by);
       },
@@ -170,7 +170,8 @@ export default keyValueStore({
       onMessage(from, message) {
         if (!successor) return;
         if (message.kind === 'notify') {
-          void version.notify(from);
+          if (rules === 'original') original.notify(from);
+          else void corrected.rectify(from);
           if (from === predecessor) transferKeys(from);
         } else if (!values.has(message.key)) values.set(message.key, message.value);
       },

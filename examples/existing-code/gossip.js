@@ -3,7 +3,7 @@ const dgram = require('node:dgram');
 const { once } = require('node:events');
 
 /** Joins a group. `self` and `seeds` are addresses such as `127.0.0.1:7001`. */
-exports.join = async (self, seeds) => {
+module.exports.join = async (self, seeds) => {
   const beats = { [self]: 0 };
   const heardAt = new Map();
   const socket = dgram.createSocket('udp4', (bytes) => {
