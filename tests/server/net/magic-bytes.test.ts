@@ -2,9 +2,11 @@
 
 import type { Socket } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import fc from 'fast-check';
 import { NodeListener } from '../../../src/server/net/listener';
 import { freePort } from '../../support/free-port';
 import { openConnection, readUntilClose } from '../../support/resp-servers';
+import { chunkSizes, inChunks } from '../../support/split-bytes';
 
 const echoAs = (label: string) => (socket: Socket) => {
   socket.write(label);
@@ -20,6 +22,21 @@ test.each([
   [['\0ring'], ''],
   [[], ''],
 ])('%j', async (chunks, expected) => {
+  expect(await echo(chunks)).toBe(expected);
+});
+
+test('any prefix of the magic bytes, split at random', () =>
+  fc.assert(
+    fc.asyncProperty(fc.constantFrom(0, 1, 4, 7, 8, 8, 8), chunkSizes, async (length, sizes) => {
+      const text = `${'\0ringsim'.slice(0, length)}hello`;
+      expect(await echo(inChunks(Buffer.from(text), sizes))).toBe(
+        length === 8 ? 'peer hello' : `client ${text}`,
+      );
+    }),
+    { numRuns: 20 },
+  ));
+
+async function echo(chunks: readonly (string | Buffer)[]): Promise<string> {
   const listener = new NodeListener({
     certificates: undefined,
     hasPassword: false,
@@ -38,5 +55,5 @@ test.each([
   }
   const received = await readUntilClose(socket.end());
   await listener.close();
-  expect(received).toBe(expected);
-});
+  return received;
+}
