@@ -172,6 +172,7 @@ export class ActiveNode {
     if (node !== this.host.self) return this.identityStore.peers.conditionsOf(node);
     const conditions: NodeCondition[] = [];
     if (this.disk.isStalled) conditions.push('diskStalled');
+    if (this.disk.isFull) conditions.push('noSpace');
     if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
     if (this.store.repairs.streaming.stalledSources().length > 0) conditions.push('streamStalled');
     if (this.drain.hasBegun) conditions.push('stopping');
@@ -205,7 +206,7 @@ export class ActiveNode {
   }
 
   onDisk(token: DiskToken, result: DiskResult): void {
-    this.disk.onResult(token);
+    this.disk.onResult(token, result);
     this.node.onDisk(token, result);
   }
 

@@ -1,6 +1,6 @@
-/** Detects a disk that has stopped completing operations without reporting an error. */
+/** Detects a disk that is full, or has stopped completing operations without reporting an error. */
 
-import type { Disk, DiskOperation, DiskToken, Host } from '../host/host';
+import type { Disk, DiskOperation, DiskResult, DiskToken, Host } from '../host/host';
 import { isTableOperation } from '../host/table';
 import { ROUND_TICKS } from './greeting';
 import { recordEvent } from '../base/events';
@@ -11,6 +11,10 @@ export const STALL_TICKS = 10_000;
 export class DiskMonitor implements Disk {
   readonly table: Disk['table'];
   isStalled = false;
+  /** Whether a write has failed for lack of space, and no append to the WAL has succeeded since. */
+  isFull = false;
+  /** The unfinished operations that writes depend on. Snapshots and compactions can wait. */
+  private readonly writes = new Map<DiskToken, DiskOperation['kind']>();
   /**
    * The round in which each unfinished file operation was submitted, oldest first. Time is counted
    * in rounds, so that a pause of the whole process is not blamed on the disk.
@@ -31,10 +35,15 @@ export class DiskMonitor implements Disk {
     const token = this.host.disk.submit(operation);
     // Flushing or compacting a table can take minutes on a healthy disk.
     if (!isTableOperation(operation)) this.pending.set(token, this.rounds);
+    const isWrite =
+      'file' in operation ? operation.file === 'log' : operation.kind !== 'tableCompact';
+    if (isWrite) this.writes.set(token, operation.kind);
     return token;
   }
 
-  onResult(token: DiskToken): void {
+  onResult(token: DiskToken, result: DiskResult): void {
+    if (result.ok && this.writes.get(token) === 'append') this.isFull = false;
+    if (this.writes.delete(token) && !result.ok && result.reason === 'full') this.isFull = true;
     this.pending.delete(token);
   }
 

@@ -21,6 +21,7 @@ export interface BootIdentity extends Pick<
 /** Failures that leave a node running and connected. */
 export interface GrayFailures {
   readonly isDiskStalled: boolean;
+  readonly isDiskFull: boolean;
   /** How long the oldest unfinished file operation has waited. */
   readonly diskWaitTicks: number;
   readonly blockedKeys: number;
@@ -64,6 +65,7 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     ringFacts: () => active.ringFacts(),
     grayFailures: () => ({
       isDiskStalled: active.disk.isStalled,
+      isDiskFull: active.disk.isFull,
       diskWaitTicks: active.disk.waitTicks,
       blockedKeys: active.blockedKeys.count,
       isRingChangeStalled: active.ringMonitor.isStalled,

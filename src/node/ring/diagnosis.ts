@@ -20,7 +20,13 @@ import {
 import { splitRanges, type TokenRing } from './placement/token-ring';
 
 /** The conditions that a node reports in its handshake messages. */
-export const NODE_CONDITIONS = ['diskStalled', 'keysBlocked', 'stopping', 'streamStalled'] as const;
+export const NODE_CONDITIONS = [
+  'diskStalled',
+  'noSpace',
+  'keysBlocked',
+  'stopping',
+  'streamStalled',
+] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
 /** One node's knowledge of the ring and its owners. */
@@ -53,6 +59,7 @@ const BLOCKING = [
 export type RingProblemCause =
   | (typeof BLOCKING)[number]
   | 'diskStalled'
+  | 'noSpace'
   | 'keysBlocked'
   | 'ownerDown'
   | 'leaverDown'
@@ -80,6 +87,7 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const problems: DiagnosedProblem[] = [
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
     { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
+    { cause: 'noSpace', nodes: nodesWith(facts, 'noSpace') },
     { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
     { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
     { cause: 'streamStalled', nodes: nodesWith(facts, 'streamStalled') },

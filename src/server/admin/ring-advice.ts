@@ -123,6 +123,11 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `The disks of these nodes have stalled: ${ids}. These nodes store no writes, so stopping another node can make keys unavailable.`,
         `Check the disks of ${ids}, and keep the other nodes running.`,
       ];
+    case 'noSpace':
+      return [
+        `The disks of these nodes are full: ${ids}. These nodes store no writes, so stopping another node can make keys unavailable.`,
+        `Free disk space on ${ids}, and keep the other nodes running. The next stored write clears this warning.`,
+      ];
     case 'streamStalled':
       return [
         `The ring change has stalled, because these nodes receive no data from the replicas that they need: ${ids}.`,

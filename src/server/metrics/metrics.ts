@@ -191,11 +191,14 @@ function addStatus(scrape: Scrape, { members, ring, store, clock }: NodeStatus):
 
 function addGrayFailures(
   scrape: Scrape,
-  { diskWaitTicks, blockedKeys, isRingChangeStalled }: GrayFailures,
+  { diskWaitTicks, isDiskFull, blockedKeys, isRingChangeStalled }: GrayFailures,
 ): void {
   scrape
     .gauge('ringsim_disk_wait_seconds', 'How long the oldest unfinished file operation has waited.')
     .set(diskWaitTicks / 1000);
+  scrape
+    .gauge('ringsim_disk_full', 'Whether the latest write failed for lack of space (1) or not (0).')
+    .set(Number(isDiskFull));
   scrape
     .gauge('ringsim_blocked_keys', 'Keys whose commands keep failing despite a connected quorum.')
     .set(blockedKeys);

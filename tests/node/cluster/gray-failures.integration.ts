@@ -47,3 +47,16 @@ test('a key is reported as blocked while its commands fail despite a connected q
     'keyUnblocked n1',
   ]);
 });
+
+test('a full disk is reported by its node and by the others, until it stores a write', () => {
+  const cluster = new ProductionCluster({ nodes: 3 }).wait(5);
+  const { problemsAt } = observe(cluster);
+  cluster.inject({ disk: { nodes: [1] }, full: true });
+  expect(cluster.request(2, 'put', 'k', 'v')).toBe('v');
+  cluster.wait(2);
+  for (const node of [1, 2, 3])
+    expect(problemsAt(node)).toEqual([{ cause: 'noSpace', nodes: [1] }]);
+  // Repair delivers the missed write, so no client has to write again.
+  cluster.inject({ disk: { nodes: [1] }, full: false }).wait(60);
+  expect(problemsAt(2)).toEqual([]);
+});
