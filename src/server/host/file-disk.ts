@@ -7,6 +7,7 @@ import {
   close,
   constants,
   fdatasync,
+  fstat,
   fsync,
   ftruncate,
   open,
@@ -15,7 +16,7 @@ import {
   writeFile,
   writeSync,
 } from 'node:fs';
-import { open as openHandle } from 'node:fs/promises';
+import { open as openHandle, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callbackify, promisify } from 'node:util';
 import type {
@@ -40,6 +41,9 @@ const DISK_FULL_CODES: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'E
  * about a millisecond at most.
  */
 const YIELD_AFTER_BYTES = 65_536;
+
+/** How often a file that is being appended to is checked for having been deleted or replaced. */
+const VERIFY_INTERVAL_MS = 1000;
 
 interface Content {
   readonly bytes: Uint8Array;
@@ -67,9 +71,10 @@ export class FileDisk implements Disk {
   private lastToken = 0;
   /**
    * Descriptors of the files being appended to. They stay open, because writes to the WAL and to a
-   * snapshot are interleaved.
+   * snapshot are interleaved. A descriptor follows its file's renames, so that an append cannot
+   * recreate a file that someone has deleted.
    */
-  private readonly descriptors = new Map<string, number>();
+  private readonly descriptors = new Map<string, { readonly fd: number; verifiedAt: number }>();
   /** Bytes written since the last yield to the event loop. */
   private bytesSinceYield = 0;
   /** Callbacks to run when the operation queue next becomes empty. */
@@ -113,7 +118,7 @@ export class FileDisk implements Disk {
     const descriptors = [...this.descriptors.values()];
     this.descriptors.clear();
     // Errors are ignored: durability depends on fsync, never on close.
-    await Promise.allSettled(descriptors.map((fd) => promisify(close)(fd)));
+    await Promise.allSettled(descriptors.map(({ fd }) => promisify(close)(fd)));
   }
 
   private next(): void {
@@ -164,7 +169,7 @@ export class FileDisk implements Disk {
         });
         return;
       default:
-        this.closeDescriptors(invalidatedNames(operation), (failure) => {
+        this.closeDescriptor(removedName(operation), (failure) => {
           if (failure) done(failure);
           else this.performByPath(operation, done);
         });
@@ -201,7 +206,15 @@ export class FileDisk implements Disk {
         unlink(path, ignoringMissing(done));
         return;
       case 'rename':
-        rename(path, join(this.directory, operation.to), ignoringMissing(done));
+        rename(path, join(this.directory, operation.to), (error) => {
+          const known = this.descriptors.get(operation.file);
+          if (known !== undefined && error === null) {
+            this.descriptors.delete(operation.file);
+            this.descriptors.set(operation.to, known);
+          }
+          // A file that was open can be missing only because someone else has deleted it.
+          (known === undefined ? ignoringMissing(done) : done)(error);
+        });
         return;
     }
   }
@@ -214,7 +227,18 @@ export class FileDisk implements Disk {
   private withFile(file: string, flags: 'a' | number, done: Done, use: (fd: number) => void): void {
     const known = this.descriptors.get(file);
     if (known !== undefined) {
-      use(known);
+      const now = performance.now();
+      if (flags !== 'a' || now - known.verifiedAt < VERIFY_INTERVAL_MS) use(known.fd);
+      else
+        callbackify(requireSameFile)(
+          join(this.directory, file),
+          known.fd,
+          (error?: Error | null) => {
+            known.verifiedAt = error ? -Infinity : now;
+            if (error) done(error);
+            else use(known.fd);
+          },
+        );
       return;
     }
     open(join(this.directory, file), flags, PRIVATE_FILE, (error, fd) => {
@@ -222,25 +246,23 @@ export class FileDisk implements Disk {
         (flags === 'a' ? done : ignoringMissing(done))(error);
         return;
       }
-      this.descriptors.set(file, fd);
+      this.descriptors.set(file, { fd, verifiedAt: performance.now() });
       use(fd);
     });
   }
 
-  private closeDescriptors([file, ...others]: readonly string[], done: Done): void {
-    if (file === undefined) {
-      done();
-      return;
-    }
-    const fd = this.descriptors.get(file);
+  private closeDescriptor(file: string, done: Done): void {
+    const known = this.descriptors.get(file);
     this.descriptors.delete(file);
-    const closeRest: Done = (error) => {
-      if (error) done(error);
-      else this.closeDescriptors(others, done);
-    };
-    if (fd === undefined) closeRest();
-    else close(fd, closeRest);
+    if (known === undefined) done();
+    else close(known.fd, done);
   }
+}
+
+/** Writes and syncs succeed on a descriptor whose file has been deleted, moved or replaced. */
+async function requireSameFile(path: string, fd: number): Promise<void> {
+  const [named, opened] = await Promise.all([stat(path), promisify(fstat)(fd)]);
+  if (named.ino !== opened.ino) throw Object.assign(new Error('replaced'), { code: 'ESTALE' });
 }
 
 /**
@@ -289,13 +311,10 @@ async function overwrite(path: string, bytes: Uint8Array, offset: number): Promi
   }
 }
 
-/**
- * Returns the files that the operation removes or replaces. Their cached descriptors become
- * invalid.
- */
-function invalidatedNames(operation: PathOperation): readonly string[] {
-  if (operation.kind === 'rename') return [operation.file, operation.to];
-  return operation.kind === 'unlink' ? [operation.file] : [];
+/** Returns the file that the operation removes or replaces, or an empty string if there is none. */
+function removedName(operation: PathOperation): string {
+  if (operation.kind === 'rename') return operation.to;
+  return operation.kind === 'unlink' ? operation.file : '';
 }
 
 function catchError(action: () => void): NodeJS.ErrnoException | undefined {
