@@ -114,6 +114,9 @@ export class RunningNode {
       this.endSession = resolve;
     });
     const table = this.rocksDb && new RocksTable(this.rocksDb, this.options.directory);
+    if (table !== undefined)
+      table.onReadError = (cause) =>
+        this.options.onNotice?.('readFailed', `a read failed: ${cause}`);
     const server = new NodeServer(
       this.options,
       {

@@ -10,6 +10,7 @@ import { type Table, TABLE } from '../../node/host/table';
 import { linkWithNewMetadata } from '../../server/host/rocks-files';
 import { RocksTable } from '../../server/host/rocks-table';
 import { loadRocksDb } from '../../server/host/rocksdb';
+import { warn } from '../terminal/terminal';
 import { runDiskTask } from './run-disk-task';
 
 class UnreadableRow extends Error {}
@@ -22,9 +23,13 @@ class UnreadableRow extends Error {}
 async function withTable<T>(
   directory: string,
   name: string,
-  action: (table: Table | undefined) => Promise<T>,
+  action: (table: RocksTable | undefined) => Promise<T>,
 ): Promise<T> {
   const table = new RocksTable(await loadRocksDb(), directory, { name, readOnly: true });
+  table.onReadError = (cause) => {
+    table.onReadError = undefined;
+    warn(`warning: skipping data that may be intact, because a read failed: ${cause}`);
+  };
   try {
     const opened = await table.perform({ kind: 'tableOpen' });
     if (!opened.ok && opened.reason !== 'damaged')
@@ -62,10 +67,12 @@ export function readTable(
     throw new UnreadableRow();
   };
   return withTable(directory, TABLE, async (table) => {
+    if (table === undefined) return 'damaged';
+    table.onReadError = (cause) => {
+      throw new InputError(join(directory, TABLE), `cannot be read: ${cause}`);
+    };
     try {
-      return table === undefined
-        ? 'damaged'
-        : await runDiskTask(directory, readTableRecords(table, fail, visit));
+      return await runDiskTask(directory, readTableRecords(table, fail, visit));
     } catch (error) {
       if (error instanceof UnreadableRow) return 'damaged';
       throw error;

@@ -14,26 +14,37 @@ export async function withStoppedNode<T>(
   // Validate the directory before locking it, because locking creates the directory if the path is
   // mistyped.
   await requireIdentity(directory);
-  return withLock(directory, async () => action(await requireIdentity(directory)));
+  return withLock(directory, 'write', async () => action(await requireIdentity(directory)));
 }
 
-/** Like `withStoppedNode`, but passes undefined if the directory has data and no `node.json`. */
+/**
+ * Like `withStoppedNode`, for an action that only reads. The directory may be read-only. Passes
+ * undefined if it has data and no `node.json`.
+ */
 export async function withStoredData<T>(
   directory: string,
   action: (identity: Identity | undefined) => Promise<T>,
 ): Promise<T> {
   const { hasOrphanedData } = await import('../../server/host/identity-file.js');
-  if (hasOrphanedData(directory)) return withLock(directory, () => action(undefined));
-  return withStoppedNode(directory, action);
+  if (hasOrphanedData(directory)) return withLock(directory, 'read', () => action(undefined));
+  const identity = await requireIdentity(directory);
+  return withLock(directory, 'read', () => action(identity));
 }
 
-async function withLock<T>(directory: string, action: () => Promise<T>): Promise<T> {
-  const { lockDirectory } = await import('../../server/host/directory-lock.js');
-  const lock = await lockDirectory(directory);
+async function withLock<T>(
+  directory: string,
+  access: 'read' | 'write',
+  action: () => Promise<T>,
+): Promise<T> {
+  const { lockDirectory, UnwritableDirectory } =
+    await import('../../server/host/directory-lock.js');
+  const lock = await lockDirectory(directory).catch((error: unknown) => {
+    if (access === 'write' || !(error instanceof UnwritableDirectory)) throw error;
+  });
   try {
     return await action();
   } finally {
-    lock.close();
+    lock?.close();
   }
 }
 

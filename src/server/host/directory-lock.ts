@@ -40,6 +40,10 @@ const CANNOT_SYNC: readonly (string | undefined)[] = [
   'EROFS',
   'ENOTSUP',
 ];
+const CANNOT_WRITE = ['EROFS', 'EACCES', 'EPERM', 'ENOSPC', 'EDQUOT'];
+
+/** No process was found to hold the lock, but the directory is read-only or its disk is full. */
+export class UnwritableDirectory extends InputError {}
 
 /**
  * Creates the directory if necessary, and holds its lock until the returned server is closed.
@@ -56,10 +60,9 @@ export async function lockDirectory(directory: string): Promise<Server> {
     const lock = await (isShort ? acquire(path) : acquireByAlias(directory));
     if (lock !== undefined) return lock;
   } catch (error) {
-    throw new InputError(
-      directory,
-      `this path cannot be used as a data directory: ${(error as Error).message}`,
-    );
+    const { code, message } = error as NodeJS.ErrnoException;
+    const Failure = CANNOT_WRITE.includes(code ?? '') ? UnwritableDirectory : InputError;
+    throw new Failure(directory, `this path cannot be used as a data directory: ${message}`);
   }
   throw new InputError(
     directory,

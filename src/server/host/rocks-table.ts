@@ -42,6 +42,8 @@ export interface EngineStatus {
 }
 
 export class RocksTable implements Table {
+  /** Receives the cause of a read that failed although the table is not damaged. */
+  onReadError: ((cause: string) => void) | undefined;
   private readonly path: string;
   private readonly readOnly: boolean;
   private database: RocksDatabase | undefined;
@@ -69,7 +71,7 @@ export class RocksTable implements Table {
     try {
       return this.database!.getBinarySync(bytesOf(key));
     } catch (error) {
-      return failureOf(error);
+      return this.readFailure(error);
     }
   }
 
@@ -84,7 +86,7 @@ export class RocksTable implements Table {
       iterator.return?.();
       return rows;
     } catch (error) {
-      return failureOf(error);
+      return this.readFailure(error);
     }
   }
 
@@ -133,6 +135,12 @@ export class RocksTable implements Table {
     await this.lastWrite;
     // A failure loses nothing, because the WAL still has every change that was not flushed.
     this.tryToClose();
+  }
+
+  private readFailure(error: unknown): TableFailure {
+    const failure = failureOf(error);
+    if (failure === 'failed') this.onReadError?.((error as Error).message);
+    return failure;
   }
 
   private diskBytes(): number {

@@ -1,15 +1,7 @@
 /** Keeps the keys that a node without a cluster secret accepts from peers in `peer-keys.json`. */
 
 import { scryptSync } from 'node:crypto';
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  readFileSync,
-  renameSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { InputError } from '../../common/input-error';
@@ -71,13 +63,15 @@ export function loadPasswordKeys(
 
 function readKeys(directory: string): readonly string[] {
   const path = join(directory, FILE);
-  if (!existsSync(path)) return [NO_KEY];
   try {
     return schema.parse(JSON.parse(readFileSync(path, 'utf8'))).keys;
-  } catch {
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT') return [NO_KEY];
+    if (code !== undefined) throw new InputError(path, `cannot be read: ${message}`);
     throw new InputError(
       path,
-      'the file is damaged or unreadable. Delete it, and start the node with the password that the other nodes use.',
+      'the file is damaged. Delete it, and start the node with the password that the other nodes use.',
     );
   }
 }
