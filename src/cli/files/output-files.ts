@@ -7,9 +7,12 @@ import {
   accessSync,
   closeSync,
   constants,
+  fstatSync,
   fsyncSync,
+  lstatSync,
   mkdirSync,
   openSync,
+  readlinkSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -73,9 +76,10 @@ export class OutputFiles {
       );
       removeLeftovers(directory, [...names, ...stale]);
       for (const name of names) {
-        const temporary = temporaryPath(directory, name);
+        const path = followLinks(join(directory, name));
+        const temporary = temporaryPath(dirname(path), name);
         const descriptor = openSync(temporary, 'w', mode);
-        this.files.set(name, { path: join(directory, name), temporary, descriptor, buffered: '' });
+        this.files.set(name, { path, temporary, descriptor, buffered: '' });
       }
     });
   }
@@ -179,6 +183,19 @@ function resolveRealPath(path: string): string {
       ? directory
       : join(resolveRealPath(directory), basename(path));
   }
+}
+
+/** Returns the file that a write to `path` would change or create. A rename would replace a link. */
+function followLinks(path: string): string {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return path;
+  const target = statSync(path, { throwIfNoEntry: false });
+  if (target === undefined)
+    return followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));
+  if ([fstatSync(1), fstatSync(2)].some(({ dev, ino }) => dev === target.dev && ino === target.ino))
+    throw new Error(
+      `${basename(path)} is a link to this command's own output; name a file instead`,
+    );
+  return realpathSync.native(path);
 }
 
 function directoryExists(path: string): boolean {

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, symlinkSync, chmodSync } from 'node:fs';
+import { mkdirSync, readlinkSync, rmSync, symlinkSync, chmodSync } from 'node:fs';
 import { runCli, runCliCommand } from '../../support/run-cli';
 import { tempDirectoryPerTest, LOGS, QUICK, SHORT } from '../../support/cli-program';
 
@@ -259,4 +259,21 @@ test('--events replaces an existing file', async () => {
   here.write('e', 'old');
   expect((await runCli(here, 'run', 'x.conf', '--events', 'e')).code).toBe(0);
   expect(here.read('e')).toMatch(/^\{"format":"ringsim events"/);
+});
+
+test.each(['old', 'missing'])('output goes through a symlink to the %s file', async (target) => {
+  const { here } = a;
+  mkdirSync(here.at('sub'));
+  here.write('sub/old', 'old');
+  symlinkSync(target, here.at('sub/link'));
+  symlinkSync('sub/link', here.at('dbg.log'));
+  expect((await runCli(here, 'run', 'x.conf')).code).toBe(0);
+  expect(here.read('sub', target)).toMatch(/^131/);
+  expect(readlinkSync(here.at('dbg.log'))).toBe('sub/link');
+});
+
+test("a symlink to the command's own output is rejected", () => {
+  symlinkSync('out', a.here.at('link'));
+  const { code, stderr } = a.here.shell('./Application run x.conf --events link > out');
+  expect([code, stderr]).toEqual([2, expect.stringContaining("this command's own output")]);
 });

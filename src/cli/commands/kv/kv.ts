@@ -2,6 +2,7 @@
 
 import { createInterface } from 'node:readline';
 import type { Argv } from 'yargs';
+import { InputError } from '../../../common/input-error';
 import { command, requireNoPositionals } from '../command';
 import { KvSession } from './kv-session';
 import {
@@ -42,9 +43,14 @@ export const kv = command({
 /** Executes each input line as a command, and returns the highest of their exit codes. */
 async function executeLines(session: KvSession, lines: AsyncIterable<string>): Promise<number> {
   let worst = 0;
+  let done = 0;
   for await (const line of lines) {
+    // The input may be endless, so it cannot be finished without a reader.
+    if (!isStdoutOpen())
+      throw new InputError('stdout', `was closed, so only the first ${done} lines were executed`);
+    done++;
     const result = await session.execute(line);
-    if (result === undefined || !isStdoutOpen()) break;
+    if (result === undefined) break;
     const { text, exitCode } = result;
     if (exitCode !== 0) warn(text);
     else if (text !== '') print(`${text}\n`);
