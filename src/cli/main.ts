@@ -7,13 +7,21 @@ import { handleWriteErrors } from './terminal/terminal';
 // Only plug-ins use the console, and their output must not mix with the JSON.
 if (process.argv.includes('--json')) globalThis.console = new console.Console(process.stderr);
 
+/** How long a server that has stopped waits for its output to be read. */
+const EXIT_GRACE_MS = 1000;
+
 if (isMainThread) {
-  handleWriteErrors();
+  const isServer = ['serve', 'proxy', 'cluster'].includes(process.argv[2] ?? '');
+  handleWriteErrors({ areFatal: !isServer });
+  // DNS lookups may use half of libuv's threads, so two slow names would exhaust the default of 4.
+  // libuv reads the variable before its first asynchronous file operation or lookup.
+  if (isServer) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   // Processes spawned by `cluster` must exit with their parent, even if it dies while they are
   // starting.
   if (process.argv[2] === 'serve' || process.argv[2] === 'proxy') exitWithParent();
   void runCommandLine(process.argv.slice(2)).then((code) => {
     process.exitCode = code;
+    if (isServer) setTimeout(() => process.exit(), EXIT_GRACE_MS).unref();
   });
 } else {
   // This is a worker thread started by `search` or `compare`.

@@ -59,13 +59,13 @@ const BAD_INPUT = 2;
 
 /**
  * Installs handlers for output errors. EPIPE, as caused by `| head`, is ignored so that the run can
- * finish. Any other write error, such as a full disk, prints a message and exits.
+ * finish. Any other write error, such as a full disk, prints a message and exits if `areFatal`.
  */
-export function handleWriteErrors(): void {
+export function handleWriteErrors({ areFatal } = { areFatal: true }): void {
   for (const stream of [process.stdout, process.stderr]) {
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (stream === process.stdout) isStdoutWritable = false;
-      if (error.code === 'EPIPE') return;
+      if (error.code === 'EPIPE' || !areFatal) return;
       if (stream === process.stdout)
         warn(`stdout: cannot be written: ${describeSystemError(error)}`);
       process.exit(BAD_INPUT);

@@ -2,6 +2,7 @@
 
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import { sharedLookup } from '../net/shared-lookup';
 import { type Contact, serverNameOf } from '../net/tls';
 
 export interface TlsOptions {
@@ -18,10 +19,13 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'host not found',
 };
 
+const lookup = sharedLookup();
+
 /** @param tls undefined for a plain TCP connection */
 export function openSocket({ host, port }: Contact, tls: TlsOptions | undefined): Socket {
-  if (tls === undefined) return connect({ host, port, noDelay: true });
-  return connectTls({ host, port, ca: tls.ca, servername: serverNameOf(host) }).setNoDelay(true);
+  if (tls === undefined) return connect({ host, port, lookup, noDelay: true });
+  const servername = serverNameOf(host);
+  return connectTls({ host, port, lookup, ca: tls.ca, servername }).setNoDelay(true);
 }
 
 export function describeSocketError(error: NodeJS.ErrnoException): string {

@@ -47,7 +47,7 @@ export class ClientLimits {
     socket.on('error', () => socket.destroy());
     socket.once('close', () => {
       clearTimeout(authTimer);
-      this.connections.delete(peer);
+      if (this.connections.get(peer)?.socket === socket) this.connections.delete(peer);
     });
   }
 

@@ -32,7 +32,11 @@ export async function startHttpServer(
       // Close the connection instead of reading the request body.
       response.setHeader('Connection', 'close');
       respond(response, 405, 'only GET and HEAD are allowed\n');
-    } else void handleRequest(response, url.replace(/\?.*$/s, ''), node);
+    } else {
+      handleRequest(response, url.replace(/\?.*$/s, ''), node).catch((error: unknown) => {
+        respond(response, 500, `${String(error)}\n`);
+      });
+    }
   });
   server.maxConnections = CONNECTIONS_MAX;
   server.setTimeout(TIMEOUT_MS);
@@ -42,7 +46,7 @@ export async function startHttpServer(
   } catch (error) {
     throw new InputError(`--metrics-addr ${host}:${port}`, (error as Error).message);
   }
-  return server;
+  return server.on('error', () => undefined);
 }
 
 async function handleRequest(

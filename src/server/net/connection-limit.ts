@@ -1,3 +1,6 @@
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+
 /** The default `maxclients` of Redis. */
 const CLIENTS_MAX = 10_000;
 /**
@@ -11,9 +14,15 @@ const DESCRIPTOR_SHARE = 0.4;
  * because a node stops if it cannot open its data files.
  */
 export function maxClientConnections(): number {
-  const report = process.report.getReport() as {
-    readonly userLimits?: { readonly open_files?: { readonly soft: number | 'unlimited' } };
-  };
-  const files = Number(report.userLimits?.open_files?.soft);
+  const files = openFilesLimit();
   return files > 0 ? Math.min(CLIENTS_MAX, Math.floor(files * DESCRIPTOR_SHARE)) : CLIENTS_MAX;
+}
+
+/** `process.report` has the limit too, but makes blocking DNS lookups for every open socket. */
+function openFilesLimit(): number {
+  try {
+    return Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'utf8'))?.[1]);
+  } catch {
+    return Number(spawnSync('/bin/sh', ['-c', 'ulimit -n'], { encoding: 'utf8' }).stdout);
+  }
 }

@@ -1,17 +1,21 @@
 /** Resolves the names in `--join`, and opens connections to peers. */
 
-import { lookup as systemLookup, type LookupAddress } from 'node:dns';
+import type { LookupAddress } from 'node:dns';
 import type { LookupFunction, Socket } from 'node:net';
+import { sharedLookup } from './shared-lookup';
 import { type Certificates, connectToPeer, type Contact } from './tls';
 
 export class Dialer {
   /** The latest addresses of each name. */
   private readonly answers = new Map<string, readonly string[]>();
+  private readonly lookup: LookupFunction;
 
   constructor(
     private readonly certificates: Certificates | undefined,
-    private readonly lookup: LookupFunction = systemLookup,
-  ) {}
+    lookup?: LookupFunction,
+  ) {
+    this.lookup = sharedLookup(lookup);
+  }
 
   /** Returns the IP addresses of a name, or an empty list if the lookup fails. */
   async resolve(name: string): Promise<readonly string[]> {

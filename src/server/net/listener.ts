@@ -117,6 +117,8 @@ export async function listen(server: Server, { host, port }: Contact, flag: stri
   server.listen(port, host);
   try {
     await once(server, 'listening');
+    // A later error means that one connection could not be accepted, and its client will retry.
+    server.on('error', () => undefined);
   } catch (error) {
     const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
     const problem = isTaken

@@ -12,7 +12,7 @@ interface PendingConnection {
 
 export class PendingConnections {
   /**
-   * The pending connections, keyed by remote address and port because TLS wraps the accepted socket
+   * The pending connections, keyed by their addresses because TLS wraps the accepted socket
    * in a different object.
    */
   private readonly waiting = new Map<string, PendingConnection>();
@@ -23,12 +23,11 @@ export class PendingConnections {
   ) {}
 
   add(socket: Socket): void {
-    const [oldest] = this.waiting;
-    if (oldest !== undefined && this.waiting.size >= this.limit) {
-      oldest[1].socket.destroy();
-      this.remove(oldest[0]);
-    }
-    const name = remoteKey(socket);
+    const name = keyOf(socket);
+    // Only a dead connection can have the same key: one that was reset has no remote address.
+    this.evict(name);
+    const [oldest] = this.waiting.keys();
+    if (oldest !== undefined && this.waiting.size >= this.limit) this.evict(oldest);
     this.waiting.set(name, { socket });
     socket.on('close', () => {
       if (this.waiting.get(name)?.socket === socket) this.remove(name);
@@ -37,18 +36,23 @@ export class PendingConnections {
 
   /** Starts a connection's time limit, unless it is already running. */
   startTimeout(socket: Socket): void {
-    const pending = this.waiting.get(remoteKey(socket));
+    const pending = this.waiting.get(keyOf(socket));
     if (pending === undefined) return;
     pending.timer ??= setTimeout(() => pending.socket.destroy(), this.timeoutMs);
   }
 
   /** Stops tracking a connection once it has been accepted as a client or a peer. */
   release(socket: Socket): void {
-    this.remove(remoteKey(socket));
+    this.remove(keyOf(socket));
   }
 
   close(): void {
     for (const { socket } of this.waiting.values()) socket.destroy();
+  }
+
+  private evict(name: string): void {
+    this.waiting.get(name)?.socket.destroy();
+    this.remove(name);
   }
 
   private remove(name: string): void {
@@ -57,6 +61,6 @@ export class PendingConnections {
   }
 }
 
-function remoteKey({ remoteAddress = '', remotePort = 0 }: Socket): string {
-  return `${remoteAddress} ${remotePort}`;
+function keyOf({ localAddress = '', remoteAddress = '', remotePort = 0 }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`;
 }

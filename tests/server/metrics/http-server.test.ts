@@ -119,3 +119,8 @@ test('an address in use is reported with the flag name', async () => {
   );
   await expect(taken).rejects.toThrow(`--metrics-addr ${LOOPBACK}:${port}`);
 });
+
+test('a failure to collect the metrics fails only that request', async () => {
+  jest.spyOn(node!, 'metrics').mockRejectedValueOnce(new Error('EIO'));
+  expect(await get('/metrics')).toEqual([500, 'Error: EIO\n']);
+});

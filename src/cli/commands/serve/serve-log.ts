@@ -10,7 +10,8 @@ import { escapeControlCharacters } from '../../../common/input-error';
 import type { WithIds } from '../../../server/admin/node-ids';
 import { describeRingRejection, UNBLOCK_PURGE } from '../../../server/admin/ring-advice';
 import type { ServerCredentials } from '../../flags/credentials';
-import { print, printLine } from '../../terminal/terminal';
+import { wrapToTerminal } from '../../terminal/terminal';
+import { backgroundOutput } from './log-output';
 
 /** The values of `--log`. `words` is an older alias of `text`. */
 export const LOG_FORMATS = ['text', 'json', 'words'] as const;
@@ -24,10 +25,12 @@ type Fields = Readonly<Record<string, unknown>>;
 
 export class ServeLog {
   private diskFullLoggedAt = -Infinity;
+  private lostLines = 0;
 
   constructor(
     private readonly node: string,
     private readonly format: (typeof LOG_FORMATS)[number],
+    private readonly output = backgroundOutput(),
   ) {}
 
   /**
@@ -35,11 +38,11 @@ export class ServeLog {
    * @param event machine-readable event name, included only in the JSON format
    */
   write(event: string, text: string, fields: Fields = {}): void {
-    const now = new Date();
-    if (this.format === 'json') {
-      const { node } = this;
-      print(`${JSON.stringify({ time: now.toISOString(), node, event, fields, text })}\n`);
-    } else printLine(`${now.toTimeString().slice(0, 8)} ${escapeControlCharacters(text)}`);
+    const lines = this.lostLines;
+    this.lostLines = 0;
+    const gap =
+      lines === 0 ? '' : this.formatLine('logLost', `log lines lost: ${lines}`, { lines });
+    this.output(gap + this.formatLine(event, text, fields), () => (this.lostLines += lines + 1));
   }
 
   /** Logs a recorded event if it is relevant to operators. */
@@ -63,6 +66,13 @@ export class ServeLog {
     const status = ring();
     const text = formatter(fields, status && withIds(status));
     if (text !== undefined) this.write(kind, text, fields);
+  }
+
+  private formatLine(event: string, text: string, fields: Fields): string {
+    const now = new Date();
+    if (this.format === 'json')
+      return `${JSON.stringify({ time: now.toISOString(), node: this.node, event, fields, text })}\n`;
+    return `${wrapToTerminal(`${now.toTimeString().slice(0, 8)} ${escapeControlCharacters(text)}`)}\n`;
   }
 
   private writeDiskFull(fields: Fields): void {
@@ -129,12 +139,17 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
       return `the ring change has stalled${cause}; run the owners command for the cause and the fix`;
     },
     keyUnblocked: ({ key }) => `commands for the key ${JSON.stringify(key)} succeed again`,
-    diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
+    diskFailed: (fields) =>
+      ['ENOENT', 'ESTALE'].includes(String(fields['code']))
+        ? `a data file was deleted or replaced while in use: ${formatDiskError(fields)}`
+        : `the disk failed: ${formatDiskError(fields)}`,
   }),
 );
 
 function formatDiskError({ operation, file, code }: Fields): string {
-  return [operation, file, `(${String(code)})`].filter((part) => part !== '').join(' ');
+  return [operation, file, typeof code === 'string' ? `(${code})` : '']
+    .filter((part) => part !== '')
+    .join(' ');
 }
 
 function formatRing({ owners, movement }: WithIds<RingStatus>): string {

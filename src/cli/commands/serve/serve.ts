@@ -111,7 +111,7 @@ export const serve = command({
         log.write('stopping', `${nodeId} is stopping`);
         const timer = setTimeout(() => {
           log.write('ended', `${nodeId} could not close its files in time; check the disk`);
-          process.exit(1);
+          resolve(1);
         }, STOP_MS_MAX);
         void node.stop().then(() => {
           clearTimeout(timer);

@@ -1,12 +1,14 @@
+import fs from 'node:fs';
+import { Writable } from 'node:stream';
+import { backgroundOutput } from '../../../../src/cli/commands/serve/log-output';
 import { ServeLog } from '../../../../src/cli/commands/serve/serve-log';
 import type { StorageEvent } from '../../../../src/node/storage/storage-events';
 
 test('disk errors are logged with their code, and a full disk once a minute', () => {
   jest.useFakeTimers();
   const lines: string[] = [];
-  jest.spyOn(process.stdout, 'write').mockImplementation((text) => lines.push(String(text)) > 0);
-  const log = new ServeLog('node1', 'json');
-  const fail = (kind: 'diskFull' | 'diskFailed', code: string) => {
+  const log = new ServeLog('node1', 'json', (text) => lines.push(text));
+  const fail = (kind: 'diskFull' | 'diskFailed', code?: string) => {
     const event: StorageEvent = { kind, operation: 'append', file: 'log', code };
     log.writeEvent(
       event,
@@ -19,20 +21,46 @@ test('disk errors are logged with their code, and a full disk once a minute', ()
   jest.advanceTimersByTime(60_000);
   fail('diskFull', 'EDQUOT');
   fail('diskFailed', 'EIO');
+  fail('diskFailed');
   expect(lines.map((line): unknown => JSON.parse(line))).toMatchObject([
     { event: 'diskFull', text: 'the disk is full: append log (ENOSPC); free some space' },
     { event: 'diskFull', fields: { code: 'EDQUOT' } },
     { event: 'diskFailed', text: 'the disk failed: append log (EIO)' },
+    { text: 'the disk failed: append log' },
   ]);
 });
 
 test('the message for a lost data file covers a deleted file and a node without peers', () => {
-  const write = jest.spyOn(process.stdout, 'write').mockImplementation(() => true);
+  const write = jest.fn((text: string) => text);
   const event: StorageEvent = { kind: 'storageDamaged', file: 'log', offset: 0 };
-  new ServeLog('node1', 'json').writeEvent(
+  new ServeLog('node1', 'json', write).writeEvent(
     event,
     (value) => value as never,
     () => undefined,
   );
   expect(String(write.mock.lastCall?.[0])).toMatch(/damaged or missing.*rebuilding.*salvage/);
 });
+
+test('the first line that can be written again says how many were lost', () => {
+  let written = '';
+  const log = new ServeLog('node1', 'text', (text, onLost) => {
+    if (text.includes('fails')) onLost();
+    else written += text.replace(/^\S+ /gm, '');
+  });
+  for (const text of ['a', 'fails', 'fails', 'b', 'c']) log.write('test', text);
+  expect(written).toBe('a\nlog lines lost: 2\nb\nc\n');
+});
+
+test.each([
+  ['pipe', {}, 1],
+  ['file', { fd: -1 }, 0],
+])('a stalled %s holds at most about a megabyte of lines', (_, fields, directWrites) => {
+  jest.spyOn(fs, 'writeFile').mockImplementation(() => undefined);
+  const [write, onLost] = [jest.fn(), jest.fn()];
+  const output = backgroundOutput(Object.assign(new Writable({ write }), fields) as never);
+  for (let i = 0; i < 20; i++) output('x'.repeat(100_000), onLost);
+  expect(onLost).toHaveBeenCalledTimes(9);
+  expect(write).toHaveBeenCalledTimes(directWrites);
+});
+
+afterEach(() => jest.restoreAllMocks());

@@ -1,0 +1,96 @@
+/** A `serve` process, and the commands around it, on a machine that misbehaves. */
+
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { rmSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { ServeProcess, type StartOptions } from './lsm/serve-process';
+
+const a = tempDirectoryPerTest();
+let node: ServeProcess;
+
+beforeEach(() => {
+  node = new ServeProcess();
+});
+afterEach(() => node.remove());
+
+const start = (options: StartOptions = {}) =>
+  node.start({ storage: 'kind: log', timeout: '2s', ...options });
+const preload = (code: string) => ['--require', a.here.at(a.here.write('preload.cjs', code))];
+
+async function send(...command: string[]): Promise<string> {
+  const client = await node.connect();
+  const { bytes } = await client.send(...command);
+  client.close();
+  return String(bytes);
+}
+
+test('with its data and its log on a full disk, a node reports that and serves reads', async () => {
+  await start({ wrapper: ['sh', '-c', 'exec "$@" > /dev/full 2>&1', 'sh'] });
+  const limitFiles = (size: number | string) =>
+    execFileSync('prlimit', [`--pid=${node.child!.pid!}`, `--fsize=${size}:`]);
+  const value = 'v'.repeat(10_000);
+  expect(await send('SET', 'k', value)).toBe('OK');
+  limitFiles(statSync(join(node.directory, 'log')).size);
+  expect(await send('SET', 'other', 'v')).not.toBe('OK');
+  expect(await node.metric('ringsim_disk_full')).toBe(1);
+  expect(await send('RING', 'STATUS')).toMatch(/ring_health:degraded.*are full: n1/s);
+  expect(await send('GET', 'k')).toBe(value);
+  await node.untilHealthy();
+  limitFiles('unlimited');
+  expect(await send('SET', 'later', 'v')).toBe('OK');
+  expect(await node.metric('ringsim_disk_full')).toBe(0);
+});
+
+test('a node whose WAL is deleted exits and says why', async () => {
+  await start();
+  await send('SET', 'k', 'v');
+  const closed = once(node.child!, 'close');
+  rmSync(join(node.directory, 'log'));
+  await node.until(async () => (await send('SET', 'k', 'v').catch(String)) !== 'OK');
+  expect(await closed).toEqual([1, null]);
+  expect(node.log).toContain('a data file was deleted or replaced while in use: append log');
+});
+
+test('a node needs no process report, and exits although a timer is left', async () => {
+  // The report makes blocking reverse lookups.
+  await start({
+    nodeFlags: preload('process.report.getReport = null; setInterval(() => {}, 1000);'),
+  });
+  await node.kill('SIGTERM');
+  expect(node.child!.exitCode).toBe(0);
+});
+
+test('a node has threads to spare while 16 of them are blocked, as slow lookups would do', async () => {
+  execFileSync('mkfifo', [a.here.at('fifo')]);
+  const block = `require('fs').open(${JSON.stringify(a.here.at('fifo'))}, () => {})`;
+  await start({
+    nodeFlags: preload(`setImmediate(() => { for (let i = 0; i < 16; i++) ${block}; });`),
+  });
+  expect(await send('SET', 'k', 'v')).toBe('OK');
+});
+
+test('kv fails if its output is closed, and says how far it got', async () => {
+  await start();
+  const kv = `./Application kv --host 127.0.0.1 --port ${node.port}`;
+  const { stderr } = a.here.shell(
+    `seq -f 'put k%g v' 50000 | (${kv}; echo "exit $?" >&2) | head -1`,
+  );
+  const [, keys] = /the first (\d+) lines were executed\nexit 2\n$/.exec(stderr) ?? [];
+  expect(await node.metric('ringsim_keys')).toBe(Number(keys));
+});
+
+test('dump reads a directory that it cannot write to, but salvage does not', async () => {
+  await start();
+  await send('SET', 'k', 'v');
+  await node.kill('SIGTERM');
+  // Permissions do not apply to root, so the lock's failure is injected.
+  const flags = preload(`require('net').Server.prototype.listen = () => {
+    throw Object.assign(new Error('read-only file system'), { code: 'EROFS' });
+  };`);
+  const run = (...args: string[]) =>
+    a.here.runWith({ NODE_OPTIONS: flags.join(' ') }, ...args, '--data-dir', node.directory);
+  expect(run('dump', '--out', 'backup').lastLine).toBe('Dumped 1 key to backup');
+  expect(run('salvage', '--yes').stderr).toContain('read-only file system');
+});
