@@ -208,15 +208,13 @@ export class GoesQuiet implements EventSink {
     return { code, description, event, decidedAt: isLate ? until : deadline + gapTicks + 1 };
   }
 
-  /** Hints and local work get a shorter limit, or the end of the grace period would hide them. */
+  /** Expiries and hints get shorter limits, or the end of the grace period would hide them. */
   private limitOf(code: string): number {
     const { scenario, health } = this;
+    if (code === 'expiry') return health.recoveryTicks;
     const ticks = health.recoveryTicks + settleTicksOf(scenario) + mergeTicksOf(scenario);
     return (
-      ticks +
-      (code === 'hint' || LOCAL_WORK.includes(code)
-        ? 0
-        : antiEntropyCycleTicks(scenario) + ringBackoffTicks(scenario))
+      ticks + (code === 'hint' ? 0 : antiEntropyCycleTicks(scenario) + ringBackoffTicks(scenario))
     );
   }
 }
