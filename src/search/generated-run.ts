@@ -264,5 +264,6 @@ export class GeneratedRun {
 
 /** Whether a check has failed that no amount of recovery can make pass. */
 function hasViolation(unmet: readonly UnmetExpectation[]): boolean {
-  return unmet.some(({ name, isUndecided }) => !isUndecided && !isConvergenceCheck(name));
+  const isFinal = (name: string) => name === 'goesQuiet' || !isConvergenceCheck(name);
+  return unmet.some(({ name, isUndecided }) => !isUndecided && isFinal(name));
 }

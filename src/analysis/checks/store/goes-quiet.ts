@@ -110,57 +110,38 @@ export class GoesQuiet implements EventSink {
     const isHealthy = (node: Address) => faultsOf(node).length === 0;
     const nodes = allNodes(scenario.cluster.nodes);
     if (!nodes.some(isHealthy)) return nothingToCheck(CHECK, 'healthy node at the end of the run');
-    const since = health
-      .impairments(run)
-      .reduce(
-        (last, { from, until }) => Math.max(last, until < now ? until : from),
-        this.lastRequest,
-      );
+    const changes = health.impairments(run).map(({ from, until }) => (until < now ? until : from));
+    const since = changes.reduce((a, b) => Math.max(a, b), this.lastRequest);
     const stop = `faults and requests stopped at ${formatTime(since, scenario.tickMicros)}`;
     const neededTicks = since + 2 * WORK_SAMPLE_TICKS + 1;
     if (now < neededTicks)
       return { ...reportProblem(CHECK, 'unknown', 'tooEarly', stop), neededTicks };
-    const activities = [...this.activities.values()];
     // A node that has left the ring must not keep the others busy by being down.
-    const isDegraded =
-      fullUntil + WORK_SAMPLE_TICKS >= now ||
-      nodes.some(
-        (node) =>
-          !isHealthy(node) &&
-          (health.isOwner(node) || faultsOf(node).every(({ cause }) => cause !== 'down')),
-      );
-    const judged = isDegraded
-      ? activities.filter(({ node, code }) => isHealthy(node) && LOCAL_WORK.includes(code))
-      : activities;
-    const problems = [...judged, ...this.silences(nodes.filter(isHealthy), since, now)]
+    const isGone = (node: Address) =>
+      !health.isOwner(node) && faultsOf(node).some(({ cause }) => cause === 'down');
+    const hasMemory = fullUntil + WORK_SAMPLE_TICKS < now;
+    const isWhole = hasMemory && nodes.every((node) => isHealthy(node) || isGone(node));
+    const start = isWhole ? Math.max(since, fullUntil) : since;
+    const problems = [...this.activities.values()]
+      .filter(({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)))
+      .concat(this.silences(nodes.filter(isHealthy), since, now))
+      // Lists work before the traffic that it causes.
       .sort((a, b) => a.gapTicks - b.gapTicks)
-      .flatMap(
-        (each) => this.problemOf(each, isDegraded ? since : Math.max(since, fullUntil), now) ?? [],
-      );
+      .flatMap((each) => this.problemOf(each, start, now) ?? []);
     if (problems.length > 0) return reportPendingProblems(CHECK, now, problems);
-    return pass(
-      CHECK,
-      isDegraded
-        ? 'a fault or a lack of memory remains, so only the writes, expiries and probes of healthy nodes were checked'
-        : `the cluster went quiet after ${stop}`,
-    );
+    if (isWhole) return pass(CHECK, `the cluster went quiet after ${stop}`);
+    const why = hasMemory ? 'a fault never ended' : 'a node has no free memory';
+    return pass(CHECK, `${why}, so only the writes, expiries and probes were checked`);
   }
 
   private onTraffic(event: EventView<'sent' | 'timer'>, name: string): void {
     const { kind, node, id, time } = event;
+    const isIdle = time > this.lastRequest + WORK_SAMPLE_TICKS;
     if (kind === 'sent' && PROBES.includes(name)) this.probes.set(node, { id, time });
-    else if (
-      time > this.lastRequest + WORK_SAMPLE_TICKS &&
-      !isClient(node) &&
-      !PERIODIC[kind].has(name)
-    ) {
+    else if (isIdle && !isClient(node) && !PERIODIC[kind].has(name)) {
       const text = kind === 'sent' ? `kept sending ${name}` : `kept setting the timer ${name}`;
-      this.observe(
-        event,
-        kind,
-        text,
-        WORK_SAMPLE_TICKS + 2 * this.scenario.cluster.store!.offerRetryTicks,
-      );
+      const retryTicks = this.scenario.cluster.store!.offerRetryTicks;
+      this.observe(event, kind, text, WORK_SAMPLE_TICKS + 2 * retryTicks);
     }
   }
 
