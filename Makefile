@@ -1,4 +1,4 @@
-# `make` builds. Each target is also an npm script.
+# `make` builds, and `make help` lists the other targets.
 # dist/ holds what ships, and .build/ the programs that build, test and measure it.
 BIN := node_modules/.bin
 HANDWRITTEN := $(shell find src \( -name '*.ts' -o -name '*.mts' \) -not -path '*/generated/*')
@@ -12,11 +12,23 @@ VERSION := $(shell node -p "require('./package.json').version")
 MAKEFLAGS += $(if $(word 2,$(MAKECMDGOALS)),,-j2)
 unexport MAKEFLAGS
 
-.PHONY: build run test test-integration test-lsm lint api schema docs site bench bench-node bench-cluster bench-client bench-page golden grade-full test-slow test-cluster search-planted search-published search-mutants search-coverage model clean distclean
+EVERYDAY := build run test lint clean
+LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
+MAINTENANCE := schema golden docs api site distclean
+BENCHMARKS := bench bench-node bench-cluster bench-client bench-page \
+  search-planted search-published search-mutants search-coverage
+.PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
 LUA := dist/lua/redis_lua.wasm
-build: $(BUNDLES) dist/course.js.cache dist/licences.txt
+build: $(BUNDLES) dist/course.js.cache dist/licences.txt ## Builds the command and the library (the default)
+
+# Prints each target with the comment at the end of its rule.
+help:
+	@list() { echo "$$1"; shift; for target in "$$@"; do \
+	  printf '  %-18s%s\n' $$target "$$(sed -n "s/^$$target:.* ## //p" Makefile)"; done; }; \
+	list 'Everyday targets:' $(EVERYDAY); echo; list 'Long tests:' $(LONG_TESTS); echo; \
+	list 'Maintenance:' $(MAINTENANCE); echo; list 'Benchmarks:' $(BENCHMARKS)
 
 # The build needs the development dependencies, which npm omits if NODE_ENV is `production`.
 $(DEPENDENCIES): package-lock.json $(if $(wildcard node_modules/typescript),,incomplete-install)
@@ -119,19 +131,16 @@ types: $(DEPENDENCIES) $(SOURCES) tsconfig.types.json scripts/build/declarations
 	$(BIN)/tsc -p tsconfig.types.json
 	node scripts/build/declarations.js
 
-# Generates the API reference from docstrings.
-api: $(GENERATED)
+api: $(GENERATED) ## Generates the API reference from docstrings
 	$(BIN)/typedoc
 
-# Regenerates the JSON schema and reference tables from the key declarations.
-schema: $(GENERATED)
+schema: $(GENERATED) ## Regenerates the JSON schema and the reference tables
 	$(BIN)/esbuild scripts/docs/scenario-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning $(LAZY) --external:typescript --outfile=.build/scenario-docs.js
 	node .build/scenario-docs.js
 	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
-# Regenerates the anomalies guide and the README's diagram by running testcases/anomalies.
-docs: build
+docs: build ## Regenerates the anomalies guide and docs/stale-read.svg
 	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=.build/anomaly-docs.js
 	node .build/anomaly-docs.js
@@ -139,13 +148,12 @@ docs: build
 	./Application explain testcases/anomalies/S01-stale-read.fault.yaml --check acknowledgedWritesSurvive \
 	  --svg docs/stale-read.svg > /dev/null
 
-# Builds the docs and the playground as a static site.
-site: build
+site: build ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js
 	node .build/site.js
 
 # Builds silently, so that the compiler's commands do not bury the result.
-run:
+run: ## Runs testcases/create.conf
 	$(MAKE) -s build
 	./Application testcases/create.conf
 
@@ -158,7 +166,7 @@ test: V8_FLAGS += --no-turbo-inlining $(if $(filter v20.%,$(shell node -v)),--in
 # Suites share bytecode, and no core is free for the garbage collector's threads. The other targets
 # keep the defaults, because they measure the heap.
 test: V8_FLAGS += --no-flush-bytecode --single-threaded-gc --initial-old-space-size=512
-test: build
+test: build ## Runs the fast tests
 	$(JEST)
 
 # Packages that only an integration test imports, which would slow down every other installation.
@@ -167,19 +175,18 @@ $(TEST_PACKAGES)/$(DEPENDENCIES): $(TEST_PACKAGES)/package-lock.json
 	npm ci --prefix $(TEST_PACKAGES) --ignore-scripts --no-audit --no-fund
 	@touch $@
 
-# Suites that need a browser, a shell, packaging, whole commands or many runs.
-test-integration: build types $(TEST_PACKAGES)/$(DEPENDENCIES)
+test-integration: build types $(TEST_PACKAGES)/$(DEPENDENCIES) ## Runs the tests that need processes, a browser or many runs
 	$(JEST) --testMatch '**/*.integration.ts'
 
-# Tests `lsm` storage with RocksDB. Needs Node.js 22.18 or later; npm skips the binding on older ones.
-test-lsm: build
+# Needs Node.js 22.18 or later; npm skips the binding on older ones.
+test-lsm: build ## Tests lsm storage with RocksDB
 	$(INSTALL_ROCKSDB)
 	$(JEST) --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
 LINT := lint-eslint lint-types lint-format lint-imports lint-api
 .PHONY: $(LINT)
-lint: $(LINT)
+lint: $(LINT) ## Checks types, ESLint rules, formatting and import rules
 $(LINT): $(GENERATED)
 lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
@@ -197,79 +204,71 @@ lint-api:
 # The bench targets print the tables of docs/internals/benchmarks.md. They accept
 # QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
 # accepts CASES and ROUNDS.
-bench: build
+bench: build ## Measures the simulator, or compares it with BASE=COMMIT
 	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
 	node .build/bench.js
 
-# Measures one real node with each storage engine. Needs Node.js 22.18 or later.
-bench-node: build
+# Needs Node.js 22.18 or later.
+bench-node: build ## Measures one real node with each storage engine
 	$(INSTALL_ROCKSDB)
 	$(BUNDLE) bench/cluster/node.ts --outfile=.build/bench-node.js
 	node .build/bench-node.js
 
-# Compares three nodes with etcd and Redis. Needs Go.
-bench-cluster: build
+bench-cluster: build ## Compares three nodes with etcd and Redis; needs Go
 	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
 	node .build/bench-cluster.js
 
-# Compares the client library with ioredis.
-bench-client: build
+bench-client: build ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js
 	node .build/bench-client.js
 
-# Measures the viewer in a browser.
-bench-page: build
+bench-page: build ## Measures the viewer in a browser
 	$(BUNDLE) bench/page/main.ts $(LAZY) --external:playwright-core --outfile=.build/bench-page.js
 	node .build/bench-page.js
 
-# Updates the golden fingerprints and transcripts. Explain the change in the commit message.
-golden: build
+golden: build ## Updates the golden fingerprints and transcripts
 	UPDATE_GOLDEN=1 $(JEST) golden
 
-# All seven scenarios over 1,000 seeds each.
-grade-full: build
+grade-full: build ## Grades each course scenario with 1,000 seeds
 	./Application grade testcases/*.conf --seeds 1000
 
-# Large clusters and every way to install the package, then each property test with its full budget.
-test-slow: build
+test-slow: build ## Runs the slow tests, and property tests with all cases
 	$(JEST) --testMatch '**/*.slow.ts'
 	RINGSIM_RANDOM_SEED=1 $(JEST) --testMatch '**/*.{test,integration}.ts' \
 	  --setupFiles ./tests/support/all-trials.ts --findRelatedTests tests/support/trials.ts
 
-# Injects faults into real processes for an hour, or for MINUTES=5. SEED=1 repeats a fault schedule.
-# STORAGE=lsm tests that engine.
-test-cluster: build
+# SEED=1 repeats a fault schedule, and STORAGE=lsm tests that engine.
+test-cluster: build ## Injects faults into real nodes for MINUTES=60
 	$(if $(filter lsm,$(STORAGE)),$(INSTALL_ROCKSDB))
 	$(BUNDLE) tests/cluster/main.ts $(LAZY) --outfile=.build/test-cluster.js
 	node .build/test-cluster.js
 
-# Measures how quickly the search finds each planted bug, or only BUG='stale purge schedule'.
-search-planted: $(GENERATED)
+# BUG='stale purge schedule' selects one bug.
+search-planted: $(GENERATED) ## Times the search for each bug planted in the store
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
 	node .build/search-planted.js
 
-# Times the search for each published Raft bug.
-search-published: dist/ringsim.js
+search-published: dist/ringsim.js ## Times the search for each protocol bug
 	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-published.js
 	node .build/search-published.js
 
-# Reports which of 30 random mutants a search finds in SEEDS=40. SAMPLE=2 selects other mutants.
-search-mutants: $(GENERATED)
+# SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
+search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
 	$(BUNDLE) tests/search/mutants/main.ts $(LAZY) --external:typescript --outfile=.build/search-mutants.js
 	node $(V8_FLAGS) .build/search-mutants.js
 
-# Lists the branches of the store that a search rarely reaches in CPU_SECONDS=60.
-search-coverage: $(GENERATED)
+# CPU_SECONDS=60 limits the search.
+search-coverage: $(GENERATED) ## Lists the store's branches that a search rarely reaches
 	$(BUNDLE) tests/search/coverage/search.ts $(LAZY) --sourcemap --outfile=.build/covered-search.js
 	$(BUNDLE) tests/search/coverage/main.ts $(LAZY) --outfile=.build/search-coverage.js
 	node $(V8_FLAGS) .build/search-coverage.js
 
-# Checks the models of consensus and purges with Spin. QUICK=1 checks only the small configurations.
-model:
+# QUICK=1 checks only the small configurations.
+model: ## Checks the models of consensus and purges with Spin
 	tests/model/check.sh
 
-clean:
+clean: ## Removes the build output and the course logs
 	rm -rf dist .build types $(dir $(GENERATED)) docs/api dbg.log stats.log msgcount.log .*.log.*.tmp
 
-distclean: clean
+distclean: clean ## Removes the build output, the logs and the dependencies
 	rm -rf node_modules $(TEST_PACKAGES)/node_modules

@@ -61,6 +61,15 @@ function run(command: string, ...args: string[]): string {
 
 const bundle = () => join(copy, 'dist', 'ringsim.js');
 
+test('make help lists every described target in 80 columns, starting with the default', () => {
+  const help = run('make', '--no-print-directory', 'help');
+  const listed = help.match(/(?<=^ {2})\S+/gm)!;
+  const described = readFileSync(join(copy, 'Makefile'), 'utf8').match(/^[\w-]+(?=:.* ## )/gm)!;
+  expect(listed[0]).toBe('build');
+  expect(listed.toSorted()).toEqual(described.toSorted());
+  expect(help).not.toMatch(/.{81}/);
+});
+
 test('make builds without network access', () => {
   expect(existsSync(bundle())).toBe(false);
   run('make');
