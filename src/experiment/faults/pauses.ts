@@ -2,23 +2,21 @@
 
 import type { Address } from '../../node/base/address';
 
-const END = ' resume';
-
 /**
  * Returns the ID of the resume step that is scheduled automatically for a pause with a duration.
  */
 export function endOf(pause: string): string {
-  return `${pause}${END}`;
+  return `${pause} resume`;
 }
 
 export class Pauses {
   /** The ids of the active pauses of each paused node. */
   private readonly holding = new Map<Address, Set<string>>();
-  private readonly names = new Set<string>();
+  private readonly byResumeId = new Map<string, string>();
 
   /** Starts a pause on the given nodes, and returns those that were not already paused. */
   begin(pause: string, nodes: readonly Address[]): Address[] {
-    this.names.add(pause);
+    this.byResumeId.set(endOf(pause), pause);
     const fresh = nodes.filter((node) => !this.holding.has(node));
     for (const node of nodes) {
       this.holding.set(node, (this.holding.get(node) ?? new Set()).add(pause));
@@ -31,8 +29,7 @@ export class Pauses {
    * ends all pauses.
    */
   endedBy(step: string): string | undefined {
-    const pause = step.endsWith(END) ? step.slice(0, -END.length) : undefined;
-    return pause !== undefined && this.names.has(pause) ? pause : undefined;
+    return this.byResumeId.get(step);
   }
 
   of(node: Address): Iterable<string> {

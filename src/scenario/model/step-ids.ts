@@ -1,7 +1,10 @@
 /**
  * Ids derived from a fault step's id. For a step named `cut`, the second repetition is `cut #2`,
- * and the step that undoes that repetition is `cut #2 heal`.
+ * and the step that undoes that repetition is `cut #2 heal`. Scenario files and saved runs link
+ * steps only by these ids, so their format is fixed.
  */
+
+import type { FaultStep } from './fault-plan';
 
 /**
  * Returns the ids by which a `heal` step can refer to a partition or link change. For `cut #2`,
@@ -13,14 +16,18 @@ export function healableIds(id: string): string[] {
   return names;
 }
 
-const UNDO_SUFFIX = /( heal| resume| restart)$/;
-const NUMBER = / #[0-9]+$/;
+/** Returns `cut` for `cut #2`. */
+export function withoutRepetition(id: string): string {
+  return id.replace(/ #[0-9]+$/, '');
+}
 
-/**
- * Returns the ids of the fault steps from which `id` could have been derived. For `cut #2 heal`,
- * these are `cut #2` and `cut`.
- */
-export function parentStepIds(id: string): string[] {
-  const done = id.replace(UNDO_SUFFIX, '');
-  return [done, done.replace(NUMBER, '')];
+/** Returns the step that generates `id`, either for a repetition or for undoing its fault. */
+export function parentStepOf(id: string, byId: ReadonlyMap<string, FaultStep>) {
+  const occurrence = id.replace(/ (heal|resume|restart)$/, '');
+  return [byId.get(occurrence), byId.get(withoutRepetition(occurrence))].find((step) => {
+    if (step === undefined || step.id === id) return false;
+    const [isRepeated, isNumbered] = [!('at' in step), occurrence !== step.id];
+    const isUndone = 'for' in step || 'restartAfter' in step;
+    return isRepeated === isNumbered && (id === occurrence || isUndone);
+  });
 }

@@ -9,7 +9,7 @@ import {
 } from '../parts/field-ranges';
 import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
 import { hasEffect, kindOf, traitsOf } from '../model/fault-traits';
-import { healableIds, parentStepIds } from '../model/step-ids';
+import { healableIds, parentStepOf } from '../model/step-ids';
 import { type Address, nodeName } from '../../node/base/address';
 import { RING_SIZE } from '../../node/ring/placement/course-hash';
 import type { RingSettings } from '../../node/ring/placement/ring-settings';
@@ -115,28 +115,11 @@ export function requireStepReferences(steps: readonly FaultStep[]): void {
   }
   const byId = new Map(steps.map((step) => [step.id, step]));
   for (const { id } of steps) {
-    const maker = parentStepIds(id)
-      .map((name) => byId.get(name))
-      .find((step) => step !== undefined && isDerivedId(step, id));
+    const maker = parentStepOf(id, byId);
     if (maker === undefined) continue;
     const problem = `the id ${quoteInput(id)} is reserved for a step derived from this one`;
     throw new InputError(itemAt('faults', maker.id), problem);
   }
-}
-
-/**
- * Whether `name` is an id that the simulator generates from this step's id, either for a repetition
- * (`cut #2`) or for undoing the fault (`cut heal`).
- */
-function isDerivedId(step: FaultStep, name: string): boolean {
-  if (!name.startsWith(`${step.id} `)) return false;
-  const isRepeated = !('at' in step);
-  const rest = name.slice(step.id.length);
-  const [, number, undoing] = /^( #[0-9]+)?( heal| resume| restart)?$/.exec(rest) ?? [];
-  if (number === undefined && undoing === undefined) return false;
-  if (isRepeated !== (number !== undefined)) return false;
-  const isUndone = 'for' in step || 'restartAfter' in step;
-  return undoing === undefined || isUndone;
 }
 
 function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): void {
