@@ -15,11 +15,11 @@ import {
 import { requireFormat } from './file-format';
 
 /** The format version. Increase it with every change that affects readers. */
-export const EVENTS_VERSION = 4;
+const EVENTS_VERSION = 4;
 /** The first format version in which `sent` events include the message's fields. */
 const WITH_MESSAGES = 4;
 const OLDEST_VERSION = 3;
-export const EVENTS_FORMAT = 'ringsim events';
+const EVENTS_FORMAT = 'ringsim events';
 /** Default limit on the number of events written. */
 export const MAX_LOG = 1_000_000;
 

@@ -2,7 +2,7 @@
 
 import { TempDirectory } from './cli-program';
 
-export const MEMBERSHIP_SCENARIOS = {
+const MEMBERSHIP_SCENARIOS = {
   singlefailure: 'SINGLE_FAILURE: 1\nDROP_MSG: 0\nMSG_DROP_PROB: 0.1\n',
   multifailure: 'SINGLE_FAILURE: 0\nDROP_MSG: 0\nMSG_DROP_PROB: 0.1\n',
   msgdropsinglefailure: 'SINGLE_FAILURE: 1\nDROP_MSG: 1\nMSG_DROP_PROB: 0.1\n',

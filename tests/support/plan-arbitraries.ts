@@ -15,7 +15,7 @@ const node = fc.integer({ min: 1, max: PLAN_NODES });
 const of = fc.constantFrom(...PLAN_KEYS);
 
 /** Targets that are chosen at random from the live nodes. */
-export const randomTarget: fc.Arbitrary<Target> = fc.oneof(
+const randomTarget: fc.Arbitrary<Target> = fc.oneof(
   fc.constant({ draw: 'one' } as const),
   fc.constant({ draw: 'half' } as const),
   fc.record({ random: fc.integer({ min: 1, max: 3 }) }),

@@ -34,7 +34,7 @@ export const SIXTEENTHS: TokenSpace = {
 };
 
 /** A store whose ring the test sets. */
-export class StoreReactor extends StoreNode {
+class StoreReactor extends StoreNode {
   ring: RingVersion;
   readonly store: ReplicatedStore;
 

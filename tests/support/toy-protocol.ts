@@ -19,7 +19,7 @@ export type ToyMessage =
   /** A message kind that no node handles. */
   | { readonly kind: 'gibberish' };
 
-export const toyMessages = Catalog.of<ToyMessage>({
+const toyMessages = Catalog.of<ToyMessage>({
   baton: { number: 1, fields: { laps: counter, padding: text(200) } },
   ping: { number: 2, fields: { number: unsigned(0xffff) } },
   pong: { number: 3, fields: { number: unsigned(0xffff) } },
@@ -31,7 +31,7 @@ export type ToyEvent =
   | { readonly kind: 'held'; readonly laps: number }
   | { readonly kind: 'heard'; readonly what: 'ping' | 'pong'; readonly from: number };
 
-export const toyEvents = Catalog.of<ToyEvent>({
+const toyEvents = Catalog.of<ToyEvent>({
   held: { number: 32, fields: { laps: counter } },
   heard: { number: 33, fields: { what: oneOf('ping', 'pong'), from: counter } },
 });

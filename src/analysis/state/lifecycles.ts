@@ -29,7 +29,7 @@ const STATE_AFTER = {
   clientCrashed: 'down',
   stopped: 'down',
 } as const;
-export const LIFECYCLE_KINDS = Object.keys(STATE_AFTER) as (keyof typeof STATE_AFTER)[];
+const LIFECYCLE_KINDS = Object.keys(STATE_AFTER) as (keyof typeof STATE_AFTER)[];
 /** Maximum number of events kept per host. The oldest half is discarded at the limit. */
 const EVENTS_MAX = 20_000;
 

@@ -15,6 +15,7 @@ import {
   SIGNS,
   spellOut,
 } from '../../analysis/explain/diagram/model';
+import { pluralize } from '../../common/pluralize';
 
 /** The x coordinate of the first host's line. The time labels are to its left. */
 const FIRST_HOST = 104;
@@ -57,7 +58,7 @@ export function messageDiagram(
     ...(messages.some(({ fate }) => fate === 'under way')
       ? ['Dashed arrows show messages that are still in flight.']
       : []),
-    ...(omitted > 0 ? [`${omitted} ${omitted === 1 ? 'row' : 'rows'} omitted.`] : []),
+    ...(omitted > 0 ? [`${pluralize(omitted, 'row')} omitted.`] : []),
   ];
   const tickAt = (y: number, text: string) => {
     return element('text', { x: frame.left, y, class: 'tick' }, text);

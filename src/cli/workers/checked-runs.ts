@@ -72,7 +72,7 @@ export async function* runAndCheckAll(
   }
 }
 
-export async function runAndCheckSeed(
+async function runAndCheckSeed(
   scenario: Scenario,
   seed: string,
   options: ApplicationOptions = {},

@@ -38,7 +38,7 @@ export const RENAMED_EVENTS: Readonly<Record<string, EventName>> = {
   outsiderStarted: 'clientStarted',
 };
 
-export const FIRST_PROTOCOL_EVENT = 32;
+const FIRST_PROTOCOL_EVENT = 32;
 
 /** Reasons for dropping a message. Events store the index, so the order must not change. */
 export const DROP_REASONS = [

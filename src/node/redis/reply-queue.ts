@@ -5,7 +5,7 @@ interface ReplySlot {
 }
 
 /** Maximum number of replies per connection that are pending or unsent. */
-export const REPLIES_MAX = 128;
+const REPLIES_MAX = 128;
 /** The queue counts as full once its unsent replies reach this size. */
 const BYTES_MAX = 1_048_576;
 

@@ -10,6 +10,7 @@ import { formatStepName } from '../../state/fault-steps';
 import { timeOf } from '../format/times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
+import { pluralize } from '../../../common/pluralize';
 
 /** Describes what happened to a message, for example `was lost at 8.3 s (1% network loss)`. */
 export function describeFate(message: TrackedMessage, context: ExplainContext): string {
@@ -99,7 +100,7 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
       const room = deciding('capacity');
       const at = room?.rule.capacity ?? scenario.network.linkCapacity ?? Infinity;
       const by = room === undefined ? 'the network' : formatStepName(room.step);
-      return `${by} allows only ${at} in-flight ${at === 1 ? 'message' : 'messages'} per link`;
+      return `${by} allows only ${pluralize(at, 'in-flight message')} per link`;
     }
     case 'network full':
       return `the network reached its in-flight message limit of ${scenario.network.maxInFlight}`;

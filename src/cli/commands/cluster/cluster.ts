@@ -16,6 +16,7 @@ import { loadSettings } from '../../flags/config-file';
 import { parseRecordFlags, withRecordFlags } from '../../flags/record-flags';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { switchFlag, textFlag } from '../../flags/flag-types';
+import { pluralize } from '../../../common/pluralize';
 
 const PORT_MAX = 65_535;
 
@@ -40,7 +41,7 @@ export const cluster = command({
     if (plannedProxy !== undefined) await requireFreePort(plannedProxy.port);
     const where = count === 1 ? `port ${first}` : `ports ${first} to ${first + count - 1}`;
     printLine(
-      `${formatNodeCount(count)} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count, settings)}`,
+      `${pluralize(count, 'node')} on ${where}, data in ${escapeControlCharacters(dataDir)}. ${describeFaultTolerance(count, settings)}`,
     );
     const areStopped = await new ClusterSupervisor(
       plan,
@@ -64,10 +65,6 @@ export const cluster = command({
     return areStopped ? 0 : 1;
   },
 });
-
-function formatNodeCount(count: number): string {
-  return count === 1 ? '1 node' : `${count} nodes`;
-}
 
 /** Describes how many nodes can fail while every key remains readable and writable. */
 function describeFaultTolerance(count: number, { store }: ClusterSettings): string {

@@ -192,7 +192,7 @@ interface LostPoints {
 }
 
 /** Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1. */
-export async function gradeCommand(flags: GradeFlags): Promise<number> {
+async function gradeCommand(flags: GradeFlags): Promise<number> {
   const plugins = await loadPlugins(flags.paths);
   const scenarios = flags.files
     .flatMap((file) => readGraded(file, flags.part, plugins))

@@ -76,7 +76,7 @@ export function updatesThatFit(maxMessageBytes: number): number {
 }
 
 /** The smallest message size limit that fits the given number of updates. */
-export function bytesForUpdates(updates: number): number {
+function bytesForUpdates(updates: number): number {
   return HEADER_BYTES + updates * UPDATE_BYTES;
 }
 

@@ -23,7 +23,7 @@ const DISTRIBUTIONS = {
   tail: ['min', 'max', 'slowShare', 'slow'],
 } as const;
 
-export const latencySchema = z.union([
+const latencySchema = z.union([
   duration('Constant delay of every message.').schema,
   map(
     {
@@ -69,7 +69,7 @@ export function latency(
   };
 }
 
-export function buildLatency(
+function buildLatency(
   document: z.output<typeof latencySchema>,
   values: ValueResolver,
   path: Path,
@@ -119,7 +119,7 @@ export function buildLatency(
   }
 }
 
-export function writeLatency(delay: Delay, ticks: TickFormatter): object | string {
+function writeLatency(delay: Delay, ticks: TickFormatter): object | string {
   switch (delay.distribution) {
     case 'constant':
       return ticks(delay.ticks);
