@@ -22,5 +22,5 @@ export function watchAssertion(given: Assertion, running: () => RunningTest) {
     isCountable ||= returned !== undefined;
     return returned;
   };
-  return { assertion, isVacuous: () => isCountable && !hasChecked };
+  return { assertion, takesRun: given.length > 0, isVacuous: () => isCountable && !hasChecked };
 }

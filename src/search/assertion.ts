@@ -55,11 +55,13 @@ export function matcherLogOf(run: object): MatcherLog | undefined {
   return Reflect.get(run, LOG) as MatcherLog | undefined;
 }
 
-/** @throws InputError if the assertion is asynchronous */
+/** @throws InputError if the assertion is asynchronous, or passes invalid arguments to ringsim */
 export function evaluateAssertion(assertion: Assertion, run: Run): AssertionResult {
   const log: MatcherLog = { checks: [] };
   const failed = (thrown: unknown, frames = framesOf(thrown)): AssertionResult => {
-    const message = String((Object(thrown) as { message?: unknown }).message ?? thrown);
+    const { message: text = thrown } = Object(thrown) as { message?: unknown };
+    const message =
+      typeof text === 'string' ? text : 'The assertion threw a value without a message.';
     // The assertion may have caught the matcher's error, and thrown another.
     const matcher = [log.lastFailure].find((last) => last && message.includes(last.message));
     const identity = matcher?.check
@@ -73,7 +75,7 @@ export function evaluateAssertion(assertion: Assertion, run: Run): AssertionResu
   try {
     limitAssertion(() => (returned = assertion(run)));
   } catch (thrown) {
-    if (thrown instanceof HangError) throw thrown;
+    if (thrown instanceof HangError || thrown instanceof InputError) throw thrown;
     return failed(thrown);
   } finally {
     Reflect.deleteProperty(run, LOG);

@@ -103,7 +103,7 @@ function* exemptRun(seed: SearchSeed): OptionalRun {
   const areTargeted =
     Array.isArray(mode) && !assert && checks.length === expect.length + expectFailure.length;
   const counts: Counts = ({ index, isUndecided }) =>
-    isRequiredUnderFaults(checks[index]!) || (areTargeted && !isUndecided);
+    isRequiredUnderFaults(checks[index]!) ?? (areTargeted && !isUndecided);
   return yield* runForChecks(seed, checks, counts);
 }
 

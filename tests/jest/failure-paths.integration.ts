@@ -122,8 +122,8 @@ const reportOf = (name: string, among = results) =>
   [...among].find(([key]) => key.startsWith(`${name}.test.js`))![1].failureMessages[0]!;
 
 async function ringsim(...args: string[]) {
-  const { code, stdout } = await runCli(project, ...args);
-  return { status: code, text: oneLine(stdout) };
+  const { code, stdout, stderr } = await runCli(project, ...args);
+  return { status: code, text: oneLine(stdout + stderr) };
 }
 
 /** Returns the text of the viewer's page, once it has an element. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
 import '../../src/jest';
-import { cluster, loadScenario, type Run, runScenario } from '../../src/index';
+import { cluster, loadScenario, membershipProtocol, type Run, runScenario } from '../../src/index';
 import { searchScenario } from '../../src/jest/search';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
 import { readSearch } from '../../src/search/saved-search';
@@ -134,6 +134,11 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
     expect(removals(runScenario(savedIn(report)))).not.toHaveLength(0);
   });
 
+  test('that fails without faults loses them all', () => {
+    const report = reportOf(scenarioOf(THREE), PARTITIONS, (run) => run.now === 0);
+    expect(savedIn(report).faults).toEqual([]);
+  });
+
   test('also reports its original message', () => {
     const report = reportOf(scenarioOf(THREE), PARTITIONS, ({ scenario: { faults } }) =>
       faults.length === 0 ? true : `${faults.length} faults`,
@@ -143,6 +148,13 @@ faults: [{ at: 1s, pause: { nodes: n2, for: 10ms } }, { at: 3s, crash: n3 }]`);
 
   test.each<[string, (run: Run) => unknown]>([
     ['a second filter', (run) => removals(run).filter(({ node }) => node === 'n2').length === 0],
+    [
+      'an earlier query',
+      (run) => {
+        const own = run.events.where({ kind: 'removed', node: 'n2' });
+        return removals(run).length > 0 && own.length === 0;
+      },
+    ],
     ['every', (run) => removals(run).every(({ node }) => node !== 'n2')],
     ['some', (run) => !run.events.some(({ kind, node }) => kind === 'removed' && node === 'n2')],
     [
@@ -256,6 +268,11 @@ describe('a check that is exempt from generated faults', () => {
     },
   );
 
+  test('is only reported with underFaults: false', async () => {
+    const { code, lastLine } = await search('{ noFalseRemovals: { underFaults: false } }');
+    expect([code, lastLine]).toEqual([0, expect.stringContaining('broke in 1')]);
+  });
+
   test('is what toMeetExpectations checks if there is no other', () => {
     const scenario = cluster({ duration: '60s', nodes: 3, expect: ['noFalseRemovals'] });
     const report = reportOf(scenario, { ...PARTITIONS, seeds: ['24'] }, (run) => {
@@ -281,6 +298,23 @@ describe('a seed with nothing to check', () => {
     const starved = `${READS}expect: [failedRemoved, { linearizable: { budget: 1 } }]`;
     expect(report(starved, `${READS}expect: [linearizable]`)).toContain('linearizable: undecided');
   });
+});
+
+test('shrinking keeps a plug-in, although the built-in protocol fails too', () => {
+  const protocol = membershipProtocol({
+    name: 'forgetful',
+    messages: {},
+    noticeTicks: () => 1000,
+    create(host, { nodes }) {
+      for (const node of nodes) if (node !== host.self) host.updateView(node, 'alive');
+      return { onMessage: () => undefined };
+    },
+  });
+  const scenario = cluster(
+    { duration: '9s', nodes: 2, expect: [{ detectionTime: { all: '1s' } }] },
+    { protocol },
+  );
+  expect(reportOf(scenario.at('5s').crash('n2'), { seeds: 1 })).toContain('protocol: forgetful');
 });
 
 test('runScenario notes a step that is never triggered, once', () => {

@@ -70,8 +70,9 @@ export function isExempt(listed: Expectation, written: Scenario): boolean {
   return hasDeadline || skippedChecks(written).includes(listed.check);
 }
 
-export function isRequiredUnderFaults(listed: Expectation): boolean {
-  return 'underFaults' in listed && listed.underFaults;
+/** Returns undefined if the scenario does not say. */
+export function isRequiredUnderFaults(listed: Expectation): boolean | undefined {
+  return 'underFaults' in listed ? listed.underFaults : undefined;
 }
 
 /**
@@ -79,7 +80,7 @@ export function isRequiredUnderFaults(listed: Expectation): boolean {
  * scenario as written, which can be too short or lack a crash.
  */
 export function isDecidedUnderFaults(listed: Expectation, written: Scenario): boolean {
-  return !isExempt(listed, written) || isRequiredUnderFaults(listed);
+  return !isExempt(listed, written) || isRequiredUnderFaults(listed) === true;
 }
 
 /** Returns the membership and ring checks that the scenario's own faults do not rule out. */

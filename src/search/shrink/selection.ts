@@ -28,6 +28,8 @@ export function watchSelection(run: Run): () => number[] {
   }
   const get = (list: readonly Item[], name: PropertyKey): unknown => {
     const method = Reflect.get(list, name) as Method;
+    // A matcher may examine the result of an earlier query.
+    if (name === 'length' && list !== events && list !== operations) selected = list;
     if (name === Symbol.iterator) return () => iterate(list);
     if (LOOPS.includes(name))
       return (visit: Method) => {

@@ -24,6 +24,8 @@ export interface AssertedRun {
   readonly seed: string;
   readonly run: (scenario: Scenario) => Run;
   readonly assertion: Assertion;
+  /** False if the user's function has no parameter. */
+  readonly takesRun: boolean;
   /** Evaluates the assertion again on the last run that it passed, if there is one. */
   readonly repeatPass: (() => AssertionResult) | undefined;
 }
@@ -45,10 +47,11 @@ export function shrinkAssertion(
     return { ...evaluateAssertion(assertion, run), run };
   };
   const differs = 'the assertion gave different results for the same run';
-  if (assert(scenario).failure?.message !== original.message || repeatPass?.().failure)
-    return differs;
   const isSame = (found?: AssertionFailure): found is AssertionFailure =>
     found?.frames === original.frames && identityKey(found) === identityKey(original);
+  const [second, third] = [assert(scenario).failure, assert(scenario).failure];
+  if (!isSame(second) || second.message !== third?.message || repeatPass?.().failure)
+    return differs;
   let dependsOnRun = repeatPass !== undefined || original.events !== undefined;
   const steps = reduce(asserted, original, (candidate) => {
     try {
@@ -67,8 +70,14 @@ export function shrinkAssertion(
   const { run, failure } = assert(next.value.smallest);
   if (!isSame(failure)) return differs;
   const events = failure.events ?? selectedEvents(asserted, run.scenario, failure);
-  const isReduced = run.scenario.faults.length < scenario.faults.length;
-  if (isReduced && !dependsOnRun && events.length === 0)
+  // A flag that stays set fails every later run, like a bug that needs no fault. But its assertion
+  // ignores the run, or finds none of the events that it selected at first.
+  const isUnexplained =
+    !dependsOnRun && events.length === 0 && run.scenario.faults.length < scenario.faults.length;
+  if (
+    isUnexplained &&
+    (!asserted.takesRun || selectedEvents(asserted, scenario, second).length > 0)
+  )
     return 'the assertion has failed in every run since, even without the generated faults';
   return { run, failure: { ...failure, events }, isMinimal: !next.value.isExhausted };
 }

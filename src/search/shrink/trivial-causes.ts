@@ -8,6 +8,7 @@ import { machinesOf, nodesIn } from '../../analysis/state/fault-steps';
 import { faultTimeline } from '../../analysis/state/fault-timeline';
 import type { RunRecord } from '../../history/run';
 import { isConvergenceCheck, needsStore } from '../../scenario/model/check-traits';
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import { hasEffect, targetOf } from '../../scenario/model/fault-traits';
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
@@ -21,6 +22,8 @@ import { faultToleranceOf, losesData } from '../fault-tolerance';
  * faults, or no longer guarantee that the failing check passes.
  */
 export function guaranteesLess(scenario: Scenario, than: Scenario): boolean {
+  // Resetting `membership` would replace the user's protocol with the built-in one.
+  if (pluginsIn(scenario.cluster).length < pluginsIn(than.cluster).length) return true;
   if (!than.expect.some(({ check }) => needsStore(check))) return false;
   const { workload } = than;
   const promised = [scenario, than].map((each) => {

@@ -130,11 +130,10 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   else {
     const siblings = await runPasses(explainSiblings(scenario));
     if (siblings === undefined) {
-      for (const gone of evaluation.expected?.filter(({ isToFail }) => isToFail) ?? []) {
-        const line = formatVerdictLine(gone.verdict, scenario);
-        printProse(escapeControlCharacters(`The run does not reproduce its failure. ${line}.`));
-      }
-      return false;
+      const gone = evaluation.expected?.find(({ isToFail }) => isToFail);
+      if (gone === undefined) return false;
+      const line = formatVerdictLine(gone.verdict, scenario);
+      throw new InputError(scenario.name, `the run does not reproduce its failure; ${line}`);
     }
     printTitle('the identical siblings');
     print(siblings, scenario);

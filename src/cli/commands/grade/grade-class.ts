@@ -112,14 +112,17 @@ const COLUMNS: readonly Column[] = [
 
 /**
  * Builds the table rows. Each student gets one row per log, one per assignment and one for the
- * total, which includes the scenarios that have no log.
+ * total, which covers every assignment for which some student has a log.
  */
 function buildRows(students: readonly StudentReport[], directory: string): Cell[][] {
+  const assigned = new Set(
+    students.flatMap((each) => each.assignments.map(({ assignment }) => assignment)),
+  );
   return students.flatMap(({ student, points, of, severalLogsOf, assignments, logs }) => {
     const several = severalLogsOf.join(', ');
     const note =
       several === '' ? '' : `multiple logs were found for ${several}; the lowest score is used`;
-    const possible = Math.max(of, assignments.length * ASSIGNMENT_POINTS);
+    const possible = Math.max(of, assigned.size * ASSIGNMENT_POINTS);
     return [
       ...logs.map((report) => [student, ...buildCells(report, relative(directory, report.log))]),
       ...assignments.map(({ assignment, noLogOf, ...sum }) => {

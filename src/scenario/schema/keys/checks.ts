@@ -54,7 +54,10 @@ function withTimeWindow(whole: CheckKind): CheckKind {
 
 /** The keys of a check that a correct cluster can fail under generated faults. */
 const exemptKeys = {
-  underFaults: flag('Require the check under generated faults, even if it would be exempt.'),
+  underFaults: flag(
+    'Whether an exempt check fails a search if it breaks under generated faults.',
+    {},
+  ),
 };
 
 const deadlineKeys = {
