@@ -7,7 +7,7 @@ import type { FieldRange } from '../parts/field-ranges';
 import type { ResolvedFault } from '../model/fault-plan';
 import type { Parameter } from '../../node/membership/core/parameters';
 import { InputError, quoteInput } from '../../common/input-error';
-import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import type { Protocols } from '../../node/membership/protocols';
 import type { LogOptions, LsmOptions, MemoryOptions } from '../../node/storage/storage-options';
 import type { AppOptions } from '../parts/apps';
 import type { ClientsOptions } from '../parts/clients';
@@ -182,6 +182,3 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     expectFailure: expectations,
     rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),
   });
-
-/** Validates the structure of a saved scenario that uses only the built-in membership protocols. */
-export const scenarioValidator = scenarioValidatorWith(PROTOCOLS);

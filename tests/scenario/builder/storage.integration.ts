@@ -2,10 +2,11 @@ import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/io/cluster';
 import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
 import { InputError } from '../../../src/common/input-error';
-import { scenarioValidator } from '../../../src/scenario/validate/saved-scenario';
+import { scenarioValidatorWith } from '../../../src/scenario/validate/saved-scenario';
 import type { StorageInput } from '../../../src/scenario/builder/storage';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { scenarioOf } from '../../support/yaml-files';
+import { PROTOCOLS } from '../../../src/node/membership/protocols';
 
 const FILE = 'duration: 60s\ncluster: { nodes: 5, replication: {}, storage: STORAGE }\n';
 const file = (storage: string, rest = '') => scenarioOf(FILE.replace('STORAGE', storage) + rest);
@@ -41,7 +42,7 @@ test.each([
   for (const scenario of [read, { ...built, tickMicros: 1000 }]) {
     expect(scenarioOf(toYaml(scenario), 'another')).toEqual(scenario);
     expect(() => {
-      scenarioValidator(JSON.parse(JSON.stringify(scenario)), 'scenario');
+      scenarioValidatorWith(PROTOCOLS)(JSON.parse(JSON.stringify(scenario)), 'scenario');
     }).not.toThrow();
   }
 });
@@ -80,7 +81,7 @@ faults:
   ]);
   expect(scenarioOf(toYaml(read), 'another')).toEqual(read);
   expect(() => {
-    scenarioValidator(JSON.parse(JSON.stringify(read)), 'scenario');
+    scenarioValidatorWith(PROTOCOLS)(JSON.parse(JSON.stringify(read)), 'scenario');
   }).not.toThrow();
 });
 

@@ -1,10 +1,11 @@
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { InputError } from '../../../src/common/input-error';
-import { scenarioValidator } from '../../../src/scenario/validate/saved-scenario';
+import { scenarioValidatorWith } from '../../../src/scenario/validate/saved-scenario';
 import { COURSE_SCENARIOS, quiet, shipped } from '../../support/course-runs';
 import { EVERY_ACTION } from '../../support/every-action';
 import { EVERY_STORE_SETTING } from '../../support/every-store-setting';
 import { throughJson } from '../../support/random-plans';
+import { PROTOCOLS } from '../../../src/node/membership/protocols';
 
 const all = [
   ...COURSE_SCENARIOS.map((name) => [name, shipped(name)] as const),
@@ -15,7 +16,7 @@ const all = [
 
 test.each(all)('%s is valid after a JSON round trip', (_, scenario) => {
   const copy = throughJson(scenario);
-  scenarioValidator(copy, 'it');
+  scenarioValidatorWith(PROTOCOLS)(copy, 'it');
   validateScenario(copy);
 });
 
@@ -23,7 +24,7 @@ function problemWith(change: (scenario: Record<string, unknown>) => void): strin
   const copy = throughJson(EVERY_ACTION) as unknown as Record<string, unknown>;
   change(copy);
   try {
-    scenarioValidator(copy, 'it');
+    scenarioValidatorWith(PROTOCOLS)(copy, 'it');
     return '';
   } catch (error) {
     expect(error).toBeInstanceOf(InputError);
