@@ -150,8 +150,8 @@ test("the client library reads a node's replies", () =>
           message: add,
           failed: add,
         });
-        const replies = texts.map((value, i) =>
-          nodeReplyMessages.encode({
+        const replies = texts
+          .map((value, i) => ({
             kind: 'clientReply',
             request: i,
             step: 'clientRead',
@@ -163,8 +163,8 @@ test("the client library reads a node's replies", () =>
             expiresAt: 0,
             keys: [],
             number: 0,
-          }),
-        );
+          }))
+          .map((reply) => nodeReplyMessages.encode(reply));
         await feed(
           Buffer.concat([
             Buffer.from(hasPassword ? '+OK\r\n' : ''),

@@ -9,7 +9,7 @@ test('disk errors are logged with their code, and a full disk once a minute', ()
   const lines: string[] = [];
   const log = new ServeLog('node1', 'json', (text) => lines.push(text));
   const fail = (kind: 'diskFull' | 'diskFailed', code?: string) => {
-    const event: StorageEvent = { kind, operation: 'append', file: 'log', code };
+    const event = { kind, operation: 'append', file: 'log', code };
     log.writeEvent(
       event,
       (value) => value as never,
