@@ -78,7 +78,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   goesQuiet: [
     SERVERS + GONE.replace('n3', '[n1, n2, n3]'),
     'healthy node',
-    SERVERS.replace('keys', 'to: 2s, keys'),
+    SERVERS.replace('keys', 'from: 1s, to: 2s, keys'),
   ],
   availability: [IDLE, 'operation', WRITTEN, '{ atLeast: 50% }'],
 };
