@@ -27,7 +27,7 @@ export function compileImported(imported: Members): unknown {
   const fix = `ringsim compiles an async plug-in itself, so define it at the top level of its own module, as in \`export default membershipProtocol({ ... })\`, or name its module in a scenario file. For variants, use \`parameters\``;
   if (url === undefined || TEST_FILE.test(url)) throw new InputError(name, fix);
   const select = (exports: unknown) => {
-    const all = new Set(Object.values(exports as Record<string, Members | undefined>));
+    const all = new Set([exports, ...Object.values(exports as Members)] as (Members | undefined)[]);
     const found = [...all].filter((each) => each?.['async'] === true && each['name'] === name);
     if (found.length === 1) return found[0];
     throw new Error(`${url} exports ${found.length} async plug-ins with this name`);

@@ -174,8 +174,31 @@ type Resolvers = ReturnType<typeof VirtualPromise.withResolvers>;
 
 Object.defineProperty(AsyncGenerator.prototype, Symbol.toStringTag, { value: 'AsyncGenerator' });
 
+/** A body is a new function in every call, and V8 would create a prototype for each. */
+const BODY_PROTOTYPE = Object.getPrototypeOf(new AsyncLoop().take({ value: 0 })) as Body;
+// eslint-disable-next-line @typescript-eslint/unbound-method -- each body has another hidden class
+const { next: resume, throw: raise } = BODY_PROTOTYPE;
+
+function runAsync(self: unknown, args: [] | null, start: () => Body): VirtualPromise {
+  return new VirtualPromise((resolve, reject) => {
+    start.prototype = BODY_PROTOTYPE;
+    const body = start.apply(self, args ?? []);
+    const step = (method: typeof raise, sent?: unknown) => {
+      try {
+        const { done, value } = method.call(body, sent);
+        if (done) resolve(value);
+        else VirtualPromise.resolve(value).then(step.bind(null, resume), step.bind(null, raise));
+      } catch (error) {
+        reject(error);
+      }
+    };
+    step(resume);
+  });
+}
+
 /** These take the place of the helpers with the same names in esbuild's output. */
 export const asyncHelpers = {
+  __async: runAsync,
   __await: Suspension,
   __asyncGenerator: (self: unknown, args: [] | null, body: () => Body): object =>
     new AsyncGenerator(body.apply(self, args ?? [])),

@@ -64,7 +64,7 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
     const native = owner[name];
     if (native === undefined) return [];
     const guard = (target: unknown, ...args: unknown[]) =>
-      native(changing(target), ...(isShared(target) ? adapt(target, args) : args));
+      isShared(target) ? native(changing(target), ...adapt(target, args)) : native(target, ...args);
     return { owner, name, native, guard };
   }),
 );

@@ -1,6 +1,6 @@
 /** Resolves a program's imports, and bundles it as one ES module. */
 
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
@@ -82,7 +82,11 @@ export function installedPackages(files: readonly string[]): string[] {
 
 function bundleOptions(entry: string, base: string, isPlugin: boolean): BuildOptions {
   const file = JSON.stringify(`./${basename(entry)}`);
-  const start = isPlugin ? `import * as all from ${file}; $sim.exported(all)` : `import ${file}`;
+  // Importing CommonJS would define a getter for each member, on every boot.
+  const exported = /\bexport\b/.test(readFileSync(entry, 'utf8'))
+    ? `import * as all from ${file}; $sim.exported(all)`
+    : `$sim.exported(require(${file}))`;
+  const start = isPlugin ? exported : `import ${file}`;
   return {
     // Importing the entry file keeps its exports out of the bundle. The bundler renames any
     // variable that has the name of a global in use, which reserves names for the instrumentation.
@@ -104,7 +108,8 @@ function bundleOptions(entry: string, base: string, isPlugin: boolean): BuildOpt
     },
     // `"sideEffects": false` in the user's package.json would drop the whole program.
     ignoreAnnotations: true,
-    keepNames: true,
+    // Naming each closure is too slow for a module that boots thousands of times a second.
+    keepNames: !isPlugin,
     sourcemap: 'external',
     sourcesContent: false,
     logLevel: 'silent',

@@ -145,7 +145,7 @@ function compile(
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
     code: `Object.assign($sim.externals, ${externals});${code}
-var { __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
+var { __async, __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
 return $main; //# sourceURL=${PROGRAM_URL}`,
     isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
     replace: mapReplacements(replacements, (file) => displayPath(base, file)),

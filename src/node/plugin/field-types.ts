@@ -28,7 +28,7 @@ type Check = (value: unknown) => readonly FieldProblem[];
 const NONE: readonly FieldProblem[] = [];
 
 function checked<T>(field: Field<T>, check: Check): Field<T> {
-  const withCheck = { ...field, check };
+  const withCheck = { check, ...field };
   return withCheck;
 }
 

@@ -3,9 +3,10 @@
  * a module share one. That is safe because no job outlasts its turn, and all other state is here.
  */
 
-import type { DatagramNames } from '../../../node/plugin/async-api';
 import type { PluginHost } from '../../../node/plugin/plugin-api';
+import type { AtomicResult, Respond } from '../../../node/plugin/store-api';
 import type { SourceSite } from '../../process-types';
+import type { AsyncDeclarations } from '../../realm';
 import type { Changes } from '../built-in-changes';
 import { realm } from '../current-realm';
 import { beginTurn, endTurn } from '../event-loop';
@@ -29,12 +30,19 @@ export class Boot implements TimerQueue {
   readonly tickMs: number;
   /** The receivers of the bound UDP ports. */
   readonly ports = new Map<number, (from: number, datagram: never) => void>();
+  /** The number of calls so far, and those that wait for a reply. */
+  calls = 0;
+  readonly waiting = new Map<
+    number,
+    { resolve: (value: unknown) => void; timer: number | undefined }
+  >();
+  readonly responders = new WeakMap<object, Respond<AtomicResult>>();
   private readonly changes: Changes = new Map();
 
   constructor(
     readonly host: PluginHost & { readonly tickMicros?: number },
     readonly nodes: readonly number[],
-    readonly datagrams?: DatagramNames,
+    readonly declared: AsyncDeclarations,
   ) {
     this.tickMs = (host.tickMicros ?? 1000) / 1000;
   }
@@ -47,7 +55,7 @@ export class Boot implements TimerQueue {
     }
     const id = this.setTimer(Math.ceil(delayMs / this.tickMs), timer.fire.bind(timer));
     return () => {
-      this.host.cancel(id);
+      current.host.cancel(id);
     };
   }
 

@@ -8,7 +8,19 @@ export function copy<T>(value: T): T {
     // The field's type decides whether it may hold a Map, for example.
     if (Symbol.toStringTag in value) return value;
   }
-  const result = { ...value };
-  for (const key in result) if (typeof result[key] === 'object') result[key] = copy(result[key]);
-  return result;
+  return copyInto({}, value) as T;
 }
+
+/** Copies all fields but one. A loop is several times faster than spread and rest syntax. */
+export function copyInto<T extends object>(target: T, source: object, omitted?: string): T {
+  for (const key in source) {
+    if (key === omitted || !Object.prototype.hasOwnProperty.call(source, key)) continue;
+    // An assignment to this name would change the prototype.
+    if (key === '__proto__')
+      Object.defineProperty(target, key, { writable: true, enumerable: true });
+    (target as Fields)[key] = copy((source as Fields)[key]);
+  }
+  return target;
+}
+
+type Fields = Record<string, unknown>;

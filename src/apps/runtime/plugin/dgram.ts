@@ -43,7 +43,7 @@ function receiversOf(ip: string): readonly number[] {
 }
 
 function kindOf(bytes: Buffer): string {
-  const { datagrams } = current;
+  const { datagrams } = current.declared;
   if (datagrams === undefined) return UNNAMED_DATAGRAM;
   const kind = datagrams.kindOf(bytes, bytes.toString());
   if (datagrams.kinds.includes(kind)) return kind;

@@ -13,7 +13,6 @@ import { VirtualPromise } from '../promise';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
 import { asyncHost, type Handlers, synchronousNode } from './node';
-import { Requests } from './requests';
 
 const WORD = 0x1_0000_0000;
 
@@ -35,17 +34,14 @@ function followCurrentBoot(): void {
   for (const [name, value] of Object.entries(globals)) share(value, name);
 }
 
-/** Runs `start` as a turn, within which its result must settle. */
-function awaitNow(boot: Boot, start: () => unknown, what: string): unknown {
+/** Evaluates the module and then calls `next`, in one turn, within which both must settle. */
+function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unknown {
   const results: unknown[] = [];
-  boot.turn(
-    () => VirtualPromise.resolve(start()).then((value: unknown) => results.push(value)),
-    -1,
-    true,
-  );
+  const keep = (value: unknown) => results.push(value);
+  boot.turn(() => VirtualPromise.resolve(main()).then(next).then(keep), -1, true);
   if (results.length > 0) return results[0];
   throw new TypeError(
-    `${what} cannot wait for a timer, a message or the disk; move that work to an async function, and call it without await`,
+    'top-level code and create cannot wait for a timer, a message or the disk; move that work to an async function, and call it without await',
   );
 }
 
@@ -56,8 +52,6 @@ export const loadPlugin: PluginLoader = (api) => {
   const main = realm.evaluate(program.code, '$sim', { ...probes, exported }) as () => unknown;
   externals.builtIn = ['ringsim', ...externals.builtIn];
   loaded.set('ringsim', api).set('dgram', share(dgram, 'dgram'));
-  const instantiate = (boot: Boot, select: (exports: unknown) => unknown) =>
-    awaitNow(boot, () => VirtualPromise.resolve(main()).then(() => select(exports)), 'a module');
   return {
     define(select) {
       // This instance is on no node, so whatever its top-level code starts has no effect.
@@ -73,21 +67,17 @@ export const loadPlugin: PluginLoader = (api) => {
       let draws = 0;
       const random = { below: () => idle() + (Math.imul(++draws, 0x9e3779b9) >>> 0) };
       const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
-      const boot = new Boot(nowhere as unknown as PluginHost, []);
-      const definition = instantiate(boot, select);
+      const boot = new Boot(nowhere as unknown as PluginHost, [], {});
+      const definition = instantiate(boot, main, () => select(exports));
       isLoading = false;
       return { definition, run: (work) => boot.turn(work) };
     },
     create(select, declarations, pluginHost, options) {
-      const boot = new Boot(pluginHost, options.nodes, declarations.datagrams);
-      const requests = new Requests(boot, declarations.requests ?? {});
-      const definition = instantiate(boot, select) as { create(...args: object[]): unknown };
-      const node = awaitNow(
-        boot,
-        () => definition.create(asyncHost(boot, requests), options),
-        'create',
+      const boot = new Boot(pluginHost, options.nodes, declarations);
+      const node = instantiate(boot, main, () =>
+        (select(exports) as { create(...args: object[]): unknown }).create(asyncHost(), options),
       );
-      return synchronousNode(boot, requests, node as Handlers, declarations);
+      return synchronousNode(boot, node as Handlers);
     },
   };
 };

@@ -2,76 +2,83 @@
 
 import type { Kinded } from '../../../node/base/message';
 import type { AsyncHost, AsyncNode, RequestDeclarations } from '../../../node/plugin/async-api';
-import type { StoreHost, StoreNode } from '../../../node/plugin/store-api';
-import type { AsyncDeclarations } from '../../realm';
+import type { AtomicResult, Respond, StoreHost, StoreNode } from '../../../node/plugin/store-api';
 import { callHost } from '../execution';
 import { VirtualPromise } from '../promise';
-import type { Boot } from './boot';
+import { type Boot, current } from './boot';
 import { copy } from './copy';
 import { addressOf, type Datagram, ipOf } from './dgram';
-import type { Envelope, Requests } from './requests';
+import { call, type Envelope, onReply, onRequest } from './requests';
 
 export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
 
 /** Errors of the host pass through `callHost`, so that a `catch` for timeouts cannot hide them. */
-export function asyncHost(boot: Boot, requests: Requests): object {
-  const host = boot.host as StoreHost;
-  const { self, random, disk } = host;
-  const forward =
-    <Owner>(owner: Owner, name: keyof Owner) =>
-    (...args: unknown[]) =>
-      callHost(() => (owner[name] as (...args: unknown[]) => unknown)(...args.map(copy)));
-  const sync = (callback: () => void) => {
-    callHost(disk.sync.bind(disk, boot.asTurn(callback)));
-  };
-  const members: Record<keyof StoreHost | keyof AsyncHost, unknown> = {
-    self,
-    boot: host.boot,
-    random,
-    ipOf,
-    addressOf,
-    monotonicNow: forward(host, 'monotonicNow'),
-    wallNow: forward(host, 'wallNow'),
-    send: forward(host, 'send'),
-    cancel: forward(host, 'cancel'),
-    record: forward(host, 'record'),
-    measure: forward(host, 'measure'),
-    members: forward(host, 'members'),
-    stateOf: forward(host, 'stateOf'),
-    updateView: forward(host, 'updateView'),
-    replicasOf: forward(host, 'replicasOf'),
-    recordServed: forward(host, 'recordServed'),
-    setTimer: boot.setTimer.bind(boot),
-    call: requests.call.bind(requests),
-    sleep: (ticks: number) => new VirtualPromise((resolve) => boot.setTimer(ticks, resolve)),
-    disk: {
-      recovered: copy(disk.recovered),
-      append: forward(disk, 'append'),
-      sync(callback?: () => void) {
-        if (callback === undefined) return new VirtualPromise(sync);
-        sync(callback);
-        return undefined;
-      },
-    },
-  };
-  return members;
+const forward =
+  (name: keyof StoreHost) =>
+  (...args: unknown[]) =>
+    callHost(() =>
+      ((current.host as StoreHost)[name] as (...args: unknown[]) => unknown)(...args.map(copy)),
+    );
+
+function sync(callback?: () => void): unknown {
+  if (callback === undefined) return new VirtualPromise(sync);
+  callHost(() => current.host.disk.sync(current.asTurn(callback)));
+  return undefined;
+}
+
+const append = (record: Kinded) => callHost(() => current.host.disk.append(copy(record)));
+
+/**
+ * Like the globals, these follow the running boot. V8 keeps the variables of an async function
+ * until a full garbage collection, so a reference to the host would keep its whole cluster.
+ */
+const MEMBERS: Record<keyof StoreHost | keyof AsyncHost, unknown> = {
+  self: 0,
+  boot: 0,
+  disk: {},
+  ipOf,
+  addressOf,
+  random: { below: (bound: number) => current.host.random.below(bound) },
+  monotonicNow: forward('monotonicNow'),
+  wallNow: forward('wallNow'),
+  send: forward('send'),
+  cancel: forward('cancel'),
+  record: forward('record'),
+  measure: forward('measure'),
+  members: forward('members'),
+  stateOf: forward('stateOf'),
+  updateView: forward('updateView'),
+  replicasOf: forward('replicasOf'),
+  recordServed: forward('recordServed'),
+  setTimer: (delay: number, callback: () => void) => current.setTimer(delay, callback),
+  call,
+  sleep: (ticks: number) => new VirtualPromise((resolve) => current.setTimer(ticks, resolve)),
+};
+
+export function asyncHost(): object {
+  const { self, boot, disk } = current.host;
+  return { ...MEMBERS, self, boot, disk: { recovered: copy(disk.recovered), append, sync } };
+}
+
+/** Holds `respond` only through the boot, for the same reason as `MEMBERS`. */
+function responder(respond: Respond<AtomicResult>): typeof respond {
+  const wrapper: typeof respond = (result, value) =>
+    callHost(() => current.responders.get(wrapper)!(result, value));
+  current.responders.set(wrapper, respond);
+  return wrapper;
 }
 
 /** Each handler runs as one turn. If its promise rejects, the rejection is unhandled. */
-export function synchronousNode(
-  boot: Boot,
-  requests: Requests,
-  node: Handlers | undefined,
-  { messages = {}, requests: declared = {} }: AsyncDeclarations,
-): object {
+export function synchronousNode(boot: Boot, node: Handlers | undefined): object {
+  const { messages = {}, requests: declared = {} } = boot.declared;
   if (!node) throw new TypeError('create must return an object with the handlers');
   for (const kind in declared) requireHandler(node.onRequest?.[kind], `onRequest.${kind}`);
   if (Object.keys(messages).length > 0) requireHandler(node.onMessage, 'onMessage');
   const receive = (from: number, message: Kinded) => {
     if (Object.hasOwn(messages, message.kind)) node.onMessage!(from, copy(message));
     else if (Object.hasOwn(declared, message.kind))
-      requests.onRequest(from, message as Envelope, node.onRequest!);
-    else if ('call' in message) requests.onReply(message as Envelope);
+      onRequest(from, message as Envelope, node.onRequest!);
+    else if ('call' in message) onReply(message as Envelope);
     else boot.ports.get((message as Datagram).port)?.(from, message as never);
   };
   const handle = (work: () => unknown) => void boot.turn(work);
@@ -80,10 +87,7 @@ export function synchronousNode(
     onMessage: (from, message) => handle(() => receive(from, message)),
     onOperation:
       node.onOperation &&
-      ((operation, respond) =>
-        handle(() =>
-          node.onOperation!(operation, (...result) => callHost(() => respond(...result))),
-        )),
+      ((operation, respond) => handle(() => node.onOperation!(operation, responder(respond)))),
     onMembershipChange:
       node.onMembershipChange && ((change) => handle(() => node.onMembershipChange!(change))),
     onLeave: node.onLeave && (() => handle(() => node.onLeave!())),
