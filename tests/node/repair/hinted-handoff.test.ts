@@ -188,7 +188,7 @@ describe('a hint', () => {
     passUntil(40 + GRACE);
     up.add(HOME);
     hints.onUp(HOME);
-    expect(copies()).toEqual(['l of 59 to n9']);
+    expect([copies(), kept()]).toEqual([['l of 59 to n9'], ['l']]);
     passUntil(62 + GRACE);
     expect(host.events).toEqual(
       ['k', 'l'].map((key) => ({ kind: 'hintExpired', key, home: HOME })),

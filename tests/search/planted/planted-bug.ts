@@ -11,8 +11,8 @@ export interface PlantedBug extends Patch {
   readonly name: string;
   /** The misbehavior that the bug causes. */
   readonly effect: string;
-  /** Removes a second safeguard, which would hide the bug. */
-  readonly also?: Patch;
+  /** Removes further safeguards, which would hide the bug. */
+  readonly also?: Patch | readonly Patch[];
   /** The scenario to search, relative to the project root; `store.yaml` by default. */
   readonly scenario?: string;
   /** Whether `file` is a custom store, which the scenario runs. */

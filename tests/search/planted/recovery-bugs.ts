@@ -36,10 +36,17 @@ export const RECOVERY_BUGS: readonly PlantedBug[] = [
     file: 'store/repairs.ts',
     right: 'this.hints?.discard(from, key);',
     wrong: ';',
-    also: {
-      file: 'store/store.ts',
-      right: '!this.guard.isCurrentReplica(from, key)',
-      wrong: 'false',
-    },
+    also: [
+      {
+        file: 'store/store.ts',
+        right: '!this.guard.isCurrentReplica(from, key)',
+        wrong: 'false',
+      },
+      {
+        file: 'repair/hinted-handoff.ts',
+        right: 'this.discard(home, key);\n        continue;',
+        wrong: 'continue;',
+      },
+    ],
   },
 ];
