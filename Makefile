@@ -16,7 +16,7 @@ EVERYDAY := build run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site distclean
 BENCHMARKS := bench bench-node bench-cluster bench-client bench-page \
-  search-planted search-published search-mutants search-coverage
+  search-planted search-protocols search-mutants search-coverage
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
@@ -248,9 +248,9 @@ search-planted: $(GENERATED) ## Times the search for each bug planted in the sto
 	$(BUNDLE) tests/search/planted/main.ts --external:esbuild --outfile=.build/search-planted.js
 	node .build/search-planted.js
 
-search-published: dist/ringsim.js ## Times the search for each protocol bug
-	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-published.js
-	node .build/search-published.js
+search-protocols: dist/ringsim.js ## Times the search for each protocol bug
+	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-protocols.js
+	node .build/search-protocols.js
 
 # SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
 search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds

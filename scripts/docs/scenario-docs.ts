@@ -152,8 +152,14 @@ To script individual operations at fixed times, list them under \`operations\`. 
 The [faults guide](../guides/faults.md) has a complete scenario.
 `,
   schedule: `A schedule reproduces a bug that needs one exact interleaving, such as a
-[search of event orders](../guides/search.md#search-the-order-of-events) finds. Each step has a time and one action. For
-example, \`{ at: 2s, deliver: vote, from: n1, to: n2 }\` delivers the latest waiting \`vote\` message from n1 to n2.
+[search of event orders](../guides/search.md#search-the-order-of-events) finds. Each step has one action. For example,
+\`{ deliver: vote, from: n1, to: n2 }\` delivers the latest waiting \`vote\` message from n1 to n2.
+
+A step follows the previous one after one tick. If its message does not exist yet, it waits for up to 50 timers of the
+sender, and is then skipped. With \`pause\`, it waits only if the sender has received nothing since a \`wake\`.
+
+In a *timed* schedule, every step has \`at\` and never waits, and a node's messages to itself need no step. Only a timed
+schedule can be combined with \`faults\`.
 `,
   'expect[]': `The checks that \`expect\` and \`expectFailure\` can list. Each one passes, fails, or is undecided because the run was too
 short or contained nothing to check.

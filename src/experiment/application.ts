@@ -38,7 +38,8 @@ import { appEvents } from '../scenario/model/app-events';
 import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
 import { advanceUserCode } from './run-limits';
-import type { ScheduleRunner } from './schedule/schedule-runner';
+import type { Schedule } from '../scenario/parts/schedule';
+import type { ScheduleRunner } from './schedule/schedule-target';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
@@ -72,7 +73,7 @@ export interface Extensions {
   readonly CustomStoreNode: typeof CustomStoreNode;
   readonly PluginMonitors: typeof PluginMonitors;
   readonly ClientRunner: typeof ClientRunner;
-  readonly ScheduleRunner: typeof ScheduleRunner;
+  readonly runSchedule: (target: Application, schedule: Schedule) => ScheduleRunner;
   readonly clientReactor: typeof clientReactor;
 }
 
@@ -209,7 +210,8 @@ export class Application {
         if (!this.kernel.isUp(client)) this.kernel.start(client);
       });
     }
-    this.schedule = scenario.schedule && new extensions!.ScheduleRunner(this, scenario.schedule);
+    this.schedule = scenario.schedule && extensions!.runSchedule(this, scenario.schedule);
+    if (this.monitors) this.monitors.schedule = this.schedule;
   }
 
   get now(): number {

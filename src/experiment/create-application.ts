@@ -4,11 +4,13 @@ import type { RunRecord } from '../history/run';
 import type { EventSink } from '../node/base/events';
 import { CustomStoreNode } from '../node/plugin/custom-store-node';
 import type { Scenario } from '../scenario/model/scenario';
+import { isUntimed } from '../scenario/parts/schedule';
 import { Apps } from './apps/apps';
 import { tcpMessages } from './apps/tcp';
 import { Application, type ApplicationOptions, type Extensions } from './application';
 import { Deployment } from './production/deployment';
-import { ScheduleRunner } from './schedule/schedule-runner';
+import { TimedRunner } from './schedule/timed-runner';
+import { UntimedRunner } from './schedule/untimed-runner';
 import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
 import { PluginMonitors } from './plugin-monitors';
@@ -20,7 +22,8 @@ const EXTENSIONS: Extensions = {
   CustomStoreNode,
   PluginMonitors,
   ClientRunner,
-  ScheduleRunner,
+  runSchedule: (target, schedule) =>
+    new (isUntimed(schedule) ? UntimedRunner : TimedRunner)(target, schedule),
   clientReactor,
 };
 

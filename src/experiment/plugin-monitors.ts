@@ -14,11 +14,13 @@ import type { Scenario } from '../scenario/model/scenario';
 import { ReactorError } from '../simulation/execution-context';
 import type { Kernel } from '../simulation/kernel';
 import type { LastHandled } from './last-handled';
+import type { ScheduleRunner } from './schedule/schedule-target';
 
 export class PluginMonitors {
   readonly faults: (ProposedFault & { readonly at: number })[] = [];
   /** Number of faults that each assumption has ruled out. */
   readonly skipped = new Map<string, number>();
+  schedule: ScheduleRunner | undefined;
   private readonly all: readonly PropertyMonitor[];
 
   constructor(

@@ -61,6 +61,13 @@ export function limitAssertion(assertion: () => unknown): void {
   }
 }
 
+/** Calls `slice` until it returns true, with the guards of a run. */
+export function repeatUserCode(slice: () => boolean, limitMs = runLimits.handlerMs): void {
+  withLeakGuard(() => {
+    runLimits.repeat(slice, limitMs);
+  });
+}
+
 /** Like `Kernel.advance`. A HangError names the handler. */
 export function advanceUserCode(
   application: { kernel: Kernel; apps: Apps | undefined; trackHandlers(): LastHandled },

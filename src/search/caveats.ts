@@ -10,6 +10,7 @@ export const CAVEAT_KINDS = [
   'noChecks',
   'noSteps',
   'noOrderRuns',
+  'unconfirmed',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -39,6 +40,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Checks that had nothing to evaluate in any run', 'unevaluated', all),
     ...line('Checks that a search with an assertion requires only if you list them', 'notAdded'),
     ...line('Steps that had no effect in any run', 'idleStep', all),
+    ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(
       'Plug-ins without order runs (see docs/reference/generated-faults.md)',

@@ -4,12 +4,13 @@ import type { Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { APP_KINDS } from './generate/app-faults';
 import { GENERATED_KINDS } from './generate/fault-schedule';
+import { describeExplored } from './order/explored';
 import { pluralize } from '../common/pluralize';
 
 /** The kinds that apply to a cluster's nodes. */
 const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset');
 
-export function coverageLines({ faults, events, skipped = [] }: Coverage): string[] {
+export function coverageLines({ faults, events, skipped = [], explored }: Coverage): string[] {
   if (events.length === 0) return [];
   const unreached = (counts: readonly KindCount[]) =>
     counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
@@ -25,6 +26,8 @@ export function coverageLines({ faults, events, skipped = [] }: Coverage): strin
       ({ kind, runs }) => `${kind} (${pluralize(runs, 'run')})`,
     ),
     'Events that never occurred': unreached(events),
+    Explored: explored ? [describeExplored(explored)] : [],
+    'Messages that never arrived in a schedule': explored?.neverArrived ?? [],
   };
   return Object.entries(lists).flatMap(([title, names]) =>
     names.length === 0 ? [] : `${title}: ${names.join(', ')}`,

@@ -10,6 +10,7 @@ import { storageEvents } from '../node/storage/storage-events';
 import { storeEvents } from '../node/messages/store-events';
 import type { Scenario } from '../scenario/model/scenario';
 import { ownerOf } from '../scenario/model/cluster-plugins';
+import type { Explored } from './order/explored';
 
 /** A kind of fault or event, and the number of runs in which it occurred. */
 export interface KindCount {
@@ -23,6 +24,8 @@ export interface Coverage {
   readonly events: readonly KindCount[];
   /** The assumptions that ruled out a fault; undefined if none did. */
   readonly skipped?: readonly KindCount[];
+  /** Undefined if the search ran no schedules. */
+  readonly explored?: Explored;
 }
 
 /** A search of `apps` tests little unless these occur. */

@@ -11,6 +11,7 @@ import type { EventPattern } from '../scenario/model/fault-plan';
 import { type Caveat, caveatsOf } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
+import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
 
 /**
  * An event that the scenario expects in at least one run (a `sometimes` check), and the number of
@@ -143,7 +144,10 @@ export function combineResults(runs: readonly SeedResult[]): SeedResult {
     decided: distinct([...decided, ...decided.filter((each) => !each.runs)], ({ kind }) => kind),
     goals: distinct([...goals, ...goals.filter((each) => each.runs)], ({ goal }) => goal),
     caveats: distinct(caveats, caveatKey).filter(({ kind }) => kind !== 'noChecks' || !hasChecks),
-    coverage: runs.findLast((run) => run.coverage)?.coverage,
+    coverage: runs.reduce<Coverage | undefined>(
+      (all, { coverage }) => (coverage ? { ...all, ...coverage } : all),
+      undefined,
+    ),
   };
 }
 
@@ -194,6 +198,7 @@ export class ResultAccumulator {
   private readonly faults = new Map<string, KindCount>();
   private readonly skipped = new Map<string, KindCount>();
   private readonly events = new Map<string, KindCount>();
+  private explored: Explored | undefined;
 
   constructor(before: SearchResults = NO_RESULTS) {
     this.addAll(before);
@@ -229,6 +234,8 @@ export class ResultAccumulator {
     addRuns(this.caveats, caveats, caveatKey);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.skipped, coverage.skipped ?? [], ({ kind }) => kind);
+    if (coverage.explored)
+      this.explored = mergeExplored(this.explored ?? NOTHING_EXPLORED, coverage.explored);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
   }
 
@@ -245,6 +252,7 @@ export class ResultAccumulator {
       coverage: {
         faults: [...this.faults.values()],
         events: [...this.events.values()],
+        ...(this.explored && { explored: this.explored }),
         ...(this.skipped.size > 0 && { skipped: [...this.skipped.values()] }),
       },
     };

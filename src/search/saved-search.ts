@@ -17,6 +17,7 @@ import {
 import { type Caveat, CAVEAT_KINDS } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSION } from './generate/generator-version';
+import type { Explored } from './order/explored';
 import {
   type Crash,
   type FailureGroup,
@@ -126,7 +127,20 @@ const validateSearchFile = object<SearchFile>({
     undecided: groups,
     broken: groups,
     decided: kinds,
-    coverage: object<Coverage>({ faults: kinds, events: kinds, skipped: optional(kinds) }),
+    coverage: object<Coverage>({
+      faults: kinds,
+      events: kinds,
+      skipped: optional(kinds),
+      explored: optional(
+        object<Explored>({
+          schedules: count,
+          simulated: count,
+          steps: count,
+          states: list(count),
+          neverArrived: list(text),
+        }),
+      ),
+    }),
     goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),
     caveats: list(object<Caveat>({ kind: oneOf(...CAVEAT_KINDS), subject: text, runs: count })),
   }),

@@ -3,6 +3,7 @@
 import { createApplication } from '../experiment/create-application';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
+import { repeatUserCode } from '../experiment/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';
@@ -167,7 +168,8 @@ export function runSeedSync(
     const step = next.value;
     try {
       if ('tick' in step) step.application.advanceTo(step.tick);
-      next = steps.next('tick' in step ? step.application : createApplication(...step.start));
+      if ('repeat' in step) repeatUserCode(step.repeat);
+      next = steps.next('start' in step ? createApplication(...step.start) : undefined);
     } catch (error) {
       next = steps.throw(error);
     }

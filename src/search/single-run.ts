@@ -40,13 +40,14 @@ export interface SeedRun {
   readonly asserted?: AssertionResult;
 }
 
-/** Creates a simulation, or processes its events before a tick. */
+/** Creates a simulation, processes its events before a tick, or repeats a call until it returns true. */
 type Step =
   | { readonly start: readonly [Scenario, string, readonly EventSink[], ApplicationOptions] }
-  | { readonly application: Application; readonly tick: number };
+  | { readonly application: Application; readonly tick: number }
+  | { readonly repeat: () => boolean };
 
 /** The caller passes back the simulation of each step, or throws its error into the generator. */
-export type Steps<Result = SeedRun> = Generator<Step, Result, Application>;
+export type Steps<Result = SeedRun> = Generator<Step, Result, Application | undefined>;
 
 /** Has a run's scenario and checks, and decides when it ends. */
 export type Director = Pick<GeneratedRun, 'scenario' | 'sinks' | 'direct'> &
@@ -87,7 +88,7 @@ export function* runOnce(
   const hasFingerprint = scenario.apps !== undefined;
   let application: Application | undefined;
   try {
-    application = yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] };
+    application = (yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] })!;
     application.trackHandlers();
     const ticks = run.direct(application);
     let next = ticks.next();

@@ -110,6 +110,13 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
   }
 }
 
+/** Discards console output until the guard is lifted. */
+export function silenceConsole(): void {
+  if (console.log !== discard) for (const name of CONSOLE_METHODS) replace(console, name, discard);
+}
+
+const discard = () => undefined;
+
 function install(): void {
   for (const patch of PATCHES) patch();
 }

@@ -121,3 +121,59 @@ test.each([
 ] as const)('rejects %j', (steps, message) => {
   expect(() => run({ until: '50ms', steps })).toThrow(message);
 });
+
+describe('without times', () => {
+  const ask = (key: string, value: string) => ({ operation: 'put', key, value, to: 'n1' }) as const;
+  const note = { deliver: 'note', from: 'n1', to: 'n2' } as const;
+
+  test('each step takes a tick, and a missing message is skipped', () => {
+    const { seen, result } = run({
+      steps: [
+        ...[ask('send', 'a'), ask('send', 'b'), { restart: 'n2' } as const],
+        ...[{ ...note, skip: 1, duplicate: true }, note, note, note],
+        ...[{ wait: '1s' } as const, note],
+      ],
+    });
+    expect(seen).toEqual(['3 n2 a', '4 n2 b', '5 n2 a']);
+    expect(result.idleSteps).toEqual([
+      { id: 'schedule step 7', why: 'no such message' },
+      { id: 'schedule step 9', why: 'it never came to it' },
+    ]);
+    expect(runScenario(replayScenario(result)).fingerprint).toBe(result.fingerprint);
+  });
+
+  test.each([
+    [{ wake: 'n1' }, true, [10, 11]],
+    [{ wake: 'n1', once: true }, true, [10, 50]],
+    [{ wait: '20ms' }, true, [50, 50]],
+    [{ wait: '20ms' }, false, [10, 11]],
+  ] as const)('after %j, with pause %s, timers fire at %j', (step, pause, ticks) => {
+    const steps = [ask('timer', 'a'), ask('timer', 'b'), step];
+    const { seen } = run({ pause, until: '50ms', steps });
+    expect(seen).toEqual([`${ticks[0]} n1 timer a`, `${ticks[1]} n1 timer b`]);
+  });
+
+  test.each([
+    [{ sync: 'n1' }, ['3 n1 synced a', '3 n1 synced b']],
+    [{ restart: 'n1' }, ['4 n1 recovered a']],
+    [{ restart: 'n1', unsynced: 'lost' }, []],
+  ] as const)('a stall that ends with %j gives %j', (step, seen) => {
+    const steps = [{ stall: 'n1' } as const, ask('disk', 'a'), ask('disk', 'b'), step];
+    expect(run({ steps }).seen).toEqual(seen);
+  });
+
+  test('an operation waits for its client', () => {
+    const steps = [ask('disk', 'a'), ask('disk', 'b')];
+    const { seen } = run({ clientsFrom: '20ms', clientTimeout: '30ms', steps });
+    expect(seen).toEqual(['20 n1 synced a', '50 n1 synced b']);
+  });
+
+  test.each<[ScheduleSpec, string]>([
+    [{ steps: [note, deliver(5)] }, 'is allowed only if every step has `at`'],
+    [{ steps: [deliver(5), note] }, 'needs `at`, because the first step has it'],
+    [{ steps: [{ at: '1ms', wait: '1ms' }] }, 'is allowed only if no step has `at`'],
+    [{ seed: 1, steps: [deliver(5)] }, 'is allowed only if no step has `at`'],
+  ])('%j is rejected', (schedule, problem) => {
+    expect(() => run(schedule)).toThrow(problem);
+  });
+});

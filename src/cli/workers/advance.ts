@@ -53,6 +53,19 @@ export async function advanceTo(application: Application, endTick: number): Prom
   await advanceWithin(application, { maxEvents: Infinity, limitMs: LIMIT_MS, endTick });
 }
 
+/**
+ * Calls `slice` until it returns true, with the guards of a run.
+ * @throws HangError if one call exceeds the time limit
+ */
+export async function repeat(slice: () => boolean): Promise<void> {
+  try {
+    do await flushSignals();
+    while (!withLeakGuard(() => runSlicesWithTimeLimit(() => slice() || undefined)));
+  } catch (error) {
+    throw error instanceof TimeLimitError ? new HangError(error.message) : error;
+  }
+}
+
 interface Limits {
   readonly maxEvents: number;
   readonly limitMs: number;

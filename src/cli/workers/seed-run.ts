@@ -3,7 +3,7 @@
 import type { FaultMode } from '../../search/saved-search';
 import { type SeedOptions, seedSteps } from '../../search/seed-run';
 import type { SeedRun } from '../../search/single-run';
-import { advanceTo, isHang } from './advance';
+import { advanceTo, isHang, repeat } from './advance';
 import type { SeededScenario } from './drive-run';
 import { startRun } from './start-run';
 import { SuspendedError } from './time-limit';
@@ -19,7 +19,8 @@ export async function runSeed(
     const step = next.value;
     try {
       if ('tick' in step) await advanceTo(step.application, step.tick);
-      next = steps.next('tick' in step ? step.application : await startRun(...step.start));
+      if ('repeat' in step) await repeat(step.repeat);
+      next = steps.next('start' in step ? await startRun(...step.start) : undefined);
     } catch (error) {
       if (error instanceof SuspendedError) throw error;
       next = steps.throw(error);

@@ -25,6 +25,8 @@ export interface AdaptedPlugin {
   /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */
   readonly isAsync: boolean;
   readonly ownsNode: boolean;
+  /** Whether it is a protocol in the form of release 0.5, which takes another kind of host. */
+  readonly isLegacy: boolean;
   readonly invariants: (options: object) => Map<string, Property>;
   readonly eventually: (options: object) => Map<string, Property>;
   readonly assumptions: (options: object) => Map<string, Assumption>;

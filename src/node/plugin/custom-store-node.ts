@@ -53,7 +53,7 @@ export class CustomStoreNode implements Reactor {
     if (!monitor.plugin.ownsNode)
       this.membership = protocolOf(membership).create(host, membership, listener, views);
     const view = this.membership?.view ?? new PluginView(host, listener);
-    this.store = new PluginRuntime(host, monitor, view);
+    this.store = new PluginRuntime(monitor.hostFor(host), monitor, view);
   }
 
   start(): void {

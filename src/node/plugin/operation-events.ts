@@ -59,7 +59,8 @@ export function resultFieldsOf(
   if (!allowed.includes(result))
     throw new TypeError(`${type} cannot have the result ${result}: expected ${allowed.join(', ')}`);
   const returnsValue = result === 'ok' && (type === 'read' || type === 'increment');
-  if (!returnsValue) return { ...ENDINGS[result], value: written };
+  const { outcome, reason } = ENDINGS[result];
+  if (!returnsValue) return { outcome, reason, value: written };
   if (typeof value !== 'string') throw new TypeError(`a successful ${type} must return a string`);
-  return { ...ENDINGS.ok, value };
+  return { outcome, reason, value };
 }

@@ -1,6 +1,7 @@
 /** Evaluates a plug-in's properties and assumptions. All nodes of a run share one monitor. */
 
 import { type Address, nodeName, type NodeName } from '../base/address';
+import type { Host } from '../host/host';
 import type { ViewStore } from '../membership/core/membership-protocol';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedPropertyChange, RecordedViolation } from './custom-store-events';
@@ -11,6 +12,9 @@ export type NodeFault = Extract<ProposedFault, { readonly address: Address }>;
 export function nodeFault(kind: NodeFault['kind'], address: Address): NodeFault {
   return { kind, node: nodeName(address), address };
 }
+
+/** A map would have to hash a new string after every handler. */
+const NAMES: NodeName[] = [];
 
 export class PropertyMonitor implements ViewStore {
   /** A node's state changes only in its own handlers, so the other nodes need no new `inspect`. */
@@ -27,11 +31,19 @@ export class PropertyMonitor implements ViewStore {
   constructor(
     readonly plugin: AdaptedPlugin,
     readonly options: object,
-    readonly run: Pick<RunContext, 'now' | 'faults'> & { readonly tickMicros?: number | undefined },
+    readonly run: Pick<RunContext, 'now' | 'faults'> & {
+      readonly tickMicros?: number | undefined;
+      readonly schedule?: { hostFor?(host: Host): Host } | undefined;
+    },
   ) {
     this.holding = plugin.invariants(options);
     this.eventually = plugin.eventually(options);
     this.assumptions = plugin.assumptions(options);
+  }
+
+  /** A schedule can take over the plug-in's messages, timers and syncs. */
+  hostFor(host: Host): Host {
+    return this.run.schedule?.hostFor?.(host) ?? host;
   }
 
   discardView(node: Address): void {
@@ -45,7 +57,7 @@ export class PropertyMonitor implements ViewStore {
     if (typeof node.inspect !== 'function')
       throw new TypeError(`a ${this.plugin.kind} with properties needs an inspect method`);
     const state = node.inspect();
-    this.states.set(nodeName(address), state);
+    this.states.set((NAMES[address] ??= nodeName(address)), state);
     this.byAddress.set(address, state);
     const violations: RecordedViolation[] = [];
     for (const [name, invariant] of this.holding) {

@@ -87,6 +87,7 @@ export function adaptPlugin(
   const plugin: AdaptedPlugin = {
     ...{ kind, name, path, ownsNode },
     isAsync: members['async'] === true,
+    isLegacy: firstNumber === undefined,
     definedAt: callSiteOf(given),
     messages: new PluginMessages(kind, table('messages'), [nodeMessages, ...others]),
     events: new Declarations('event', table('events')),

@@ -184,11 +184,21 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     mergeTicks: ticksOf(given, origin, 'mergeTicks'),
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
-    create: isOld ? legacyFactory(given, messages) : createMembership,
+    create: withPluginHost(isOld ? legacyFactory(given, messages) : createMembership),
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
   return [name, known as unknown as AnyProtocol];
+}
+
+function withPluginHost(create: AnyProtocol['create']): AnyProtocol['create'] {
+  return (host, options, listener, monitor) =>
+    create(
+      (monitor as PropertyMonitor | undefined)?.hostFor(host) ?? host,
+      options,
+      listener,
+      monitor,
+    );
 }
 
 const createMembership: AnyProtocol['create'] = (host, _options, listener, monitor) =>

@@ -14,12 +14,19 @@ export interface Schedule {
   readonly maxDelayTicks?: number;
   /** Whether a node's timers wait until the node handles something else, or a step wakes it. */
   readonly pause?: boolean;
+  /** Seeds the random numbers of the plug-ins in an untimed schedule. Default: 0. */
+  readonly seed?: number;
+  /** The tick for which the operations of an untimed schedule wait. */
+  readonly clientsFrom?: number;
+  /** How long an operation of an untimed schedule waits for the previous one to end. Default: 0. */
+  readonly clientTimeoutTicks?: number;
   readonly steps: readonly ScheduleStep[];
 }
 
-/** A tick, and one action with its options. The scenario reference describes them. */
+/** One action with its options. The scenario reference describes them. */
 export interface ScheduleStep {
-  readonly at: number;
+  /** Undefined in an untimed schedule. */
+  readonly at?: number;
   readonly deliver?: string;
   readonly from?: Address;
   readonly to?: Address;
@@ -27,6 +34,8 @@ export interface ScheduleStep {
   readonly skip?: number;
   readonly duplicate?: boolean;
   readonly wake?: Address;
+  readonly once?: boolean;
+  readonly waitTicks?: number;
   readonly stall?: Address;
   readonly sync?: Address;
   readonly operation?: OperationName;
@@ -37,6 +46,13 @@ export interface ScheduleStep {
   readonly unsynced?: 'lost' | 'torn';
   readonly crash?: Address;
   readonly start?: Address;
+}
+
+export type TimedStep = ScheduleStep & { readonly at: number };
+
+/** Whether each step follows the previous one, instead of having a time. */
+export function isUntimed({ seed, steps: [first] }: Schedule): boolean {
+  return first === undefined ? seed !== undefined : first.at === undefined;
 }
 
 const ID_PREFIX = 'schedule step ';
@@ -50,15 +66,15 @@ export function isScheduled({ id }: { readonly id: string }): boolean {
   return id.startsWith(ID_PREFIX);
 }
 
-/** Returns the node on which a step acts. */
+/** Returns the node on which a step acts; 0 for `wait`. */
 export function nodeOfStep(step: ScheduleStep): Address {
   return (
-    step.to ?? step.wake ?? step.stall ?? step.sync ?? step.restart ?? step.crash ?? step.start!
+    step.to ?? step.wake ?? step.stall ?? step.sync ?? step.restart ?? step.crash ?? step.start ?? 0
   );
 }
 
 export function toOperation(step: ScheduleStep, id: string): OperationStep | undefined {
-  const { at, operation, key, value = '', expected, to } = step;
+  const { at = 0, operation, key, value = '', expected, to } = step;
   const condition = expected !== undefined && { expected };
   return operation && { id, at, operation, key: key!, value, coordinator: to!, ...condition };
 }

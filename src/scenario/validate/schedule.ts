@@ -5,7 +5,7 @@ import { InputError, quoteInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import { serves } from '../model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../model/scenario';
-import { nodeOfStep, type ScheduleStep, toOperation } from '../parts/schedule';
+import { isUntimed, nodeOfStep, type ScheduleStep, toOperation } from '../parts/schedule';
 import { NEEDS_STORE, requireNodes } from './assertions';
 import { requireOperation } from './operations';
 
@@ -14,7 +14,8 @@ type Keys = readonly (keyof ScheduleStep)[];
 const ACTIONS: Readonly<Record<string, { needs?: Keys; allows?: Keys }>> = {
   deliver: { needs: ['from', 'to'], allows: ['sentBy', 'skip', 'duplicate'] },
   operation: { needs: ['key', 'to'], allows: ['value', 'expected'] },
-  wake: {},
+  wake: { allows: ['once'] },
+  wait: {},
   stall: {},
   sync: {},
   restart: { allows: ['unsynced'] },
@@ -22,20 +23,34 @@ const ACTIONS: Readonly<Record<string, { needs?: Keys; allows?: Keys }>> = {
   start: {},
 };
 
+const TIMED_KEYS = ['at', 'sentBy'];
+const UNTIMED_KEYS = ['wait', 'once', 'seed', 'clientsFrom', 'clientTimeout'];
+
 /** @throws InputError for the first invalid step */
-export function requireSchedule({ schedule, cluster }: Scenario): void {
+export function requireSchedule({ schedule, cluster, faults }: Scenario): void {
   if (schedule === undefined) return;
   const kinds = pluginMessagesOf(cluster);
   if (kinds.length === 0)
     throw new InputError('schedule', 'needs a custom `store` or `protocol` that has messages');
   const { from, until = Infinity, steps } = schedule;
+  const isTimed = !isUntimed(schedule);
+  requireTiming(fieldAt('schedule'), schedule, isTimed);
+  if (!isTimed && (faults.length > 0 || cluster.preset !== undefined))
+    throw new InputError('schedule', 'needs `at` in each step to run with `faults` or a preset');
   for (const [index, step] of steps.entries()) {
     const place = fieldAt('schedule', 'steps', index);
-    const { at, deliver } = step;
+    const { at = from, deliver } = step;
     requireKeys(place, step);
-    if ('wake' in step && schedule.pause !== true)
+    requireTiming(place, step, isTimed);
+    if (isTimed && !('at' in step))
+      throw new InputError(place, 'needs `at`, because the first step has it');
+    if (isTimed && 'wake' in step && schedule.pause !== true)
       throw new InputError(fieldAt(place, 'wake'), 'needs `pause: true` in the schedule');
-    requireNodes(place, [nodeOfStep(step), step.from ?? 1], cluster.nodes);
+    requireNodes(
+      place,
+      ['waitTicks' in step ? 1 : nodeOfStep(step), step.from ?? 1],
+      cluster.nodes,
+    );
     if (at < (steps[index - 1]?.at ?? from))
       throw new InputError(fieldAt(place, 'at'), 'must not be before `from` or the previous step');
     if (deliver !== undefined && !kinds.includes(deliver)) {
@@ -55,8 +70,19 @@ export function requireSchedule({ schedule, cluster }: Scenario): void {
     );
 }
 
+function requireTiming(place: ErrorLocation, part: object, isTimed: boolean): void {
+  const key = keysOf(part).find((each) => (isTimed ? UNTIMED_KEYS : TIMED_KEYS).includes(each));
+  const problem = `is allowed only if ${isTimed ? 'no' : 'every'} step has \`at\``;
+  if (key !== undefined) throw new InputError(fieldAt(place, key), problem);
+}
+
+/** Returns the keys as a scenario file spells them. */
+function keysOf(part: object): string[] {
+  return Object.keys(part).map((key) => key.replace(/Ticks$/, ''));
+}
+
 function requireKeys(place: ErrorLocation, step: ScheduleStep): void {
-  const keys = Object.keys(step);
+  const keys = keysOf(step);
   const action = keys.find((key) => key in ACTIONS);
   if (action === undefined)
     throw new InputError(place, `needs an action: ${Object.keys(ACTIONS).join(', ')}`);

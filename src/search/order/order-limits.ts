@@ -2,6 +2,7 @@
 
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../node/base/address';
+import { ATOMIC_OPERATIONS, type OperationName } from '../../node/messages/store-messages';
 import { noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
 import {
   pluginMessagesOf,
@@ -18,8 +19,10 @@ import { withGeneratedWorkload } from '../generate/workload';
 
 /** In a larger cluster, a few hundred steps achieve nothing. */
 const NODES_MAX = 16;
+const OPERATIONS = ['read', 'put', 'update', 'delete', ...ATOMIC_OPERATIONS] as const;
 
 export interface OrderLimits {
+  readonly kinds: readonly string[];
   readonly minDelayTicks: number;
   /** Undefined if a message may wait for any time, or be lost. */
   readonly maxDelayTicks: number | undefined;
@@ -28,11 +31,14 @@ export interface OrderLimits {
   readonly duplicates: boolean;
   readonly restarts: boolean;
   readonly powerFailures: boolean;
+  /** Whether a power failure may keep a part of the unsynced bytes. */
+  readonly tears: boolean;
   /** The nodes that may crash permanently. */
   readonly expendable: readonly Address[];
   readonly newcomers: readonly Address[];
   /** The clients whose operations the steps imitate. */
   readonly clients: ClientsOptions | undefined;
+  readonly operations: readonly OperationName[];
   readonly servesCreate: boolean;
   /** The time after which the plug-in probably acts on silence. */
   readonly timeoutTicks: number;
@@ -62,6 +68,7 @@ export function orderLimitsOf(
   const noticeTicks = noticeTicksOf(cluster);
   const readyTick = clients?.firstTick ?? startTick(scenario, nodes) + noticeTicks;
   return {
+    kinds: pluginMessagesOf(cluster),
     minDelayTicks: latency?.minTicks ?? 1,
     maxDelayTicks: latency?.maxTicks ?? mildDelayTicks,
     pauses: !latency && allows('partition', 'pause'),
@@ -70,10 +77,12 @@ export function orderLimitsOf(
     // A message that outlives a restart is a delayed one.
     restarts: allows('restart', 'delay'),
     powerFailures: hasLog && allows('power-failure', 'delay'),
+    tears: true,
     // A store would need time to re-replicate before a second crash.
     expendable: allows('crash') ? expendable.slice(0, spacing ? 1 : nodes) : [],
     newcomers: allows('membership') ? cluster.later : [],
     clients,
+    operations: OPERATIONS.filter((name) => (clients?.mix[name] ?? 0) > 0),
     servesCreate: serves(cluster, 'create'),
     timeoutTicks: clients ? store!.operationTimeoutTicks : Math.ceil(noticeTicks),
     readyTick: Math.min(Math.ceil(readyTick), lastTick),

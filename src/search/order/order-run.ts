@@ -1,128 +1,75 @@
-/** A short run in which the seed chooses the order of a plug-in's events. */
+/** Runs a generated schedule in the simulator, with the checks that the explorer lacks. */
 
 import { settleTicksOf } from '../../analysis/checks/settle-time';
-import { FAULT_KINDS } from '../../common/fault-kinds';
 import type { Application } from '../../experiment/application';
 import { RunEvaluator } from '../../experiment/run-evaluator';
-import type { StepSource } from '../../experiment/schedule/schedule-runner';
+import type { UntimedRunner } from '../../experiment/schedule/untimed-runner';
 import type { EventSink } from '../../node/base/events';
-import { customProtocolOf } from '../../node/membership/protocols';
-import { CHECK_TRAITS, isConvergenceCheck, needsStore } from '../../scenario/model/check-traits';
-import type { Expectation } from '../../scenario/model/expectation';
+import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { SeededScenario } from '../../scenario/model/seeding';
-import { RandomRoot, type Stream } from '../../simulation/random';
-import { faultToleranceOf } from '../fault-tolerance';
-import { checksOf } from '../generate/checks';
-import { generateScenario } from '../generate/generate-scenario';
-import { oneOf } from '../generate/random-choice';
 import type { SearchEvaluation } from '../generated-run';
-import type { FaultMode } from '../saved-search';
-import { type OrderLimits, orderLimitsOf } from './order-limits';
-import { StepChooser } from './step-chooser';
-
-const MOVES_PER_NODE = 100;
-
-/** Yields the order runs of a seed without end, or none if the scenario cannot have any. */
-export function* orderRuns(
-  { scenario, seed }: SeededScenario,
-  mode: FaultMode,
-): Generator<OrderRun> {
-  const random = new RandomRoot(seed);
-  const named = mode === 'beyond' ? FAULT_KINDS : typeof mode === 'string' ? undefined : mode;
-  const limits = orderLimitsOf(scenario, random, faultToleranceOf(scenario, named));
-  if (limits === undefined) return;
-  const expect = checksOf(scenario).filter((each) => testsPlugin(each, scenario));
-  // The cluster gets as much time to converge as after timed faults.
-  const { durationTicks } = generateScenario({ ...scenario, expect }, seed, { isFixed: true });
-  const checked = { ...scenario, durationTicks, expect, expectFailure: [] };
-  for (let i = 1; ; i++) yield new OrderRun(checked, limits, random.stream(`search: order ${i}`));
-}
+import { endingAt } from '../shrink/times';
+import { type ScheduleSource, withSteps } from './schedule-source';
 
 export class OrderRun {
-  /** The scenario that reproduces this run. It gains each step before that step runs. */
-  scenario: Scenario;
   readonly sinks: readonly EventSink[];
+  runner: UntimedRunner | undefined;
   private readonly evaluator: RunEvaluator;
-  private readonly checksLiveness: boolean;
+  /** Lacks the steps. Its schedule has an end only if a check needs the cluster to converge. */
+  private planned: Scenario;
   private isViolated = false;
-  /** The tick after the last step, once that is known. */
-  private endTick = Infinity;
 
-  constructor(
-    written: Scenario,
-    private readonly limits: OrderLimits,
-    private readonly draw: Stream,
-  ) {
-    const { maxDelayTicks, pauses, stalls, readyTick } = limits;
-    const { maxMessageBytes, maxInFlight } = written.network;
-    this.scenario = {
-      ...written,
-      // Only the steps delay events, so that removing one step leaves the others in place.
-      network: {
-        delay: { distribution: 'constant', ticks: limits.minDelayTicks },
-        maxMessageBytes,
-        maxInFlight,
-      },
-      disk: stalls ? { latencyTicks: 0, maxRecords: written.disk.maxRecords } : written.disk,
-      workload: { announcements: [], operations: [] },
-      faults: [],
-      schedule: {
-        from: oneOf(draw, [0, readyTick, readyTick]),
-        ...(maxDelayTicks !== undefined && { maxDelayTicks }),
-        ...(pauses && { pause: true }),
-        steps: [],
-      },
-    };
-    this.checksLiveness = this.scenario.expect.some(({ check }) => isConvergenceCheck(check));
-    this.evaluator = new RunEvaluator(this.scenario);
+  constructor(private readonly source: ScheduleSource) {
+    const { scenario, limits } = source;
+    const converges = scenario.expect.some(({ check }) => isConvergenceCheck(check));
+    const schedule = { ...source.begin(), ...(converges && { until: limits.lastTick }) };
+    this.planned = { ...scenario, schedule };
+    this.evaluator = new RunEvaluator(this.planned);
     const on = () => (this.isViolated = true);
     this.sinks = [...this.evaluator.sinks, { kinds: ['invariantViolated'], on }];
   }
 
+  /** The scenario that reproduces the run so far. */
+  get scenario(): Scenario {
+    const { planned, runner } = this;
+    return runner ? withSteps(planned, planned.schedule!, runner.stepper.steps) : planned;
+  }
+
   /** Directs the run like `GeneratedRun.direct`. */
   *direct(application: Application): Generator<number, SearchEvaluation, void> {
-    const { evaluator, limits } = this;
-    const { durationTicks, schedule } = this.scenario;
-    application.schedule!.follow(this.chooseSteps(application));
-    let tick = schedule!.from;
+    const { evaluator, source } = this;
+    const { durationTicks, expect: checks } = this.planned;
+    const schedule = this.planned.schedule!;
+    const { stepper } = (this.runner = application.schedule as UntimedRunner);
+    const strategy = source.strategy(stepper, 'simulator');
+    let { until } = schedule;
+    stepper.source = {
+      next: () => {
+        const step = this.isViolated ? undefined : strategy.next();
+        if (step !== undefined || until === undefined) return step;
+        // The steps may take longer once a timeout is edited.
+        stepper.endAt((until = Math.min(until, 2 * stepper.now + 1)));
+        this.planned = { ...this.planned, schedule: { ...schedule, until } };
+        return undefined;
+      },
+    };
+    let tick = schedule.from;
     const after = (ticks: number) => (tick = Math.min(durationTicks, tick + Math.ceil(ticks)));
     // Each slice has a fixed cost, so they double.
-    while (tick <= this.endTick && tick < durationTicks)
-      yield after(tick - schedule!.from + 8 * (limits.maxDelayTicks ?? limits.timeoutTicks));
-    const run = () => ({ ...application.run(), scenario: this.scenario });
+    while ((!stepper.isDone || tick <= (until ?? 0)) && tick < durationTicks)
+      yield after(tick + source.limits.timeoutTicks + 1);
+    source.end(stepper);
+    const run = () => ({ ...application.run(), scenario: this.planned });
     const isOpen = () => !this.isViolated && !evaluator.isSettled(run(), tick);
-    while (this.checksLiveness && tick < durationTicks && isOpen())
-      yield after(settleTicksOf(this.scenario) / 4);
+    while (until !== undefined && tick < durationTicks && isOpen())
+      yield after(settleTicksOf(this.planned) / 4);
     // Liveness can fail only after the cluster has had all the time to converge.
     const unmet = evaluator
       .finish(run(), tick)
       .unmet.filter((each) => !each.isUndecided)
       .filter(({ name }) => tick === durationTicks || !isConvergenceCheck(name));
-    const expect = this.scenario.expect.filter(({ check }) =>
-      unmet.some(({ name }) => name === check),
-    );
-    this.scenario = { ...this.scenario, durationTicks: tick, expect };
+    const expect = checks.filter(({ check }) => unmet.some(({ name }) => name === check));
+    this.planned = endingAt({ ...this.planned, expect }, tick);
     return { unmet };
   }
-
-  private *chooseSteps({ kernel, schedule: runner }: Application): StepSource {
-    const { limits, scenario } = this;
-    const schedule = { ...scenario.schedule!, steps: runner!.steps };
-    this.scenario = { ...scenario, schedule };
-    const chooser = new StepChooser(kernel, runner!, limits, this.draw);
-    yield schedule.from;
-    let moves = MOVES_PER_NODE * scenario.cluster.nodes;
-    while (moves-- > 0 && kernel.now < limits.lastTick && !this.isViolated) yield* chooser.move();
-    this.endTick = kernel.now;
-    if (!this.checksLiveness) return;
-    this.scenario = { ...scenario, schedule: { ...schedule, until: kernel.now } };
-    runner!.held.end();
-  }
-}
-
-function testsPlugin({ check }: Expectation, { cluster }: Scenario): boolean {
-  if (CHECK_TRAITS[check].reads === 'views')
-    return customProtocolOf(cluster.membership) !== undefined;
-  return needsStore(check) ? cluster.customStore !== undefined : check !== 'sometimes';
 }

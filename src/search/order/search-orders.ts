@@ -1,32 +1,145 @@
-/** Follows the timed run of a seed with order runs. */
+/** Follows the timed run of a seed with schedules: many in the explorer, and a few in the simulator. */
 
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { HangError } from '../../simulation/hang-error';
+import { silenceConsole } from '../../simulation/leak-guard';
 import { caveatsOf } from '../caveats';
-import { type Counts, runOnce, type Seed, type SeedRun, type Steps } from '../single-run';
-import { orderRuns } from './order-run';
+import { CRASH } from '../failure-identity';
+import { endingAt } from '../shrink/times';
+import {
+  type Counts,
+  plainDirector,
+  runOnce,
+  type Seed,
+  type SeedRun,
+  type Steps,
+} from '../single-run';
+import { canRunBare } from './bare-setup';
+import { type Explored, mergeExplored, NOTHING_EXPLORED } from './explored';
+import { Explorer } from './explorer';
+import { OrderRun } from './order-run';
+import { type ScheduleSource, scheduleSourceOf, withSteps } from './schedule-source';
 
-/** Starting and checking a run costs about as much as this many events. */
+/** Starting and checking a run in the simulator costs about as much as this many events. */
 const SETUP_EVENTS = 1000;
+/** The explorer's share of a seed, in calls of a handler for each event of the timed run. */
+const WORK_PER_EVENT = 3;
+/** Later seeds are reported only after this one, so it must end within a few seconds. */
+const WORK_MAX = 500_000;
+/** The work between two restarts of the time limit. */
+const SLICE_WORK = 500;
 /** A schedule shrinks much faster than a timed failure, which repays a longer search for one. */
 const KNOWN_FAILURE_FACTOR = 4;
+const EXPLORED_CHECKS = ['invariants', 'linearizable', CRASH];
 
 /**
- * Spends as many events on order runs as the timed run took. If both fail the same check, returns
- * the order run, which shrinks to a short list of steps.
+ * If a schedule and the timed run fail the same check, returns the schedule's run, which shrinks to
+ * a short list of steps.
  */
 export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Steps {
-  const known = timed.result.failure?.check;
-  let budget = (timed.events ?? 0) * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
-  for (const order of orderRuns(seed, seed.mode)) {
-    if (budget <= 0) return timed;
-    const run = yield* runOnce(seed, order, counts);
-    const { failure } = run.result;
-    if (failure !== undefined && (known === undefined || failure.check === known))
-      return { ...run, result: { ...timed.result, undecided: undefined, failure } };
-    budget -= SETUP_EVENTS + (run.events ?? budget);
+  const { result, events } = timed;
+  const source = scheduleSourceOf(seed, seed.mode);
+  if (source === undefined) {
+    const names = pluginsIn(seed.scenario.cluster).map(({ name }) => name);
+    const caveats = result.caveats?.concat(caveatsOf('noOrderRuns', names));
+    return { ...timed, result: { ...result, ...(caveats && { caveats }) } };
   }
-  // The loop ends only if the scenario allows no order runs.
-  const names = pluginsIn(seed.scenario.cluster).map(({ name }) => name);
-  const caveats = timed.result.caveats?.concat(caveatsOf('noOrderRuns', names));
-  return { ...timed, result: { ...timed.result, ...(caveats && { caveats }) } };
+  if (events === undefined) return timed;
+  const known = result.failure?.check;
+  const search = new OrderSearch(seed, source, known, counts);
+  const budget = events * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
+  const run = (yield* search.explore(budget)) ?? (yield* search.sample(budget));
+  const coverage = { ...result.coverage!, explored: search.explored };
+  const caveats = [...result.caveats!, ...caveatsOf('unconfirmed', search.unconfirmed)];
+  const found = run && { undecided: undefined, failure: run.result.failure };
+  return { ...(run ?? timed), result: { ...result, ...found, caveats, coverage } };
+}
+
+/**
+ * Returning to rare states pays only in a long exploration, and seeds must stay independent. So one
+ * seed in 8 gets 8 shares, and one in 64 gets 64.
+ */
+function workOf(seed: string, events: number): number {
+  const shares = [64, 8].find((each) => Number(seed) % each === 0) ?? 1;
+  return Math.min(WORK_MAX, shares * WORK_PER_EVENT * (events + SETUP_EVENTS));
+}
+
+class OrderSearch {
+  explored = NOTHING_EXPLORED;
+  /** The check that failed in the explorer but not in the simulator, if any. */
+  readonly unconfirmed: string[] = [];
+  /** Whether the explorer has covered every check and kind of step. */
+  private isCovered = false;
+
+  /** @param known the only check whose failure is wanted, if any */
+  constructor(
+    private readonly seed: Seed,
+    private readonly source: ScheduleSource,
+    private readonly known: string | undefined,
+    private readonly counts: Counts | undefined,
+  ) {}
+
+  /** Returns the simulator's run of the schedule that the explorer proposes, if that fails too. */
+  *explore(events: number): Steps<SeedRun | undefined> {
+    const { seed, source, known } = this;
+    const { scenario } = source;
+    if (!canRunBare(scenario) || !EXPLORED_CHECKS.includes(known ?? CRASH)) return undefined;
+    const expect = scenario.expect.filter(({ check }) => EXPLORED_CHECKS.includes(check));
+    const wanted = expect.filter(({ check }) => check === (known ?? check));
+    const explorer = new Explorer({ ...scenario, expect: wanted }, seed.seed, source);
+    // Without a check, it can only find exceptions.
+    const budget = expect.length > 0 ? workOf(seed.seed, events) : events;
+    const hasFailed = yield* exploreUpTo(budget, explorer);
+    const { schedules, steps, setup, states, cluster } = explorer;
+    this.add({ schedules, steps, states: states.hashes() }, setup.arrived);
+    this.isCovered = !hasFailed && expect.length === scenario.expect.length && !setup.views;
+    if (!hasFailed) return undefined;
+    const { stepper, failure } = cluster!;
+    const failing = { ...scenario, expect: expect.filter(({ check }) => check === failure?.check) };
+    const proposed = endingAt(withSteps(failing, stepper.schedule, stepper.steps), stepper.now + 1);
+    const run = yield* runOnce(seed, plainDirector(proposed), this.counts);
+    if (run.evaluation?.unmet.every(({ isUndecided }) => isUndecided))
+      this.unconfirmed.push(failure?.check ?? CRASH);
+    return this.isWanted(run) ? run : undefined;
+  }
+
+  /** Even if the explorer has covered the checks, an occasional run validates the messages and records. */
+  *sample(events: number): Steps<SeedRun | undefined> {
+    for (let left = this.isCovered ? Number(this.source.draw.below(4) === 0) : events; left > 0;) {
+      const order = new OrderRun(this.source);
+      const run = yield* runOnce(this.seed, order, this.counts);
+      const steps = run.scenario.schedule!.steps.length;
+      this.add({ schedules: 1, simulated: 1, steps }, order.runner?.arrived);
+      if (this.isWanted(run)) return run;
+      left -= SETUP_EVENTS + (run.events ?? left);
+    }
+    return undefined;
+  }
+
+  private isWanted({ result: { failure } }: SeedRun): boolean {
+    return failure !== undefined && failure.check === (this.known ?? failure.check);
+  }
+
+  private add(counts: Partial<Explored>, arrived?: ReadonlySet<string>): void {
+    const neverArrived = this.source.limits.kinds.filter((kind) => !arrived?.has(kind));
+    this.explored = mergeExplored(this.explored, { ...NOTHING_EXPLORED, ...counts, neverArrived });
+  }
+}
+
+/** Returns whether the explorer's latest schedule has failed or hung. */
+function* exploreUpTo(budget: number, explorer: Explorer): Steps<boolean> {
+  let hasFailed = false;
+  const repeat = () => {
+    silenceConsole();
+    const end = Math.min(budget, explorer.work + SLICE_WORK);
+    while (!hasFailed && explorer.work < end) hasFailed = explorer.explore();
+    return hasFailed || explorer.work >= budget;
+  };
+  try {
+    yield { repeat };
+    return hasFailed;
+  } catch (error) {
+    if (error instanceof HangError) return true;
+    throw error;
+  }
 }

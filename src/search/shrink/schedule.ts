@@ -1,13 +1,45 @@
 /** Shrinks the steps of a schedule. */
 
 import { bisect } from '../../common/delta-debugging';
+import { repeatUserCode } from '../../experiment/run-limits';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import { type ScheduleStep, stepId } from '../../scenario/parts/schedule';
+import { isUntimed, type ScheduleStep, stepId } from '../../scenario/parts/schedule';
+import { HangError } from '../../simulation/hang-error';
+import { silenceConsole } from '../../simulation/leak-guard';
+import { canRunBare } from '../order/bare-setup';
+import { BareShrinker } from '../order/bare-shrinker';
 import { endingAt } from './times';
-import type { ShrinkStep, Trials } from './trials';
+import { HANDLER_MS, type ShrinkStep, type Trials } from './trials';
 
 /** A message and its reply, or a stall and its sync, can often go only together. */
 const GROUP_SIZES = [2, 3];
+/** How many times longer the steps of a reproducer may take once a timeout is edited. */
+const SPARE_FACTOR = 10;
+
+/** Returns whether the explorer has shrunk the schedule, and the simulator has confirmed the result. */
+export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
+  const { smallest: whole, seed, failure } = trials;
+  if (!isUntimed(whole.schedule!) || !canRunBare(whole)) return false;
+  const shrinker = new BareShrinker(whole, seed, failure);
+  const candidates = shrinker.shrink();
+  try {
+    repeatUserCode(() => {
+      silenceConsole();
+      return candidates.next().done === true;
+    }, HANDLER_MS.plugins);
+  } catch (error) {
+    if (!(error instanceof HangError)) throw error;
+  }
+  const { smallest } = shrinker;
+  return smallest !== undefined && (yield* trials.attempt(() => smallest));
+}
+
+export function* withSpareTime(trials: Trials): ShrinkStep<void> {
+  const { smallest } = trials;
+  if (!isUntimed(smallest.schedule!) || smallest.schedule!.until !== undefined) return;
+  const durationTicks = Number((SPARE_FACTOR * smallest.durationTicks).toPrecision(1));
+  yield* trials.attempt(() => ({ ...smallest, durationTicks }));
+}
 
 /** Ends the run at its failure. A liveness check keeps all its time to converge. */
 export function* shorterSchedule(trials: Trials): ShrinkStep<void> {
@@ -24,13 +56,14 @@ export function* fewerScheduleSteps(trials: Trials): ShrinkStep<void> {
     yield* withoutGroups(trials, size, size);
   yield* withoutGroups(trials, 1, 1);
   // Without its options, a delivery can take another message, so the steps before it may go.
-  for (const option of ['duplicate', 'skip', 'sentBy'] as const) {
+  for (const option of ['duplicate', 'skip', 'sentBy', 'once'] as const) {
     for (const [i, { [option]: value, ...simpler }] of stepsOf(trials).entries())
       if (value !== undefined) yield* attempt(trials, stepsOf(trials).with(i, simpler));
   }
   // Some steps matter only because they let the node's timers run.
   for (const [i, { at, to }] of stepsOf(trials).entries())
-    if (to !== undefined) yield* attempt(trials, stepsOf(trials).with(i, { at, wake: to }));
+    if (at !== undefined && to !== undefined)
+      yield* attempt(trials, stepsOf(trials).with(i, { at, wake: to }));
   for (const size of GROUP_SIZES) yield* withoutGroups(trials, size, 1);
 }
 

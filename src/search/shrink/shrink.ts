@@ -23,7 +23,7 @@ import {
 } from './times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
-import { fewerScheduleSteps, shorterSchedule } from './schedule';
+import { fewerScheduleSteps, inExplorer, shorterSchedule, withSpareTime } from './schedule';
 import { withNodes } from './remove-nodes';
 
 /** The effort that a search spends on shrinking. Unlike a time limit, it is reproducible. */
@@ -86,7 +86,8 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
   const { durationTicks, schedule } = trials.smallest;
   if (schedule !== undefined) {
-    yield* repeat(SCHEDULE_PASSES, trials);
+    if (!(yield* inExplorer(trials))) yield* repeat(SCHEDULE_PASSES, trials);
+    yield* withSpareTime(trials);
     return;
   }
   yield* withoutAudits(trials);

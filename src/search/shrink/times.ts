@@ -21,8 +21,8 @@ export function roundingUnitsOf({ tickMicros }: Scenario): readonly number[] {
 /** Ends the scenario after `durationTicks`, and drops later steps. */
 export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
   const lastTick = durationTicks - 1;
-  const inTime = <T extends { readonly at: number }>(steps: readonly T[]) =>
-    steps.filter(({ at }) => at <= lastTick);
+  const inTime = <T extends { readonly at?: number }>(steps: readonly T[]) =>
+    steps.filter(({ at = 0 }) => at <= lastTick);
   const { workload, network, expect } = scenario;
   const { loss } = network;
   const { until = Infinity, ...schedule } = scenario.schedule ?? { from: 0, steps: [] };
@@ -49,7 +49,13 @@ export function endingAt(scenario: Scenario, durationTicks: number): Scenario {
       return [(step.last ?? 0) > lastTick ? { ...step, last: lastTick } : step];
     }),
     ...(scenario.schedule && {
-      schedule: { ...schedule, ...(until <= lastTick && { until }), steps: inTime(schedule.steps) },
+      schedule: {
+        ...schedule,
+        from: Math.min(schedule.from, lastTick),
+        ...(schedule.clientsFrom! > lastTick && { clientsFrom: lastTick }),
+        ...(until <= lastTick && { until }),
+        steps: inTime(schedule.steps),
+      },
     }),
     expect: expect.map((each) => cutOff(each, lastTick)),
   };

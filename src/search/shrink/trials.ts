@@ -32,7 +32,7 @@ const PRESET_COST = 3;
  * A candidate has tighter limits than other runs, because to reject one changes no verdict. A
  * handler of an app may have to load its packages.
  */
-const HANDLER_MS = { plugins: 2000, apps: 10_000 };
+export const HANDLER_MS = { plugins: 2000, apps: 10_000 };
 const eventsMax = (ofOriginal: number) => 100_000 + 10 * ofOriginal;
 /** Shrinking ends once this many candidates have exceeded a limit. */
 const HANGS_MAX = 10;
@@ -70,7 +70,7 @@ export class Trials {
   constructor(
     scenario: Scenario,
     readonly seed: string,
-    private readonly failure: FailureIdentity,
+    readonly failure: FailureIdentity,
     private readonly effortMax = Infinity,
     private readonly isStrict = true,
     private readonly evaluate = (candidate: Scenario) => runAndCheck(candidate, seed),

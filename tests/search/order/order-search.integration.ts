@@ -10,12 +10,12 @@ import {
 import raft from '../../../examples/raft-store';
 import { createApplication } from '../../../src/experiment/create-application';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { orderRuns } from '../../../src/search/order/order-run';
+import { OrderRun } from '../../../src/search/order/order-run';
+import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { runSeedSync } from '../../../src/search/seed-run';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
-import { leaseStore } from './lease-store';
-import { CORRECT, PUBLISHED_BUGS, raftWith } from './published-bugs';
+import { CORRECT, RAFT_BUGS, raftWith } from './raft-bugs';
 
 const a = tempDirectoryPerTest();
 const FILE = 'examples/raft.yaml';
@@ -23,7 +23,9 @@ const FILE = 'examples/raft.yaml';
 /** Stops at the first failure. */
 function runsOf(written: Scenario, count: number) {
   const runs = [];
-  for (const run of orderRuns({ scenario: written, seed: '1' }, 'survivable')) {
+  const source = scheduleSourceOf({ scenario: written, seed: '1' }, 'survivable')!;
+  for (;;) {
+    const run = new OrderRun(source);
     const application = createApplication(run.scenario, '1', run.sinks);
     const ticks = run.direct(application);
     let next = ticks.next();
@@ -40,8 +42,8 @@ const failuresOf = (scenario: Scenario, count: number) => [
   ...new Set(runsOf(scenario, count).flatMap(({ failed }) => failed)),
 ];
 
-test('every published bug still applies to the example', () => {
-  const variants = Object.values({ ...CORRECT, ...PUBLISHED_BUGS });
+test('every Raft bug still applies to the example', () => {
+  const variants = Object.values({ ...CORRECT, ...RAFT_BUGS });
   expect(new Set(variants.map(raftWith)).size).toBe(variants.length);
 });
 
@@ -50,20 +52,11 @@ test('the steps of a run replay it exactly', () => {
     expect(runScenario(scenario).fingerprint).toBe(fingerprint);
 });
 
-test.each([
-  ['request', []],
-  ['reply', ['linearizable']],
-] as const)('a lease that counts from the %s fails %j', (countsFrom, failed) => {
-  expect(
-    failuresOf(loadScenario(FILE, { store: leaseStore(countsFrom) }), failed.length > 0 ? 500 : 30),
-  ).toEqual(failed);
-});
-
 describe('schedules stay within the faults of', () => {
-  const FAULTS = ['duplicate', 'wake', 'stall', 'restart', 'unsynced', 'crash'];
+  const FAULTS = ['duplicate', 'pause', 'stall', 'restart', 'unsynced', 'crash'];
   const usedBy = (changes: Partial<typeof raft>) => {
-    const runs = runsOf(loadScenario(FILE, { store: { ...raft, ...changes } }), 3);
-    const steps = runs.flatMap(({ scenario }) => scenario.schedule!.steps);
+    const runs = runsOf(loadScenario(FILE, { store: { ...raft, ...changes } }), 12);
+    const steps = runs.flatMap(({ scenario }) => [scenario.schedule!, ...scenario.schedule!.steps]);
     const faults = FAULTS.filter((name) => steps.some((step) => name in step));
     return [runs[0]!.scenario.schedule!.maxDelayTicks, ...faults];
   };
@@ -76,7 +69,7 @@ describe('schedules stay within the faults of', () => {
     ],
     [
       ['delay', 'partition', 'pause', 'restart'],
-      [undefined, 'wake', 'restart'],
+      [undefined, 'pause', 'restart'],
     ],
     [
       ['delay', 'partition', 'slow-disk', 'power-failure'],
@@ -125,7 +118,7 @@ test.each([
 
 test('a search saves a few steps, which replay, and pass once the bug is fixed', async () => {
   a.here.write('raft.yaml', readFileSync(FILE, 'utf8'));
-  a.here.write('s.ts', raftWith(PUBLISHED_BUGS['stale-append-truncates']!));
+  a.here.write('s.ts', raftWith(RAFT_BUGS['stale-append-truncates']!));
   const flags = ['--faults', '--store', 's.ts', '--seeds', '1', '--jobs', '1'];
   const { stdout } = await runCli(a.here, 'search', 'raft.yaml', ...flags);
   expect(stdout).toMatch(

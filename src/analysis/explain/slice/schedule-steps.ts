@@ -5,7 +5,14 @@ import { EVENT_LEVELS } from '../../../history/history';
 import { nodeName } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
-import { nodeOfStep, type ScheduleStep } from '../../../scenario/parts/schedule';
+import {
+  isUntimed,
+  nodeOfStep,
+  type Schedule,
+  type ScheduleStep,
+  stepId,
+  type TimedStep,
+} from '../../../scenario/parts/schedule';
 import { abridge } from '../format/abridge';
 import { describeOperation, describeResult, quoteValue } from '../format/describe-event';
 import { formatMessage } from '../format/message-fields';
@@ -17,7 +24,7 @@ const STEPS_MAX = 40;
 const EFFECTS_MAX = 7;
 
 interface Row {
-  readonly step: ScheduleStep;
+  readonly step: TimedStep;
   text: string;
   /** The IDs of the events that belong to the step. */
   readonly handlers: number[];
@@ -31,11 +38,13 @@ export function* withScheduleSteps(
   explanation: Explanation,
 ): Passes<Explanation> {
   const { schedule, cluster } = scenario;
-  const rows = (schedule?.steps ?? [])
+  if (schedule === undefined) return explanation;
+  const isTimed = !isUntimed(schedule);
+  const rows = (isTimed ? (schedule.steps as TimedStep[]) : yield* withTimes(schedule, last.id))
     .filter(({ at }) => at <= last.time)
     .map((step): Row => ({ step, text: describeStep(step), handlers: [], effects: new Set() }));
   if (rows.length === 0) return explanation;
-  const { pause = false, maxDelayTicks, until = Infinity } = schedule!;
+  const { pause = false, maxDelayTicks, until = Infinity } = schedule;
   const isStepwise = pause && maxDelayTicks === undefined;
   const kinds = pluginMessagesOf(cluster);
   const sent = new Map<number, { kind: string; from: number; text: string; row?: Row }>();
@@ -51,9 +60,10 @@ export function* withScheduleSteps(
       input &&
       current.findLast(({ step }) => step.deliver === input.kind && step.from === input.from);
     if (delivery) delivery.text = `received ${input.text}`;
-    // A message from a node to itself continues the step that sent it.
-    if (kind === 'delivered') handling = input?.from === node ? input.row : delivery;
-    else if (kind === 'timer') handling = (isStepwise ? own : current).at(-1);
+    // In a timed schedule, a message from a node to itself continues the step that sent it.
+    if (kind === 'delivered') handling = isTimed && input?.from === node ? input.row : delivery;
+    else if (kind === 'timer' && isTimed) handling = (isStepwise ? own : current).at(-1);
+    else if (kind === 'timer') handling = timerRow(rows, view, schedule);
     else if (['command', 'crashed', 'started', 'stored'].includes(kind))
       handling = own.findLast(({ step }) => isStepwise || step.at >= time - 1);
     handling?.handlers.push(id);
@@ -64,7 +74,7 @@ export function* withScheduleSteps(
     if (event.kind === 'sent' && kinds.includes(event.type)) {
       const text = `${formatMessage(event.type, event.message ?? {})} from ${event.node}, sent at ${timeOf(time, scenario)}`;
       sent.set(id, { kind: event.type, from: node, text, ...(handling && { row: handling }) });
-      if (event.to !== event.node) handling?.effects.add(`sent ${event.type}`);
+      if (!isTimed || event.to !== event.node) handling?.effects.add(`sent ${event.type}`);
     } else if (event.kind === 'storeEvent')
       handling?.effects.add(formatMessage(event.name, event.fields));
     else if (event.kind === 'invariantViolated') handling?.effects.add(`violated ${event.name}`);
@@ -80,7 +90,7 @@ export function* withScheduleSteps(
       id,
       time: step.at,
       handlers,
-      text: `${i + 1}. ${nodeName(nodeOfStep(step))} ${phrases}`,
+      text: `${i + 1}. ${'waitTicks' in step ? 'time' : nodeName(nodeOfStep(step))} ${phrases}`,
     };
   });
   // If nothing happens between the steps, a causal slice would only repeat them.
@@ -94,6 +104,34 @@ export function* withScheduleSteps(
     });
 }
 
+/** Returns the steps that acted by an event, each with the time at which it last did. */
+function* withTimes({ steps, from }: Schedule, lastId: number): Passes<TimedStep[]> {
+  const times = new Map<string, number>();
+  let seen = 0;
+  const on = ({ id, time, data }: EventView<'note'>) => {
+    if ((seen = id) <= lastId) times.set(data.text, time);
+  };
+  yield { sinks: [{ kinds: ['note'], on }], isEnough: () => seen >= lastId };
+  let at = from - 1;
+  return steps.map((step, i) => {
+    at = times.get(stepId(i)) ?? at + 1 + (step.waitTicks ?? Infinity);
+    return { ...step, at };
+  });
+}
+
+/** An untimed `wake` has the time of its last timer, and a delivery can make it fire more. */
+function timerRow(
+  rows: readonly Row[],
+  { node, time, data }: EventView,
+  { from, pause }: Schedule,
+) {
+  if (time < from || (data !== 'store' && data !== 'protocol')) return undefined;
+  const running = rows.findIndex(({ step }) => step.at >= time);
+  return rows.findLast(
+    ({ step }, i) => step.wake === node && (pause ? i <= running : i === running),
+  );
+}
+
 /** A delivery keeps this text only if it does not happen. */
 function describeStep(step: ScheduleStep): string {
   const { deliver, operation, key, value, unsynced } = step;
@@ -101,6 +139,7 @@ function describeStep(step: ScheduleStep): string {
   if (operation !== undefined)
     return `was asked to ${operation} ${quoteValue(key)}${value === undefined ? '' : ` ${quoteValue(value)}`}`;
   if ('wake' in step) return 'ran its timers';
+  if ('waitTicks' in step) return 'passed';
   if ('stall' in step) return 'stopped syncing its disk';
   if ('sync' in step) return 'synced its disk';
   if ('start' in step) return 'started';

@@ -18,6 +18,7 @@ import { formatFaultFlag } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { skippedChecks } from '../../../search/generate/checks';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
+import { distinctStatesOf } from '../../../search/order/explored';
 import { formatJson } from '../../terminal/json';
 import { NO_LOGS } from '../../files/run-directory';
 import {
@@ -85,7 +86,19 @@ export async function printSearch(
     const injected = injectedKinds(coverage);
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
     const groups = { failures: withCommands, undecided: open, broken };
-    const tested = { decided, goals, missing, skipped, caveats, injected, coverage };
+    const explored = coverage.explored && {
+      ...coverage.explored,
+      states: distinctStatesOf(coverage.explored),
+    };
+    const tested = {
+      decided,
+      goals,
+      missing,
+      skipped,
+      caveats,
+      injected,
+      coverage: { ...coverage, explored },
+    };
     printLine(formatJson({ runs, passed, unknown, ...groups, ...tested }));
     return code;
   }

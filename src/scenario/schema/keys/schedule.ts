@@ -5,9 +5,10 @@ import { list, map } from '../core/container-kinds';
 import { count, duration, flag, moment, node, text, word } from '../core/scalar-kinds';
 
 const step = map(
-  'A time, and one action with its options.',
-  { at: moment('Time of the step, no earlier than that of the previous step.') },
+  'One action with its options.',
+  {},
   {
+    at: moment('Time of the step. Either all steps have one, in ascending order, or none has.'),
     deliver: text('Delivers the latest waiting message of this kind. Needs `from` and `to`.'),
     operation: word('Starts an operation. Needs `key` and `to`.', ALL_OPERATIONS),
     key: text('Key of the operation.'),
@@ -15,10 +16,14 @@ const step = map(
     expected: text('Value that a `compareAndSet` requires.'),
     from: node('Sender of the message.'),
     to: node('Receiver of the message or operation.'),
-    sentBy: moment('Ignores the messages that were sent after this time.'),
+    sentBy: moment('Ignores the messages that were sent after this time. Needs `at`.'),
     skip: count('Number of matching messages to pass over, from the latest.', { min: 0 }),
     duplicate: flag('Leaves a copy of the message waiting.'),
-    wake: node('Fires the timers of this node that are due. Needs `pause`.'),
+    wake: node(
+      "Fires this node's timers, each when it is due, until the node sends or syncs. With `at`, fires the overdue timers, and needs `pause`.",
+    ),
+    once: flag('Makes an untimed `wake` fire only one timer.'),
+    wait: duration('Lets this much time pass in an untimed schedule.', { field: 'waitTicks' }),
     stall: node("Stalls this node's disk at its next sync, until a `sync` step or a crash."),
     sync: node("Ends the stall of this node's disk."),
     restart: node('Crashes this node, and starts it one tick later. Its messages keep waiting.'),
@@ -29,7 +34,7 @@ const step = map(
 );
 
 export const schedule = map(
-  "An explicit order of events for a custom store or protocol. The plug-in's messages between nodes wait until a step delivers them.",
+  "An explicit order of events for a custom store or protocol. The plug-in's messages wait until a step delivers them.",
   { steps: list('The steps, in order.', step) },
   {
     from: moment('Start of the schedule.', { default: '0 ticks' }),
@@ -41,7 +46,13 @@ export const schedule = map(
       field: 'maxDelayTicks',
     }),
     pause: flag(
-      "Holds back each node's timers, as if the node were paused. A timer that is due fires only on a `wake` step, or just after the node handles another event.",
+      "Holds back each node's timers, as if the node were paused. A timer that is due fires only on a `wake` step or, in a timed schedule, just after the node handles another event.",
+    ),
+    seed: count("Seed of the plug-in's random numbers in an untimed schedule.", { min: 0 }),
+    clientsFrom: moment('Time for which the operations of an untimed schedule wait.'),
+    clientTimeout: duration(
+      'Makes each operation of an untimed schedule wait up to this long for the previous one to end.',
+      { field: 'clientTimeoutTicks' },
     ),
   },
 );

@@ -1,4 +1,4 @@
-/** Mistakes that have been published for Raft and its implementations, as edits of the example. */
+/** Mistakes in Raft, as edits of the example. */
 
 import { readFileSync } from 'node:fs';
 
@@ -39,7 +39,7 @@ export const CORRECT: Record<string, Edits> = {
   'read-index': readIndex(' && this.termAt(this.commitIndex) === this.term'),
 };
 
-export const PUBLISHED_BUGS: Record<string, Edits> = {
+export const RAFT_BUGS: Record<string, Edits> = {
   'read-without-no-op': readIndex(''),
   figure8: [[' && this.termAt(stored) === this.term', '']],
   'vote-not-persisted': [
@@ -60,6 +60,7 @@ export const PUBLISHED_BUGS: Record<string, Edits> = {
   'stale-reply': [
     [STALE, "else if (message.term < this.term && message.kind !== 'appended') return;"],
   ],
+  'duplicate-votes': [['this.votes.add(voter)', 'this.votes.add(voter * 1000 + this.votes.size)']],
   'match-from-next': [
     ['ok ? index : 0);', 'ok ? index : 0, (this.nextIndex.get(node) ?? 1) - 1);'],
   ],

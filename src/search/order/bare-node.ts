@@ -1,0 +1,133 @@
+/** One boot of a plug-in in the explorer, with the host that it sees. */
+
+import type { Pending, Stepper } from '../../experiment/schedule/stepper';
+import type { Address } from '../../node/base/address';
+import type { Host } from '../../node/host/host';
+import type { MembershipListener } from '../../node/membership/core/membership';
+import { PluginView } from '../../node/plugin/plugin-view';
+import type { StoreHost, StoreNode } from '../../node/plugin/store-api';
+import type { BareSetup, View } from './bare-setup';
+
+const ignore = () => undefined;
+const NO_LISTENER = new Proxy({}, { get: () => ignore }) as MembershipListener;
+
+interface Cluster {
+  readonly setup: BareSetup;
+  readonly stepper: Stepper;
+  afterHandler(node: BareNode): void;
+}
+
+export class BareNode {
+  readonly boot: number;
+  /** Undefined until the node has recovered its records, and after its crash. */
+  code: StoreNode | undefined;
+  /** The numbers that summarize its state, and whether a handler may have outdated them. */
+  leaves: readonly number[];
+  hasRun = false;
+  private readonly log: Uint8Array[];
+  /** The length of the log at the latest completed sync, and at each pending one. */
+  private readonly synced: number[];
+  private ownView: PluginView | undefined;
+  /** The view of a built-in membership protocol. */
+  private members: readonly Address[] | undefined;
+
+  constructor(
+    readonly self: Address,
+    private readonly cluster: Cluster,
+    previous: BareNode | undefined,
+  ) {
+    this.boot = (previous?.boot ?? 0) + 1;
+    this.leaves = previous?.leaves ?? [];
+    this.log = previous?.log ?? [];
+    this.synced = [previous?.synced[0] ?? 0];
+  }
+
+  start(): void {
+    if (this.cluster.setup.plugin.records === undefined) this.create();
+    else this.sync(this.create.bind(this));
+  }
+
+  /** A record that was appended behind a pending sync has not reached the file. */
+  crash(losesPower: boolean): void {
+    this.code = undefined;
+    this.log.length = this.synced[losesPower ? 0 : 1] ?? this.log.length;
+  }
+
+  changeView({ members, change }: View): void {
+    this.members = members;
+    this.code?.onMembershipChange?.(change!);
+    this.cluster.afterHandler(this);
+  }
+
+  private create(): void {
+    const { setup, stepper } = this.cluster;
+    this.code = setup.plugin.create(this.host(), { ...setup.options }) as StoreNode;
+    if (setup.ownsView || (this.code.onMembershipChange ?? setup.views) === undefined) return;
+    for (const view of setup.bootViewsOf(this.self).slice(1).reverse())
+      stepper.at(stepper.now, this.changeView.bind(this, view));
+  }
+
+  private sync(callback: () => void): void {
+    this.synced.push(this.log.length);
+    this.cluster.stepper.sync(this.self, () => {
+      this.synced.shift();
+      callback();
+    });
+  }
+
+  private get view(): PluginView {
+    if (this.ownView !== undefined) return this.ownView;
+    const host: Partial<Host> = { self: this.self, boot: this.boot, record: ignore };
+    this.ownView = new PluginView(host as Host, NO_LISTENER);
+    this.ownView.addSelf();
+    return this.ownView;
+  }
+
+  private host(): StoreHost & { tickMicros: number | undefined } {
+    const { self, boot, log } = this;
+    const { setup, stepper } = this.cluster;
+    const { random } = stepper.nodes[self]!;
+    const records = setup.plugin.records?.catalog;
+    const timers: Pending[] = [];
+    const now = () => stepper.now;
+    const members = () => [
+      ...(setup.ownsView
+        ? this.view.members()
+        : (this.members ??= setup.bootViewsOf(self)[0]!.members)),
+    ];
+    return {
+      self,
+      boot,
+      tickMicros: setup.scenario.tickMicros,
+      random: { below: (bound) => random.below(bound) },
+      monotonicNow: now,
+      wallNow: now,
+      send: (to, message) => {
+        if (to > 0 && to in stepper.nodes) stepper.send(self, to, setup.kindOf(message), message);
+      },
+      setTimer: (delay, callback) => timers.push(stepper.setTimer(self, delay, callback)),
+      cancel: (timer) => {
+        stepper.cancel(timers[timer - 1]);
+      },
+      disk: {
+        recovered: log.map((bytes) => records!.decode(bytes)!),
+        append: (record) => log.push(records!.encode(record)),
+        sync: this.sync.bind(this),
+      },
+      record: ignore,
+      recordServed: ignore,
+      measure: ignore,
+      members,
+      replicasOf: (key) => setup.replicasOf(key, members()),
+      stateOf: (member) =>
+        setup.ownsView
+          ? this.view.stateOf(member)
+          : members().includes(member)
+            ? 'alive'
+            : undefined,
+      updateView: (member, state, incarnation) => {
+        this.view.update(member, state, incarnation);
+      },
+    };
+  }
+}

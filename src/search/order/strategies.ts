@@ -1,0 +1,141 @@
+/** The strategies that choose the order of messages. Each finds bugs that the others are slow to find. */
+
+import type { Pending } from '../../experiment/schedule/stepper';
+import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
+import { Strategy } from './strategy';
+
+/** Postpones some messages, and all of an isolated node, until it happens to recall them. */
+class Postponing extends Strategy {
+  private readonly postpone = this.rate(0.08, 0.64);
+  private readonly recall = this.rate(0.02, 0.32);
+  private readonly busy = this.rate(0.02, 0.32);
+  private readonly isolate = this.rate(0.004, 0.128);
+  private readonly latest = this.rate(0.22, 0.88);
+  private isolated = 0;
+
+  protected choose(): ScheduleStep | undefined {
+    if (this.chance(this.isolate)) this.isolated = this.below(this.stepper.nodes.length);
+    if (this.chance(this.busy)) return this.stimulus();
+    const wanted = this.chance(this.recall) ? 1 : 0;
+    const kinds: string[] = [];
+    const all = this.stepper.waiting.filter((each) => {
+      if (each.mark < 0) each.mark = this.isPostponed(each) ? 1 : 0;
+      if (each.mark === wanted && !kinds.includes(each.kind)) kinds.push(each.kind);
+      return each.mark === wanted;
+    });
+    if (all.length === 0) return wanted === 0 ? this.stimulus() : undefined;
+    // Every kind is equally likely, or heartbeats would crowd out the others.
+    const kind = this.oneOf(kinds);
+    const choices = all.filter((each) => each.kind === kind);
+    return this.deliver(
+      this.chance(this.latest) ? choices[choices.length - 1]! : this.oneOf(choices),
+    );
+  }
+
+  private isPostponed(message: Pending): boolean {
+    const { from, node } = message;
+    if (this.isLeftOver(message)) return this.chance(0.8);
+    if (from === node) return this.chance(this.postpone / 4);
+    return from === this.isolated || node === this.isolated || this.chance(this.postpone);
+  }
+}
+
+/** Selects messages. An empty field matches all. */
+interface Gate {
+  readonly kind: string;
+  readonly from: number;
+  readonly to: number;
+  /** The sender or the receiver. */
+  readonly end: number;
+}
+
+/** Messages arrive in random order, except that up to three kinds or links wait for some stimuli. */
+class Gates extends Strategy {
+  private readonly busy = this.rate(0.005, 0.32);
+  private readonly change = this.rate(0.04, 0.64);
+  private readonly stray = this.rate(0.0125, 0.4);
+  private readonly roundsMax = this.rate(2, 32);
+  private readonly gates = [this.gate(), this.gate(), this.gate()].slice(this.below(4));
+  private round = 0;
+
+  protected choose(): ScheduleStep | undefined {
+    const { gates, round } = this;
+    let chosen: Pending | undefined;
+    let ready = 0;
+    for (const each of this.stepper.waiting) {
+      if (each.mark < 0) each.mark = this.waits(each) ? round + 1 + this.below(this.roundsMax) : 0;
+      if (each.mark <= round && (ready++ === 0 || this.below(ready) === 0)) chosen = each;
+    }
+    const delivery = chosen && !this.chance(this.busy) ? this.deliver(chosen) : undefined;
+    if (delivery !== undefined) return delivery;
+    this.round++;
+    if (gates.length > 0 && this.chance(this.change)) gates[this.below(gates.length)] = this.gate();
+    return this.stimulus();
+  }
+
+  private waits(message: Pending): boolean {
+    const { kind, from, node } = message;
+    if (this.isLeftOver(message)) return this.chance(0.8);
+    for (const gate of this.gates) {
+      const isOnLink = (gate.from || from) === from && (gate.to || node) === node;
+      const isOfKind = gate.kind === '' ? from !== node : gate.kind === kind;
+      if (isOnLink && isOfKind && ((gate.end || from) === from || gate.end === node)) return true;
+    }
+    return this.chance(from === node ? this.stray * 0.25 : this.stray);
+  }
+
+  private gate(): Gate {
+    const node = () => 1 + this.below(this.stepper.settings.nodes);
+    const fields = this.chance(0.25) ? 0 : 1 + this.below(7);
+    return {
+      kind: fields & 1 ? this.oneOf(this.limits.kinds) : '',
+      from: fields & 2 ? node() : 0,
+      to: fields & 4 ? node() : 0,
+      end: fields === 0 ? node() : 0,
+    };
+  }
+}
+
+/** Lets only a bare majority react to each stimulus. The other messages arrive much later, if at all. */
+class Quorums extends Strategy {
+  private readonly interrupt = this.rate(0.02, 0.32);
+  private readonly regroup = this.rate(0.02, 0.32);
+  private readonly recall = this.rate(0.04, 0.64);
+  private readonly overlap = this.below(100) / 100;
+  /** A bit for each node that is left out. */
+  private excluded = 0;
+
+  protected choose(): ScheduleStep | undefined {
+    const { waiting, steps } = this.stepper;
+    const last = steps.length > 0 ? nodeOfStep(steps[steps.length - 1]!) : 0;
+    if (this.chance(this.regroup)) this.exclude(last);
+    const wanted = this.chance(this.recall) ? 1 : 0;
+    // An old message is most easily mistaken for the reply that a node is waiting for.
+    const receiver = wanted === 1 && this.chance(0.5) ? last : 0;
+    let chosen: Pending | undefined;
+    let count = 0;
+    for (const each of waiting) {
+      if (each.mark < 0)
+        each.mark = this.isLeftOver(each) || this.excluded & (1 << each.node) ? 1 : 0;
+      if (each.mark !== wanted || (receiver || each.node) !== each.node) continue;
+      if (count++ === 0 || this.below(count) === 0) chosen = each;
+    }
+    if (wanted === 1 || (chosen && !this.chance(this.interrupt)))
+      return chosen && this.deliver(chosen);
+    if (chosen && !this.chance(this.overlap)) for (const each of waiting) each.mark = 1;
+    const step = this.stimulus();
+    if (step !== undefined) this.exclude(nodeOfStep(step));
+    return step;
+  }
+
+  private exclude(active: number): void {
+    const { nodes } = this.stepper.settings;
+    this.excluded = 0;
+    for (let i = 0; i < (nodes - 1) >> 1; i++) {
+      const offset = this.below(this.chance(0.3) ? nodes + 1 : nodes - 1);
+      if (offset < nodes) this.excluded |= 2 << ((active + offset) % nodes);
+    }
+  }
+}
+
+export const STRATEGIES = [Postponing, Gates, Gates, Quorums, Quorums];

@@ -1,0 +1,181 @@
+/** What all strategies for choosing steps share: the steps that are possible within the limits. */
+
+import type { Pending, Stepper, StepSource } from '../../experiment/schedule/stepper';
+import type { Address } from '../../node/base/address';
+import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
+import { isWithoutValue } from '../../scenario/parts/workload';
+import type { Stream } from '../../simulation/random';
+import type { OrderLimits } from './order-limits';
+
+/** In Jest's sandbox, every use of a global is slow. */
+const { clz32, min, ceil } = Math;
+/** A run ends if this many choices in a row are impossible. */
+const ATTEMPTS_MAX = 50;
+/** The mark of a message that has been delivered, and still waits. */
+const COPY = -2;
+
+export abstract class Strategy implements StepSource {
+  /** Many bugs need several steps on one node. This one gets more timers, operations and faults. */
+  private focus: Address = 0;
+  /** Each run draws its own rates, because each bug needs its own mix. */
+  private readonly rates;
+  private readonly keys: number;
+  private readonly firstStep: number;
+  /** The second half of a choice that takes two steps. */
+  private planned: ScheduleStep | undefined;
+
+  constructor(
+    protected readonly stepper: Stepper,
+    protected readonly limits: OrderLimits,
+    private readonly draw: Stream,
+    private stepsLeft: number,
+  ) {
+    const { clients, restarts, powerFailures, stalls, duplicates } = limits;
+    const operation = clients ? this.rate(0.2, 13) : 0;
+    const hasRestarts = (restarts || powerFailures) && this.chance(0.6);
+    this.keys = min(clients?.keys.count ?? 1, this.chance(0.15) ? 2 : 1);
+    this.rates = {
+      operation: operation / (1 + operation),
+      read: 0.1 + this.below(70) / 100,
+      restart: hasRestarts ? this.rate(0.02, 0.64) : 0,
+      forget: hasRestarts ? this.rate(0.002, 0.128) : 0,
+      stall: stalls && this.chance(hasRestarts ? 0.4 : 0.1) ? this.rate(0.02, 0.32) : 0,
+      duplicate: duplicates && this.chance(0.4) ? this.rate(0.04, 0.64) : 0,
+      crash: this.chance(limits.restarts ? 0.05 : 0.5) ? this.rate(0.01, 0.16) : 0,
+      wait: this.chance(0.25) ? this.rate(0.02, 0.32) : 0,
+      focus: this.below(90) / 100,
+      refocus: this.rate(0.03, 0.48),
+    };
+    this.firstStep = stepper.steps.length;
+  }
+
+  next(): ScheduleStep | undefined {
+    const { stepper, limits, planned } = this;
+    if (this.stepsLeft-- <= 0 || stepper.now >= limits.lastTick || this.isOver()) return undefined;
+    if (stepper.up.length === 0) return { waitTicks: 1 };
+    this.planned = undefined;
+    let step = planned ?? this.afterLastStep();
+    for (let i = 0; step === undefined && i < ATTEMPTS_MAX; i++) step = this.choose();
+    return step;
+  }
+
+  /** Returns undefined to be asked again. */
+  protected abstract choose(): ScheduleStep | undefined;
+
+  /** Returns a step other than a delivery, if the chosen one is possible. */
+  protected stimulus(): ScheduleStep | undefined {
+    const { stepper, limits, rates } = this;
+    const { up, now } = stepper;
+    if (!up.includes(this.focus) || this.chance(rates.refocus)) this.focus = this.oneOf(up);
+    const node = this.chance(rates.focus) ? this.focus : this.oneOf(up);
+    const { timers, stalled } = stepper.nodes[node]!;
+    if (this.chance(rates.restart)) return this.restart(node);
+    if (stalled !== undefined && this.chance(0.7)) return { sync: node };
+    if (this.chance(rates.crash) && now > limits.readyTick && limits.expendable.includes(node))
+      return { crash: node };
+    const start = limits.newcomers.find((each) => !up.includes(each));
+    if (start !== undefined && this.chance(0.2)) return { start };
+    if (this.chance(rates.wait)) return this.wait();
+    if (this.chance(rates.operation)) return this.operation(node);
+    if (timers.length === 0 || timers[0]!.readyAt >= limits.lastTick)
+      return stepper.isQueueEmpty ? undefined : { waitTicks: 1 };
+    return this.withStall(node, { wake: node, once: this.chance(0.1) });
+  }
+
+  protected deliver(chosen: Pending): ScheduleStep | undefined {
+    const { stepper } = this;
+    const { from, node } = chosen;
+    if (!stepper.up.includes(node)) return undefined;
+    // On a FIFO link, choosing a later message loses the earlier ones, or delivers them all at once.
+    const message =
+      stepper.settings.fifo && this.chance(0.8)
+        ? stepper.waiting.find((each) => each.from === from && each.node === node)!
+        : chosen;
+    const keepsCopy = from !== node && this.chance(this.rates.duplicate);
+    if (keepsCopy && this.chance(0.5)) message.mark = COPY;
+    return this.withStall(node, stepper.stepFor(message, keepsCopy));
+  }
+
+  /** Whether a message is the copy of a delivered one, or was passed over by an earlier strategy. */
+  protected isLeftOver({ mark, origin }: Pending): boolean {
+    return mark === COPY || origin < this.firstStep - 3;
+  }
+
+  protected chance(probability: number): boolean {
+    return probability > 0 && this.draw.next() < probability * 0x1_0000_0000;
+  }
+
+  protected below(bound: number): number {
+    return ((this.draw.next() / 0x1_0000_0000) * bound) >>> 0;
+  }
+
+  protected oneOf<T>(choices: readonly T[]): T {
+    return choices[this.below(choices.length)]!;
+  }
+
+  /** Returns a number in a range. Each doubling that fits in it is equally likely. */
+  protected rate(low: number, high: number): number {
+    return low * (1 << this.below(31 - clz32(high / low + 0.01))) * this.draw.between(1, 2);
+  }
+
+  private isOver(): boolean {
+    const { waiting, nodes, isQueueEmpty } = this.stepper;
+    if (waiting.length > 0 || !isQueueEmpty || this.limits.clients !== undefined) return false;
+    return nodes.every(({ timers, stalled }) => timers.length === 0 && stalled === undefined);
+  }
+
+  /** A node that has just acted may forget what it promised, above all if it has not synced that. */
+  private afterLastStep(): ScheduleStep | undefined {
+    const { steps, nodes, up } = this.stepper;
+    if (this.rates.forget === 0 || steps.length === 0) return undefined;
+    const node = nodeOfStep(steps[steps.length - 1]!);
+    const forgets = this.chance(nodes[node]!.stalled?.length ? 0.6 : this.rates.forget);
+    return forgets && up.includes(node) ? this.restart(node) : undefined;
+  }
+
+  /** A stall matters only if the node is about to write. */
+  private withStall(node: Address, step: ScheduleStep): ScheduleStep {
+    if (!this.chance(this.rates.stall) || this.stepper.nodes[node]!.stalled) return step;
+    this.planned = step;
+    return { stall: node };
+  }
+
+  private restart(node: Address): ScheduleStep {
+    const { restarts, powerFailures } = this.limits;
+    if (!powerFailures || (restarts && this.chance(0.25))) return { restart: node };
+    return { restart: node, unsynced: this.limits.tears && this.chance(0.5) ? 'torn' : 'lost' };
+  }
+
+  private wait(): ScheduleStep {
+    const { timeoutTicks, lastTick } = this.limits;
+    return {
+      waitTicks: min(ceil(this.rate(1 / 64, 1) * timeoutTicks) || 1, lastTick - this.stepper.now),
+    };
+  }
+
+  /** Returns an operation that the scenario's clients could have sent. */
+  private operation(node: Address): ScheduleStep | undefined {
+    const { operations, now, clientReadyAt, up } = this.stepper;
+    const { clients, operations: names, servesCreate } = this.limits;
+    const isBusy = operations.length > 0 && now < clientReadyAt;
+    if (now > clients!.lastTick || (isBusy && this.chance(0.9))) return undefined;
+    const key = this.below(this.keys) === 0 ? 'k1' : 'k2';
+    // A scenario with one client may rely on having one coordinator.
+    const to = clients!.count === 1 ? min(...up) : node;
+    const expected = operations.findLast(
+      (each) => each.key === key && !isWithoutValue(each.operation!),
+    )?.value;
+    let operation = this.oneOf(names);
+    if ((operation === 'read') !== this.chance(this.rates.read)) operation = this.oneOf(names);
+    if (expected === undefined)
+      operation = names.includes('put') ? 'put' : servesCreate ? 'create' : operation;
+    if (operation === 'increment') return { operation, key, to, value: '1' };
+    if (isWithoutValue(operation)) return { operation, key, to };
+    // Values are unique, and leave room for increments.
+    const step = { operation, key, to, value: `${operations.length + 1}00` };
+    return this.withStall(
+      to,
+      operation === 'compareAndSet' ? { ...step, expected: expected ?? '' } : step,
+    );
+  }
+}

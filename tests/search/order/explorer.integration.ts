@@ -1,0 +1,161 @@
+import { readFileSync } from 'node:fs';
+import { loadScenario, runScenario } from 'ringsim';
+import { withRunLimits } from '../../../src/experiment/run-limits';
+import { reproducerYaml } from '../../../src/io/reproducer';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import { caveatLines } from '../../../src/search/caveats';
+import { coverageLines } from '../../../src/search/coverage-report';
+import { Explorer } from '../../../src/search/order/explorer';
+import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';
+import { runSeedSync } from '../../../src/search/seed-run';
+import { shrink } from '../../../src/search/shrink/shrink';
+import { failureIn } from '../../../src/search/shrink/trials';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { TUNED, writeCase } from './cases';
+import { leaseStore } from './lease-store';
+
+const a = tempDirectoryPerTest();
+afterEach(() => jest.restoreAllMocks());
+
+const load = (name: string) =>
+  loadScenario(
+    writeCase(
+      TUNED.find((each) => each.name === name)!,
+      a.here.at('.'),
+    ),
+  );
+
+function explorerOf(scenario: Scenario): Explorer {
+  const source = scheduleSourceOf({ scenario, seed: '1' }, 'survivable')!;
+  return new Explorer(source.scenario, '1', source);
+}
+
+/** Returns the first failure as the simulator has confirmed and shrunk it. */
+function reproducerOf(scenario: Scenario, work = 2_000_000): Scenario | undefined {
+  const explorer = explorerOf(scenario);
+  while (!explorer.explore()) if (explorer.work > work) return undefined;
+  const { stepper, failure } = explorer.cluster!;
+  const proposed = withSteps(explorer.setup.scenario, stepper.schedule, stepper.steps);
+  return [...shrink({ ...proposed, durationTicks: stepper.now + 1 }, '1', failure!)].at(-1);
+}
+
+test.each([
+  ['paxos-stalePromise', 30],
+  ['abd-noWriteBack', 25],
+  ['vr-longestLog+assume', 30],
+  ['raft-duplicate-votes', 12],
+])('%s shrinks to at most %i steps', (name, steps) => {
+  expect(reproducerOf(load(name))!.schedule!.steps.length).toBeLessThanOrEqual(steps);
+});
+
+test('no timer fires early, so only the wrong lease fails', () => {
+  const scenarioOf = (from: 'request' | 'reply') =>
+    loadScenario('examples/raft.yaml', { store: leaseStore(from) });
+  expect(reproducerOf(scenarioOf('reply'), 100_000)!.expectFailure).toEqual([
+    { check: 'linearizable' },
+  ]);
+  expect(reproducerOf(scenarioOf('request'), 100_000)).toBeUndefined();
+});
+
+test('a saved schedule still fails after its timeouts change', () => {
+  const scenario = reproducerOf(load('raft-stale-votes'))!;
+  a.here.write('saved.yaml', reproducerYaml({ scenario, seed: '1' }, a.here.at('.')));
+  const text = readFileSync(a.here.at('plugin.ts'), 'utf8');
+  for (const ticks of [100, 200, 600]) {
+    a.here.write('plugin.ts', text.replace('ELECTION_TICKS = 150', `ELECTION_TICKS = ${ticks}`));
+    const { expected } = runScenario(loadScenario(a.here.at('saved.yaml')));
+    expect(expected).toMatchObject([{ verdict: { verdict: 'fail' } }]);
+  }
+});
+
+test('few runs start after the protocol has finished', () => {
+  const explorer = explorerOf(load('paxos-none'));
+  const runs = Array.from(
+    { length: 300 },
+    () => explorer.explore() || explorer.cluster!.stepper.steps.length,
+  );
+  expect(runs.filter((steps) => steps === 0).length).toBeLessThan(10);
+});
+
+describe('a plug-in that sends itself six numbers', () => {
+  /** @param rarely runs if they arrive in reverse order, which a timed run does not achieve */
+  function scenarioOf(rarely: string, { top = '', start = '', more = '' } = {}): Scenario {
+    a.here.write(
+      'p.js',
+      `${top}
+      module.exports = ({ fields }) => ({
+        name: 'numbers', ownsNode: true, tolerates: ['delay', 'partition', 'pause'],
+        messages: { number: { fields: { n: fields.counter } }, big: { fields: { text: fields.text(9000) } } },
+        create(host) {
+          let [seen, ok] = ['', true];
+          ${start}
+          for (let n = 1; n <= 6; n++) host.send(host.self, { kind: 'number', n });
+          return {
+            onMessage(_, { kind, n }) {
+              if (kind === 'big') ok = false;
+              else if ((seen += n) === '654321') { ${rarely} }
+            },
+            inspect: () => ({ ok, seen }),
+          };
+        },
+        invariants: { ok: (nodes) => [...nodes.values()].every(({ ok }) => ok) },
+      });`,
+    );
+    a.here.write('s.yaml', `protocol: ./p.js\nduration: 2s\ncluster: { nodes: 2 }\n${more}`);
+    return loadScenario(a.here.at('s.yaml'));
+  }
+  const search = (scenario: Scenario, seed = '8') => runSeedSync({ scenario, seed }, 'survivable');
+
+  test('reports what was explored, the same each time, and prints nothing', () => {
+    const log = jest.spyOn(console, 'log');
+    const scenario = scenarioOf('console.log(seen)');
+    const { result } = search(scenario);
+    expect(coverageLines(result.coverage!).slice(-2)).toEqual([
+      expect.stringMatching(
+        /^Explored: \d{3,} schedules \(\d in the simulator\), \d+ steps, about \d+ distinct states$/,
+      ),
+      'Messages that never arrived in a schedule: big',
+    ]);
+    expect(search(scenario).result).toEqual(result);
+    expect(log).not.toHaveBeenCalled();
+  });
+
+  test.each([
+    ['ok = false', 'violated'],
+    ['throw new RangeError()', 'RangeError'],
+    ['for (;;);', 'hang'],
+  ])('fails with `%s`', (rarely, code) => {
+    const run = withRunLimits(3000, Infinity, () => search(scenarioOf(rarely)));
+    expect(run.result).toMatchObject({
+      failure: { code },
+      coverage: { explored: { simulated: 0 } },
+    });
+  });
+
+  test('a failure that the simulator does not confirm is only counted', () => {
+    const send = "host.send(1, { kind: 'big', text: 'x'.repeat(8000) })";
+    const { result } = search(scenarioOf(send, { more: 'network: { maxMessageSize: 1kB }' }));
+    expect(result.failure).toBeUndefined();
+    expect(caveatLines(result.caveats!, 1)).toContain(
+      'Failures in the explorer that the simulator did not confirm: invariants',
+    );
+  });
+
+  test('state in the module causes no failure', () => {
+    const { result } = search(
+      scenarioOf('', { top: 'let boots = 0;', start: 'ok = ++boots <= 2;' }),
+    );
+    expect(result).toMatchObject({ failure: undefined, caveats: [] });
+  });
+
+  test.each(['steps: []', 'steps: [{ wake: n1 }]'])(
+    'a failure before the start of a schedule with %s shrinks to a valid file',
+    (steps) => {
+      const more = `schedule: { from: 1500ms, ${steps} }`;
+      const whole = scenarioOf('', { start: 'host.setTimer(38, () => (ok = false));', more });
+      const scenario = [...shrink(whole, '1', failureIn(whole, '1')!)].at(-1)!;
+      a.here.write('saved.yaml', reproducerYaml({ scenario, seed: '1' }, a.here.at('.')));
+      expect(failureIn(loadScenario(a.here.at('saved.yaml')), '1')).toMatchObject({ site: 'ok' });
+    },
+  );
+});
