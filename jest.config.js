@@ -5,6 +5,9 @@ module.exports = {
   testEnvironmentOptions: { customExportConditions: ['umd', 'node', 'node-addons'] },
   // By default, jest would leave one of two cores idle.
   maxWorkers: '100%',
+  // A worker needs about 0.4 s of CPU time to release its 1 GB of memory. With the default of 0.5 s,
+  // jest can report that as an open handle. A real one still outlasts this timeout.
+  workerGracefulExitTimeout: 10_000,
   runtime: '<rootDir>/scripts/jest/runtime.js',
   roots: ['<rootDir>/tests'],
   // Long enough for any test on a busy machine.
