@@ -2,7 +2,8 @@
 name: a node crashes while clients read and write
 store: ./store.ts
 duration: 40s
-cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2 } }
+# offerRetry is the store's `retryTicks`. Frequent retries of every key make runs slow.
+cluster: { nodes: 5, replication: { n: 3, r: 2, w: 2, offerRetry: 1s } }
 network: { latency: 10ms }
 workload:
   clients: 3

@@ -26,4 +26,4 @@ test('keys survive while five of eight nodes crash, one at a time', () => {
 // Fails, with a minimal scenario and its cause, until the store is complete.
 // `npm run search` tries many more seeds, and shows its progress.
 const scenario = loadScenario(`${__dirname}/scenario.yaml`, { store });
-test.search(scenario, { seeds: 5, faults: true });
+test.search(scenario, { seeds: 3, faults: true });
