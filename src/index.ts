@@ -28,7 +28,7 @@ export type {
   ValidatedProtocol,
 } from './scenario/builder/legacy-protocol';
 export type { FaultKindName } from './common/fault-kinds';
-export { type CustomStore, type StoreInput, keyValueStore } from './scenario/builder/custom-store';
+export { type CustomStore, keyValueStore } from './scenario/builder/custom-store';
 export type {
   Conditions,
   CustomMessage,
@@ -60,12 +60,10 @@ export type {
   RunContext,
   StoreDisk,
 } from './node/plugin/plugin-api';
-export type { ProtocolInput } from './scenario/builder/custom-protocol';
 export type {
   AsyncDefinition,
   AsyncHost,
   AsyncNode,
-  Created,
   DatagramNames,
   ReplyOf,
   RequestDeclarations,
