@@ -54,7 +54,7 @@ export interface CompiledProgram {
   /** The bundle of `src/apps/runtime`, which every boot evaluates before the program. */
   readonly runtime: string;
   /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
-  readonly plugin?: { readonly importsDgram: boolean };
+  readonly plugin?: { readonly importsDgram: boolean; readonly sourceBytes: number };
 }
 
 /** Why a process ended. `site` is the last position that it reached in the user's files. */

@@ -62,6 +62,6 @@ export function asyncDefinition(
   if (imported === undefined)
     for (const key in result) result[key] = wrap(result[key], CONDITIONS.includes(key));
   if (typeof result['create'] === 'function')
-    result['create'] = loaded.create.bind(loaded, select, declared);
+    result['create'] = Object.assign(loaded.create.bind(loaded, select, declared), program.plugin);
   return result;
 }

@@ -141,6 +141,7 @@ function compile(
   const installed = installedPackages(files.filter((file) => !isOwn(file)));
   const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
+  const sourceBytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
   const program = {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
@@ -153,7 +154,7 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
-    ...(isPlugin && { plugin: { importsDgram } }),
+    ...(isPlugin && { plugin: { importsDgram, sourceBytes } }),
   };
   return { program, inputs: files, versions: versionsOf(files) };
 }

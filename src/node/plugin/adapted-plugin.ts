@@ -24,6 +24,8 @@ export interface AdaptedPlugin {
   readonly parameters: Readonly<Record<string, Parameter>>;
   /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */
   readonly isAsync: boolean;
+  /** The size of the source code that each boot evaluates; 0 unless the plug-in is async. */
+  readonly bootBytes: number;
   readonly ownsNode: boolean;
   /** Whether it is a protocol in the form of release 0.5, which takes another kind of host. */
   readonly isLegacy: boolean;

@@ -86,6 +86,7 @@ export function adaptPlugin(
   let isFirstBoot = true;
   const plugin: AdaptedPlugin = {
     ...{ kind, name, path, ownsNode },
+    bootBytes: (code.create as { readonly sourceBytes?: number }).sourceBytes ?? 0,
     isAsync: members['async'] === true,
     isLegacy: firstNumber === undefined,
     definedAt: callSiteOf(given),

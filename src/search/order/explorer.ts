@@ -11,6 +11,8 @@ import { Visits } from './visits';
 
 /** The work of a boot, and of loading the plug-in's module, in calls of a handler. */
 const COST = { boot: 4, reload: 500 };
+/** Each boot of an async plug-in evaluates its libraries, of which this much counts as one call. */
+const BYTES_PER_CALL = 4096;
 
 export class Explorer {
   readonly setup: BareSetup;
@@ -59,7 +61,8 @@ export class Explorer {
     source.end(stepper);
     this.schedules++;
     this.steps += stepper.steps.length;
-    this.work += 1 + cluster.handlers + COST.boot * cluster.boots;
+    const bootCost = COST.boot + Math.floor(setup.plugin.bootBytes / BYTES_PER_CALL);
+    this.work += 1 + cluster.handlers + bootCost * cluster.boots;
     if (setup.views !== views) {
       [this.states, this.changes] = [new Visits(), new Visits()];
       return false;

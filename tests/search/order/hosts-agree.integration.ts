@@ -62,3 +62,7 @@ test.each(['heartbeat', 'swim'] as const)('a store that follows the views of %s'
   const options = { nodes: 4, duration: '30s', membership, replication: {}, workload } as const;
   expectAgreement(cluster(options, { store: quorum }));
 });
+
+test('an async store', () => {
+  expectAgreement(loadScenario('examples/chord/churn.yaml'));
+});
