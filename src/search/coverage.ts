@@ -47,11 +47,12 @@ export class EventCoverage implements EventSink {
       ...(preset === undefined ? [] : [clusterEvents]),
     ];
     const kinds: EventName[] = ownerOf(cluster) ? ['started'] : catalogs.flatMap(eventNamesOf);
-    // A scenario cannot change its storage engine, so it never migrates.
-    const impossible: EventName[] = ['migrating'];
-    if (start !== 'converged') impossible.push('knewAll');
-    if (storage?.kind !== 'lsm') impossible.push('tableDamaged');
-    this.kinds = apps ? APP_EVENTS : kinds.filter((kind) => !impossible.includes(kind));
+    // A scenario cannot change its storage engine, so it never migrates. No fault may aim at
+    // `workPending`, which disappears when the shrinker drops its check.
+    const ignored: EventName[] = ['migrating', 'workPending'];
+    if (start !== 'converged') ignored.push('knewAll');
+    if (storage?.kind !== 'lsm') ignored.push('tableDamaged');
+    this.kinds = apps ? APP_EVENTS : kinds.filter((kind) => !ignored.includes(kind));
   }
 
   on({ kind }: EventView): void {

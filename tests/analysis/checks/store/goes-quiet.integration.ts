@@ -6,6 +6,7 @@ import { ExpiryScheduler } from '../../../../src/node/replica/expiry';
 import { RingConsensus } from '../../../../src/node/ring/consensus/ring-consensus';
 import { Recovery } from '../../../../src/node/store/recovery';
 import { StreamSessions } from '../../../../src/node/streaming/sessions';
+import { EventCoverage } from '../../../../src/search/coverage';
 import { generateScenario } from '../../../../src/search/generate/generate-scenario';
 import { auditCheck } from '../../../support/audit-explanation';
 import { ROOT } from '../../../support/cli-program';
@@ -121,4 +122,8 @@ test('production.yaml passes as written, and no search adds the check', () => {
   expect(generateScenario({ ...written, expect: [] }, '2').expect).not.toContainEqual({
     check: 'goesQuiet',
   });
+});
+
+test('no generated fault can depend on the events of the check', () => {
+  expect(new EventCoverage(scenarioWith('')).kinds).not.toContain('workPending');
 });
