@@ -158,8 +158,7 @@ The [faults guide](../guides/faults.md) has a complete scenario.
 A step follows the previous one after one tick. If its message does not exist yet, it waits for up to 50 timers of the
 sender, and is then skipped. With \`pause\`, it waits only if the sender has received nothing since a \`wake\`.
 
-In a *timed* schedule, every step has \`at\` and never waits, and a node's messages to itself need no step. Only a timed
-schedule can be combined with \`faults\`.
+In a *timed* schedule, every step has \`at\` and never waits, and a node's messages to itself need no step.
 `,
   'expect[]': `The checks that \`expect\` and \`expectFailure\` can list. Each one passes, fails, or is undecided because the run was too
 short or contained nothing to check.

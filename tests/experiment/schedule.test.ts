@@ -2,7 +2,7 @@ import { cluster, fields, keyValueStore, runScenario, type ScheduleSpec } from '
 import { replayScenario } from '../../src/history/replay-scenario';
 
 /** A put broadcasts its value, syncs it, and sets a timer that the message `cancel` cancels. */
-function run(schedule: ScheduleSpec) {
+function run(schedule: ScheduleSpec, more = {}) {
   const seen: string[] = [];
   const note = { fields: { value: fields.text(9) } };
   const store = keyValueStore({
@@ -29,7 +29,7 @@ function run(schedule: ScheduleSpec) {
     },
   });
   const result = runScenario(
-    cluster({ nodes: 2, duration: '99ms', replication: {}, schedule }, { store }),
+    cluster({ nodes: 2, duration: '99ms', replication: {}, schedule, ...more }, { store }),
   );
   return { seen, result };
 }
@@ -160,6 +160,16 @@ describe('without times', () => {
   ] as const)('a stall that ends with %j gives %j', (step, seen) => {
     const steps = [{ stall: 'n1' } as const, ask('disk', 'a'), ask('disk', 'b'), step];
     expect(run({ steps }).seen).toEqual(seen);
+  });
+
+  test('a message cancels a timer that became due during a pause fault', () => {
+    const steps = [
+      ask('timer', 'a'),
+      { ...ask('send', 'cancel'), to: 'n2' },
+      { ...note, from: 'n2', to: 'n1' },
+    ] as const;
+    const faults = [{ at: '1ms', pause: 'n1', for: '20ms' }];
+    expect(run({ steps }, { faults }).seen).toEqual(['21 n1 cancel']);
   });
 
   test('an operation waits for its client', () => {

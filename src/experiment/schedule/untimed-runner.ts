@@ -33,6 +33,8 @@ export class UntimedRunner implements SteppedCluster, EventSink {
   /** By the ID of the `sent` event. */
   private readonly inTransit = new Map<number, Transit>();
   private lastSent = 0;
+  private readonly timers = new Map<number, Pending>();
+  private timersSet = 0;
   /** The syncs that may not complete yet, and each node's disk operations from the first of them on. */
   private readonly heldSyncs = new Map<unknown, Address>();
   private readonly blocked = new Map<Address, Deferred[]>();
@@ -61,9 +63,9 @@ export class UntimedRunner implements SteppedCluster, EventSink {
 
   /** Returns the host of a plug-in. */
   hostFor(host: Host): Host {
-    const { kernel, stepper } = this;
+    const { kernel, stepper, timers } = this;
     const { self, boot, disk } = host;
-    const timers: Pending[] = [];
+    const { clock } = kernel.machineOf(self);
     // A handler can also run without the stepper, as for a change of the membership view.
     const current = () => {
       this.resumeAt((stepper.now = kernel.now));
@@ -79,11 +81,14 @@ export class UntimedRunner implements SteppedCluster, EventSink {
         current().send(self, to, message.kind, transit);
       },
       setTimer: (delay, ref, data = 0) => {
-        const event = { tag: ENTRY.timer, lane: LANE.store, x: 0, handle: -1, boot, data, ref };
-        return timers.push(current().setTimer(self, delay, { ...event, cause: kernel.log.cause }));
+        const [x, cause] = [++this.timersSet, kernel.log.cause];
+        const event = { tag: ENTRY.timer, lane: LANE.store, x, handle: -1, boot, data, cause, ref };
+        timers.set(x, current().setTimer(self, clock.wait(delay), event));
+        return x;
       },
       cancel: (timer) => {
-        stepper.cancel(timers[timer - 1]);
+        stepper.cancel(timers.get(timer));
+        timers.delete(timer);
       },
       disk: {
         ...disk,
@@ -164,6 +169,8 @@ export class UntimedRunner implements SteppedCluster, EventSink {
   }
 
   private intercept(node: Address, event: Deferred): boolean {
+    // After a `pause` fault, a message can cancel a timer that the stepper has already fired.
+    if (event.tag === ENTRY.timer) return event.x > 0 && !this.timers.delete(event.x);
     if (event.tag === ENTRY.disk) {
       if (!this.blocked.has(node) && this.heldSyncs.has(event.ref)) this.blocked.set(node, []);
       return this.blocked.get(node)?.push(event) !== undefined;

@@ -54,10 +54,15 @@ const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
 /** The schema of scenario files that use only the built-in membership protocols. */
 export const scenarioSchema = schemaOf(PROTOCOLS);
 
+/** Writing one reproducer reads dozens of scenarios with the same plug-ins. */
+let latest = { parts: [] as unknown[], schema: scenarioSchema };
+
 export function scenarioSchemaWith({ protocols, store }: Plugins): typeof scenarioSchema {
-  return protocols === PROTOCOLS && store === undefined
-    ? scenarioSchema
-    : schemaOf(protocols, store);
+  if (protocols === PROTOCOLS && store === undefined) return scenarioSchema;
+  const parts = [protocols.size, ...protocols.values(), store];
+  if (parts.some((part, i) => part !== latest.parts[i]))
+    latest = { parts, schema: schemaOf(protocols, store) };
+  return latest.schema;
 }
 
 /**

@@ -27,7 +27,7 @@ const TIMED_KEYS = ['at', 'sentBy'];
 const UNTIMED_KEYS = ['wait', 'once', 'seed', 'clientsFrom', 'clientTimeout'];
 
 /** @throws InputError for the first invalid step */
-export function requireSchedule({ schedule, cluster, faults }: Scenario): void {
+export function requireSchedule({ schedule, cluster }: Scenario): void {
   if (schedule === undefined) return;
   const kinds = pluginMessagesOf(cluster);
   if (kinds.length === 0)
@@ -35,8 +35,8 @@ export function requireSchedule({ schedule, cluster, faults }: Scenario): void {
   const { from, until = Infinity, steps } = schedule;
   const isTimed = !isUntimed(schedule);
   requireTiming(fieldAt('schedule'), schedule, isTimed);
-  if (!isTimed && (faults.length > 0 || cluster.preset !== undefined))
-    throw new InputError('schedule', 'needs `at` in each step to run with `faults` or a preset');
+  if (!isTimed && cluster.preset !== undefined)
+    throw new InputError('schedule', 'needs `at` in each step to run with a preset');
   for (const [index, step] of steps.entries()) {
     const place = fieldAt('schedule', 'steps', index);
     const { at = from, deliver } = step;

@@ -1,44 +1,8 @@
-/** The strategies that choose the order of messages. Each finds bugs that the others are slow to find. */
+/** The strategies that choose the order of messages. Each finds bugs that the other is slow to find. */
 
 import type { Pending } from '../../experiment/schedule/stepper';
 import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
 import { Strategy } from './strategy';
-
-/** Postpones some messages, and all of an isolated node, until it happens to recall them. */
-class Postponing extends Strategy {
-  private readonly postpone = this.rate(0.08, 0.64);
-  private readonly recall = this.rate(0.02, 0.32);
-  private readonly busy = this.rate(0.02, 0.32);
-  private readonly isolate = this.rate(0.004, 0.128);
-  private readonly latest = this.rate(0.22, 0.88);
-  private isolated = 0;
-
-  protected choose(): ScheduleStep | undefined {
-    if (this.chance(this.isolate)) this.isolated = this.below(this.stepper.nodes.length);
-    if (this.chance(this.busy)) return this.stimulus();
-    const wanted = this.chance(this.recall) ? 1 : 0;
-    const kinds: string[] = [];
-    const all = this.stepper.waiting.filter((each) => {
-      if (each.mark < 0) each.mark = this.isPostponed(each) ? 1 : 0;
-      if (each.mark === wanted && !kinds.includes(each.kind)) kinds.push(each.kind);
-      return each.mark === wanted;
-    });
-    if (all.length === 0) return wanted === 0 ? this.stimulus() : undefined;
-    // Every kind is equally likely, or heartbeats would crowd out the others.
-    const kind = this.oneOf(kinds);
-    const choices = all.filter((each) => each.kind === kind);
-    return this.deliver(
-      this.chance(this.latest) ? choices[choices.length - 1]! : this.oneOf(choices),
-    );
-  }
-
-  private isPostponed(message: Pending): boolean {
-    const { from, node } = message;
-    if (this.isLeftOver(message)) return this.chance(0.8);
-    if (from === node) return this.chance(this.postpone / 4);
-    return from === this.isolated || node === this.isolated || this.chance(this.postpone);
-  }
-}
 
 /** Selects messages. An empty field matches all. */
 interface Gate {
@@ -62,6 +26,7 @@ class Gates extends Strategy {
     const { gates, round } = this;
     let chosen: Pending | undefined;
     let ready = 0;
+    // A message's mark is the round from which it may arrive.
     for (const each of this.stepper.waiting) {
       if (each.mark < 0) each.mark = this.waits(each) ? round + 1 + this.below(this.roundsMax) : 0;
       if (each.mark <= round && (ready++ === 0 || this.below(ready) === 0)) chosen = each;
@@ -96,6 +61,8 @@ class Gates extends Strategy {
   }
 }
 
+const [CURRENT, OLD] = [0, 1];
+
 /** Lets only a bare majority react to each stimulus. The other messages arrive much later, if at all. */
 class Quorums extends Strategy {
   private readonly interrupt = this.rate(0.02, 0.32);
@@ -109,25 +76,26 @@ class Quorums extends Strategy {
     const { waiting, steps } = this.stepper;
     const last = steps.length > 0 ? nodeOfStep(steps[steps.length - 1]!) : 0;
     if (this.chance(this.regroup)) this.exclude(last);
-    const wanted = this.chance(this.recall) ? 1 : 0;
+    const wanted = this.chance(this.recall) ? OLD : CURRENT;
     // An old message is most easily mistaken for the reply that a node is waiting for.
-    const receiver = wanted === 1 && this.chance(0.5) ? last : 0;
+    const receiver = wanted === OLD && this.chance(0.5) ? last : 0;
     let chosen: Pending | undefined;
     let count = 0;
     for (const each of waiting) {
       if (each.mark < 0)
-        each.mark = this.isLeftOver(each) || this.excluded & (1 << each.node) ? 1 : 0;
+        each.mark = this.isLeftOver(each) || this.excluded & (1 << each.node) ? OLD : CURRENT;
       if (each.mark !== wanted || (receiver || each.node) !== each.node) continue;
       if (count++ === 0 || this.below(count) === 0) chosen = each;
     }
-    if (wanted === 1 || (chosen && !this.chance(this.interrupt)))
+    if (wanted === OLD || (chosen && !this.chance(this.interrupt)))
       return chosen && this.deliver(chosen);
-    if (chosen && !this.chance(this.overlap)) for (const each of waiting) each.mark = 1;
+    if (chosen && !this.chance(this.overlap)) for (const each of waiting) each.mark = OLD;
     const step = this.stimulus();
     if (step !== undefined) this.exclude(nodeOfStep(step));
     return step;
   }
 
+  /** Leaves out a minority, which only rarely includes the active node. */
   private exclude(active: number): void {
     const { nodes } = this.stepper.settings;
     this.excluded = 0;
@@ -138,4 +106,4 @@ class Quorums extends Strategy {
   }
 }
 
-export const STRATEGIES = [Postponing, Gates, Gates, Quorums, Quorums];
+export const STRATEGIES = [Gates, Quorums];

@@ -5,6 +5,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
+import type { Problem } from '../../scenario/schema/core/tree';
 import { pluginsOf } from '../../scenario/builder/plugins';
 import { canonicalJson } from '../../history/canonical-json';
 import { minimize } from '../../common/delta-debugging';
@@ -93,7 +94,8 @@ function minimalInput(scenario: Scenario): object {
  */
 function read(input: object, scenario: Scenario): Scenario {
   const plugins = pluginsOf(scenario);
-  const linesOf = () => [];
+  const linesOf = (problems: readonly Problem[]) =>
+    problems.map(({ path, text }) => `${path.join('.')}: ${text}`);
   const tree = treeOf(input, []);
   return readTree({
     tree,

@@ -19,7 +19,7 @@ const SPARE_FACTOR = 10;
 /** Returns whether the explorer has shrunk the schedule, and the simulator has confirmed the result. */
 export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
   const { smallest: whole, seed, failure } = trials;
-  if (!isUntimed(whole.schedule!) || !canRunBare(whole)) return false;
+  if (!isUntimed(whole.schedule!) || whole.faults.length > 0 || !canRunBare(whole)) return false;
   const shrinker = new BareShrinker(whole, seed, failure);
   const candidates = shrinker.shrink();
   try {

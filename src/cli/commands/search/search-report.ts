@@ -32,6 +32,7 @@ import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
+import type { Scheduled } from './search-runs';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
@@ -42,6 +43,8 @@ export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
   /** Whether `--max-time` ended the search. */
   readonly isOutOfTime?: boolean;
+  /** The first order run that failed, which saves exploring its seed again. */
+  readonly firstScheduled?: { readonly seed: number; readonly scenario: Scheduled } | undefined;
   /** Undefined with `--no-shrink`. With a directory, every failure is shrunk, not only the first. */
   readonly shrinking:
     { readonly directory?: string | undefined; readonly signal: AbortSignal } | undefined;
@@ -237,7 +240,7 @@ function formatExplainFlag(
 /** Shrinks a failure, if that is wanted and possible. */
 async function reproduce(
   failure: FailureGroup,
-  { search, scenarioFor, found, shrinking }: PrintableSearch,
+  { search, scenarioFor, found, shrinking, firstScheduled }: PrintableSearch,
 ): Promise<Reproducer | undefined> {
   if (shrinking === undefined || hasOtherGenerator(search)) return undefined;
   const { directory, signal } = shrinking;
@@ -247,7 +250,10 @@ async function reproduce(
   const seed = String(failure.seed);
   const written = scenarioFor(seed);
   const { faults } = searchOf(failure, search);
-  const seeded = await withGeneratedFaults({ scenario: written, seed }, faults);
+  const seeded =
+    firstScheduled?.seed === failure.seed
+      ? { scenario: { ...firstScheduled.scenario, cluster: written.cluster }, seed }
+      : await withGeneratedFaults({ scenario: written, seed }, faults);
   const { shrinkFailure } = await import('./shrink-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
   return shrinkFailure(written, seeded, failure, signal, out);

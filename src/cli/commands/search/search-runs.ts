@@ -19,8 +19,12 @@ export interface SearchJobData extends PluginPaths {
   readonly firstSeed: number;
 }
 
+/** A failed order run. It omits the written cluster, whose plug-ins cannot be sent between threads. */
+export type Scheduled = Omit<Scenario, 'cluster'>;
+
 /** A worker's result: the outcome of a seed, or the input error that prevented its run. */
-type SeedResponse = SeedResult | { readonly problem: string };
+type SeedResponse =
+  (SeedResult & { readonly scheduled?: Scheduled }) | { readonly problem: string };
 
 export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   name: 'search',
@@ -31,7 +35,10 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
       const seed = String(searched.firstSeed + piece);
       try {
         const seeded = { scenario: scenarioFor(seed), seed };
-        return (await runSeed(seeded, searched.faults, { checksAll: true })).result;
+        const { result, scenario } = await runSeed(seeded, searched.faults, { checksAll: true });
+        const { cluster: _cluster, ...scheduled } = scenario;
+        const isOrderRun = scenario.schedule !== undefined && !seeded.scenario.schedule;
+        return isOrderRun ? { ...result, scheduled } : result;
       } catch (error) {
         if (error instanceof InputError) return { problem: error.message };
         throw error;

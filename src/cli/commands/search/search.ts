@@ -40,7 +40,12 @@ import {
   resolveSearchFile,
   withCodeDigest,
 } from './search-file';
-import { printSearch, formatSeedRange, formatSearchCommand } from './search-report';
+import {
+  type PrintableSearch,
+  printSearch,
+  formatSeedRange,
+  formatSearchCommand,
+} from './search-report';
 import { createScenarioFactory, type SearchJobData, searchJob } from './search-runs';
 import { parseSeeds } from '../../flags/seeds';
 import { printLine, Progress } from '../../terminal/terminal';
@@ -291,7 +296,11 @@ async function searchSeeds(
     if (failFast && failure !== undefined) return 'Stopped at the first failure,';
     return performance.now() < deadline ? undefined : OUT_OF_TIME;
   };
-  const { found, cause = 'Interrupted' } = await collectFindings(searched, begun.found, {
+  const {
+    found,
+    cause = 'Interrupted',
+    firstScheduled,
+  } = await collectFindings(searched, begun.found, {
     left,
     threads,
     signal,
@@ -302,7 +311,15 @@ async function searchSeeds(
     found.runs < countOf(part) ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrinking = shrinks ? { directory, signal } : undefined;
   const isOutOfTime = next !== undefined && cause === OUT_OF_TIME;
-  const report = { search, found, missing: [], scenarioFor, shrinking, isOutOfTime };
+  const report = {
+    search,
+    found,
+    missing: [],
+    scenarioFor,
+    shrinking,
+    isOutOfTime,
+    firstScheduled,
+  };
   const code = await printSearch(report, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;
 }
@@ -319,22 +336,25 @@ async function collectFindings(
   searched: SearchJobData,
   before: SearchResults,
   { left, threads, signal, stopAfter }: Batch,
-): Promise<{ readonly found: SearchResults; readonly cause?: string }> {
+): Promise<Pick<PrintableSearch, 'found' | 'firstScheduled'> & { readonly cause?: string }> {
   const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
+  let firstScheduled: PrintableSearch['firstScheduled'];
   try {
     for await (const answer of runTasks(searchJob, searched, left, threads, signal)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
-      finding.add(searched.firstSeed + done++, answer);
+      const seed = searched.firstSeed + done++;
+      finding.add(seed, answer);
+      firstScheduled ??= answer.scheduled && { seed, scenario: answer.scheduled };
       const cause = stopAfter(answer);
-      if (cause !== undefined) return { found: finding.results(), cause };
+      if (cause !== undefined) return { found: finding.results(), cause, firstScheduled };
       await progress.update(done);
     }
   } finally {
     progress.stop();
   }
-  return { found: finding.results() };
+  return { found: finding.results(), firstScheduled };
 }
 
 function formatResumeHint(
