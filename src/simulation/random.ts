@@ -6,8 +6,8 @@
 
 import seedrandom from 'seedrandom';
 
-/** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
-const { imul } = Math;
+/** Local references, because looking up a global is slow in Jest's sandbox. */
+const { imul, floor } = Math;
 
 /** One round of a 32-bit mixer with low bias (Wellons, "hash prospector", lowbias32). */
 function round(value: number): number {
@@ -87,7 +87,7 @@ export class Stream {
 
   /** A uniform integer in [0, bound). `bound` is an integer from 1 to 2^32. */
   below(bound: number): number {
-    return Math.floor((this.next() * bound) / 0x1_0000_0000);
+    return floor((this.next() * bound) / 0x1_0000_0000);
   }
 
   /** A uniform integer in [low, high]. */

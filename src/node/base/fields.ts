@@ -4,8 +4,9 @@ import { nodeName } from './address';
 import { withCodec } from './struct-codec';
 import { decodeLatin1, utf8Bytes, utf8Length, utf8Text } from './utf8';
 
-/** A local reference to `Math.imul`, because looking up a global is slow in Jest's sandbox. */
-const { imul } = Math;
+/** Local references, because looking up a global is slow in Jest's sandbox. */
+const { imul, floor } = Math;
+const { isSafeInteger, MAX_SAFE_INTEGER } = Number;
 
 /** The multipliers of the four accumulators that hash an array. */
 const FACTOR_A = 0x2c1b3c6d;
@@ -45,7 +46,7 @@ export class Digest {
   /** Hashes an integer of up to 53 bits, as two 32-bit words. */
   addLong(value: number): void {
     this.add(value | 0);
-    this.add(Math.floor(value / 0x1_0000_0000));
+    this.add(floor(value / 0x1_0000_0000));
   }
 
   /**
@@ -338,9 +339,9 @@ export const counter: Field<number> = {
     digest.addLong(value);
   },
   write: (value, writer) => {
-    requireUnsigned(value, Number.MAX_SAFE_INTEGER);
+    requireUnsigned(value, MAX_SAFE_INTEGER);
     writer.u32(value % 0x1_0000_0000);
-    writer.u32(Math.floor(value / 0x1_0000_0000));
+    writer.u32(floor(value / 0x1_0000_0000));
   },
   read: (reader) => {
     const low = reader.u32();
@@ -348,7 +349,7 @@ export const counter: Field<number> = {
     // Avoid floating-point arithmetic for small values, because V8 would box the result as a
     // double.
     const value = high === 0 ? low : low + high * 0x1_0000_0000;
-    if (value > Number.MAX_SAFE_INTEGER) reader.refuse();
+    if (value > MAX_SAFE_INTEGER) reader.refuse();
     return value;
   },
 };
@@ -543,7 +544,7 @@ function boundedLength(
 
 /** @throws RangeError unless `value` is an integer from 0 to `max` */
 export function requireUnsigned(value: number, max: number): void {
-  if (!Number.isSafeInteger(value) || value < 0 || value > max) {
+  if (!isSafeInteger(value) || value < 0 || value > max) {
     throw new RangeError(`${value} is not an integer from 0 to ${max}`);
   }
 }

@@ -51,7 +51,9 @@ export abstract class Strategy implements StepSource {
 
   next(): ScheduleStep | undefined {
     const { stepper, limits, planned } = this;
-    if (this.stepsLeft-- <= 0 || stepper.now >= limits.lastTick || this.isOver()) return undefined;
+    if (this.stepsLeft-- <= 0 || stepper.now >= limits.lastTick) return undefined;
+    // Only a restart or a new node can revive a protocol that has finished.
+    if (this.isOver() && (stepper.steps.length === 0 || this.chance(0.5))) return undefined;
     if (stepper.up.length === 0) return { waitTicks: 1 };
     this.planned = undefined;
     let step = planned ?? this.afterLastStep();
@@ -106,7 +108,7 @@ export abstract class Strategy implements StepSource {
   }
 
   protected below(bound: number): number {
-    return ((this.draw.next() / 0x1_0000_0000) * bound) >>> 0;
+    return this.draw.below(bound);
   }
 
   protected oneOf<T>(choices: readonly T[]): T {

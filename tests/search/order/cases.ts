@@ -70,6 +70,16 @@ export const TUNED = [
   ...RAFT,
 ];
 
+/** A model wrote these without seeing the explorer. Tuning on them would end their value. */
+export const BLIND = [
+  ...variants(
+    'commit',
+    protocol('commit', 4, '3s', 'disk: { fsync: 5ms }'),
+    'peerForgetsAbort ackCount answerBeforeSync',
+  ),
+  ...variants('coherence', protocol('coherence', 4, '3s'), 'lateData staleUpgrade staleWriteBack'),
+];
+
 /** Returns the path of the scenario. */
 export function writeCase({ files }: Case, directory: string): string {
   mkdirSync(directory, { recursive: true });

@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Case, TUNED, writeCase } from './cases';
+import { BLIND, type Case, TUNED, writeCase } from './cases';
 
 const { BUG = '', CORRECT, JOBS = '2' } = process.env;
 const { RANGES = CORRECT ? '1' : '5', LIMIT = CORRECT ? '120' : '60' } = process.env;
@@ -36,7 +36,7 @@ function search(each: Case, first: number) {
     process.exitCode = 1;
   }
   const steps = Number(/Explored: .*? (\d+) steps/.exec(report)?.[1]);
-  const length = stdout.match(/^ +- (\{ )?\w+:/gm)?.length ?? 0;
+  const length = stdout.match(/^ +- (\{ )?\w+:|(?<=[[,] )\{ \w+:/gm)?.length ?? 0;
   return { isFound, seeds, steps, length, cpu: user! + system!, elapsed: elapsed! };
 }
 
@@ -64,3 +64,4 @@ function report(title: string, cases: readonly Case[]): void {
 }
 
 report('Tuned on', TUNED);
+report('Blind', BLIND);
