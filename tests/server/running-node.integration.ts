@@ -71,12 +71,12 @@ test('joining nodes become owners and receive the existing data', async () => {
 }, 30_000);
 
 test('concurrent writes of one key through all nodes succeed', async () => {
+  // A pipeline would also run one write at a time, but all of them would share one deadline.
   const write = (number: number) =>
-    ask(number, (client) =>
-      Promise.all(Array.from({ length: 100 }, (_, i) => client.set('hot', `${number} ${i}`))),
-    );
-  const replies = await Promise.all([1, 2, 3].map(write));
-  expect(new Set(replies.flat())).toEqual(new Set(['OK']));
+    ask(number, async (client) => {
+      for (let i = 0; i < 100; i++) expect(await client.set('hot', `${number} ${i}`)).toBe('OK');
+    });
+  await Promise.all([1, 2, 3].map(write));
   await ask(1, (client) => client.del('hot'));
 }, 30_000);
 
