@@ -91,6 +91,8 @@ test('dump reads a directory that it cannot write to, but salvage does not', asy
   };`);
   const run = (...args: string[]) =>
     a.here.runWith({ NODE_OPTIONS: flags.join(' ') }, ...args, '--data-dir', node.directory);
-  expect(run('dump', '--out', 'backup').lastLine).toBe('Dumped 1 key to backup');
+  const dump = run('dump', '--out', 'backup');
+  expect(dump.lastLine).toBe('Dumped 1 key to backup');
+  expect(dump.stderr).toContain('cannot be locked');
   expect(run('salvage', '--yes').stderr).toContain('read-only file system');
 });

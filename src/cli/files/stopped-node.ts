@@ -2,6 +2,7 @@
 
 import type { Identity } from '../../node/cluster/identity';
 import { InputError } from '../../common/input-error';
+import { warn } from '../terminal/terminal';
 
 /**
  * Runs an action while holding the directory's lock.
@@ -40,6 +41,8 @@ async function withLock<T>(
     await import('../../server/host/directory-lock.js');
   const lock = await lockDirectory(directory).catch((error: unknown) => {
     if (access === 'write' || !(error instanceof UnwritableDirectory)) throw error;
+    // Without write permission, a running node's lock looks like one that a crash left behind.
+    warn('warning: the data directory cannot be locked; make sure that its node is stopped');
   });
   try {
     return await action();
