@@ -44,7 +44,7 @@ function pageOf(file: string, text: string): string {
   <body>
     <nav>
       <a href="${top}index.html">ringsim</a>
-      <a href="${top}index.html#documentation">Documentation</a>
+      <a href="${top}docs/README.html">Documentation</a>
       <a href="${top}${PLAYGROUND}">Playground</a>
     </nav>
     <main>

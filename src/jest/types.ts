@@ -28,7 +28,7 @@ export type CheckParameters<T> =
 
 /** One matcher per scenario check, with the same name and parameters. */
 export type CheckMatchers<R> = {
-  [K in Exclude<keyof CheckOptions, 'assertion'>]: object extends CheckOptions[K]
+  [K in keyof CheckOptions as Exclude<K, 'assertion'>]: object extends CheckOptions[K]
     ? (parameters?: CheckParameters<CheckOptions[K]> | CheckSpec[K]) => R
     : (parameters: CheckParameters<CheckOptions[K]> | NonNullable<CheckSpec[K]>) => R;
 };

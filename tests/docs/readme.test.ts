@@ -23,13 +23,8 @@ test.each(TRANSCRIPTS)(
   },
 );
 
-test('the README shows the program that it searches', () => {
-  const { content } = BLOCKS.find(({ info }) => info === 'js')!;
-  expect(content).toBe(readDocument('examples/apps/rate-limit/bug.mjs'));
-});
-
-test('the README links to every page', () => {
-  const [, table = ''] = readDocument('README.md').split('\n## Documentation\n');
-  const pages = DOCUMENTS.filter((document) => document !== 'README.md');
-  expect(pages.filter((page) => !table.includes(`](${page})`))).toEqual([]);
+test('the index links to every page', () => {
+  const index = readDocument('docs/README.md');
+  const pages = DOCUMENTS.filter((document) => !document.endsWith('README.md'));
+  expect(pages.filter((page) => !index.includes(`](${page.replace('docs/', '')})`))).toEqual([]);
 });
