@@ -4,9 +4,8 @@ import { codeBlocksOf, readDocument } from '../support/documents';
 import { runCliCommand } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
-const listings = codeBlocksOf('docs/guides/overlays.md').filter(
-  ({ info }) => info === 'typescript',
-);
+const BLOCKS = codeBlocksOf('docs/guides/overlays.md');
+const listings = BLOCKS.filter(({ info }) => info === 'typescript');
 const TREE = `${listings[0]!.content}\n${listings[1]!.content}`;
 const SEARCH = 'search x.yaml --faults --jobs 1 --seeds';
 
@@ -15,6 +14,18 @@ function run(command: string, source = TREE) {
   a.here.write('x.yaml', 'duration: 15s\ncluster: { nodes: 6 }\nnetwork: { latency: 5ms }\n');
   return runCliCommand(a.here, `./Application ${command} --protocol tree.ts`);
 }
+
+test('the draft elects two leaders, but only with restarts', async () => {
+  const [draft, scenario, command] = BLOCKS.map(({ content }) => content);
+  const search = (source: string) => {
+    a.here.write('election.js', source);
+    return runCliCommand(a.here, `${command!.trim()} --jobs 1`);
+  };
+  a.here.write('election.yaml', scenario!);
+  const { code, stdout } = await search(draft!);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('violated oneLeader')]);
+  expect((await search(draft!.replace(", 'restart'", ''))).code).toBe(0);
+});
 
 test('the listings make up the example', () => {
   expect(readDocument('examples/spanning-tree.ts')).toContain(TREE);

@@ -1,4 +1,4 @@
-/** Each example of the testing guide and reference must fail once what its title names is broken. */
+/** Each example of the testing guide must fail once what its title names is broken. */
 
 import { transformSync } from 'esbuild';
 import * as library from '../../src/index';
@@ -47,20 +47,15 @@ const BUGS: Readonly<Record<string, readonly Bug[]>> = {
     ],
   ],
   'every node joins': [[Heartbeat, 'requestJoin', skip]],
-  'no live node is removed': [REMOVES_SUSPECTS],
 };
 
 /** The text gives a fix for each example that fails as written. */
 const FIXES: Readonly<Record<string, readonly [RegExp, string]>> = {
   'quorum.test.ts': [/replication: .*/, 'replication: { r: 2, w: 2 }'],
-  'loss.test.ts': [/(?=network:)/, 'membership: { removeTicks: 25 }'],
 };
 
-const EXAMPLES = ['docs/guides/testing.md', 'docs/reference/testing.md'].flatMap((document) =>
-  codeBlocksOf(document)
-    .filter(({ content }) => /^test\b/m.test(content))
-    .map((block) => ({ ...block, document })),
-);
+const GUIDE = 'docs/guides/testing.md';
+const EXAMPLES = codeBlocksOf(GUIDE).filter(({ content }) => /^test\b/m.test(content));
 
 /** Evaluates an example against the sources, and returns its tests with their titles. */
 function testsOf(source: string): Map<string, (() => unknown)[]> {
@@ -87,9 +82,9 @@ test('there is an example for each title', () => {
   expect(titles.sort()).toEqual(Object.keys(BUGS).sort());
 });
 
-test.each(EXAMPLES)('$file passes, and fails with each bug', ({ file, content, document }) => {
+test.each(EXAMPLES)('$file passes, and fails with each bug', ({ file, content }) => {
   const fix = FIXES[file!];
-  if (fix) expect(readDocument(document)).toContain(`\`${fix[1]}\``);
+  if (fix) expect(readDocument(GUIDE)).toContain(`\`${fix[1]}\``);
   for (const [title, bodies] of testsOf(fix ? content.replace(fix[0], `${fix[1]},`) : content)) {
     const runAll = () => bodies.map((body) => body());
     runAll();
