@@ -9,7 +9,6 @@ import { nodeMessages } from '../../src/node/node';
 import { TOKENS_MAX } from '../../src/scenario/formats/yaml/document';
 import { YAML_BYTES_MAX } from '../../src/scenario/formats/yaml/read';
 import { CHECK_TRAITS } from '../../src/scenario/model/check-traits';
-import { PRODUCTION } from '../../src/scenario/model/production-preset';
 import type { JsonSchema as Schema } from '../../src/scenario/schema/json-schema';
 import { jsonSchema, publishedSchema } from '../../src/scenario/schema/schema';
 import { withTables } from './protocol-docs';
@@ -61,7 +60,6 @@ expect: # the run fails if a check does
 - **Ranges** such as \`1ms..20ms\` can replace any quantity or integer. A range is sampled once per run,
   independently of all others, and \`run\` reports the value. Ranges in a repeating step are sampled on
   each occurrence: \`{ every: 2s..20s, crash: { random: 1, restartAfter: 1s..120s } }\`.
-- **Latencies** are a time, or a distribution that is sampled for each message. See [network](#network).
 - **Step ids** name the entries of \`faults\`, and seed their random choices. The default is the action and trigger, as in
   \`crash at 12s\`; a second such step is \`crash at 12s (2)\`. Give such duplicates an explicit \`id\`, because otherwise
   reordering them swaps their random choices.
@@ -110,9 +108,6 @@ const SECTION_PARENTS = [TOP_LEVEL, 'cluster'];
 const MEMBERSHIP = 'cluster.membership';
 const MEMBERSHIP_KEYS = ['protocol', 'preset', 'introducers'];
 
-const PRESET_ROWS = Object.entries(PRODUCTION).map(([section, settings]) =>
-  row([`\`${section}\``, `\`${flowStyle(settings)}\``]),
-);
 const PLAIN_WRITE_CHECKS = Object.entries(CHECK_TRAITS)
   .filter(([, { assumes }]) => assumes.includes('plainWrites'))
   .map(([name]) => `\`${name}\``);
@@ -120,15 +115,11 @@ const PLAIN_WRITE_CHECKS = Object.entries(CHECK_TRAITS)
 /** Text that precedes a section's table. Unlike a key's description, editors do not show it. */
 const SECTION_NOTES: Readonly<Record<string, string>> = {
   cluster: `\`preset: production\` [simulates the real server](search.md#the-production-preset). It replaces the defaults on this page
-with the following settings, each of which you can override:
-
-| Section | Settings |
-|---|---|
-${PRESET_ROWS.join('\n')}
+with [those of the server](../operations/deploy.md#configuration), each of which you can override.
 `,
   'cluster.membership': `See [Membership protocols](membership.md) for the protocol parameters.
 `,
-  'cluster.ring': `The ring assigns each key to its replicas. \`ring: auto\` is short for \`ring: { policy: auto }\`.
+  'cluster.ring': `\`ring: auto\` is short for \`ring: { policy: auto }\`.
 
 \`pending\`, \`streamFrom\` and \`epochCheck\` apply to a [ring change](../internals/store.md#ring-changes), during which a
 *pending replica* copies (streams) the keys that it takes over. With their defaults, a read can miss an acknowledged
@@ -147,21 +138,17 @@ The range \`1ms..20ms\` would instead pick one delay for the whole run.
   workload: `For random load, set \`clients\` and either \`ratePerClient\` or \`thinkTime\`; [\`mix\`](#workloadmix) chooses the operations.
 To script individual operations at fixed times, list them under \`operations\`. A workload can do both.
 `,
-  'faults[]': `The trigger is \`at\`, \`every\` or \`when\`, and the actions are the keys from \`crash\` on. For example,
-\`{ when: removed, after: 1s, crash: n2 }\` crashes n2 one second after the first \`removed\` [event](results.md#events).
-The [faults guide](../guides/faults.md) has a complete scenario.
+  'faults[]': `The trigger is \`at\`, \`every\` or \`when\`, and the actions are the keys from \`crash\` on.
+The [faults guide](../guides/faults.md) has examples.
 `,
-  schedule: `A schedule reproduces a bug that needs one exact interleaving, such as a
-[search of event orders](../guides/search.md#search-the-order-of-events) finds. Each step has one action. For example,
-\`{ deliver: vote, from: n1, to: n2 }\` delivers the latest waiting \`vote\` message from n1 to n2.
+  schedule: `Each step has one action. The [search guide](../guides/search.md#search-the-order-of-events) has an example.
 
 A step follows the previous one after one tick. If its message does not exist yet, it waits for up to 50 timers of the
 sender, and is then skipped. With \`pause\`, it waits only if the sender has received nothing since a \`wake\`.
 
 In a *timed* schedule, every step has \`at\` and never waits, and a node's messages to itself need no step.
 `,
-  'expect[]': `The checks that \`expect\` and \`expectFailure\` can list. Each one passes, fails, or is undecided because the run was too
-short or contained nothing to check.
+  'expect[]': `The checks that \`expect\` and \`expectFailure\` can list.
 
 With \`replication.atomic\`, which the production preset turns on, use \`linearizable\` instead of the following checks.
 They assume writes without consensus, so the scenario is rejected if it lists one:
@@ -236,11 +223,6 @@ export function scenarioDocs(schema: Schema): string {
     ANOMALIES_HEAD,
     tableOf(anomalies),
   ].join('\n');
-}
-
-/** Formats settings as YAML on one line. */
-function flowStyle(settings: object): string {
-  return JSON.stringify(settings, null, 1).replaceAll('"', '').replace(/\s+/g, ' ');
 }
 
 function hasSection(parent: string, path: string): boolean {

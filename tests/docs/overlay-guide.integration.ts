@@ -5,8 +5,7 @@ import { runCliCommand } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
 const BLOCKS = codeBlocksOf('docs/guides/overlays.md');
-const listings = BLOCKS.filter(({ info }) => info === 'typescript');
-const TREE = `${listings[0]!.content}\n${listings[1]!.content}`;
+const TREE = readDocument('examples/spanning-tree.ts');
 const SEARCH = 'search x.yaml --faults --jobs 1 --seeds';
 
 function run(command: string, source = TREE) {
@@ -27,8 +26,8 @@ test('the draft elects two leaders, but only with restarts', async () => {
   expect((await search(draft!.replace(", 'restart'", ''))).code).toBe(0);
 });
 
-test('the listings make up the example', () => {
-  expect(readDocument('examples/spanning-tree.ts')).toContain(TREE);
+test('the guide quotes the example', () => {
+  expect(TREE).toContain(BLOCKS.find(({ info }) => info === 'typescript')!.content);
 });
 
 test('the tree passes a search, which counts the runs with skipped faults', async () => {
