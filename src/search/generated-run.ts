@@ -242,12 +242,13 @@ export class GeneratedRun {
   /**
    * Drops the undecided checks that the search itself added, because they may have nothing to
    * examine. An undecided convergence check stays if it has found a problem, which means that the
-   * cluster was still changing at the end of the run.
+   * cluster was still changing at the end of the run. So does a checker that ran out of budget.
    */
   private finish({ unmet, expected = [] }: RunEvaluation, end: number): SearchEvaluation {
     const listed = this.options?.checks ?? this.written.expect;
     const dropped = unmet
-      .filter(({ name, isUndecided, isExplainable }) => {
+      .filter(({ name, isUndecided, isExplainable, problems }) => {
+        if (problems[0]?.code === 'outOfBudget') return false;
         const isListed = name === 'appsPass' || listed.some(({ check }) => check === name);
         return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
       })

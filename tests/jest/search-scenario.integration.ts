@@ -1,5 +1,7 @@
 import assert from 'node:assert';
 import { readFileSync } from 'node:fs';
+import { LinearizableCheck } from '../../src/analysis/checks/store/linearizable';
+import { reportProblem } from '../../src/history/verdict';
 import '../../src/jest';
 import { cluster, loadScenario, membershipProtocol, type Run, runScenario } from '../../src/index';
 import { searchScenario } from '../../src/jest/search';
@@ -315,6 +317,16 @@ test('shrinking keeps a plug-in, although the built-in protocol fails too', () =
     { protocol },
   );
   expect(reportOf(scenario.at('5s').crash('n2'), { seeds: 1 })).toContain('protocol: forgetful');
+});
+
+test('an added check that runs out of budget leaves the search undecided', () => {
+  const verdict = jest
+    .spyOn(LinearizableCheck.prototype, 'verdict')
+    .mockReturnValue(reportProblem('linearizable', 'unknown', 'outOfBudget', 'no budget'));
+  const scenario = scenarioOf('duration: 4s\ncluster: { nodes: 3, preset: production }');
+  const report = reportOf(scenario, { seeds: 1, faults: ['loss'] });
+  verdict.mockRestore();
+  expect(report).toContain('linearizable: undecided');
 });
 
 test('runScenario notes a step that is never triggered, once', () => {
