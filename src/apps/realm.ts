@@ -35,20 +35,18 @@ export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & 
   readonly messages?: object;
 };
 
-type Select = (exports: unknown) => unknown;
-
-/** Each method evaluates the module afresh, and finds its definition with `select`. */
-export interface LoadedPlugin {
-  /** The definition's functions must be called through `run`. */
-  define(select: Select): { definition: unknown; run: (work: () => unknown) => unknown };
-  /** Boots a node, and returns synchronous handlers. */
-  create(
-    select: Select,
+/** Evaluates the module afresh, and finds its definition with `select`. */
+export type LoadedPlugin = (select: (exports: unknown) => unknown) => {
+  readonly definition: unknown;
+  /** The definition's functions must be called through this. */
+  readonly run: (work: () => unknown) => unknown;
+  /** Boots a node with another instance of the module, and returns synchronous handlers. */
+  readonly create: (
     declarations: AsyncDeclarations,
     host: PluginHost,
     options: { readonly nodes: readonly number[] },
-  ): object;
-}
+  ) => object;
+};
 
 /**
  * The functions that the compiler inserts calls of. A program sees them as the variable `$sim`.

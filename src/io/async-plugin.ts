@@ -3,16 +3,46 @@
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { AnyNode } from 'acorn';
 import type { CompiledProgram } from '../apps/process-types';
 import { InputError } from '../common/input-error';
 import { asyncDefinition } from '../plugins/async-module';
 import { originOf } from '../scenario/builder/async-definition';
 import { callSiteOf, type Members, noteCallSite } from '../scenario/builder/plugin-definition';
+import { loadEsbuild } from './compile-module';
 import { compileProgram } from './programs/compile-program';
+import { childrenOf } from './programs/module-variables';
 
 /** A comment, because a module cannot be evaluated until its native add-ons have been replaced. */
 const REPLACEMENT = /^\/\/ @ringsim-replace +(\S+) +(.*\S)/gm;
 const TEST_FILE = /\.(test|spec)\.\w+$/;
+
+/**
+ * Whether an object in the source has both `create` and `async: true`. Node.js must not execute such
+ * a module, whose imports may start timers or open sockets.
+ */
+export function declaresAsync(source: string): boolean {
+  if (!/\basync['"]?\s*:\s*true\b/.test(source)) return false;
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+  const { parse } = require('acorn') as typeof import('acorn');
+  try {
+    const { code } = loadEsbuild().transformSync(source, {
+      loader: 'ts',
+      target: 'es2023',
+      logLevel: 'silent',
+    });
+    const has = (node: AnyNode, member: RegExp) =>
+      node.type === 'ObjectExpression' &&
+      node.properties.some(({ start, end }) => member.test(code.slice(start, end)));
+    const search = (node: AnyNode): boolean =>
+      (has(node, /^"?async"?: true$/) && has(node, /^(async )?"?create\b/)) ||
+      childrenOf(node).some(search);
+    return search(parse(code, { ecmaVersion: 'latest', sourceType: 'module' }));
+  } catch {
+    // Loading the module reports its syntax errors.
+    return false;
+  }
+}
 
 export function compileAsyncPlugin(file: string): CompiledProgram {
   const comments = readFileSync(file, 'utf8').matchAll(REPLACEMENT);

@@ -13,13 +13,11 @@ import { evaluateModule, type ModuleFactory, type ModuleObject } from '../plugin
 import { isAsync } from '../scenario/builder/async-definition';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugins';
 import { forbidInRuns } from '../simulation/leak-guard';
-import { compileAsyncPlugin, compileImported } from './async-plugin';
+import { compileAsyncPlugin, compileImported, declaresAsync } from './async-plugin';
 import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from './system-error';
 
 const TYPESCRIPT = /\.[cm]?tsx?$/i;
-/** Node.js must not execute such a module, whose imports may start timers or open sockets. */
-const DECLARES_ASYNC = /^(?!\s*(\/[/*]|\*)).*\basync['"]?\s*:\s*true\b/m;
 
 // A plug-in that lacks `async: true` has the real module. A socket binds before it sends.
 forbidInRuns(Socket.prototype, 'dgram.Socket.', ['bind']);
@@ -53,7 +51,7 @@ export function loadAsyncModule(path: string): PluginModule | undefined {
 export function loadModule(path: string, guard = (work: () => unknown) => work()): PluginModule {
   const file = resolveModule(path);
   const declared =
-    DECLARES_ASYNC.test(loading(path, () => readFileSync(file, 'utf8')) as string) &&
+    declaresAsync(loading(path, () => readFileSync(file, 'utf8')) as string) &&
     loadAsyncModule(path);
   if (declared) return declared;
   const start = (instantiate: () => unknown): PluginModule => {

@@ -4,7 +4,7 @@ import { createRuntime } from '../apps/create-process';
 import { APPS_EPOCH_MS, type CompiledProgram, type ProcessHost } from '../apps/process-types';
 import type { LoadedPlugin } from '../apps/realm';
 import { fields } from '../node/plugin/field-types';
-import { isAsync, withWireMessages } from '../scenario/builder/async-definition';
+import { isAsync, originOf, withWireMessages } from '../scenario/builder/async-definition';
 import type { Members } from '../scenario/builder/plugin-definition';
 import { definitionIn } from '../scenario/builder/plugins';
 
@@ -30,7 +30,7 @@ const loadedPrograms = new WeakMap<CompiledProgram, LoadedPlugin>();
 /**
  * Returns the definition in a fresh instance of the module.
  * @param select finds the definition in the module's exports
- * @param imported a test's own instance of the definition, of which only `create` is replaced
+ * @param imported a test's own instance of the definition, which may override any member but `create`
  */
 export function asyncDefinition(
   program: CompiledProgram,
@@ -41,7 +41,7 @@ export function asyncDefinition(
     loadedPrograms.get(program) ??
     createRuntime(program, { ...MACHINE } as ProcessHost).loadPlugin(API);
   loadedPrograms.set(program, loaded);
-  const { definition, run } = loaded.define(select);
+  const { definition, run, create } = loaded(select);
   if (!isAsync(definition)) return definition;
   // Compiled code needs a turn to count its steps and to locate its errors.
   const wrap = (value: unknown, isTable: boolean): unknown => {
@@ -61,7 +61,12 @@ export function asyncDefinition(
   >;
   if (imported === undefined)
     for (const key in result) result[key] = wrap(result[key], CONDITIONS.includes(key));
+  // Only compiled properties report the module variables that they use.
+  else
+    for (const key of CONDITIONS)
+      if (key in result && result[key] === originOf(imported)?.members[key])
+        result[key] = wrap(definition[key], true);
   if (typeof result['create'] === 'function')
-    result['create'] = Object.assign(loaded.create.bind(loaded, select, declared), program.plugin);
+    result['create'] = Object.assign(create.bind(undefined, declared), program.plugin);
   return result;
 }

@@ -83,6 +83,9 @@ test.each([
   'globalThis',
   'process.env',
   'Array.prototype',
+  'performance',
+  'Promise.prototype',
+  `require('events').prototype`,
   `require('os')`,
 ])('nodes and boots do not share %s', (owner) => {
   a.here.write('state.js', 'exports.uses = 0;');
@@ -229,4 +232,50 @@ test('a search shrinks an unhandled rejection, and names its line', async () => 
     '--fail-fast',
   );
   expect(stdout + stderr).toMatch(/mine\.ts:2.*Minimal scenario/s);
+});
+
+describe.each(['export default', 'module.exports ='])('a property in a module with %s', (start) => {
+  const run = (top: string, state: string, holds: string) => {
+    a.here.write(
+      'mine.js',
+      `${top}; ${start} { name: 'a', async: true, ownsNode: true,
+        create() { const s = ${state}; return { inspect: () => ({ s }) }; },
+        invariants: { a: (nodes) => [...nodes.values()].every(({ s }) => ${holds}) } };`,
+    );
+    a.here.write('x.yaml', 'protocol: mine.js\nduration: 1s\ncluster: { nodes: 2 }');
+    return runScenario(loadScenario(a.here.at('x.yaml'))).expected.map(({ result }) => result);
+  };
+
+  test.each([
+    ['const X = Symbol()', 'X', 's !== X'],
+    ['class X {}', 'new X()', '!(s instanceof X)'],
+    ['const X = { leader: {} }', 'X.leader', 's !== X.leader'],
+    ['const X = new Set()', 'X.add(1).size', 'X.size === 0'],
+    ['let X = 0; const read = () => X', '++X', 'read() === 0'],
+  ])('cannot share %s with the nodes', (top, state, holds) => {
+    expect(() => run(top, state, holds)).toThrow('a property uses the module variable X');
+  });
+
+  test.each([
+    [`const X = { leader: 'leader' }`, 'X.leader', 's === X.leader'],
+    [`const X = Symbol.for('leader')`, 'X', 's === X'],
+    ['const X = []', '1', 'X.push(s) > 0'],
+  ])('can use %s', (top, state, holds) => {
+    expect(run(top, state, holds)).toEqual(['pass']);
+  });
+});
+
+test('a sleep is rounded up, and an error is copied with its message', () => {
+  const scenario = load(`await host.sleep(1.5); note(new RangeError('late'));`);
+  expect(notesOf(scenario)).toEqual([[2, { name: 'RangeError', message: 'late' }]]);
+});
+
+test('`async: true` outside the definition leaves a plug-in synchronous', () => {
+  a.here.write(
+    'mine.js',
+    `require('fs').readFileSync(__filename, { async: true });
+    module.exports = { name: 'a', ownsNode: true, messages: {}, create: () => ({ onMessage() {} }) };`,
+  );
+  a.here.write('x.yaml', 'protocol: mine.js\nduration: 1s\ncluster: { nodes: 1 }');
+  expect(() => runScenario(loadScenario(a.here.at('x.yaml')))).not.toThrow();
 });

@@ -6,7 +6,7 @@
 
 import { snapshot } from '../built-ins';
 import { program, realm } from './current-realm';
-import { refuse } from './execution';
+import { isObject, refuse } from './execution';
 
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const sharedObjects = program.plugin ? new Map(realm.sharedObjects) : realm.sharedObjects;
@@ -19,7 +19,10 @@ let areGuardsInPlace = false;
 
 /** The boots of a plug-in also share the objects of the runtime. */
 export function share<T>(value: T, name: string): T {
-  if (program.plugin) sharedObjects.set(value, name);
+  if (!program.plugin || !isObject(value) || sharedObjects.has(value)) return value;
+  sharedObjects.set(value, name);
+  for (const key of Object.getOwnPropertyNames(value))
+    share(getOwnPropertyDescriptor(value, key)!.value, `${name}.${key}`);
   return value;
 }
 

@@ -64,7 +64,10 @@ Object.assign(Base, { EventEmitter: Emitter });
 
 export const events = Object.assign(
   Object.defineProperties(Emitter, {
-    defaultMaxListeners: Object.getOwnPropertyDescriptor(Base, 'defaultMaxListeners')!,
+    defaultMaxListeners: {
+      ...Object.getOwnPropertyDescriptor(Base, 'defaultMaxListeners'),
+      configurable: true,
+    },
   }),
   Base as object,
   {

@@ -123,6 +123,7 @@ function compile(
   const { script, assertions } = instrument(
     marked.join('') + marker(''),
     locator(map, owners, entry, base, sites, checking, isPlugin),
+    isPlugin,
   );
   const { code } = esbuild.transformSync(script, {
     supported: LOWERED,

@@ -14,6 +14,7 @@ import type {
 } from 'acorn';
 import { changedObjects } from '../../apps/changed-objects';
 import { type Editor, rewriteAsync } from './async-syntax';
+import { childrenOf, ModuleScope } from './module-variables';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
@@ -66,10 +67,14 @@ const { Promise, Buffer } = globalThis;`;
  * Returns a script whose function `$main` runs the program, and which is async only if it must be,
  * and the sites of the assertions that should be reached.
  */
-export function instrument(code: string, locate: Locate): { script: string; assertions: number[] } {
+export function instrument(
+  code: string,
+  locate: Locate,
+  isPlugin: boolean,
+): { script: string; assertions: number[] } {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
   const { parse } = require('acorn') as typeof import('acorn');
-  const rewriter = new Rewriter(code, locate);
+  const rewriter = new Rewriter(code, locate, isPlugin);
   rewriter.visit(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }));
   const { imports, hasTopLevelAwait, assertions } = rewriter;
   const main = `${hasTopLevelAwait ? 'async ' : ''}function $main() {`;
@@ -82,6 +87,9 @@ class Rewriter implements Editor {
   readonly assertions: number[] = [];
   hasTopLevelAwait = false;
   private readonly functions: FunctionNode[] = [];
+  /** In a plug-in, the scope of the bundle and that of the current CommonJS module. */
+  private readonly scopes: ModuleScope[] = [];
+  private readonly moduleBodies = new Set<unknown>();
   private readonly changed = new Set<AnyNode>();
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
   private readonly edits: { start: number; end: number; text: string }[] = [];
@@ -89,6 +97,7 @@ class Rewriter implements Editor {
   constructor(
     private readonly code: string,
     private readonly locate: Locate,
+    private readonly isPlugin: boolean,
   ) {}
 
   result(): string {
@@ -118,10 +127,16 @@ class Rewriter implements Editor {
     if (this.edits.slice(editsBefore).some(({ end, start }) => start < end && end === node.end))
       return;
     if (isFunction) this.functions.push(node as FunctionNode);
+    const isModule =
+      this.isPlugin &&
+      (node.type === 'Program' ||
+        (node.type === 'BlockStatement' && this.moduleBodies.has(parent)));
+    if (isModule) this.scopes.push(new ModuleScope(node.start, node.body));
     for (const value of Object.values(node) as unknown[]) {
       if (Array.isArray(value)) for (const each of value) this.visitChild(each, node);
       else this.visitChild(value, node);
     }
+    if (isModule) this.insert(parent ? node.end - 1 : node.end, this.scopes.pop()!.declaration());
     if (isFunction) this.functions.pop();
     close?.();
     for (const each of closers) each();
@@ -147,6 +162,7 @@ class Rewriter implements Editor {
       case 'NewExpression': {
         if (node.callee.type === 'Identifier' && this.isModuleWrapper(node.callee.name, node)) {
           const { start, end } = node.arguments[0]!;
+          this.moduleBodies.add(childrenOf(node.arguments[0]!).flatMap(childrenOf)[0]);
           const { file, isEntry, packageName } = this.originOf(node)!;
           const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
           return this.wrap(start, end, '$sim.module(', `, ${module})`);
@@ -230,7 +246,8 @@ class Rewriter implements Editor {
     const site = this.siteOf(body);
     if (site !== undefined) {
       // A library that calls the user back continues to work for its original caller.
-      const enter = 'const $caller = $sim.enter(), $frame = $sim.frameOf($caller); try {';
+      const uses = this.moduleBodies.has(node) ? [] : this.scopes.map((scope) => scope.probe(body));
+      const enter = `${uses.join('')}const $caller = $sim.enter(), $frame = $sim.frameOf($caller); try {`;
       const leave =
         '} catch ($error) { throw $sim.thrown($error) } finally { $sim.leave($caller) }';
       if (body.type === 'BlockStatement')

@@ -55,6 +55,8 @@ const ORIGIN = Symbol.for('ringsim.origin');
 
 export interface Origin {
   readonly definition: Members;
+  /** Its members before a test could replace any. */
+  readonly members: Members;
   /** The path or URL of the module whose top level defined the plug-in. */
   readonly module: string;
 }
@@ -76,7 +78,8 @@ export function noteOrigin(definition: object, define: (definition: never) => un
   else Object.defineProperty(Error, 'prepareStackTrace', hook);
   const module = caller?.getScriptNameOrSourceURL();
   const isTopLevel = /^(Object\.<anonymous>)?$/.test(caller?.getFunctionName() ?? '');
-  const value = module && isTopLevel ? { definition, module } : undefined;
+  const value =
+    module && isTopLevel ? { definition, members: { ...definition }, module } : undefined;
   Reflect.defineProperty(definition['create'] as object, ORIGIN, { value });
 }
 

@@ -37,6 +37,8 @@ export class Boot implements TimerQueue {
     { resolve: (value: unknown) => void; timer: number | undefined }
   >();
   readonly responders = new WeakMap<object, Respond<AtomicResult>>();
+  /** Each function returns the variables of a module. */
+  readonly scopes = new Map<number, () => Record<string, unknown>>();
   private readonly changes: Changes = new Map();
 
   constructor(
@@ -53,14 +55,14 @@ export class Boot implements TimerQueue {
       immediates.add(timer);
       return () => immediates.delete(timer);
     }
-    const id = this.setTimer(Math.ceil(delayMs / this.tickMs), timer.fire.bind(timer));
+    const id = this.setTimer(delayMs / this.tickMs, timer.fire.bind(timer));
     return () => {
       current.host.cancel(id);
     };
   }
 
   setTimer(delay: number, callback: () => unknown): number {
-    return callHost(() => this.host.setTimer(delay, this.asTurn(callback)));
+    return callHost(() => this.host.setTimer(Math.ceil(delay), this.asTurn(callback)));
   }
 
   /** Wraps a callback for the host, which rejects anything but a function. */

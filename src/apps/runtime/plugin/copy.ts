@@ -5,6 +5,8 @@ export function copy<T>(value: T): T {
   if (value.constructor !== Object) {
     const { toJSON } = value as { toJSON?: () => T };
     if (typeof toJSON === 'function') return copy(toJSON.call(value));
+    if (value instanceof Error)
+      return copyInto({ name: value.name, message: value.message }, value) as T;
     // The field's type decides whether it may hold a Map, for example.
     if (Symbol.toStringTag in value) return value;
   }

@@ -5,6 +5,7 @@ import { APPS_EPOCH_MS } from '../../process-types';
 import type { PluginLoader } from '../../realm';
 import { share } from '../built-in-changes';
 import { host, program, realm } from '../current-realm';
+import { events } from '../events';
 import { refuse, unsupported } from '../execution';
 import { externals, loaded } from '../modules';
 import { probes } from '../probes';
@@ -13,6 +14,7 @@ import { VirtualPromise } from '../promise';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
 import { asyncHost, type Handlers, synchronousNode } from './node';
+import { VariableWatch } from './variable-watch';
 
 const WORD = 0x1_0000_0000;
 
@@ -30,8 +32,10 @@ function followCurrentBoot(): void {
   // A node gets no signals, and a listener must neither hide an error nor outlive its boot.
   for (const name of ['on', 'addListener', 'prependListener'])
     Reflect.set(virtualProcess, name, () => virtualProcess);
-  const globals = { globalThis, process, env: process.env, console, Math, Date, Promise, Buffer };
-  for (const [name, value] of Object.entries(globals)) share(value, name);
+  // A snapshot cannot restore an accessor's value. The limit only causes warnings.
+  Reflect.set(events, 'defaultMaxListeners', Infinity);
+  Object.defineProperty(events, 'defaultMaxListeners', { value: 10, writable: true });
+  share(globalThis, 'globalThis');
 }
 
 /** Evaluates the module and then calls `next`, in one turn, within which both must settle. */
@@ -49,35 +53,51 @@ export const loadPlugin: PluginLoader = (api) => {
   followCurrentBoot();
   let exports: unknown;
   const exported = (namespace: unknown) => (exports = namespace);
-  const main = realm.evaluate(program.code, '$sim', { ...probes, exported }) as () => unknown;
+  const variables = {
+    declare: (id: number, read: () => Record<string, unknown>) => current.scopes.set(id, read),
+    use: undefined as VariableWatch['use'] | undefined,
+  };
+  const main = realm.evaluate(program.code, '$sim', {
+    ...probes,
+    exported,
+    variables,
+  }) as () => unknown;
   externals.builtIn = ['ringsim', ...externals.builtIn];
   loaded.set('ringsim', api).set('dgram', share(dgram, 'dgram'));
-  return {
-    define(select) {
-      // This instance is on no node, so whatever its top-level code starts has no effect.
-      let isLoading = true;
-      const idle = () =>
-        isLoading
-          ? 0
-          : unsupported(
-              'only a node has clocks, timers and random numbers; in a property, use run.now',
-            );
-      const clocks = { wallNow: idle, monotonicNow: idle, setTimer: idle, cancel: idle };
-      // The numbers vary, because a library may draw until it gets a new one.
-      let draws = 0;
-      const random = { below: () => idle() + (Math.imul(++draws, 0x9e3779b9) >>> 0) };
-      const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
-      const boot = new Boot(nowhere as unknown as PluginHost, [], {});
-      const definition = instantiate(boot, main, () => select(exports));
-      isLoading = false;
-      return { definition, run: (work) => boot.turn(work) };
-    },
-    create(select, declarations, pluginHost, options) {
-      const boot = new Boot(pluginHost, options.nodes, declarations);
-      const node = instantiate(boot, main, () =>
-        (select(exports) as { create(...args: object[]): unknown }).create(asyncHost(), options),
-      );
-      return synchronousNode(boot, node as Handlers);
-    },
+  return (select) => {
+    // This instance is on no node, so whatever its top-level code starts has no effect.
+    let isLoading = true;
+    const idle = () =>
+      isLoading
+        ? 0
+        : unsupported(
+            'only a node has clocks, timers and random numbers; in a property, use run.now',
+          );
+    const clocks = { wallNow: idle, monotonicNow: idle, setTimer: idle, cancel: idle };
+    // The numbers vary, because a library may draw until it gets a new one.
+    let draws = 0;
+    const random = { below: () => idle() + (Math.imul(++draws, 0x9e3779b9) >>> 0) };
+    const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
+    const boot = new Boot(nowhere as unknown as PluginHost, [], {});
+    const definition = instantiate(boot, main, () => select(exports));
+    isLoading = false;
+    const watch = new VariableWatch(boot);
+    return {
+      definition,
+      run(work) {
+        variables.use = watch.use;
+        try {
+          return boot.turn(work);
+        } finally {
+          variables.use = undefined;
+        }
+      },
+      create(declarations, pluginHost, options) {
+        const started = new Boot(pluginHost, options.nodes, declarations);
+        const create = () =>
+          (select(exports) as { create(...args: object[]): unknown }).create(asyncHost(), options);
+        return synchronousNode(started, instantiate(started, main, create) as Handlers, watch);
+      },
+    };
   };
 };

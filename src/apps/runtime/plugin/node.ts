@@ -9,6 +9,7 @@ import { type Boot, current } from './boot';
 import { copy } from './copy';
 import { addressOf, type Datagram, ipOf } from './dgram';
 import { call, type Envelope, onReply, onRequest } from './requests';
+import type { VariableWatch } from './variable-watch';
 
 export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
 
@@ -69,7 +70,11 @@ function responder(respond: Respond<AtomicResult>): typeof respond {
 }
 
 /** Each handler runs as one turn. If its promise rejects, the rejection is unhandled. */
-export function synchronousNode(boot: Boot, node: Handlers | undefined): object {
+export function synchronousNode(
+  boot: Boot,
+  node: Handlers | undefined,
+  watch: VariableWatch,
+): object {
   const { messages = {}, requests: declared = {} } = boot.declared;
   if (!node) throw new TypeError('create must return an object with the handlers');
   for (const kind in declared) requireHandler(node.onRequest?.[kind], `onRequest.${kind}`);
@@ -91,7 +96,7 @@ export function synchronousNode(boot: Boot, node: Handlers | undefined): object 
     onMembershipChange:
       node.onMembershipChange && ((change) => handle(() => node.onMembershipChange!(change))),
     onLeave: node.onLeave && (() => handle(() => node.onLeave!())),
-    inspect: node.inspect && (() => boot.turn(() => requireState(node.inspect!()))),
+    inspect: node.inspect && (() => boot.turn(() => requireState(node.inspect!(), watch))),
   };
   return handlers;
 }
@@ -102,7 +107,8 @@ function requireHandler(handler: unknown, name: string): void {
 }
 
 /** Properties would find no fields in a promise, and might pass. */
-function requireState(state: unknown): unknown {
+function requireState(state: unknown, watch: VariableWatch): unknown {
   if (state instanceof VirtualPromise) throw new TypeError('inspect must not be async');
+  watch.inspected(current, state);
   return state;
 }

@@ -1,0 +1,52 @@
+/** Makes the user's functions report which module variables they use. See `VariableWatch`. */
+
+import type { AnyNode } from 'acorn';
+
+export function childrenOf(node: AnyNode): AnyNode[] {
+  const isNamed = 'computed' in node && !node.computed;
+  return Object.entries(node)
+    .flatMap(([key, value]: [string, unknown]) =>
+      isNamed && (key === 'key' || key === 'property') ? [] : value,
+    )
+    .filter((value): value is AnyNode => 'type' in Object(value));
+}
+
+/** Leaves out nested functions. */
+function namesIn(node: AnyNode): string[] {
+  if (node.type === 'Identifier') return [node.name];
+  return node.type.includes('Function') ? [] : childrenOf(node).flatMap(namesIn);
+}
+
+/** The bundler renames any local variable that would shadow one of a module. */
+export class ModuleScope {
+  private readonly declared: Set<string>;
+  private readonly used = new Set<string>();
+
+  constructor(
+    private readonly id: number,
+    statements: readonly AnyNode[],
+  ) {
+    const patterns = statements.flatMap((each): AnyNode[] =>
+      each.type === 'VariableDeclaration'
+        ? each.declarations.map(({ id }) => id)
+        : 'id' in each && each.id
+          ? [each.id]
+          : [],
+    );
+    this.declared = new Set(patterns.flatMap(namesIn));
+  }
+
+  /** Returns the statement that starts a function with this body. */
+  probe(body: AnyNode): string {
+    const names = [...new Set(namesIn(body))].filter((name) => this.declared.has(name));
+    for (const name of names) this.used.add(name);
+    return names.length === 0 ? '' : `$sim.variables.use?.(${this.id}, ${JSON.stringify(names)});`;
+  }
+
+  /** Returns the statement that ends the module. */
+  declaration(): string {
+    return this.used.size === 0
+      ? ''
+      : `;$sim.variables.declare(${this.id}, () => ({ ${[...this.used].join()} }));`;
+  }
+}
