@@ -44,10 +44,14 @@ export function declaresAsync(source: string): boolean {
   }
 }
 
-export function compileAsyncPlugin(file: string): CompiledProgram {
+/** Returns the file, relative to a plug-in, that replaces each module. */
+export function replacementsOf(file: string): Record<string, string> {
   const comments = readFileSync(file, 'utf8').matchAll(REPLACEMENT);
-  const replace = Array.from(comments, ([, name, path]) => [name!, path!] as const);
-  return compileProgram(file, dirname(file), Object.fromEntries(replace), true);
+  return Object.fromEntries(Array.from(comments, ([, name, path]) => [name!, path!] as const));
+}
+
+export function compileAsyncPlugin(file: string): CompiledProgram {
+  return compileProgram(file, dirname(file), replacementsOf(file), true);
 }
 
 /** Replaces `create` with that of the compiled module. */

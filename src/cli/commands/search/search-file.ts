@@ -1,12 +1,13 @@
 /** Reads the result files of `search` and verifies that their scenario is unchanged. */
 
 import { readFileSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { digestOf } from '../../../history/canonical-json';
 import { InputError } from '../../../common/input-error';
 import { decodeText } from '../../../common/text-encoding';
 import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
 import { readLimited, readYamlBytes } from '../../../io/load-scenario';
+import { replacementsOf } from '../../../io/async-plugin';
 import { localFilesOf } from '../../../io/compile-module';
 import { resolveModule } from '../../../io/load-plugin';
 import { pluginSourcesOf } from '../../../scenario/builder/plugins';
@@ -67,7 +68,8 @@ export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
 export function withCodeDigest(search: Search, scenario: Scenario): Search {
   const code = [
     ...pluginSourcesOf(scenario)
-      .flatMap(({ path }) => localFilesOf(resolveModule(path!)))
+      .flatMap(({ path }) => withReplacements(resolveModule(path!)))
+      .flatMap(localFilesOf)
       .map((file) => readFileSync(file, 'utf8')),
     ...(scenario.apps ?? []).map(({ digest }) => digest),
   ];
@@ -77,4 +79,8 @@ export function withCodeDigest(search: Search, scenario: Scenario): Search {
     search.file,
     'a plug-in, a program or one of their imports has changed since the search started: restore it or start a new search',
   );
+}
+
+function withReplacements(file: string): string[] {
+  return [file, ...Object.values(replacementsOf(file)).map((path) => resolve(dirname(file), path))];
 }

@@ -5,12 +5,15 @@ import { tempDirectoryPerTest } from '../../../support/cli-program';
 const a = tempDirectoryPerTest();
 const search = (...args: string[]) => runCli(a.here, 'search', ...args, '--no-shrink');
 const STORE = `module.exports = { name: 'mine', messages: {}, create: () => require('./node.js') };`;
+const REPLACING = `// @ringsim-replace addon ./node.js
+module.exports = { name: 'mine', async: true, create: () => require('addon') };`;
 const PROGRAM = `import { always } from 'ringsim/check'; import './node.js'; always(true, 'runs');`;
 const NODE = 'module.exports = { onOperation() {}, onMessage() {} };';
 
 test.each([
   ['a plug-in from a flag', '', STORE],
   ["the scenario's plug-in", 'store: ./main.js', STORE],
+  ['a plug-in with a replaced package', 'store: ./main.js', REPLACING],
   ['a program', 'apps: [{ run: ./main.js }]', PROGRAM],
 ])('results are not mixed after an import of %s changes', async (_, key, main) => {
   const runShard = (n: string) =>
