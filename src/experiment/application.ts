@@ -220,9 +220,14 @@ export class Application {
 
   /** Processes about `maxEvents` events. Returns true when all events before `endTick` are done. */
   advance(maxEvents = Infinity, endTick = this.scenario.durationTicks): boolean {
-    return this.userCode === undefined && this.apps === undefined
-      ? this.kernel.advance(endTick - 1, maxEvents)
-      : advanceUserCode(this, endTick - 1, maxEvents);
+    if (this.userCode === undefined && this.apps === undefined)
+      return this.kernel.advance(endTick - 1, maxEvents);
+    const lastEvent = this.kernel.log.count + maxEvents;
+    for (let tick: number | undefined = endTick - 1; tick !== undefined;) {
+      if (!advanceUserCode(this, tick, lastEvent - this.kernel.log.count)) return false;
+      tick = endTick < this.scenario.durationTicks ? undefined : this.schedule?.nextTick;
+    }
+    return true;
   }
 
   /** Starts tracking the latest handler call, unless it is already tracked. */

@@ -63,13 +63,23 @@ function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplai
 /**
  * Replays the scenario each time that the `passes` generator yields a set of event listeners, and
  * returns the generator's final result.
+ * @param throws whether the run is known to end with an exception
  */
-export function runPasses<T>(seed: string, scenario: RunRecord['scenario'], passes: Passes<T>): T {
+export function runPasses<T>(
+  seed: string,
+  scenario: RunRecord['scenario'],
+  passes: Passes<T>,
+  throws = false,
+): T {
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;
     const application = createApplication(scenario, seed, sinks);
-    while (!application.advance(SLICE_EVENTS) && !isEnough());
+    try {
+      while (!application.advance(SLICE_EVENTS) && !isEnough());
+    } catch (error) {
+      if (!throws) throw error;
+    }
     pass = passes.next(application.run());
   }
   return pass.value;

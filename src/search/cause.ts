@@ -3,8 +3,8 @@
 import { explainCheck } from '../analysis/explain/explain-check';
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters } from '../common/input-error';
-import { runToEnd } from '../experiment/create-application';
-import { runPasses } from '../experiment/explain-run';
+import { createApplication } from '../experiment/create-application';
+import { explanationOf, runPasses } from '../experiment/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { formatExplanation } from '../analysis/explain/format/format-explanation';
 
@@ -33,14 +33,22 @@ export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
 }
 
 function exceptionOf({ scenario, seed }: SeededScenario): readonly string[] {
+  const application = createApplication(scenario, seed);
+  const handled = application.trackHandlers();
   try {
-    runToEnd(scenario, seed);
+    application.advance();
     return [];
   } catch (error) {
     const { message, cause } = error as Error;
     const frames = (cause as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];
     // Jest would take a line that starts with "at" for the end of the message.
     const calls = frames.slice(0, FRAMES_MAX).map((frame) => `  in ${frame}`);
-    return [...wrapLine(`The run crashed: ${message}`), ...calls];
+    const sections = scenario.schedule
+      ? runPasses(seed, scenario, explanationOf(scenario, handled.event), true)
+      : [];
+    const steps = sections.flatMap((each) =>
+      each.role === 'steps' ? [...formatExplanation([each], scenario), ''] : [],
+    );
+    return [...steps, ...wrapLine(`The run crashed: ${message}`), ...calls];
   }
 }

@@ -126,19 +126,16 @@ describe('without times', () => {
   const ask = (key: string, value: string) => ({ operation: 'put', key, value, to: 'n1' }) as const;
   const note = { deliver: 'note', from: 'n1', to: 'n2' } as const;
 
-  test('each step takes a tick, and a missing message is skipped', () => {
+  test('each step takes a tick, even past the duration, and a missing message is skipped', () => {
     const { seen, result } = run({
       steps: [
         ...[ask('send', 'a'), ask('send', 'b'), { restart: 'n2' } as const],
         ...[{ ...note, skip: 1, duplicate: true }, note, note, note],
-        ...[{ wait: '1s' } as const, note],
+        ...[{ wait: '1s' } as const, ask('send', 'late'), note],
       ],
     });
-    expect(seen).toEqual(['3 n2 a', '4 n2 b', '5 n2 a']);
-    expect(result.idleSteps).toEqual([
-      { id: 'schedule step 7', why: 'no such message' },
-      { id: 'schedule step 9', why: 'it never came to it' },
-    ]);
+    expect(seen).toEqual(['3 n2 a', '4 n2 b', '5 n2 a', '1009 n2 late']);
+    expect(result.idleSteps).toEqual([{ id: 'schedule step 7', why: 'no such message' }]);
     expect(runScenario(replayScenario(result)).fingerprint).toBe(result.fingerprint);
   });
 
@@ -168,8 +165,16 @@ describe('without times', () => {
       { ...ask('send', 'cancel'), to: 'n2' },
       { ...note, from: 'n2', to: 'n1' },
     ] as const;
-    const faults = [{ at: '1ms', pause: 'n1', for: '20ms' }];
+    const faults = [{ at: '1ms', pause: { nodes: 'n1', for: '20ms' } }];
     expect(run({ steps }, { faults }).seen).toEqual(['21 n1 cancel']);
+  });
+
+  test.each([
+    [false, ['22 n1 timer a']],
+    [true, []],
+  ])('with wakeOnly %s, a node that runs with an overdue timer sees %j', (wakeOnly, seen) => {
+    const steps = [ask('timer', 'a'), { wait: '20ms' } as const, ask('send', 'b')];
+    expect(run({ pause: true, wakeOnly, steps }).seen).toEqual(seen);
   });
 
   test('an operation waits for its client', () => {

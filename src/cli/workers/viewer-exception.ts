@@ -26,7 +26,12 @@ export async function withException({ scenario, seed }: SeededScenario): Promise
   if (isHang(error)) {
     if (tick === 0) throw error;
     printProse(`The run hangs at tick ${tick}, so the viewer ends just before it.`);
-    return { scenario: endingAt(scenario, tick), seed };
+    const cut = endingAt(scenario, tick);
+    // Without an end, the remaining steps of a schedule would prolong the run.
+    return {
+      scenario: { ...cut, ...(cut.schedule && { schedule: { until: tick, ...cut.schedule } }) },
+      seed,
+    };
   }
   const line = escapeControlCharacters(error.message.split('\n')[0]!);
   printProse(`The run stops with an exception: ${line}`);

@@ -18,6 +18,8 @@ import type { IdleStep } from '../faults/idle-steps';
 
 export interface ScheduleRunner {
   readonly idle: readonly IdleStep[];
+  /** The next tick of a schedule that has steps left and no end, which prolongs the run. */
+  readonly nextTick?: number | undefined;
   /** Returns the host of a plug-in, if it differs from that of its node. */
   hostFor?(host: Host): Host;
 }

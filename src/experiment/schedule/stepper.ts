@@ -158,7 +158,7 @@ export class Stepper {
     for (; i > 0 && timers[i - 1]!.readyAt > timer.readyAt; i--) timers[i] = timers[i - 1]!;
     timers[i] = timer;
     const { pause, from } = this.schedule;
-    if (pause !== true || timer.readyAt < from || this.hasEnded) this.release(timer);
+    if (pause !== true || delay === 0 || timer.readyAt < from || this.hasEnded) this.release(timer);
     return timer;
   }
 
@@ -239,9 +239,17 @@ export class Stepper {
     event.runsAt = -1;
     if (type === 'timer') remove(node.timers, event);
     else if (this.schedule.maxDelayTicks !== undefined) remove(this.waiting, event);
+    this.resume(node);
     if (type === 'action') (event.ref as () => void)();
     else if (type !== 'sync' || node.stalled === undefined) this.cluster.run(event);
     else node.stalled.push(event);
+  }
+
+  /** As after any pause, overdue timers follow at once, so a node never works on without them. */
+  private resume({ timers }: SteppedNode): void {
+    if (this.schedule.wakeOnly === true) return;
+    for (let i = 0; i < timers.length && timers[i]!.readyAt <= this.now; i++)
+      if (timers[i]!.runsAt < 0) this.release(timers[i]!);
   }
 
   private begin(step: ScheduleStep | undefined): void {
@@ -270,6 +278,7 @@ export class Stepper {
       this.finish(now);
       if (step.operation !== undefined) {
         this.operations.push(step);
+        this.resume(node);
         this.clientReadyAt = now + (this.schedule.clientTimeoutTicks ?? 0);
       }
       if (step.stall !== undefined) node.stalled ??= [];

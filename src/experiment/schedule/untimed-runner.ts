@@ -61,6 +61,11 @@ export class UntimedRunner implements SteppedCluster, EventSink {
     return [...this.skipped, ...all.slice(steps.length)];
   }
 
+  get nextTick(): number | undefined {
+    const { schedule, isDone, nextTick } = this.stepper;
+    return isDone || schedule.until !== undefined ? undefined : nextTick;
+  }
+
   /** Returns the host of a plug-in. */
   hostFor(host: Host): Host {
     const { kernel, stepper, timers } = this;

@@ -14,6 +14,8 @@ export interface Schedule {
   readonly maxDelayTicks?: number;
   /** Whether a node's timers wait until the node handles something else, or a step wakes it. */
   readonly pause?: boolean;
+  /** Whether, with `pause`, even an overdue timer of a running node waits for a step. */
+  readonly wakeOnly?: boolean;
   /** Seeds the random numbers of the plug-ins in an untimed schedule. Default: 0. */
   readonly seed?: number;
   /** The tick for which the operations of an untimed schedule wait. */

@@ -55,6 +55,7 @@ const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
 export const scenarioSchema = schemaOf(PROTOCOLS);
 
 /** Writing one reproducer reads dozens of scenarios with the same plug-ins. */
+// eslint-disable-next-line no-restricted-syntax -- A cache cannot affect a run.
 let latest = { parts: [] as unknown[], schema: scenarioSchema };
 
 export function scenarioSchemaWith({ protocols, store }: Plugins): typeof scenarioSchema {

@@ -24,7 +24,7 @@ const ACTIONS: Readonly<Record<string, { needs?: Keys; allows?: Keys }>> = {
 };
 
 const TIMED_KEYS = ['at', 'sentBy'];
-const UNTIMED_KEYS = ['wait', 'once', 'seed', 'clientsFrom', 'clientTimeout'];
+const UNTIMED_KEYS = ['wait', 'once', 'wakeOnly', 'seed', 'clientsFrom', 'clientTimeout'];
 
 /** @throws InputError for the first invalid step */
 export function requireSchedule({ schedule, cluster }: Scenario): void {

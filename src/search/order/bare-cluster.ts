@@ -1,6 +1,6 @@
 /**
- * Runs an untimed schedule without the simulator: no event log, network, files or validation of
- * messages. It checks invariants, exceptions and linearizability.
+ * Runs an untimed schedule without the simulator: no event log, network or files.
+ * It checks invariants, exceptions and linearizability.
  */
 
 import { impliedFaults } from '../../experiment/schedule/schedule-target';
@@ -29,9 +29,11 @@ export class BareCluster implements SteppedCluster {
   private readonly monitor: PropertyMonitor;
   private history: BareHistory | undefined;
 
+  /** @param validates whether to check what the plug-in sends and records, which takes time */
   constructor(
     readonly setup: BareSetup,
     schedule: Schedule,
+    readonly validates = true,
   ) {
     this.stepper = new Stepper(schedule, setup.settings, this);
     this.monitor = new PropertyMonitor(setup.plugin, setup.options, this);

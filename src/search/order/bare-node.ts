@@ -14,6 +14,7 @@ const NO_LISTENER = new Proxy({}, { get: () => ignore }) as MembershipListener;
 interface Cluster {
   readonly setup: BareSetup;
   readonly stepper: Stepper;
+  readonly validates: boolean;
   afterHandler(node: BareNode): void;
 }
 
@@ -85,9 +86,9 @@ export class BareNode {
 
   private host(): StoreHost & { tickMicros: number | undefined } {
     const { self, boot, log } = this;
-    const { setup, stepper } = this.cluster;
+    const { setup, stepper, validates } = this.cluster;
     const { random } = stepper.nodes[self]!;
-    const records = setup.plugin.records?.catalog;
+    const { messages, events, records } = setup.plugin;
     const timers: Pending[] = [];
     const now = () => stepper.now;
     const members = () => [
@@ -103,6 +104,7 @@ export class BareNode {
       monotonicNow: now,
       wallNow: now,
       send: (to, message) => {
+        if (validates) messages.toWire(to, message);
         if (to > 0 && to in stepper.nodes) stepper.send(self, to, setup.kindOf(message), message);
       },
       setTimer: (delay, callback) => timers.push(stepper.setTimer(self, delay, callback)),
@@ -110,11 +112,14 @@ export class BareNode {
         stepper.cancel(timers[timer - 1]);
       },
       disk: {
-        recovered: log.map((bytes) => records!.decode(bytes)!),
-        append: (record) => log.push(records!.encode(record)),
+        recovered: log.map((bytes) => records!.catalog.decode(bytes)!),
+        append: (record) => {
+          if (validates) records!.require(record);
+          log.push(records!.catalog.encode(record));
+        },
         sync: this.sync.bind(this),
       },
-      record: ignore,
+      record: validates ? events.require.bind(events) : ignore,
       recordServed: ignore,
       measure: ignore,
       members,

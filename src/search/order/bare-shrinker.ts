@@ -1,15 +1,17 @@
 /** Shrinks an untimed schedule in the explorer, where a candidate takes microseconds. */
 
+import type { Stepper } from '../../experiment/schedule/stepper';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { Schedule, ScheduleStep } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
 import { type FailureIdentity, identityKey } from '../failure-identity';
 import { endingAt } from '../shrink/times';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';
 import { withSteps } from './schedule-source';
 
-/** In calls of a handler. */
-const WORK_MAX = 300_000;
+/** For each phase, in calls of a handler. */
+const WORK_MAX = 150_000;
+const SEEDS_MAX = 300;
 
 /** A step with an identity, so that a delivery keeps its message when other steps are removed. */
 interface Item {
@@ -24,6 +26,7 @@ export class BareShrinker {
   private schedule: Schedule;
   private items: readonly Item[];
   private lastTick: number;
+  private ids = 0;
   private work = 0;
   private hasFailed = false;
 
@@ -34,7 +37,7 @@ export class BareShrinker {
   ) {
     this.setup = new BareSetup(original, seed);
     this.schedule = { seed: 0, ...original.schedule! };
-    this.items = this.schedule.steps.map((step, id) => ({ id, step }));
+    this.items = this.schedule.steps.map((step) => ({ id: this.ids++, step }));
     this.lastTick = original.durationTicks - 1;
   }
 
@@ -48,7 +51,7 @@ export class BareShrinker {
         schedule,
         items.map(({ step }) => step),
       ),
-      lastTick + 1,
+      Math.max(lastTick, schedule.from) + 1,
     );
   }
 
@@ -56,11 +59,29 @@ export class BareShrinker {
   *shrink(): Generator<unknown, void> {
     // The first run may only discover that the store uses its membership protocol.
     if (!this.attempt(this.items) && !this.attempt(this.items)) return;
+    yield* this.fewerSteps();
+    if (this.schedule.pause !== true || this.schedule.wakeOnly === true) return;
+    yield* this.withExplicitTimers();
+    // More steps can go now, but only if pauses can still produce the failure with some seed.
+    const legal = [this.schedule, this.items, this.lastTick] as const;
+    yield* this.fewerSteps();
+    const { wakeOnly: _wakeOnly, ...paused } = this.schedule;
+    let isLegal = false;
+    this.work = 0;
+    for (let i = 0; i < SEEDS_MAX && !isLegal; i++)
+      yield (isLegal = this.attempt(this.items, { ...paused, seed: paused.seed! + i }));
+    if (isLegal) yield* this.withExplicitTimers();
+    else [this.schedule, this.items, this.lastTick] = legal;
+  }
+
+  private *fewerSteps(): Generator<unknown, void> {
     for (let before = Infinity; this.items.length < before;) {
-      before = this.items.length;
       const { until: _until, ...endless } = this.schedule;
       yield this.attempt(this.items, endless);
-      yield this.attempt(this.items, { ...this.schedule, from: 0 });
+      const [{ from, pause }, atBoot] = [this.schedule, { ...this.schedule, from: 0 }];
+      if (!this.attempt(this.items, atBoot) && pause === true)
+        yield this.attempt(this.items, atBoot, (stepper) => normalStep(stepper, from));
+      before = this.items.length;
       for (let size = before >> 1 || 1; size > 0; size >>= 1) {
         for (let i = this.items.length - size; i >= 0; i -= size)
           yield this.attempt(this.items.toSpliced(i, size));
@@ -68,6 +89,18 @@ export class BareShrinker {
       yield* this.simplerSteps();
       if (this.items.length === before) yield* this.withoutPairs();
     }
+  }
+
+  /** Which timers are overdue depends on their lengths, so those that matter become steps. */
+  private *withExplicitTimers(): Generator<unknown, void> {
+    const { ids, schedule } = this;
+    const explicit = { ...schedule, wakeOnly: true };
+    this.work = 0;
+    if (this.attempt(this.items, explicit) || !this.attempt(this.items, explicit, overdueStep))
+      return;
+    for (const { id } of this.items.filter((each) => each.id >= ids).reverse())
+      yield this.attempt(this.items.filter((each) => each.id !== id));
+    yield* this.simplerSteps();
   }
 
   /** Without its options, a delivery can take another message, so the steps before it may go. */
@@ -83,24 +116,37 @@ export class BareShrinker {
     }
   }
 
-  /** Two steps, such as timeouts of rivals, can often go only together. */
+  /** Two steps, such as timeouts of rivals, can often go only together, or with all between them. */
   private *withoutPairs(): Generator<unknown, void> {
     for (let i = 0; i < this.items.length && this.work < WORK_MAX; i++) {
       for (let j = i + 1; j < this.items.length; j++)
-        yield this.attempt(this.items.toSpliced(j, 1).toSpliced(i, 1));
+        yield (
+          this.attempt(this.items.toSpliced(i, j - i + 1)) ||
+          this.attempt(this.items.toSpliced(j, 1).toSpliced(i, 1))
+        );
     }
   }
 
-  /** Keeps the steps that ran, if they fail in the same way. Skips a delivery without a message. */
-  private attempt(items: readonly Item[], schedule = this.schedule): boolean {
+  /**
+   * Keeps the steps that ran, if they fail in the same way. Skips a delivery without a message.
+   * @param insert returns a step to run before the next item, if any
+   */
+  private attempt(
+    items: readonly Item[],
+    schedule = this.schedule,
+    insert?: (stepper: Stepper) => ScheduleStep | undefined,
+  ): boolean {
     if (this.work >= WORK_MAX) return false;
     const cluster = new BareCluster(this.setup, schedule);
     const { stepper } = cluster;
     const ran: Item[] = [];
     let index = 0;
     const next = (): ScheduleStep | undefined => {
-      if (index === items.length) return undefined;
-      const { id, step, sender } = items[index++]!;
+      const inserted = insert?.(stepper);
+      if (inserted === undefined && index === items.length) return undefined;
+      const { id, step, sender }: Item = inserted
+        ? { id: this.ids++, step: inserted }
+        : items[index++]!;
       const { deliver, from, to, duplicate } = step;
       const all = stepper.waiting.filter(
         (each) => each.node === to && each.from === from && each.kind === deliver,
@@ -120,4 +166,22 @@ export class BareShrinker {
     [this.schedule, this.items, this.lastTick] = [schedule, ran, stepper.now];
     return (this.hasFailed = true);
   }
+}
+
+/** Returns what would happen next without a schedule, until a tick. */
+function normalStep(stepper: Stepper, endTick: number): ScheduleStep | undefined {
+  const { now, waiting, nodes } = stepper;
+  if (now >= endTick) return undefined;
+  if (waiting.length > 0) return stepper.stepFor(waiting[0]!);
+  const [timer] = nodes.flatMap(({ timers }) => timers).sort((a, b) => a.readyAt - b.readyAt);
+  return timer && timer.readyAt < endTick
+    ? { wake: timer.node, once: true }
+    : { waitTicks: endTick - now };
+}
+
+/** Fires a timer that was due when its node ran in the previous step. */
+function overdueStep({ steps, nodes, now }: Stepper): ScheduleStep | undefined {
+  const last = steps.at(-1) ?? {};
+  const [timer] = 'stall' in last ? [] : nodes[nodeOfStep(last)]!.timers;
+  return timer && timer.readyAt < now ? { wake: timer.node, once: true } : undefined;
 }

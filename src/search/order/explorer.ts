@@ -10,9 +10,12 @@ import type { Strategy } from './strategy';
 import { Visits } from './visits';
 
 /** The work of a boot, and of loading the plug-in's module, in calls of a handler. */
-const COST = { boot: 4, reload: 500 };
+const COST = { boot: 4, reload: 100 };
 /** Each boot of an async plug-in evaluates its libraries, of which this much counts as one call. */
 const BYTES_PER_CALL = 4096;
+/** The runs that are repeated with a fresh instance of the module. */
+const PROBES = [4, 64];
+const EARLY_SCHEDULES = 300;
 
 export class Explorer {
   readonly setup: BareSetup;
@@ -41,9 +44,9 @@ export class Explorer {
   explore(): boolean {
     const { setup, source } = this;
     const { views } = setup;
-    // Half of the runs are unguided, because `inspect` may omit the state that matters.
-    const isGuided = this.schedules % 2 === 0;
-    const visits = source.draw.below(3) === 0 ? this.states : this.changes;
+    // Guidance pays more as it learns. Some runs stay unguided, because `inspect` may omit what matters.
+    const isGuided = this.schedules % (this.schedules < EARLY_SCHEDULES ? 2 : 8) !== 1;
+    const visits = source.draw.below(4) === 0 ? this.states : this.changes;
     const start = isGuided && source.draw.below(8) > 0 ? visits.rare(source.draw) : undefined;
     const cluster = this.begin(start?.schedule ?? source.begin(), this.needsReload);
     const { stepper } = cluster;
@@ -67,16 +70,28 @@ export class Explorer {
       [this.states, this.changes] = [new Visits(), new Visits()];
       return false;
     }
-    if (cluster.failure === undefined) return false;
-    const again = this.begin({ ...stepper.schedule, steps: stepper.steps }, true).play();
-    this.needsReload ||= again === undefined;
-    return again !== undefined;
+    // State in the module can cause a failure, or hide one.
+    if (cluster.failure === undefined && !PROBES.includes(this.schedules)) return false;
+    const again = this.begin({ ...stepper.schedule, steps: stepper.steps }, true);
+    again.play();
+    this.needsReload ||= this.outcomeOf(again) !== this.outcomeOf(cluster);
+    return again.failure !== undefined;
+  }
+
+  private outcomeOf({ failure, handlers, stepper }: BareCluster): string {
+    const { now, waiting, nodes } = stepper;
+    const timers = nodes.map((node) => node.timers.length);
+    return JSON.stringify([failure?.check, handlers, now, waiting.length, timers]);
   }
 
   private begin(schedule: Schedule, reloads: boolean): BareCluster {
     if (reloads) this.setup.reload();
     this.work += reloads ? COST.reload : 0;
-    return (this.cluster = new BareCluster(this.setup, schedule));
+    return (this.cluster = new BareCluster(
+      this.setup,
+      schedule,
+      reloads || this.schedules % 4 === 1,
+    ));
   }
 
   private observe({ nodes, stepper }: BareCluster): void {

@@ -23,7 +23,7 @@ import { type ScheduleSource, scheduleSourceOf, withSteps } from './schedule-sou
 /** Starting and checking a run in the simulator costs about as much as this many events. */
 const SETUP_EVENTS = 1000;
 /** The explorer's share of a seed, in calls of a handler for each event of the timed run. */
-const WORK_PER_EVENT = 3;
+const WORK_PER_EVENT = 2.5;
 /** Later seeds are reported only after this one, so it must end within a few seconds. */
 const WORK_MAX = 500_000;
 /** The work between two restarts of the time limit. */
@@ -96,16 +96,20 @@ class OrderSearch {
     if (!hasFailed) return undefined;
     const { stepper, failure } = cluster!;
     const failing = { ...scenario, expect: expect.filter(({ check }) => check === failure?.check) };
-    const proposed = endingAt(withSteps(failing, stepper.schedule, stepper.steps), stepper.now + 1);
+    const { schedule, now } = stepper;
+    const proposed = endingAt(
+      withSteps(failing, schedule, stepper.steps),
+      Math.max(now, schedule.from) + 1,
+    );
     const run = yield* runOnce(seed, plainDirector(proposed), this.counts);
     if (run.evaluation?.unmet.every(({ isUndecided }) => isUndecided))
       this.unconfirmed.push(failure?.check ?? CRASH);
     return this.isWanted(run) ? run : undefined;
   }
 
-  /** Even if the explorer has covered the checks, an occasional run validates the messages and records. */
+  /** Even if the explorer has covered the checks, one run looks for misuse, such as a mutated message. */
   *sample(events: number): Steps<SeedRun | undefined> {
-    for (let left = this.isCovered ? Number(this.source.draw.below(4) === 0) : events; left > 0;) {
+    for (let left = this.isCovered ? 1 : events; left > 0;) {
       const order = new OrderRun(this.source);
       const run = yield* runOnce(this.seed, order, this.counts);
       const steps = run.scenario.schedule!.steps.length;
@@ -117,7 +121,7 @@ class OrderSearch {
   }
 
   private isWanted({ result: { failure } }: SeedRun): boolean {
-    return failure !== undefined && failure.check === (this.known ?? failure.check);
+    return failure !== undefined && (this.known === undefined || failure.check === this.known);
   }
 
   private add(counts: Partial<Explored>, arrived?: ReadonlySet<string>): void {

@@ -101,6 +101,6 @@ function hashOf(start: number, text: string): number {
 }
 
 function mix(hash: number, value: number): number {
-  const product = imul(hash ^ value, 0x9e3779b1);
+  const product = imul(hash + 1, 0x9e3779b1) ^ imul(value, 0x2c1b3c6d);
   return imul(product ^ (product >>> 15), 0x85ebca6b) >> 1;
 }

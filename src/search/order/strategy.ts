@@ -11,8 +11,8 @@ import type { OrderLimits } from './order-limits';
 const { clz32, min, ceil } = Math;
 /** A run ends if this many choices in a row are impossible. */
 const ATTEMPTS_MAX = 50;
-/** The mark of a message that has been delivered, and still waits. */
-const COPY = -2;
+/** The mark of a message that should probably wait for a long time. */
+const LEFT_OVER = -2;
 
 export abstract class Strategy implements StepSource {
   /** Many bugs need several steps on one node. This one gets more timers, operations and faults. */
@@ -38,9 +38,9 @@ export abstract class Strategy implements StepSource {
       operation: operation / (1 + operation),
       read: 0.1 + this.below(70) / 100,
       restart: hasRestarts ? this.rate(0.02, 0.64) : 0,
-      forget: hasRestarts ? this.rate(0.002, 0.128) : 0,
+      forget: hasRestarts ? this.rate(0.008, 0.128) : 0,
       stall: stalls && this.chance(hasRestarts ? 0.4 : 0.1) ? this.rate(0.02, 0.32) : 0,
-      duplicate: duplicates && this.chance(0.4) ? this.rate(0.04, 0.64) : 0,
+      duplicate: duplicates && this.chance(0.4) ? this.rate(0.125, 1) : 0,
       crash: this.chance(limits.restarts ? 0.05 : 0.5) ? this.rate(0.01, 0.16) : 0,
       wait: this.chance(0.25) ? this.rate(0.02, 0.32) : 0,
       focus: this.below(90) / 100,
@@ -94,13 +94,13 @@ export abstract class Strategy implements StepSource {
         ? stepper.waiting.find((each) => each.from === from && each.node === node)!
         : chosen;
     const keepsCopy = from !== node && this.chance(this.rates.duplicate);
-    if (keepsCopy && this.chance(0.5)) message.mark = COPY;
+    if (keepsCopy && this.chance(0.75)) message.mark = LEFT_OVER;
     return this.withStall(node, stepper.stepFor(message, keepsCopy));
   }
 
-  /** Whether a message is the copy of a delivered one, or was passed over by an earlier strategy. */
+  /** Whether a message is a copy, precedes a restart, or was passed over by an earlier strategy. */
   protected isLeftOver({ mark, origin }: Pending): boolean {
-    return mark === COPY || origin < this.firstStep - 3;
+    return mark === LEFT_OVER || origin < this.firstStep - 3;
   }
 
   protected chance(probability: number): boolean {
@@ -144,6 +144,9 @@ export abstract class Strategy implements StepSource {
 
   private restart(node: Address): ScheduleStep {
     const { restarts, powerFailures } = this.limits;
+    // The new boot should get going before it meets the messages of the old one.
+    this.focus = node;
+    if (this.chance(0.5)) for (const message of this.stepper.waiting) message.mark = LEFT_OVER;
     if (!powerFailures || (restarts && this.chance(0.25))) return { restart: node };
     return { restart: node, unsynced: this.limits.tears && this.chance(0.5) ? 'torn' : 'lost' };
   }

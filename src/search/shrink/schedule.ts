@@ -13,7 +13,7 @@ import { HANDLER_MS, type ShrinkStep, type Trials } from './trials';
 
 /** A message and its reply, or a stall and its sync, can often go only together. */
 const GROUP_SIZES = [2, 3];
-/** How many times longer the steps of a reproducer may take once a timeout is edited. */
+/** Leaves time for the events after the last step, which an edited timeout may delay. */
 const SPARE_FACTOR = 10;
 
 /** Returns whether the explorer has shrunk the schedule, and the simulator has confirmed the result. */
@@ -36,7 +36,8 @@ export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
 
 export function* withSpareTime(trials: Trials): ShrinkStep<void> {
   const { smallest } = trials;
-  if (!isUntimed(smallest.schedule!) || smallest.schedule!.until !== undefined) return;
+  const schedule = smallest.schedule!;
+  if (!isUntimed(schedule) || schedule.wakeOnly === true || schedule.until !== undefined) return;
   const durationTicks = Number((SPARE_FACTOR * smallest.durationTicks).toPrecision(1));
   yield* trials.attempt(() => ({ ...smallest, durationTicks }));
 }
@@ -47,7 +48,9 @@ export function* shorterSchedule(trials: Trials): ShrinkStep<void> {
   if (whole.expect.some(({ check }) => isConvergenceCheck(check))) return;
   const { tick } = trials.result;
   const cutAt = (ticks: number) => endingAt(whole, ticks);
-  if (tick === undefined || !(yield* trials.attempt(() => cutAt(tick + 1))))
+  const isCut = tick !== undefined && (yield* trials.attempt(() => cutAt(tick + 1)));
+  // Untimed steps would run even after the shortest duration.
+  if (!isCut && !isUntimed(whole.schedule!))
     yield* trials.search(bisect(whole.schedule!.from, whole.durationTicks), cutAt);
 }
 

@@ -3,6 +3,7 @@ import { loadScenario, runScenario } from 'ringsim';
 import { withRunLimits } from '../../../src/experiment/run-limits';
 import { reproducerYaml } from '../../../src/io/reproducer';
 import type { Scenario } from '../../../src/scenario/model/scenario';
+import { causeOf } from '../../../src/search/cause';
 import { caveatLines } from '../../../src/search/caveats';
 import { coverageLines } from '../../../src/search/coverage-report';
 import { Explorer } from '../../../src/search/order/explorer';
@@ -25,14 +26,14 @@ const load = (name: string) =>
     ),
   );
 
-function explorerOf(scenario: Scenario): Explorer {
-  const source = scheduleSourceOf({ scenario, seed: '1' }, 'survivable')!;
+function explorerOf(scenario: Scenario, seed = '1'): Explorer {
+  const source = scheduleSourceOf({ scenario, seed }, 'survivable')!;
   return new Explorer(source.scenario, '1', source);
 }
 
 /** Returns the first failure as the simulator has confirmed and shrunk it. */
-function reproducerOf(scenario: Scenario, work = 2_000_000): Scenario | undefined {
-  const explorer = explorerOf(scenario);
+function reproducerOf(scenario: Scenario, work = 2_000_000, seed = '1'): Scenario | undefined {
+  const explorer = explorerOf(scenario, seed);
   while (!explorer.explore()) if (explorer.work > work) return undefined;
   const { stepper, failure } = explorer.cluster!;
   const proposed = withSteps(explorer.setup.scenario, stepper.schedule, stepper.steps);
@@ -44,8 +45,12 @@ test.each([
   ['abd-noWriteBack', 25],
   ['vr-longestLog+assume', 30],
   ['raft-duplicate-votes', 12],
-])('%s shrinks to at most %i steps', (name, steps) => {
-  expect(reproducerOf(load(name))!.schedule!.steps.length).toBeLessThanOrEqual(steps);
+])('%s shrinks to a median of at most %i steps', (name, steps) => {
+  const scenario = load(name);
+  const lengths = ['1', '2', '3'].map(
+    (seed) => reproducerOf(scenario, undefined, seed)!.schedule!.steps.length,
+  );
+  expect(lengths.sort((x, y) => x - y)[1]).toBeLessThanOrEqual(steps);
 });
 
 test('no timer fires early, so only the wrong lease fails', () => {
@@ -61,7 +66,7 @@ test('a saved schedule still fails after its timeouts change', () => {
   const scenario = reproducerOf(load('raft-stale-votes'))!;
   a.here.write('saved.yaml', reproducerYaml({ scenario, seed: '1' }, a.here.at('.')));
   const text = readFileSync(a.here.at('plugin.ts'), 'utf8');
-  for (const ticks of [100, 200, 600]) {
+  for (const ticks of [100, 200, 1200]) {
     a.here.write('plugin.ts', text.replace('ELECTION_TICKS = 150', `ELECTION_TICKS = ${ticks}`));
     const { expected } = runScenario(loadScenario(a.here.at('saved.yaml')));
     expect(expected).toMatchObject([{ verdict: { verdict: 'fail' } }]);
@@ -123,6 +128,7 @@ describe('a plug-in that sends itself six numbers', () => {
   test.each([
     ['ok = false', 'violated'],
     ['throw new RangeError()', 'RangeError'],
+    ["host.send(1, { kind: 'number' })", 'TypeError'],
     ['for (;;);', 'hang'],
   ])('fails with `%s`', (rarely, code) => {
     const run = withRunLimits(3000, Infinity, () => search(scenarioOf(rarely)));
@@ -139,6 +145,19 @@ describe('a plug-in that sends itself six numbers', () => {
     expect(caveatLines(result.caveats!, 1)).toContain(
       'Failures in the explorer that the simulator did not confirm: invariants',
     );
+  });
+
+  test('the cause of an exception lists the steps', () => {
+    const scenario = reproducerOf(scenarioOf('throw new RangeError()'))!;
+    expect(causeOf({ scenario, seed: '1' }).join('\n')).toMatch(
+      /6\. n\d received number .*The run crashed/s,
+    );
+  });
+
+  test('state in the module hides no failure', () => {
+    const start = 'if (++boots > 2) return { onMessage() {}, inspect: () => ({ ok }) };';
+    const scenario = scenarioOf('ok = false', { top: 'let boots = 0;', start });
+    expect(reproducerOf(scenario)).toBeDefined();
   });
 
   test('state in the module causes no failure', () => {

@@ -17,11 +17,14 @@ afterEach(() => jest.restoreAllMocks());
 
 function expectAgreement(written: Scenario): void {
   const states: string[] = [];
+  let run: unknown;
   const latest = new WeakMap<object, string>();
   const plain = (_: string, value: unknown) =>
     Symbol.iterator in Object(value) && typeof value === 'object' ? [...(value as [])] : value;
   const update = jest.spyOn(PropertyMonitor.prototype, 'update');
   update.mockImplementation(function (this: PropertyMonitor, address, node) {
+    // The explorer repeats some runs.
+    if (this.run !== run) [run, states.length] = [this.run, 0];
     const { now, faults } = this.run;
     const state = JSON.stringify(node.inspect?.(), plain);
     if (state !== latest.get(node)) states.push(`${now} n${address} ${faults.length} ${state}`);
@@ -33,7 +36,6 @@ function expectAgreement(written: Scenario): void {
   // The first run records the membership views.
   explorer.explore();
   for (let i = 0; i < scaledTrials(200); i++) {
-    states.length = 0;
     expect(explorer.explore()).toBe(false);
     const explored = states.splice(0);
     const { schedule, steps, now } = explorer.cluster!.stepper;

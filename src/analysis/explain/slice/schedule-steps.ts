@@ -127,6 +127,8 @@ function timerRow(
 ) {
   if (time < from || (data !== 'store' && data !== 'protocol')) return undefined;
   const running = rows.findIndex(({ step }) => step.at >= time);
+  const current = rows[running];
+  if (current?.step.at === time && nodeOfStep(current.step) === node) return current;
   return rows.findLast(
     ({ step }, i) => step.wake === node && (pause ? i <= running : i === running),
   );

@@ -46,7 +46,10 @@ export const schedule = map(
       field: 'maxDelayTicks',
     }),
     pause: flag(
-      "Holds back each node's timers, as if the node were paused. A timer that is due fires only on a `wake` step or, in a timed schedule, just after the node handles another event.",
+      "Holds back each node's timers, as if the node were paused. A timer that is due fires only on a `wake` step, or just after the node handles another event.",
+    ),
+    wakeOnly: flag(
+      'With `pause` in an untimed schedule, fires timers only on `wake` steps, so that their lengths do not affect the order.',
     ),
     seed: count("Seed of the plug-in's random numbers in an untimed schedule.", { min: 0 }),
     clientsFrom: moment('Time for which the operations of an untimed schedule wait.'),

@@ -57,7 +57,7 @@ module.exports = ({ fields: { counter } }) => ({
         const reply = { kind: 'promise', ballot, voted, value };
         if (bug === 'promiseUnsynced') {
           host.send(from, reply);
-          save(() => {});
+          save(() => undefined);
         } else save(() => host.send(from, reply));
       },
       promise(from, m) {
