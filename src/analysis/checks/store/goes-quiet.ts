@@ -104,13 +104,16 @@ export class GoesQuiet implements EventSink {
 
   verdict(run: RunRecord, now: number): RawVerdict {
     const { health, scenario, fullUntil } = this;
-    const lasting = health.lasting(run);
+    const faults = health.impairments(run);
+    // `network.loss` without an end lasts through the run's last tick.
+    const lasting = faults.filter(({ until }) => until >= scenario.durationTicks - 1);
+    const hasLinks = lasting.every(({ hosts }) => hosts !== 'all');
     const faultsOf = (node: Address) =>
-      lasting.filter(({ hosts }) => hosts === 'all' || hosts.includes(node));
+      lasting.filter(({ hosts }) => hosts !== 'all' && hosts.includes(node));
     const isHealthy = (node: Address) => faultsOf(node).length === 0;
     const nodes = allNodes(scenario.cluster.nodes);
     if (!nodes.some(isHealthy)) return nothingToCheck(CHECK, 'healthy node at the end of the run');
-    const changes = health.impairments(run).map(({ from, until }) => (until < now ? until : from));
+    const changes = faults.map((each) => (lasting.includes(each) ? each.from : each.until));
     const since = changes.reduce((a, b) => Math.max(a, b), this.lastRequest);
     const stop = `faults and requests stopped at ${formatTime(since, scenario.tickMicros)}`;
     const neededTicks = since + 2 * WORK_SAMPLE_TICKS + 1;
@@ -120,18 +123,18 @@ export class GoesQuiet implements EventSink {
     const isGone = (node: Address) =>
       !health.isOwner(node) && faultsOf(node).some(({ cause }) => cause === 'down');
     const hasMemory = fullUntil + WORK_SAMPLE_TICKS < now;
-    const isWhole = hasMemory && nodes.every((node) => isHealthy(node) || isGone(node));
+    const isWhole = hasLinks && hasMemory && nodes.every((node) => isHealthy(node) || isGone(node));
     const start = isWhole ? Math.max(since, fullUntil) : since;
     const problems = [...this.activities.values()]
       .filter(({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)))
-      .concat(this.silences(nodes.filter(isHealthy), since, now))
+      .concat(!hasLinks ? [] : this.silences(nodes.filter(isHealthy), since, now))
       // Lists work before the traffic that it causes.
       .sort((a, b) => a.gapTicks - b.gapTicks)
       .flatMap((each) => this.problemOf(each, start, now) ?? []);
     if (problems.length > 0) return reportPendingProblems(CHECK, now, problems);
     if (isWhole) return pass(CHECK, `the cluster went quiet after ${stop}`);
     const why = hasMemory ? 'a fault never ended' : 'a node has no free memory';
-    return pass(CHECK, `${why}, so only the writes, expiries and probes were checked`);
+    return pass(CHECK, `${why}, so only local work was checked`);
   }
 
   private onTraffic(event: EventView<'sent' | 'timer'>, name: string): void {

@@ -104,9 +104,13 @@ faults: [{ at: 2s, crash: { nodes: n1, restartAfter: 5s } }]`;
 
 test('a dead owner excuses only the work that needs peers', () => {
   const crashed = FULL_DISK.replace('faults: [', 'faults: [{ at: 1s, crash: n2 }, ');
-  expect(verdictOf(crashed, GRACE)).toMatch(/^pass: .* only the writes, expiries and probes/);
+  expect(verdictOf(crashed, GRACE)).toMatch(/^pass: .* only local work/);
   jest.spyOn(ExpiryScheduler.prototype, 'onExpiryFailed').mockImplementation();
   expect(verdictOf(crashed)).toMatch(/^fail: n1 had an unfinished expiry/);
+});
+
+test('endless message loss leaves local work to check', () => {
+  expect(verdictOf('network: { loss: 10% }')).toMatch(/^pass: .* only local work/);
 });
 
 test('the check is undecided while clients run', () => {
