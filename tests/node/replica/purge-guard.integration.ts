@@ -291,3 +291,14 @@ test('a hint for a purged key is dropped, whether or not a replica holds it', ()
   expect(storeOf(sim.wait(9), home).replica.get('k')).toBeUndefined();
   expect(holders.map(({ isEmpty }) => isEmpty)).toEqual([true, true, true]);
 });
+
+test('an abandoned promise below a purge mark in the future is closed', () => {
+  const { sim, record } = purgedEarly();
+  const { promises } = storeOf(sim, 1);
+  sim.await((done) => {
+    promises!.add('other', record.version, done);
+  });
+  expect(promises!.size).toBe(1);
+  sim.wait(7);
+  expect(promises!.size).toBe(0);
+});

@@ -95,6 +95,8 @@ export class Acceptor {
         return;
       }
       this.histories.onAccepted(accept);
+      // If the key moved away during the write, its record has already been dropped.
+      if (replica.peek(key) === undefined) this.histories.onDropped(key, ballot);
       this.send(from, { kind: 'keyAccepted', ballot });
     });
   }

@@ -418,9 +418,12 @@ export class KeyQueue {
   /** Starts another round after a random delay, so that one of two competing coordinators wins. */
   private retry(batch: readonly Queued[], conflict: Version): void {
     const { context } = this;
+    // A competing round closes the open promises, but a purge mark does not.
+    const isNewMark =
+      conflict.storageId === NO_VERSION.storageId && !covers(this.conflict, conflict);
     this.conflict = laterVersion(this.conflict, conflict);
     this.waiting = [...batch, ...this.waiting];
-    this.needsRound = this.waiting.length > 0;
+    this.needsRound = this.waiting.length > 0 || isNewMark;
     const doublings = Math.min(this.failures++, BACKOFF_DOUBLINGS_MAX);
     const growing = Math.ceil(context.sweepTicks / (1 << (BACKOFF_DOUBLINGS_MAX - doublings)));
     // A coordinator that is not a replica cannot see a competing round end, so it waits longer.

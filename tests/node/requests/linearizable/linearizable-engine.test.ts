@@ -249,12 +249,14 @@ describe('a delayed message', () => {
       record: { version, deleted: false, value: '1' },
       receipts: { since: version, list: [] },
       isIncremental: false,
+      lineage: { since: version, chosen: [], pending: [] },
     };
     sim.await<boolean>((done) => {
       done(node.onMessage(2, accept));
     });
     sim.wait(5);
     expect(node.recordOf('k')).toBeUndefined();
+    expect(node.store!.linearizable!.coordinator.acceptor.histories.headOf('k')).toBeUndefined();
   });
 
   test('of a round is refused after the tombstone above it has been purged', () => {
