@@ -11,7 +11,7 @@ import { Redis } from 'ioredis';
 import { ServeProcess, type StartOptions } from '../server/lsm/serve-process';
 import { readDocument } from '../support/documents';
 import { LOOPBACK } from '../support/real-nodes';
-import { applicationOf, CURRENT, EARLIER_RELEASES, type Release } from '../support/releases';
+import { applicationOf, CURRENT, EARLIER_RELEASES, type Release } from './support/releases';
 
 const ROLLING: [Release, Release][] = [
   [CURRENT, '0.5'],

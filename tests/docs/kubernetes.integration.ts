@@ -59,7 +59,7 @@ test('the pods form one cluster, and find each other again at new addresses', as
       );
       const node = [
         '--require',
-        join(ROOT, 'tests/support/fake-dns.cjs'),
+        join(ROOT, 'tests/docs/support/fake-dns.cjs'),
         join(ROOT, 'Application'),
       ];
       const env = { ...ENVIRONMENT, FAKE_DNS: JSON.stringify(dns) };

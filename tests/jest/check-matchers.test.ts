@@ -1,6 +1,6 @@
 import '../../src/jest';
 import { cluster, runScenario, simulation } from '../../src/index';
-import { messageOf } from '../support/observations';
+import { messageOf } from './support/observations';
 
 const STORE = cluster({ nodes: 5, store: true, durationTicks: 200 });
 

@@ -1,5 +1,5 @@
 import '../../src/jest';
-import { history, messageOf, observation } from '../support/observations';
+import { history, messageOf, observation } from './support/observations';
 
 const story = history().startsTogether(1, 2).at(20).crashes(2).at(40).removes(1, 2);
 const run = observation(story.operates(1, 'create', 'k', [1]));

@@ -1,7 +1,7 @@
 import '../../src/jest';
 import { cluster, runScenario, type Scenario, simulation } from '../../src/index';
 import { tempDirectoryPerTest } from '../support/cli-program';
-import { messageOf } from '../support/observations';
+import { messageOf } from './support/observations';
 
 const VARIABLE = 'RINGSIM_EXPLAIN';
 const a = tempDirectoryPerTest();

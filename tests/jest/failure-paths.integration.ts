@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { BROWSER, startBrowser } from '../support/browser';
-import { JestProject, type TestResult } from '../support/jest-project';
+import { JestProject, type TestResult } from './support/jest-project';
 import { runCli } from '../support/run-cli';
 
 /** A heartbeat protocol that removes a member after `limit` ticks of silence. */

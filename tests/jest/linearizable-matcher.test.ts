@@ -1,6 +1,6 @@
 import '../../src/jest';
 import { loadScenario, registerModel, runScenario } from '../../src/index';
-import { messageOf } from '../support/observations';
+import { messageOf } from './support/observations';
 
 const runOf = (variant: string) =>
   runScenario(loadScenario(`testcases/anomalies/S02-new-then-old.${variant}.yaml`));

@@ -1,6 +1,6 @@
 import '../../src/jest';
 import { cluster, simulation } from '../../src/index';
-import { history, messageOf, observation } from '../support/observations';
+import { history, messageOf, observation } from './support/observations';
 
 /**
  * n1, n2 and n3 know each other from tick 1. n4 starts at tick 50, and n1 sees it join at tick 52.

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
-import { JestProject, type TestResult } from '../support/jest-project';
+import { JestProject, type TestResult } from './support/jest-project';
 import { runCli } from '../support/run-cli';
 
 /** Writes to all nodes and reads from one. The bug: its `ack` handler waits for too few nodes. */

@@ -2,7 +2,7 @@
 
 import '../../src/jest';
 import { ROOT } from '../support/cli-program';
-import { JestProject, type TestResult } from '../support/jest-project';
+import { JestProject, type TestResult } from './support/jest-project';
 
 const LIBRARY = JSON.stringify(`${ROOT}/dist/index.js`);
 const ODD_NAME = `it's "50%" of (a|b) [c] $HOME \\ ^x? \``;

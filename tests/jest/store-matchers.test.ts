@@ -1,6 +1,6 @@
 import '../../src/jest';
 import { type ClientOperation, cluster, simulation } from '../../src/index';
-import { history, messageOf, observation } from '../support/observations';
+import { history, messageOf, observation } from './support/observations';
 
 /**
  * Key `k` is acknowledged at tick 12 with copies on n3 and n4, and reaches its third replica, n5,

@@ -3,14 +3,9 @@
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { RandomRoot } from '../../src/simulation/random';
-import {
-  boundaryScripts,
-  CALLS,
-  FUNCTIONS_SCRIPT,
-  NOT_COMPARED,
-} from '../support/boundary-scripts';
+import { boundaryScripts, CALLS, FUNCTIONS_SCRIPT, NOT_COMPARED } from './support/boundary-scripts';
 import { freePort } from '../support/free-port';
-import { randomScript } from '../support/random-scripts';
+import { randomScript } from './support/random-scripts';
 import { RealNodes } from '../support/real-nodes';
 import { startRedis } from '../support/redis-server';
 import { exchange, request } from '../support/resp-servers';

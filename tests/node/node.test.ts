@@ -7,11 +7,11 @@ import { phiMessages } from '../../src/node/membership/phi/phi-messages';
 import { swimMessages } from '../../src/node/membership/swim/swim-messages';
 import type { Message } from '../../src/node/base/message';
 import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
-import { Cluster } from '../support/protocol-cluster';
+import { Cluster } from './support/protocol-cluster';
 import { ringMessages } from '../../src/node/ring/consensus/ring-messages';
 import { atomicMessages } from '../../src/node/requests/linearizable/messages';
 import { heartbeatMessage, storeMessage } from '../support/protocol-arbitraries';
-import { FakeHost } from '../support/fake-host';
+import { FakeHost } from './support/fake-host';
 import { courseRing } from '../support/course-plan';
 
 const RING = { settings: COURSE_RING, initial: courseRing([]) };

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../support/cli-program';
-import { InstalledPackage } from '../support/installed-package';
+import { InstalledPackage } from './support/installed-package';
 
 /** A copy of the working tree, including uncommitted files, in its own repository. */
 const checkout = mkdtempSync(join(tmpdir(), 'ringsim-checkout-'));

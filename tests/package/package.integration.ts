@@ -7,7 +7,7 @@ import { withoutExpiryBug } from '../support/examples';
 import { promisify } from 'node:util';
 import { ROOT } from '../support/cli-program';
 import { freePorts } from '../support/free-port';
-import { InstalledPackage } from '../support/installed-package';
+import { InstalledPackage } from './support/installed-package';
 import { until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 

@@ -1,7 +1,7 @@
 /** Every way to register the matchers with jest, and every module format that the types support. */
 
 import '../../src/jest';
-import { InstalledPackage, TYPED, TYPED_MATCHERS } from '../support/installed-package';
+import { InstalledPackage, TYPED, TYPED_MATCHERS } from './support/installed-package';
 
 let project: InstalledPackage;
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { InstalledPackage, TARBALL, TYPED_MATCHERS } from '../support/installed-package';
+import { InstalledPackage, TARBALL, TYPED_MATCHERS } from './support/installed-package';
 
 const IMPORTS = {
   jest: "import 'ringsim/jest';",

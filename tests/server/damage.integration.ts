@@ -1,4 +1,4 @@
-import { describeDamage } from '../support/damage-matrix';
+import { describeDamage } from './support/damage-matrix';
 
 describe.each([1, 3])('log storage in a cluster of %i', (size) => {
   describeDamage('log', size);

@@ -3,7 +3,7 @@
 import { checkLinearizability } from '../../../src/analysis/linearizability/check';
 import type { HistoryOperation, Model } from '../../../src/analysis/linearizability/model';
 import { RandomRoot } from '../../../src/simulation/random';
-import { randomHistory, WORKLOADS } from '../../support/random-histories';
+import { randomHistory, WORKLOADS } from '../support/random-histories';
 import { scaledTrials } from '../../support/trials';
 
 /** Whether some order of all `mandatory` operations and any of the others is legal. */

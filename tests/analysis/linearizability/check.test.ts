@@ -10,7 +10,7 @@ import {
 } from '../../../src/index';
 import { storeModel } from '../../../src/analysis/linearizability/models/store';
 import { RandomRoot } from '../../../src/simulation/random';
-import { randomHistory, WORKLOADS } from '../../support/random-histories';
+import { randomHistory, WORKLOADS } from '../support/random-histories';
 
 type AnyModel = Model<unknown, unknown>;
 

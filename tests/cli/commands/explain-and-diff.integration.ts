@@ -2,7 +2,7 @@ import { cpSync } from 'node:fs';
 import type { SavedRun } from '../../../src/history/saved-run';
 import { runCli } from '../../support/run-cli';
 import { tempDirectoryPerTest } from '../../support/cli-program';
-import { savedRunPerTest } from '../../support/saved-run-fixture';
+import { savedRunPerTest } from '../support/saved-run-fixture';
 
 const a = tempDirectoryPerTest();
 const STALE = 'testcases/anomalies/S01-stale-read.fault.yaml';

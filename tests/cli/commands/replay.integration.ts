@@ -3,7 +3,7 @@ import { RUN_VERSION } from '../../../src/history/run';
 import type { SavedRun } from '../../../src/history/saved-run';
 import { runCli } from '../../support/run-cli';
 import { type TempDirectory, tempDirectoryPerTest, LOGS } from '../../support/cli-program';
-import { savedRunPerTest } from '../../support/saved-run-fixture';
+import { savedRunPerTest } from '../support/saved-run-fixture';
 
 const a = tempDirectoryPerTest();
 

@@ -1,7 +1,7 @@
 import { CASES } from '../../../src/experiment/conformance/cases';
 import { fields } from '../../../src/node/plugin/field-types';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
-import { caseResult } from '../../support/conformance-runs';
+import { caseResult } from '../support/conformance-runs';
 import { patchedProtocol } from '../../support/custom-protocol';
 
 /** Evaluates a protocol module's source and returns the built-in protocols plus that one. */

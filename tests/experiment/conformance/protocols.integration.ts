@@ -1,7 +1,7 @@
 import { CASES } from '../../../src/experiment/conformance/cases';
 import { scenarioOfCase } from '../../../src/experiment/conformance/conformance';
 import { PROTOCOLS } from '../../../src/node/membership/protocols';
-import { PROTOCOL_NAMES, failedCases } from '../../support/conformance-runs';
+import { PROTOCOL_NAMES, failedCases } from '../support/conformance-runs';
 
 /** protocols.slow.ts runs 200 seeds. */
 const SEEDS = 1;

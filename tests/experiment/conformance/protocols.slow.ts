@@ -1,4 +1,4 @@
-import { PROTOCOL_NAMES, failedCases } from '../../support/conformance-runs';
+import { PROTOCOL_NAMES, failedCases } from '../support/conformance-runs';
 
 const SEEDS = 200;
 const TIMEOUT_MS = 900_000;

@@ -1,6 +1,6 @@
 import { clientAddress } from '../../../src/node/base/address';
 import { range } from '../../support/course-logs';
-import { type Attempt, ClientRun, type Respond } from '../../support/client-runs';
+import { type Attempt, ClientRun, type Respond } from '../support/client-runs';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 
 const WHOLE = 100_000;

@@ -15,7 +15,7 @@ import {
 import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { NO_VERSION } from '../../../src/node/data/record';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 import { procedureChange } from '../../../src/node/data/procedure';
 import {
   changeCommand,

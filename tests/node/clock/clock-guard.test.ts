@@ -1,6 +1,6 @@
 import { nodeMessages } from '../../../src/node/node';
 import { findHealthProblem } from '../../../src/server/metrics/health';
-import { FullNodes } from '../../support/full-nodes';
+import { FullNodes } from '../support/full-nodes';
 
 const HOUR = 3_600_000;
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 
 import { compareTimes, compareVersions, type HybridTime } from '../../../src/node/data/record';
 import { VersionClock } from '../../../src/node/clock/hybrid-clock';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
 const set = fc.record({ kind: fc.constant('set' as const), to: fc.nat(50) });

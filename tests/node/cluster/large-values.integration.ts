@@ -9,7 +9,7 @@ import type {
   ClientRequestMessage,
   NodeReplyMessage,
 } from '../../../src/node/messages/client-messages';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 import { PeerTable } from '../../../src/node/cluster/peer-table';
 import { changeOf } from '../../../src/node/data/change';
 import {

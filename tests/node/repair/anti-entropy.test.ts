@@ -8,7 +8,7 @@ import { compareVersions, type StoredRecord } from '../../../src/node/data/recor
 import type { StoreOptions } from '../../../src/node/store/store-options';
 import { type StoreMessage, storeMessages } from '../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../src/simulation/random';
-import { recordOf, SIXTEENTHS, Stores } from '../../support/store-world';
+import { recordOf, SIXTEENTHS, Stores } from '../support/store-world';
 import { trials, scaledTrials } from '../../support/trials';
 
 const TOKENS = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });

@@ -14,7 +14,7 @@ import type {
 import { MemoryStorage } from '../../../src/node/storage/memory-storage';
 import { utf8Length } from '../../../src/node/base/utf8';
 import { fireTimer } from '../../../src/node/host/timer';
-import { completeDisk, FakeHost } from '../../support/fake-host';
+import { completeDisk, FakeHost } from '../support/fake-host';
 
 const HOME = 9;
 const COORDINATOR = 8;

@@ -4,7 +4,7 @@ import { Leftovers } from '../../../src/node/repair/leftovers';
 import type { TokenRange } from '../../../src/node/ring/placement/token-range';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { courseRing } from '../../support/course-plan';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 
 test('a replica with a table drops its leftovers in batches, and then continues', () => {
   const host = new FakeHost(1);

@@ -3,7 +3,7 @@ import { RecordExchange } from '../../../src/node/repair/record-exchange';
 import { Offers } from '../../../src/node/repair/offers';
 import type { Replica } from '../../../src/node/replica/replica';
 import { fireTimer } from '../../../src/node/host/timer';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 
 const RETRY = 5;
 const RECORD = { version: { timestamp: 1, storageId: 1, counter: 1 }, deleted: false, value: 'v' };

@@ -2,7 +2,7 @@ import { tombstone } from '../../../src/node/data/record';
 import { PurgeParticipant } from '../../../src/node/repair/purge-participant';
 import type { RecordExchange } from '../../../src/node/repair/record-exchange';
 import type { Replica } from '../../../src/node/replica/replica';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 
 const versionAt = (timestamp: number) => ({ timestamp, storageId: 1, counter: 1 });
 

@@ -4,8 +4,8 @@ import type { Message } from '../../../src/node/base/message';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { storeMessages } from '../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../src/simulation/random';
-import type { Sent } from '../../support/fake-host';
-import { keyOf, recordOf, SIXTEENTHS, Stores } from '../../support/store-world';
+import type { Sent } from '../support/fake-host';
+import { keyOf, recordOf, SIXTEENTHS, Stores } from '../support/store-world';
 
 const KEYS = Array.from({ length: 100 }, (_, i) => `key ${i}`);
 

@@ -1,6 +1,6 @@
-import { placedVersion } from '../../support/placed-ring';
+import { placedVersion } from '../support/placed-ring';
 import type { KeyVersion } from '../../../src/node/messages/store-messages';
-import { StoreClients } from '../../support/store-clients';
+import { StoreClients } from '../support/store-clients';
 
 const KEYS = Array.from({ length: 60 }, (_, i) => `key ${i}`);
 const MISSED = KEYS.slice(0, 5);

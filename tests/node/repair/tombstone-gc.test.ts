@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { StoreOptions } from '../../../src/node/store/store-options';
 import type { TombstoneMessage } from '../../../src/node/messages/store-messages';
 import { RandomRoot } from '../../../src/simulation/random';
-import { recordOf, Stores } from '../../support/store-world';
+import { recordOf, Stores } from '../support/store-world';
 import { scaledTrials } from '../../support/trials';
 
 const GRACE = 20;

@@ -2,7 +2,7 @@ import { ExpiryScheduler } from '../../../src/node/replica/expiry';
 import type { StoredRecord } from '../../../src/node/data/record';
 import { unguardedClock } from '../../../src/node/clock/wall-clock';
 import { fireTimer } from '../../../src/node/host/timer';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 
 function valueOf(timestamp: number, expiresAt?: number): StoredRecord {
   const version = { timestamp, storageId: 1, counter: 1 };

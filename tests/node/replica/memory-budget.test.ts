@@ -1,7 +1,7 @@
 import { recordBytes } from '../../../src/node/data/record-size';
 import { ReplyCache } from '../../../src/node/replica/reply-cache';
-import { FullNodes } from '../../support/full-nodes';
-import { recordOf } from '../../support/store-world';
+import { FullNodes } from '../support/full-nodes';
+import { recordOf } from '../support/store-world';
 import { RetryMemory } from '../../../src/node/replica/retry-memory';
 import { ExpiringTable } from '../../../src/node/replica/expiring-table';
 

@@ -21,7 +21,7 @@ import type {
 } from '../../../src/node/messages/store-messages';
 import { fireTimer } from '../../../src/node/host/timer';
 import { closeVersion } from '../../support/protocol-arbitraries';
-import { completeDisk, FakeHost } from '../../support/fake-host';
+import { completeDisk, FakeHost } from '../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
 const COORDINATOR = 8;

@@ -10,7 +10,7 @@ import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import type { ScannedKey } from '../../../src/node/store/store';
 import { fireTimer } from '../../../src/node/host/timer';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 
 type Faults = Readonly<Record<number, 'silent' | 'disconnected' | 'rebuilding' | 'legacy'>>;
 

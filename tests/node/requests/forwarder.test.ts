@@ -10,7 +10,7 @@ import type {
   OperationName,
 } from '../../../src/node/messages/store-messages';
 import { fireTimer } from '../../../src/node/host/timer';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 import { commandOf } from '../../support/production-cluster';
 
 type End = Pick<OperationResponse, 'outcome' | 'reason'>;

@@ -7,7 +7,7 @@ import {
   type QuorumRules,
   targetsOf,
 } from '../../../src/node/requests/quorum';
-import { placedSpace } from '../../support/placed-ring';
+import { placedSpace } from '../support/placed-ring';
 
 /** The test key. Nodes 11, 12 and so on occupy consecutive slots from its position. */
 const KEY = 'abcde';

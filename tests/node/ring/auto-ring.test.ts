@@ -6,7 +6,7 @@ import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { fireTimer } from '../../../src/node/host/timer';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
 type Change = readonly [member: number, incarnation: number | undefined];

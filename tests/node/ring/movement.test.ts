@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { gainersOf } from '../../../src/node/ring/placement/token-ring';
-import { RingWorld } from '../../support/ring-world';
+import { RingWorld } from '../support/ring-world';
 import { scaledTrials } from '../../support/trials';
 
 const FOUR = '1: 1 2 3 4';

@@ -5,7 +5,7 @@ import type { PersistedRing } from '../../../src/node/ring/consensus/persisted-r
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import { fireTimer } from '../../../src/node/host/timer';
 import { courseRing } from '../../support/course-plan';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 
 const INITIAL = courseRing([3, 1, 2]);
 const FIRST = firstState(INITIAL);

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { ADDRESS_MAX } from '../../../src/node/base/address';
 import { ringEvents, type RingEvent } from '../../../src/node/ring/consensus/ring-events';
 import { ringMessages, type RingMessage } from '../../../src/node/ring/consensus/ring-messages';
-import { anyRingState } from '../../support/ring-states';
+import { anyRingState } from '../support/ring-states';
 
 const address = fc.integer({ min: 1, max: ADDRESS_MAX });
 const members = fc.array(address);

@@ -5,7 +5,7 @@ import { positionOfKey, RING_SIZE } from '../../../src/node/ring/placement/cours
 import { NO_RING, type Owner, RingVersion } from '../../../src/node/ring/ring-version';
 import type { TokenRing } from '../../../src/node/ring/placement/token-ring';
 import { range } from '../../support/course-logs';
-import { type PlacedOwner, placedRing, placedVersion } from '../../support/placed-ring';
+import { type PlacedOwner, placedRing, placedVersion } from '../support/placed-ring';
 import { scaledTrials } from '../../support/trials';
 
 /** Owners that often share a slot. */

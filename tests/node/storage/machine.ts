@@ -13,7 +13,7 @@ import type { RandomSource, Unsynced } from '../../../src/simulation/file-system
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';
 import { fireTimer } from '../../../src/node/host/timer';
-import { Aborted, FakeHost } from '../../support/fake-host';
+import { Aborted, FakeHost } from '../support/fake-host';
 
 /** A ring with few positions, so that many keys share each one. */
 export const SPACE = { size: 512, positionOf: (key: string) => murmur3(key) % 512 };

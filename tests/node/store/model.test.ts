@@ -10,7 +10,7 @@ import {
   type OperationOptions,
   OPERATIONS,
 } from '../../../src/node/messages/store-messages';
-import { StoreClients, type StoreSetting } from '../../support/store-clients';
+import { StoreClients, type StoreSetting } from '../support/store-clients';
 import { scaledTrials } from '../../support/trials';
 
 /** Covers the two ticks of an operation and its follow-up work, including a WAL batch. */

@@ -5,9 +5,9 @@ import { ReplicatedStore } from '../../../src/node/replicated-store';
 import type { StoreDependencies } from '../../../src/node/store/store-dependencies';
 import type { Operation } from '../../../src/node/messages/store-messages';
 import { fireTimer } from '../../../src/node/host/timer';
-import { placedVersion } from '../../support/placed-ring';
-import { completeDisk, FakeHost } from '../../support/fake-host';
-import { StoreClients } from '../../support/store-clients';
+import { placedVersion } from '../support/placed-ring';
+import { completeDisk, FakeHost } from '../support/fake-host';
+import { StoreClients } from '../support/store-clients';
 
 const OPTIONS = {
   replicas: 1,

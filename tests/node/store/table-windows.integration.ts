@@ -12,8 +12,8 @@ import { ReplicatedStore } from '../../../src/node/replicated-store';
 import type { StoreDependencies } from '../../../src/node/store/store-dependencies';
 import type { StoreOptions } from '../../../src/node/store/store-options';
 import { fireTimer } from '../../../src/node/host/timer';
-import { completeDisk, FakeHost } from '../../support/fake-host';
-import { placedRing } from '../../support/placed-ring';
+import { completeDisk, FakeHost } from '../support/fake-host';
+import { placedRing } from '../support/placed-ring';
 
 const VERSION = { timestamp: 0, storageId: 1, counter: 1 };
 const VALUE: StoredRecord = { version: VERSION, deleted: false, value: 'v' };

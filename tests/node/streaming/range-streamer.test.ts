@@ -3,7 +3,7 @@ import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { RangeStreamer, type StreamingOptions } from '../../../src/node/streaming/range-streamer';
-import { FakeStreams } from '../../support/fake-streams';
+import { FakeStreams } from '../support/fake-streams';
 
 const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 8 });
 const REPLICAS = 3;

@@ -9,7 +9,7 @@ import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import { RingVersion } from '../../../src/node/ring/ring-version';
 import { Rebuild } from '../../../src/node/streaming/rebuild';
-import { FakeStreams } from '../../support/fake-streams';
+import { FakeStreams } from '../support/fake-streams';
 
 const SPACE = createTokenSpace({ ...COURSE_RING, hash: 'murmur3', tokens: 4 });
 

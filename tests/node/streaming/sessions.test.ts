@@ -20,7 +20,7 @@ import {
 import { StreamSessions } from '../../../src/node/streaming/sessions';
 import { RandomRoot } from '../../../src/simulation/random';
 import { fireTimer } from '../../../src/node/host/timer';
-import { FakeHost } from '../../support/fake-host';
+import { FakeHost } from '../support/fake-host';
 import { scaledTrials } from '../../support/trials';
 
 /** The prefix of a key is its token: `7:a` is at token 7. */

@@ -2,7 +2,7 @@ import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import { InputError } from '../../../src/common/input-error';
 import { requireStepReferences } from '../../../src/scenario/validate/faults';
-import { countAccesses } from '../../support/count-accesses';
+import { countAccesses } from '../support/count-accesses';
 
 const ID = { id: 'f' };
 const AT = { ...ID, at: 5 };

@@ -3,7 +3,7 @@ import { cluster } from '../../../src/scenario/builder/cluster';
 import { findRejectedOwnerChanges } from '../../../src/scenario/validate/owner-changes';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { FaultRun } from '../../support/fault-runs';
-import { countAccesses } from '../../support/count-accesses';
+import { countAccesses } from '../support/count-accesses';
 
 const WHEN = { when: { kind: 'crashed' }, after: 1, times: 1 };
 const EVERY = { every: 10, first: 20, last: 40 };

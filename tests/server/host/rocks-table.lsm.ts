@@ -23,9 +23,9 @@ import {
   type RocksDatabase,
   type RocksTransaction,
 } from '../../../src/server/host/rocksdb';
-import { describeDamage } from '../../support/damage-matrix';
+import { describeDamage } from '../support/damage-matrix';
 import { until } from '../../support/node-client';
-import { corruptTable, tableFiles } from '../../support/table-files';
+import { corruptTable, tableFiles } from '../support/table-files';
 import { describeTableContract, type TableSubject } from '../../support/table-contract';
 
 const root = mkdtempSync(join(tmpdir(), 'ringsim-rocksdb-'));

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { CAN_MOUNT, SmallDisk } from '../../support/small-disk';
+import { CAN_MOUNT, SmallDisk } from '../support/small-disk';
 import { ServeProcess } from './serve-process';
 
 const MIB = 1024 * 1024;

@@ -9,7 +9,7 @@ import { ConnectionError } from '../../../src/server/client/resp-client';
 import { APPLICATION } from '../../support/cli-program';
 import { call } from '../../support/node-client';
 import { LOOPBACK } from '../../support/real-nodes';
-import { corruptTable } from '../../support/table-files';
+import { corruptTable } from '../support/table-files';
 import { ServeProcess } from './serve-process';
 
 const MIB = 1024 * 1024;

@@ -6,7 +6,7 @@ import { ProxyServer } from '../../../src/server/proxy/proxy-server';
 import { RandomRoot } from '../../../src/simulation/random';
 import { freePort } from '../../support/free-port';
 import { call } from '../../support/node-client';
-import { FAR_FUTURE_MS, RandomCommands, TTL_STEP_MS } from '../../support/random-commands';
+import { FAR_FUTURE_MS, RandomCommands, TTL_STEP_MS } from '../support/random-commands';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 import { startRedis } from '../../support/redis-server';
 import {

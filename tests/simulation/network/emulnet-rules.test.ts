@@ -1,7 +1,7 @@
 /** Link rules, holds, capacity limits and targeted losses, tested without a kernel. */
 
 import { DROP_REASONS } from '../../../src/node/base/events';
-import { bytesOf, network, NODES, parcel, TYPE } from '../../support/emulated-network';
+import { bytesOf, network, NODES, parcel, TYPE } from '../support/emulated-network';
 import { constant } from '../../support/toy-protocol';
 
 const LINK_12 = { from: [1], to: [2] };

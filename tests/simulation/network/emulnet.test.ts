@@ -1,6 +1,6 @@
 import { DROP_REASONS } from '../../../src/node/base/events';
 import { RandomRoot } from '../../../src/simulation/random';
-import { bytesOf, network, NODES, parcel, SEED, TYPE } from '../../support/emulated-network';
+import { bytesOf, network, NODES, parcel, SEED, TYPE } from '../support/emulated-network';
 
 /** Returns drop counts in which every reason that is not given is 0. */
 function dropped(counts: Partial<Record<(typeof DROP_REASONS)[number], number>> = {}) {

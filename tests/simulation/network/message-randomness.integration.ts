@@ -5,7 +5,7 @@ import type { Delay } from '../../../src/simulation/network/delay';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';
 import type { LinkRule } from '../../../src/simulation/network/links';
 import { RandomRoot } from '../../../src/simulation/random';
-import { network, NODES, parcel, SEED, TYPE } from '../../support/emulated-network';
+import { network, NODES, parcel, SEED, TYPE } from '../support/emulated-network';
 import { constant } from '../../support/toy-protocol';
 import { scaledTrials } from '../../support/trials';
 

@@ -2,7 +2,7 @@
 
 import { LinearizableCheck } from '../../../../src/analysis/checks/store/linearizable';
 import type { EventSink } from '../../../../src/node/base/events';
-import { CommandHistoryBuilder } from '../../../support/command-histories';
+import { CommandHistoryBuilder } from '../../support/command-histories';
 import { scenarioOf } from '../../../support/yaml-files';
 
 type Builder = CommandHistoryBuilder<EventSink>;

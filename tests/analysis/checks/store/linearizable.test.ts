@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { LinearizableCheck } from '../../../../src/analysis/checks/store/linearizable';
 import type { CheckOptions } from '../../../../src/scenario/generated/validators';
-import { ClientHistoryBuilder } from '../../../support/client-histories';
+import { ClientHistoryBuilder } from '../../support/client-histories';
 import { explainedCheck } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';
 

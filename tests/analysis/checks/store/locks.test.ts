@@ -4,7 +4,7 @@ import {
   lockChange,
   unlockChange,
 } from '../../../../src/node/data/atomic-changes';
-import { CommandHistoryBuilder } from '../../../support/command-histories';
+import { CommandHistoryBuilder } from '../../support/command-histories';
 import { scenarioOf } from '../../../support/yaml-files';
 
 type Builder = CommandHistoryBuilder<LockChecks>;

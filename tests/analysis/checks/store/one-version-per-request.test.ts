@@ -1,6 +1,6 @@
 import { OneVersionPerRequest } from '../../../../src/analysis/checks/store/one-version-per-request';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 function story(): StoreHistory<OneVersionPerRequest> {
   return new StoreHistory(new OneVersionPerRequest());

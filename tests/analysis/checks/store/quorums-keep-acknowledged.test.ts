@@ -3,7 +3,7 @@ import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tra
 import { QuorumsKeepAcknowledged } from '../../../../src/analysis/checks/store/quorums-keep-acknowledged';
 import type { RingChangedEvent } from '../../../../src/node/ring/consensus/ring-events';
 import { COURSE_PLAN } from '../../../support/course-plan';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 const GRACE = 100;
 

@@ -2,7 +2,7 @@ import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tra
 import { QuorumsMeet } from '../../../../src/analysis/checks/store/quorums-meet';
 import { NO_VERSION } from '../../../../src/node/data/record';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
 function story(): StoreHistory<QuorumsMeet> {

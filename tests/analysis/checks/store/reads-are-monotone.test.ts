@@ -1,7 +1,7 @@
 import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
 import { ReadsAreMonotone } from '../../../../src/analysis/checks/store/reads-are-monotone';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
 function story(): StoreHistory<ReadsAreMonotone> {

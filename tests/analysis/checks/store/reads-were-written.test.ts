@@ -1,6 +1,6 @@
 import { ReadsWereWritten } from '../../../../src/analysis/checks/store/reads-were-written';
 import { WrittenValues } from '../../../../src/analysis/checks/trackers/bloom-filter';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 function story(): StoreHistory<ReadsWereWritten> {
   return new StoreHistory(new ReadsWereWritten());

@@ -4,7 +4,7 @@ import {
 } from '../../../../src/analysis/checks/store/stale-reads';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { ClientHistoryBuilder } from '../../../support/client-histories';
+import { ClientHistoryBuilder } from '../../support/client-histories';
 
 function story(): ClientHistoryBuilder<StaleReadDetector> {
   return new ClientHistoryBuilder(new StaleReadDetector());

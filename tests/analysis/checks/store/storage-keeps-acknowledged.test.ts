@@ -1,6 +1,6 @@
 import { StorageKeepsAcknowledged } from '../../../../src/analysis/checks/store/storage-keeps-acknowledged';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 /** n1 has acknowledged version 5 of `k` from a write, and version 3 of `l` from a copy. */
 function story(): StoreHistory<StorageKeepsAcknowledged> {

@@ -1,6 +1,6 @@
 import { VersionsNeverFall } from '../../../../src/analysis/checks/store/versions-never-fall';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 /** n1 has version 5 of k. */
 function story(): StoreHistory<VersionsNeverFall> {

@@ -1,6 +1,6 @@
 import { WritesReachQuorum } from '../../../../src/analysis/checks/store/writes-reach-quorum';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { StoreHistory } from '../../../support/store-history';
+import { StoreHistory } from '../../support/store-history';
 
 /** W is 2. */
 function story(): StoreHistory<WritesReachQuorum> {

@@ -2,11 +2,7 @@
 
 import '../../../../src/jest';
 import type { ClusterOptions } from '../../../../src/index';
-import {
-  busyScenario,
-  RETRYING_CLIENTS,
-  replicaSnapshots,
-} from '../../../support/replica-snapshots';
+import { busyScenario, RETRYING_CLIENTS, replicaSnapshots } from '../../support/replica-snapshots';
 import { scaledTrials } from '../../../support/trials';
 import { scenarioOf, SHIPPED_TWINS, SHIPPED_YAML } from '../../../support/yaml-files';
 

@@ -9,7 +9,7 @@ import {
   UNKNOWN_MAX,
 } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { ClientHistoryBuilder } from '../../../support/client-histories';
+import { ClientHistoryBuilder } from '../../support/client-histories';
 
 describe('the limit on writes with unknown outcomes', () => {
   /**

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import type { Outcome } from '../../../../src/node/messages/store-events';
-import { ClientHistoryBuilder } from '../../../support/client-histories';
+import { ClientHistoryBuilder } from '../../support/client-histories';
 import { scaledTrials } from '../../../support/trials';
 
 type Trace = ClientHistoryBuilder<StaleReadDetector>;

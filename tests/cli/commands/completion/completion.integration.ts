@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { type TempDirectory, tempDirectoryPerTest } from '../../../support/cli-program';
-import { COMMANDS, flagsOf, runShell, writeScript } from '../../../support/shell-completion';
+import { COMMANDS, flagsOf, runShell, writeScript } from '../../support/shell-completion';
 
 const a = tempDirectoryPerTest();
 

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { runCli } from '../../../support/run-cli';
 import { type TempDirectory, tempDirectoryPerTest } from '../../../support/cli-program';
-import { COMMANDS, flagsOf, runShell, writeScript } from '../../../support/shell-completion';
+import { COMMANDS, flagsOf, runShell, writeScript } from '../../support/shell-completion';
 
 const a = tempDirectoryPerTest();
 

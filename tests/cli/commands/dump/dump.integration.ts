@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { KeyPage } from '../../../../src/node/redis/key-value-store';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
-import { forbidConnections } from '../../../support/forbid-connections';
+import { forbidConnections } from '../../support/forbid-connections';
 import { InMemoryStore } from '../../../support/in-memory-store';
 import { call } from '../../../support/node-client';
 import { LOOPBACK, RealNodes } from '../../../support/real-nodes';

@@ -9,7 +9,7 @@ import { KvSession } from '../../../../src/cli/commands/kv/kv-session';
 import { RespServer } from '../../../../src/server/resp/resp-server';
 import { runCli } from '../../../support/run-cli';
 import { APPLICATION, tempDirectoryPerTest } from '../../../support/cli-program';
-import { forbidConnections } from '../../../support/forbid-connections';
+import { forbidConnections } from '../../support/forbid-connections';
 import { freePort } from '../../../support/free-port';
 import { InMemoryStore } from '../../../support/in-memory-store';
 import { withStubServer, withServer } from '../../../support/resp-servers';

@@ -5,7 +5,7 @@ import type {
 } from '../../../../src/node/redis/commands/ring-control';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
-import { forbidConnections } from '../../../support/forbid-connections';
+import { forbidConnections } from '../../support/forbid-connections';
 import { freePort } from '../../../support/free-port';
 import { InMemoryStore } from '../../../support/in-memory-store';
 import { withServer } from '../../../support/resp-servers';

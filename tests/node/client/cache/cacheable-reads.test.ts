@@ -2,7 +2,7 @@ import { CacheableReads } from '../../../../src/node/cluster/client-service/cach
 import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-table';
 import { stepResult } from '../../../../src/node/messages/client-messages';
 import { NO_VERSION, tombstone } from '../../../../src/node/data/record';
-import { FakeHost } from '../../../support/fake-host';
+import { FakeHost } from '../../support/fake-host';
 import type { RequestContext } from '../../../../src/node/requests/request-context';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });

@@ -4,7 +4,7 @@ import {
 } from '../../../../src/node/messages/cache-messages';
 import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-table';
 import { NO_VERSION } from '../../../../src/node/data/record';
-import { FakeHost } from '../../../support/fake-host';
+import { FakeHost } from '../../support/fake-host';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });
 

@@ -21,8 +21,8 @@ import type { MembershipEvent } from '../../../../src/node/membership/core/membe
 import type { Message } from '../../../../src/node/base/message';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { rowsOf } from '../../../support/protocol-arbitraries';
-import type { Sent } from '../../../support/fake-host';
-import { FakeWorld } from '../../../support/fake-world';
+import type { Sent } from '../../support/fake-host';
+import { FakeWorld } from '../../support/fake-world';
 
 const TFAIL = 5;
 const TREMOVE = 20;

@@ -6,7 +6,7 @@ import { phiMessages } from '../../../../src/node/membership/phi/phi-messages';
 import { Catalog } from '../../../../src/node/base/message';
 import type { NetworkOptions } from '../../../../src/simulation/network/emulnet';
 import { cutBetween } from '../../../../src/simulation/network/links';
-import { MembershipCluster } from '../../../support/membership-cluster';
+import { MembershipCluster } from '../../support/membership-cluster';
 
 const CASSANDRA: PhiOptions = {
   introducers: [1],

@@ -4,7 +4,7 @@ import { GossipQueue, retransmitLimit } from '../../../../src/node/membership/sw
 import { MemberColumns } from '../../../../src/node/membership/swim/table/member-columns';
 import { ALIVE, DEAD, SUSPECT } from '../../../../src/node/membership/swim/table/members';
 import type { Update, Updates } from '../../../../src/node/membership/swim/table/updates';
-import { listOf, updatesOf } from '../../../support/swim-updates';
+import { listOf, updatesOf } from '../../support/swim-updates';
 import { scaledTrials } from '../../../support/trials';
 
 /** A gossip queue with its own member table. */

@@ -6,7 +6,7 @@ import {
   LIFEGUARD_LOCAL,
   SWIM,
 } from '../../../../src/node/membership/swim/swim-options';
-import { SwimCluster, type SwimClusterOptions } from '../../../support/swim-cluster';
+import { SwimCluster, type SwimClusterOptions } from '../../support/swim-cluster';
 import { scaledTrials } from '../../../support/trials';
 
 const SECOND = 1000;

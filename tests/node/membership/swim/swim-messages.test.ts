@@ -7,7 +7,7 @@ import {
   swimMessages,
   updatesThatFit,
 } from '../../../../src/node/membership/swim/swim-messages';
-import { packed, updatesOf } from '../../../support/swim-updates';
+import { packed, updatesOf } from '../../support/swim-updates';
 
 const word = fc.integer({ min: 0, max: 0xffffffff });
 const updates = fc

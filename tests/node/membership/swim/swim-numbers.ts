@@ -7,7 +7,7 @@ import { Prober } from '../../../../src/node/membership/swim/prober';
 import { minSuspicionTicks } from '../../../../src/node/membership/swim/suspicion';
 import { swimMessages } from '../../../../src/node/membership/swim/swim-messages';
 import { LIFEGUARD_LAN, SWIM } from '../../../../src/node/membership/swim/swim-options';
-import { SwimCluster } from '../../../support/swim-cluster';
+import { SwimCluster } from '../../support/swim-cluster';
 
 const PERIOD = LIFEGUARD_LAN.probeIntervalTicks;
 const HELPERS = SWIM.indirectChecks;

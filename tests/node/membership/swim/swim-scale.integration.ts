@@ -9,7 +9,7 @@ import {
 } from '../../../../src/node/membership/swim/swim-options';
 import { SharedMembers } from '../../../../src/node/membership/swim/table/shared-members';
 import { cluster } from '../../../../src/scenario/builder/cluster';
-import { SwimCluster } from '../../../support/swim-cluster';
+import { SwimCluster } from '../../support/swim-cluster';
 
 const SECOND = 1000;
 

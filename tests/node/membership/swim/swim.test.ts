@@ -10,8 +10,8 @@ import {
   SWIM,
   type SwimOptions,
 } from '../../../../src/node/membership/swim/swim-options';
-import { FakeHost, type Sent } from '../../../support/fake-host';
-import { listOf, repacked, updatesOf } from '../../../support/swim-updates';
+import { FakeHost, type Sent } from '../../support/fake-host';
+import { listOf, repacked, updatesOf } from '../../support/swim-updates';
 
 const INTERVAL = 1000;
 const TIMEOUT = 500;

@@ -15,9 +15,9 @@ import type {
   ReplicaRequest,
 } from '../../../../src/node/messages/store-messages';
 import { fireTimer } from '../../../../src/node/host/timer';
-import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
-import { placedVersion } from '../../../support/placed-ring';
-import { FakeHost, type Timer } from '../../../support/fake-host';
+import { type CoordinatorSetting, coordinatorOn } from '../../support/coordinators';
+import { placedVersion } from '../../support/placed-ring';
+import { FakeHost, type Timer } from '../../support/fake-host';
 import { scaledTrials } from '../../../support/trials';
 
 const OPTIONS: CoordinatorOptions = {

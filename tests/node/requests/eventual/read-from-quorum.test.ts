@@ -4,9 +4,9 @@ import type { Reason, ReplicaReply } from '../../../../src/node/messages/store-m
 import { RingVersion } from '../../../../src/node/ring/ring-version';
 import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
 import { fireTimer } from '../../../../src/node/host/timer';
-import { coordinatorOn } from '../../../support/coordinators';
-import { placedRing } from '../../../support/placed-ring';
-import { FakeHost } from '../../../support/fake-host';
+import { coordinatorOn } from '../../support/coordinators';
+import { placedRing } from '../../support/placed-ring';
+import { FakeHost } from '../../support/fake-host';
 
 const OPTIONS = {
   replicas: 3,

@@ -3,9 +3,9 @@ import { NO_VERSION, type StoredRecord } from '../../../../src/node/data/record'
 import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
 import type { Operation, Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';
 import { fireTimer } from '../../../../src/node/host/timer';
-import { type CoordinatorSetting, coordinatorOn } from '../../../support/coordinators';
-import { placedVersion } from '../../../support/placed-ring';
-import { FakeHost } from '../../../support/fake-host';
+import { type CoordinatorSetting, coordinatorOn } from '../../support/coordinators';
+import { placedVersion } from '../../support/placed-ring';
+import { FakeHost } from '../../support/fake-host';
 
 const REPLICAS = [11, 12, 13];
 const RING = placedVersion(

@@ -3,7 +3,7 @@ import type { RingConsensus } from '../../../../src/node/ring/consensus/ring-con
 import { firstState } from '../../../../src/node/ring/consensus/ring-state';
 import { forcedState } from '../../../../src/node/ring/consensus/forced-change';
 import { courseRing } from '../../../support/course-plan';
-import { FakeHost } from '../../../support/fake-host';
+import { FakeHost } from '../../support/fake-host';
 
 test('a forced removal that has taken effect is not reported as refused later', () => {
   const host = new FakeHost(1);

@@ -9,7 +9,7 @@ import {
 } from '../../../../src/node/ring/consensus/ring-state';
 import { RandomRoot } from '../../../../src/simulation/random';
 import { range } from '../../../support/course-logs';
-import { KEYS, RecoveryCluster } from '../../../support/recovery-cluster';
+import { KEYS, RecoveryCluster } from '../../support/recovery-cluster';
 
 /** Seconds for failure detection, a rebuild or a ring change to finish. */
 const SETTLE = 40;

@@ -19,7 +19,7 @@ import {
   encodeVersionName,
   decodeVersionName,
 } from '../../../../src/node/ring/consensus/persisted-ring';
-import { anyRingState } from '../../../support/ring-states';
+import { anyRingState } from '../../support/ring-states';
 import { scaledTrials } from '../../../support/trials';
 
 const SPACE = createTokenSpace({ hash: 'murmur3', tokens: 4, ties: 'address' });

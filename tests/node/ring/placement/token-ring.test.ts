@@ -17,7 +17,7 @@ import {
   TokenRing,
 } from '../../../../src/node/ring/placement/token-ring';
 import { range } from '../../../support/course-logs';
-import { placedSpace } from '../../../support/placed-ring';
+import { placedSpace } from '../../support/placed-ring';
 import { scaledTrials } from '../../../support/trials';
 
 const SIZE = 48;

@@ -7,7 +7,7 @@ import { RangeDigests } from '../../../../src/node/index/range-digests';
 import { type StoredRecord, tombstone } from '../../../../src/node/data/record';
 import { HINT_PREFIX } from '../../../../src/node/storage/system-records';
 import { isTableOperation } from '../../../../src/node/host/table';
-import { Aborted } from '../../../support/fake-host';
+import { Aborted } from '../../support/fake-host';
 import { recordOf, SPACE, StorageMachine } from '../machine';
 
 const LSM: StorageOptions = { ...LOG_DEFAULTS, kind: 'lsm', snapshotEvery: 8 };

@@ -1,0 +1,24 @@
+import { runToEnd } from '../../src/experiment/create-application';
+import { courseScenario } from './support/cli-course';
+import { SCENARIOS } from '../support/cli-program';
+import { expectGolden } from '../support/golden';
+
+const WHY = 'If this change is intended, run `make golden` and explain why in the commit message.';
+
+test('the fingerprints of the seven scenarios with seed 1 never change', () => {
+  const fingerprints = Object.fromEntries(
+    SCENARIOS.map((name) => [name, runToEnd(courseScenario(name), '1').fingerprint]),
+  );
+  expectGoldenBecause(fingerprints);
+});
+
+/** Like `expectGolden`, but appends instructions to the failure message. */
+function expectGoldenBecause(actual: Readonly<Record<string, unknown>>): void {
+  try {
+    expectGolden('course', actual);
+  } catch (error) {
+    throw new Error(`${error instanceof Error ? error.message : String(error)}\n\n${WHY}`, {
+      cause: error,
+    });
+  }
+}
