@@ -13,6 +13,8 @@ import {
   requireQuorumIntersection,
   requireOperation,
 } from '../scenario/validate/operations';
+import { ineffectiveStepLines } from '../analysis/summary/run-summary';
+import { isScheduled } from '../scenario/parts/schedule';
 import { escapeControlCharacters, InputError } from '../common/input-error';
 import { rejectExtraArgument, requireKnownOptions } from '../common/options';
 import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
@@ -459,17 +461,20 @@ export class SimulatedNode {
 
 const warnedSubjects = new Set<string>();
 
-/** Names each step once, because a test may run the scenario with many seeds. */
-export function noteUntriggeredSteps({ name, faults }: Scenario, { seed, idleSteps }: Run): void {
-  for (const step of faults) {
-    if (!idleSteps.some(({ id, why }) => id === step.id && why === 'it never came to it')) continue;
-    const subject = JSON.stringify([name, step]);
-    if (warnedSubjects.has(subject)) continue;
-    warnedSubjects.add(subject);
-    const note = `${name}, seed ${seed}: ${step.id} was never triggered, so it had no effect.`;
-    // eslint-disable-next-line no-restricted-globals -- The run is over, so output cannot affect it.
-    console.info(escapeControlCharacters(note));
-  }
+/** Prints one note for a scenario, because a test may run it with many seeds. */
+export function noteUntriggeredSteps(written: Scenario, { seed, idleSteps }: Run): void {
+  const { name, faults, schedule } = written;
+  const isOwn = (id: string) => faults.some((step) => step.id === id);
+  const steps = idleSteps.filter(({ id, why }) =>
+    isOwn(id) ? why === 'it never came to it' : schedule !== undefined && isScheduled({ id }),
+  );
+  if (steps.length === 0) return;
+  const subject = JSON.stringify([name, faults, schedule]);
+  if (warnedSubjects.has(subject)) return;
+  warnedSubjects.add(subject);
+  const lines = [`${name}, seed ${seed}:`, ...ineffectiveStepLines(steps)];
+  // eslint-disable-next-line no-restricted-globals -- The run is over, so output cannot affect it.
+  console.info(lines.map(escapeControlCharacters).join('\n'));
 }
 
 /** Each run has its own instance of a module, which would repeat the warnings of the first. */
