@@ -21,7 +21,7 @@ import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
-import { loadColors, printLine } from '../../terminal/terminal';
+import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { PLUGIN_KINDS, type PluginPaths, type Plugins } from '../../../scenario/builder/plugins';
@@ -289,8 +289,9 @@ async function printGrades(
   for (const { file, scenario, test, runs: all, passed: full } of tests) {
     const first = lost.find((each) => each.file === file && each.test === test);
     if (first === undefined) continue;
-    printLine(
-      `\n${scenario}, ${test}: failed in ${all - full} of ${pluralize(all, 'run')}; seed ${first.seed} lost ${pluralize(first.lost, 'point')}`,
+    printLine('');
+    printProse(
+      `${scenario}, ${test}: failed in ${all - full} of ${pluralize(all, 'run')}; seed ${first.seed} lost ${pluralize(first.lost, 'point')}`,
     );
     for (const line of formatLostPoints(first)) printLine(line);
     printLine(`  replay   ${first.replay}`);
