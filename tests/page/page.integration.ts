@@ -204,26 +204,43 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
   });
 
   describe('a Raft that votes twice in a term', () => {
-    beforeEach(async () => {
+    beforeEach(() => {
       const source = readFileSync('examples/raft-store.ts', 'utf8');
       a.here.write('mine.ts', source.replace(' && (this.votedFor ?? candidate) === candidate', ''));
       a.here.write('raft.yaml', readFileSync('examples/raft.yaml', 'utf8'));
-      await open('raft.yaml', '--store', 'mine.ts', '--faults');
     });
 
     test('shows both elections with their votes', async () => {
+      a.here.write(
+        'twice.yaml',
+        `duration: 1s
+cluster: { nodes: 3, replication: {} }
+schedule:
+  pause: true
+  steps:
+    - { at: 400ms, wake: n3 }
+    - { at: 410ms, wake: n2 }
+    - { at: 420ms, deliver: requestVote, from: n3, to: n1 }
+    - { at: 430ms, deliver: requestVote, from: n2, to: n1 }
+    - { at: 440ms, deliver: vote, from: n1, to: n2 }
+    - { at: 450ms, deliver: vote, from: n1, to: n3 }`,
+      );
+      await open('twice.yaml', '--store', 'mine.ts');
       const { page } = tab;
       await page.locator('.slice').first().waitFor();
       const elections = await page.locator('.step', { hasText: 'elected' }).allTextContents();
       expect(elections).toHaveLength(2);
       for (const row of elections) expect(row).toMatch(/vote \{term: (\d+)}.*elected \(term \1\)/);
-      expect(await page.locator('.slice', { hasText: 'on requestVote from' }).count()).toBe(2);
+      expect(await page.locator('.slice span', { hasText: 'received requestVote' }).count()).toBe(
+        2,
+      );
       expect(await page.locator('.slice').first().textContent()).toContain(
         'isLeader: false → true',
       );
     });
 
     test('has a command that shrinks its generated faults', async () => {
+      await open('raft.yaml', '--store', 'mine.ts', '--faults');
       expect(await tab.page.locator('.shrink code').textContent()).toMatch(
         / shrink raft.yaml --seed 1 --faults --store mine.ts$/,
       );

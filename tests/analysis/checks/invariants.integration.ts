@@ -323,10 +323,10 @@ const BENDS: readonly Bend[] = [
     breaks: 'storageKeepsAcknowledged',
     where: 'storage acknowledges writes without fsync',
     bend: () => {
-      patchMethod(WalStorage, 'run', (original) => {
-        return function (operations: readonly FileOperation[], then: unknown) {
+      patchMethod(WalStorage, 'perform', (original) => {
+        return function (operations: readonly FileOperation[]) {
           const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
-          original.call(this, unsynced, then);
+          return original.call(this, unsynced);
         };
       });
     },

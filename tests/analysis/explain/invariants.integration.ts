@@ -153,10 +153,10 @@ test('versionsNeverFall: shows the write that stored the older version', () => {
 });
 
 test('storageKeepsAcknowledged: shows the recovery and the restart that caused it', () => {
-  patchMethod(WalStorage, 'run', (original) => {
-    return function (operations: readonly FileOperation[], then: unknown) {
+  patchMethod(WalStorage, 'perform', (original) => {
+    return function (operations: readonly FileOperation[]) {
       const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
-      original.call(this, unsynced, then);
+      return original.call(this, unsynced);
     };
   });
   const text = textOf('storageKeepsAcknowledged', {

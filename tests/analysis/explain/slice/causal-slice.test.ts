@@ -3,6 +3,7 @@ import gossip from '../../../../examples/gossip-membership';
 import { formatMessage } from '../../../../src/analysis/explain/format/message-fields';
 import { History } from '../../../../src/history/history';
 import { fields, keyValueStore, membershipProtocol } from '../../../../src/index';
+import { loadImported } from '../../../../src/io/load-plugin';
 import { createPlugins } from '../../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
 import { explained, explainedCheck, unwrap } from '../../../support/explained-runs';
@@ -223,7 +224,7 @@ test('a split ring is explained by the request that timed out, and not by the st
   const yaml = `duration: 4s
 cluster: { nodes: 6 }
 faults: [{ at: 3s, partition: { groups: [[n1, n4, n5], [n2, n3, n6]], for: 500ms } }]`;
-  const text = explain({ store: chord }, yaml, 'invariants');
+  const text = explain({ store: loadImported(chord) }, yaml, 'invariants');
   expect(text).toContain('never received: link cut');
   expect(text).not.toMatch(/n\d started/);
 });

@@ -344,11 +344,11 @@ describe('a directory', () => {
       ),
       ['Ann', 'multifailure', '30', '30', 'Ann/mp1/multi/dbg.log'],
       ['Ann', 'membership', '60', '90', 'no graded log for singlefailure'],
-      ['Ann', 'total', '60', '90'],
+      ['Ann', 'total', '60', '180'],
       ['bob', 'create', '3', '3', 'bob/dbg.create.log'],
       ['bob', 'read', '31', '40', 'bob/dbg.read.log', 'lost: T2'],
       ['bob', 'store', '34', '90', 'no graded log for delete, update'],
-      ['bob', 'total', '34', '90'],
+      ['bob', 'total', '34', '180'],
     ]);
     const why = './Application grade --log class/bob/dbg.read.log';
     expect(result.lines.at(-2)).toBe(`To see why the first failing log lost points, run: ${why}`);
@@ -397,7 +397,7 @@ describe('a directory', () => {
     expect(rows).toContainEqual(['ann', 'membership', '90', '90']);
     expect(rows).toContainEqual(['bob', 'store', '90', '90']);
     const csv = (await runCli(here, 'grade', '--log', 'class', '--csv')).stdout;
-    expect(csv).toContain('\r\nann,membership,90,90,,\r\nann,total,90,90,,\r\n');
+    expect(csv).toContain('\r\nann,membership,90,90,,\r\nann,total,90,180,,\r\n');
   });
 
   test('is graded even if some logs are invalid or unreadable', async () => {

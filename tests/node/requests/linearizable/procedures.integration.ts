@@ -20,6 +20,7 @@ import {
 } from '../../../../src/node/requests/command';
 import { KeyCoordinator } from '../../../../src/node/requests/linearizable/key-coordinator';
 import { KeyState } from '../../../../src/node/requests/linearizable/key-state';
+import { NO_VERSION } from '../../../../src/node/data/record';
 import { Round } from '../../../../src/node/requests/linearizable/round';
 import { isUnchanged, watchOf } from '../../../../src/node/requests/linearizable/watch';
 import type { ScenarioSpec } from '../../../../src/scenario/fluent/input-types';
@@ -155,7 +156,13 @@ describe('a runaway script', () => {
       'onReply',
       (original) =>
         function (from: number, reply: { kind: string }) {
-          const refusal = { ...reply, kind: 'keyRefusal', refused: 'keyAccept', reason: 'stale' };
+          const refusal = {
+            ...reply,
+            kind: 'keyRefusal',
+            refused: 'keyAccept',
+            reason: 'stale',
+            conflict: NO_VERSION,
+          };
           if (reply.kind !== 'keyAccepted' || refusals-- <= 0) original.call(this, from, reply);
           else original.call(this, from, refusal);
         },
