@@ -60,7 +60,7 @@ async function run(command: string, output: string): Promise<string> {
   const { code, stdout, stderr } = needsShell
     ? here.shell(command)
     : await runCliCommand(here, command);
-  const showsFailure = /failed|not linearizable/.test(output);
+  const showsFailure = /failed(?! as expected)|not linearizable/.test(output);
   expect({ code, stderr }).toMatchObject({ code: showsFailure ? 1 : 0 });
   return stdout;
 }
