@@ -474,7 +474,7 @@ export function noteUntriggeredSteps(written: Scenario, { seed, idleSteps }: Run
   warnedSubjects.add(subject);
   const lines = [`${name}, seed ${seed}:`, ...ineffectiveStepLines(steps)];
   // eslint-disable-next-line no-restricted-globals -- The run is over, so output cannot affect it.
-  console.info(lines.map(escapeControlCharacters).join('\n'));
+  console.warn(lines.map(escapeControlCharacters).join('\n'));
 }
 
 /** Each run has its own instance of a module, which would repeat the warnings of the first. */

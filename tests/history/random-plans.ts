@@ -53,7 +53,10 @@ export function testRandomPlans(numRuns: number): void {
       ['-e', ELSEWHERE, join(ROOT, 'dist', 'index.js')],
       { input: JSON.stringify(stories), encoding: 'utf8', env: ENVIRONMENT, maxBuffer: 1 << 28 },
     );
-    expect(stderr).toBe('');
+    // Some plans have a step that is never triggered.
+    expect(stderr.replace(/^random, seed .*\nsteps that had no effect:.*\n(  .*\n)*/gm, '')).toBe(
+      '',
+    );
     expect(stdout.trim().split('\n')).toEqual(here);
     expect(new Set(here).size).toBeGreaterThan(numRuns * 0.9);
   }, 600_000);

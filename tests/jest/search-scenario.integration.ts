@@ -330,20 +330,20 @@ test('an added check that runs out of budget leaves the search undecided', () =>
 });
 
 test('runScenario notes a step that is never triggered, once', () => {
-  const info = jest.spyOn(console, 'info').mockImplementation();
+  const warn = jest.spyOn(console, 'warn').mockImplementation();
   const scenario = cluster({ nodes: 3, duration: '2s' }).when({ event: 'removed' }).crash('n2');
   for (const seed of ['1', '2']) runScenario(scenario, { seed });
-  expect(info.mock.calls).toEqual([[expect.stringContaining('never triggered')]]);
-  info.mockRestore();
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('never triggered')]]);
+  warn.mockRestore();
 });
 
 test("runScenario notes a schedule's step that has no effect", () => {
-  const info = jest.spyOn(console, 'info').mockImplementation();
+  const warn = jest.spyOn(console, 'warn').mockImplementation();
   const steps = 'schedule: { steps: [{ at: 1ms, deliver: vote, from: n1, to: n2 }] }';
   a.here.write('x.yaml', `store: ${ROOT}/examples/raft-store.ts\n${STORE}${steps}`);
   runScenario(loadScenario(a.here.at('x.yaml')));
-  expect(info.mock.calls).toEqual([[expect.stringContaining('steps that had no effect')]]);
-  info.mockRestore();
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('steps that had no effect')]]);
+  warn.mockRestore();
 });
 
 test('a matcher takes its parameters as a scenario file writes them', () => {
