@@ -54,7 +54,7 @@ export function testRandomPlans(numRuns: number): void {
       { input: JSON.stringify(stories), encoding: 'utf8', env: ENVIRONMENT, maxBuffer: 1 << 28 },
     );
     // Some plans have a step that is never triggered.
-    expect(stderr.replace(/^random, seed .*\nsteps that had no effect:.*\n(  .*\n)*/gm, '')).toBe(
+    expect(stderr.replace(/^random, seed .*\nsteps that had no effect:.*\n( {2}.*\n)*/gm, '')).toBe(
       '',
     );
     expect(stdout.trim().split('\n')).toEqual(here);

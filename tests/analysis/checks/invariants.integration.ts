@@ -326,7 +326,7 @@ const BENDS: readonly Bend[] = [
       patchMethod(WalStorage, 'perform', (original) => {
         return function (operations: readonly FileOperation[]) {
           const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
-          return original.call(this, unsynced);
+          return original.call(this, unsynced) as unknown;
         };
       });
     },

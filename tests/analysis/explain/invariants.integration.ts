@@ -156,7 +156,7 @@ test('storageKeepsAcknowledged: shows the recovery and the restart that caused i
   patchMethod(WalStorage, 'perform', (original) => {
     return function (operations: readonly FileOperation[]) {
       const unsynced = operations.filter(({ kind }) => kind !== 'fsync');
-      return original.call(this, unsynced);
+      return original.call(this, unsynced) as unknown;
     };
   });
   const text = textOf('storageKeepsAcknowledged', {

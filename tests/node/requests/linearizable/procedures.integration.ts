@@ -20,7 +20,6 @@ import {
 } from '../../../../src/node/requests/command';
 import { KeyCoordinator } from '../../../../src/node/requests/linearizable/key-coordinator';
 import { KeyState } from '../../../../src/node/requests/linearizable/key-state';
-import { NO_VERSION } from '../../../../src/node/data/record';
 import { Round } from '../../../../src/node/requests/linearizable/round';
 import { isUnchanged, watchOf } from '../../../../src/node/requests/linearizable/watch';
 import type { ScenarioSpec } from '../../../../src/scenario/fluent/input-types';
