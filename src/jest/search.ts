@@ -1,5 +1,6 @@
 /** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
 
+import { stripVTControlCharacters } from 'node:util';
 import { wrapLine } from '../analysis/explain/format/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
 import { UNEXPECTED_PASS } from '../experiment/run-evaluator';
@@ -9,8 +10,9 @@ import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
 import { type Assertion, type AssertionResult, evaluateAssertion } from '../search/assertion';
-import { ASSERTION } from '../search/failure-identity';
+import { ASSERTION, CRASH } from '../search/failure-identity';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
+import { exploredLines } from '../search/order/explored';
 import { ResultAccumulator, type SearchResults, type SeedResult } from '../search/results';
 import { runSeedSync } from '../search/seed-run';
 import type { SeedRun } from '../search/single-run';
@@ -181,10 +183,10 @@ function failureLines(
   const report = shrinks
     ? loadShrinker().shrinkFailure(written, { scenario, seed }, failure, testPath)
     : [];
-  return [
-    ...prose(`${scenario.name}, seed ${seed}${where}: ${check}: ${verdict}: ${reason}`),
-    ...report,
-  ];
+  const title = `${scenario.name}, seed ${seed}${where}: ${check}: ${verdict}: ${reason}`;
+  // The test runner's `expect` throws several colored lines.
+  const lines = check === CRASH ? stripVTControlCharacters(title).split('\n') : [title];
+  return [...lines.flatMap(prose), ...report];
 }
 
 /** @param found the results of runs of which none failed, with indexes in place of the seeds */
@@ -196,7 +198,8 @@ function summarize(
 ) {
   const ifMissed = isReplay() ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
   const verdict = verdictOf(found, ifMissed, (index) => seeds[index]!);
-  const { result, goalLines, notes, problems, faults } = verdict;
+  const { result, goalLines, problems, faults } = verdict;
+  const notes = [...verdict.notes, ...exploredLines(found.coverage.explored)];
   if (result === 'pass') return { hasPassed: true, lines: notes.flatMap(prose) };
   const undecided = verdict.undecided.flatMap(({ check, reason, seed }) => [
     ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),

@@ -4,7 +4,7 @@ import type { Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { APP_KINDS } from './generate/app-faults';
 import { GENERATED_KINDS } from './generate/fault-schedule';
-import { describeExplored } from './order/explored';
+import { exploredLines } from './order/explored';
 import { pluralize } from '../common/pluralize';
 
 /** The kinds that apply to a cluster's nodes. */
@@ -26,12 +26,10 @@ export function coverageLines({ faults, events, skipped = [], explored }: Covera
       ({ kind, runs }) => `${kind} (${pluralize(runs, 'run')})`,
     ),
     'Events that never occurred': unreached(events),
-    Explored: explored ? [describeExplored(explored)] : [],
-    'Messages that never arrived in a schedule': explored?.neverArrived ?? [],
   };
-  return Object.entries(lists).flatMap(([title, names]) =>
-    names.length === 0 ? [] : `${title}: ${names.join(', ')}`,
-  );
+  return Object.entries(lists)
+    .flatMap(([title, names]) => (names.length === 0 ? [] : `${title}: ${names.join(', ')}`))
+    .concat(exploredLines(explored));
 }
 
 /** Returns the kinds that took effect in some run, or undefined if the search did not record that. */

@@ -319,6 +319,31 @@ test('shrinking keeps a plug-in, although the built-in protocol fails too', () =
   expect(reportOf(scenario.at('5s').crash('n2'), { seeds: 1 })).toContain('protocol: forgetful');
 });
 
+describe('the search of a plug-in', () => {
+  const reportWith = (holds: () => boolean) => {
+    const protocol = membershipProtocol({
+      name: 'greeter',
+      ownsNode: true,
+      messages: { hello: { fields: {} }, goodbye: { fields: {} } },
+      create(host) {
+        host.send(1, { kind: 'hello' });
+        return { onMessage: () => undefined, inspect: () => ({}) };
+      },
+      invariants: { holds },
+    });
+    const scenario = cluster({ duration: '2s', nodes: 2 }, { protocol });
+    return reportOf(scenario, { seeds: 2, faults: true, shrink: false });
+  };
+
+  test('says how much it explored', () => {
+    expect(reportWith(() => true)).toMatch(/^passed.*Explored: \d+ schedules.*schedule: goodbye$/s);
+  });
+
+  test("keeps the lines of an invariant's exception, without their colors", () => {
+    expect(reportWith(() => assert.fail('one\n\x1b[32mtwo\x1b[39m'))).toContain('one\ntwo\n');
+  });
+});
+
 test('an added check that runs out of budget leaves the search undecided', () => {
   const verdict = jest
     .spyOn(LinearizableCheck.prototype, 'verdict')

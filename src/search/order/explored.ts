@@ -46,9 +46,12 @@ export function distinctStatesOf({ states }: Explored): number {
   return Number((((HASHES_KEPT - 1) * STATE_HASHES) / states.at(-1)!).toPrecision(2));
 }
 
-export function describeExplored(explored: Explored): string {
-  const { schedules, simulated, steps, states } = explored;
+export function exploredLines(explored: Explored | undefined): string[] {
+  if (explored === undefined) return [];
+  const { schedules, simulated, steps, states, neverArrived } = explored;
   const about = states.length < HASHES_KEPT ? '' : 'about ';
   const distinct = `, ${about}${pluralize(distinctStatesOf(explored), 'distinct state')}`;
-  return `${pluralize(schedules, 'schedule')} (${simulated} in the simulator), ${pluralize(steps, 'step')}${states.length > 0 ? distinct : ''}`;
+  const counts = `Explored: ${pluralize(schedules, 'schedule')} (${simulated} in the simulator), ${pluralize(steps, 'step')}${states.length > 0 ? distinct : ''}`;
+  const missing = `Messages that never arrived in a schedule: ${neverArrived.join(', ')}`;
+  return neverArrived.length > 0 ? [counts, missing] : [counts];
 }
