@@ -31,8 +31,8 @@ const MARGIN_MS = 1000;
 const FIXES: Readonly<Record<string, string>> = {
   selfJoined: "In start(), call host.record({ kind: 'joined', member: host.self, incarnation })",
   newerIncarnations: 'Remember removed members, and readmit one only with a higher incarnation',
-  presentLives: "Raise the incarnation in each boot, and record 'returned' when a member's rises",
-  unsuspected: "Notify the peers in leave(), so that they record 'left'",
+  presentLives: 'Raise the incarnation in each boot, and pass a higher one to host.updateView',
+  unsuspected: "Notify the peers in onLeave(), so that they pass 'left' to host.updateView",
 };
 
 export interface CaseResult {
