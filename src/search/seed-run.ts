@@ -15,18 +15,11 @@ import {
   withOmittedChecks,
 } from './generate/checks';
 import type { GenerateOptions } from './generate/generate-scenario';
-import { GeneratedRun } from './generated-run';
+import { type Counts, GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
 import { combineResults, hasNothingToCheck, type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
-import {
-  type Counts,
-  plainDirector,
-  runConfirmed,
-  type Seed,
-  type SeedRun,
-  type Steps,
-} from './single-run';
+import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
 
 export interface SeedOptions {
   /** Runs a scenario, and evaluates the test's assertion on it. */

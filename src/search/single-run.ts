@@ -53,8 +53,6 @@ export type Steps<Result = SeedRun> = Generator<Step, Result, Application | unde
 export type Director = Pick<GeneratedRun, 'scenario' | 'sinks' | 'direct'> &
   Partial<Pick<GeneratedRun, 'dropped' | 'coverage'>>;
 
-export type { Counts };
-
 /** Runs a scenario to its end, and adds nothing to it. */
 export function plainDirector(scenario: Scenario): Director {
   const evaluator = new RunEvaluator(scenario);

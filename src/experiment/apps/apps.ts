@@ -1,6 +1,6 @@
 /** Starts the programs of `apps` on their machines, and restarts them as a supervisor would. */
 
-import { REPLACE_ADVICE } from '../../apps/process-types';
+import { APPS_EPOCH_MS, REPLACE_ADVICE } from '../../apps/process-types';
 import type { Address } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
 import type { Host, Reactor } from '../../node/host/host';
@@ -10,7 +10,7 @@ import {
   clientMachines,
   type Scenario,
 } from '../../scenario/model/scenario';
-import { APPS_EPOCH_MS, type AppOptions } from '../../scenario/parts/apps';
+import type { AppOptions } from '../../scenario/parts/apps';
 import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
 import { withLeakGuard } from '../../simulation/leak-guard';

@@ -36,7 +36,7 @@ export interface Pending {
   mark: number;
 }
 
-export interface SteppedNode {
+interface SteppedNode {
   readonly random: Stream;
   /** Earliest first. */
   timers: Pending[];

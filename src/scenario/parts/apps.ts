@@ -48,5 +48,3 @@ export function expandVariables(text: string, valueOf: (name: string) => string)
     name === '$' ? name : valueOf(name.replace(/[{}]/g, '')),
   );
 }
-
-export { APPS_EPOCH_MS } from '../../apps/process-types';

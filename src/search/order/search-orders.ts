@@ -5,15 +5,9 @@ import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../failure-identity';
+import type { Counts } from '../generated-run';
 import { endingAt } from '../shrink/times';
-import {
-  type Counts,
-  plainDirector,
-  runOnce,
-  type Seed,
-  type SeedRun,
-  type Steps,
-} from '../single-run';
+import { plainDirector, runOnce, type Seed, type SeedRun, type Steps } from '../single-run';
 import { canRunBare } from './bare-setup';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './explored';
 import { Explorer } from './explorer';

@@ -33,15 +33,8 @@ const PERIODIC = {
   sent: new Set([
     ...['ack', 'pingRequest', 'nack', 'connect', 'connected', 'pushPull', 'pushPullReply'],
     ...['greeting', 'greetingReply', 'clockProbe', 'clockReply', 'ringState', 'clientRing'],
-    ...[
-      'syncDigests',
-      'syncKeys',
-      'tombstones',
-      'tombstonesHeld',
-      'forget',
-      'forgotten',
-      'clientInvalidate',
-    ],
+    ...['syncDigests', 'syncKeys', 'clientInvalidate'],
+    ...['tombstones', 'tombstonesHeld', 'forget', 'forgotten'],
   ]),
   timer: new Set([
     ...['probe', 'help', 'relay', 'push-pull', 'contact', 'period', 'silence', 'greetingRound'],

@@ -93,16 +93,9 @@ export async function printSearch(
       ...coverage.explored,
       states: distinctStatesOf(coverage.explored),
     };
-    const tested = {
-      decided,
-      goals,
-      missing,
-      skipped,
-      caveats,
-      injected,
-      coverage: { ...coverage, explored },
-    };
-    printLine(formatJson({ runs, passed, unknown, ...groups, ...tested }));
+    const tested = { decided, goals, missing, skipped, caveats, injected };
+    const all = { runs, passed, unknown, ...groups, ...tested };
+    printLine(formatJson({ ...all, coverage: { ...coverage, explored } }));
     return code;
   }
   let answer: Reproducer | undefined;

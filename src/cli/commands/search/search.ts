@@ -296,30 +296,15 @@ async function searchSeeds(
     if (failFast && failure !== undefined) return 'Stopped at the first failure,';
     return performance.now() < deadline ? undefined : OUT_OF_TIME;
   };
-  const {
-    found,
-    cause = 'Interrupted',
-    firstScheduled,
-  } = await collectFindings(searched, begun.found, {
-    left,
-    threads,
-    signal,
-    stopAfter,
-  });
+  const batch = { left, threads, signal, stopAfter };
+  const findings = await collectFindings(searched, begun.found, batch);
+  const { found, cause = 'Interrupted' } = findings;
   kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
   const next =
     found.runs < countOf(part) ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrinking = shrinks ? { directory, signal } : undefined;
   const isOutOfTime = next !== undefined && cause === OUT_OF_TIME;
-  const report = {
-    search,
-    found,
-    missing: [],
-    scenarioFor,
-    shrinking,
-    isOutOfTime,
-    firstScheduled,
-  };
+  const report = { ...findings, search, missing: [], scenarioFor, shrinking, isOutOfTime };
   const code = await printSearch(report, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;
 }
