@@ -15,7 +15,7 @@ unexport MAKEFLAGS
 EVERYDAY := build run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site distclean
-BENCHMARKS := bench bench-async bench-node bench-cluster bench-client bench-page \
+BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-client bench-page \
   search-planted search-protocols search-mutants search-coverage
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
 
@@ -208,9 +208,9 @@ bench: build ## Measures the simulator, or compares it with BASE=COMMIT
 	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
 	node .build/bench.js
 
-bench-async: dist/apps/runtime.js ## Compares the explorer's speed with await and with callbacks
-	$(BUNDLE) bench/async/explore.ts $(LAZY) --outfile=.build/bench-async.js
-	node .build/bench-async.js
+bench-explorer: dist/apps/runtime.js ## Measures the explorer in Node.js and in Jest
+	$(BUNDLE) bench/explorer/main.ts $(LAZY) --outfile=.build/bench-explorer.js
+	node .build/bench-explorer.js
 
 # Needs Node.js 22.18 or later.
 bench-node: build ## Measures one real node with each storage engine

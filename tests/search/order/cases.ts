@@ -2,6 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CHECKS } from '../../../examples/chord/properties';
 import { CORRECT, RAFT_BUGS, raftWith } from './raft-bugs';
 
 export interface Case {
@@ -79,6 +80,23 @@ export const BLIND = [
   ),
   ...variants('coherence', protocol('coherence', 4, '3s'), 'lateData staleUpgrade staleWriteBack'),
 ];
+
+const chordFile = (name: string) => readFileSync(`examples/chord/${name}`, 'utf8');
+
+/** Each invariant that Chord's original rules claim, and the corrected rules. */
+export const CHORD = CHECKS.filter((check) => check !== 'required').map((check): Case => {
+  const isCorrect = check === 'none';
+  const scenario = chordFile(isCorrect ? 'churn.yaml' : 'original.yaml');
+  const modules = ['chord.ts', 'circle.ts', 'properties.ts'];
+  return {
+    name: `chord-${check}`,
+    isCorrect,
+    files: {
+      ...Object.fromEntries(modules.map((name) => [name, chordFile(name)])),
+      'scenario.yaml': scenario.replace('check: required', `check: ${check}`),
+    },
+  };
+});
 
 /** Returns the path of the scenario. */
 export function writeCase({ files }: Case, directory: string): string {

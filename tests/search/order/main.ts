@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { BLIND, type Case, TUNED, writeCase } from './cases';
+import { BLIND, type Case, CHORD, TUNED, writeCase } from './cases';
 
 const { BUG = '', CORRECT, JOBS = '2' } = process.env;
 const { RANGES = CORRECT ? '1' : '5', LIMIT = CORRECT ? '120' : '60' } = process.env;
@@ -65,3 +65,4 @@ function report(title: string, cases: readonly Case[]): void {
 
 report('Tuned on', TUNED);
 report('Blind', BLIND);
+report('Chord', CHORD);
