@@ -152,6 +152,8 @@ test.each([
   [`await host.call(1, { kind: 'echo' }, 3);`, 'TimeoutError: n1 did not reply to echo in 3 ticks'],
   [`try { await host.call(1, { kind: 'typo' }); } catch {}`, 'typo is not declared'],
   [`try { host.record({ kind: 'noted', value: new Set() }); } catch {}`, 'must be a JSON value'],
+  [`try { await host.call('n1', { kind: 'echo' }); } catch {}`, 'an address such as 1'],
+  [`await host.call(1, { kind: 'echo' }, '3ms');`, 'a timeout in ticks'],
   ['for (;;);', 'endless loop'],
   ['process.exit(0);', 'ended its process'],
   [`require('net').createServer();`, 'net.createServer is not available'],

@@ -32,6 +32,9 @@ export function call(
     const declared = current.declared.requests?.[kind];
     if (!declared)
       throw new TypeError(`the request kind ${kind} is not declared; add it to \`requests\``);
+    // A call to a name such as 'n1' would only time out, which the caller expects and catches.
+    if (typeof peer !== 'number' || typeof timeout !== 'number')
+      throw new TypeError('host.call needs numbers: an address such as 1, and a timeout in ticks');
     const message = declared.fields
       ? copyInto({ kind, call: id }, request, 'call')
       : { kind, call: id, body: copyInto({}, request, 'kind') };
