@@ -11,6 +11,7 @@ export const CAVEAT_KINDS = [
   'noSteps',
   'noOrderRuns',
   'unconfirmed',
+  'untestedSyncs',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -25,6 +26,10 @@ export interface Caveat {
 export function caveatsOf(kind: CaveatKind, subjects: readonly string[] = ['']): Caveat[] {
   return Array.from(new Set(subjects), (subject) => ({ kind, subject, runs: 1 }));
 }
+
+const FOR_ORDER_RUNS =
+  'most need `delay` under `tolerates`; see docs/reference/generated-faults.md';
+const FOR_SYNCS = 'add `power-failure` to `tolerates`, and set `disk.fsync`';
 
 /** @param all the number of runs in the search */
 export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
@@ -42,9 +47,10 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
     ...line('Programs that were still waiting at the end', 'waiting'),
+    ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(
-      'Plug-ins without order runs (see docs/reference/generated-faults.md)',
-      'noOrderRuns',
+      `Plug-ins whose syncs no power failure can interrupt (${FOR_SYNCS})`,
+      'untestedSyncs',
       all,
     ),
   ];

@@ -19,9 +19,10 @@ export function coverageLines({ faults, events, skipped = [], explored }: Covera
   // With `apps`, the last line of the report covers the faults in the cluster.
   const inApps = faults.filter(({ kind }) => kind in APP_KINDS);
   const hasApps = inApps.length > 0;
+  const where = explored ? ' in a timed run' : '';
   const lists = {
     'Faults ruled out by the scenario, `tolerates` or --fault-kinds': hasApps ? [] : excluded,
-    'Faults that never took effect': unreached(hasApps ? inApps : faults),
+    [`Faults that never took effect${where}`]: unreached(hasApps ? inApps : faults),
     'Assumptions that ruled out faults': skipped.map(
       ({ kind, runs }) => `${kind} (${pluralize(runs, 'run')})`,
     ),

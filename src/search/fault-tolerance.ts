@@ -13,7 +13,7 @@ import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-trait
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
-import { hasPluginDisk, linksOf } from '../scenario/model/cluster-plugins';
+import { hasPluginDisk, linksOf, pluginsIn } from '../scenario/model/cluster-plugins';
 
 export interface FaultTolerance {
   readonly classes: ReadonlySet<FaultClass>;
@@ -55,6 +55,17 @@ export function isTolerated(
   const allows = (each?: FaultClass) => each === undefined || classes.has(each);
   const isNamed = needs.every((name) => kinds?.includes(name) !== false);
   return isNamed && allows(faultClass) && needs.every((name) => allows(CLASS_OF[name]));
+}
+
+/** Returns the plug-ins with records, unless the power can fail while one of their syncs is pending. */
+export function untestedSyncs(scenario: Scenario): string[] {
+  const { cluster, disk } = scenario;
+  const allows = (kind: FaultKindName) =>
+    isTolerated({ needs: [kind] }, faultToleranceOf(scenario));
+  const takesTime = disk.latencyTicks + (disk.fsyncTicks ?? 0) > 0;
+  return pluginsIn(cluster).flatMap(({ name, records }) =>
+    !records || (allows('power-failure') && (takesTime || allows('slow-disk'))) ? [] : name,
+  );
 }
 
 /**

@@ -7,6 +7,7 @@ import { repeatUserCode } from '../experiment/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';
+import { untestedSyncs } from './fault-tolerance';
 import {
   checksOf,
   isDecidedUnderFaults,
@@ -64,7 +65,9 @@ function* mainRun(seed: SearchSeed): OptionalRun {
   const counts: Counts = ({ name }) =>
     assert === undefined || scenario.expect.some(({ check }) => check === name);
   const timed = yield* runWithFaults(seed, {}, counts);
-  return yield* searchOrders(seed, timed, counts);
+  const run = yield* searchOrders(seed, timed, counts);
+  const untested = caveatsOf('untestedSyncs', mode === 'survivable' ? untestedSyncs(scenario) : []);
+  return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */

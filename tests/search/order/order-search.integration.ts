@@ -153,3 +153,18 @@ test.each([
     names,
   );
 });
+
+test.each<[FaultKindName[], '0ms' | '5ms', boolean]>([
+  [['restart'], '5ms', true],
+  [['power-failure'], '0ms', true],
+  [['power-failure'], '5ms', false],
+  [['power-failure', 'slow-disk'], '0ms', false],
+])('with %j and syncs of %s, a note on untested syncs is %p', (tolerates, fsync, isNoted) => {
+  const store = { ...raft, tolerates };
+  const scenario = cluster(
+    { duration: '3s', nodes: 3, replication: {}, disk: { fsync } },
+    { store },
+  );
+  const { caveats } = runSeedSync({ scenario, seed: '1' }, 'survivable').result;
+  expect(caveats!.some(({ kind }) => kind === 'untestedSyncs')).toBe(isNoted);
+});
