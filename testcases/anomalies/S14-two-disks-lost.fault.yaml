@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
 # Two replicas acknowledge a write that the third misses. They then lose their disks and rebuild
-# from the third. A write is only sure to survive W - 1 lost disks.
+# from the third. Losing W or more disks can lose a write.
 name: two replicas lose their disks
 duration: 40s
 cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 } }
