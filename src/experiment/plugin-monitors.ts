@@ -1,20 +1,19 @@
 /** Connects the properties and assumptions of a run's plug-ins to its kernel. */
 
-import { customStoreEvents } from '../node/plugin/custom-store-events';
+import { Deadlines } from '../analysis/state/deadlines';
+import { customStoreEvents, type RecordedPropertyChange } from '../node/plugin/custom-store-events';
 import type { ProposedFault } from '../node/plugin/plugin-api';
 import { PropertyMonitor } from '../node/plugin/property-monitor';
 import type { PluginKind } from '../scenario/builder/plugins';
-import {
-  eventualTimesOf,
-  optionsOf,
-  pluginsIn,
-  propertiesOf,
-} from '../scenario/model/cluster-plugins';
+import { optionsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import { ReactorError } from '../simulation/execution-context';
 import type { Kernel } from '../simulation/kernel';
 import type { LastHandled } from './last-handled';
 import type { ScheduleRunner } from './schedule/schedule-target';
+
+/** Bounds the cost of following the clock if ticks are short. */
+const CLOCK_POLLS_PER_SETTLE_TIME = 5000;
 
 export class PluginMonitors {
   readonly faults: (ProposedFault & { readonly at: number })[] = [];
@@ -22,6 +21,10 @@ export class PluginMonitors {
   readonly skipped = new Map<string, number>();
   schedule: ScheduleRunner | undefined;
   private readonly all: readonly PropertyMonitor[];
+  /** Undefined without eventual properties. */
+  private readonly deadlines: Deadlines | undefined;
+  /** The monitors whose next poll of the clock is scheduled. */
+  private readonly polled = new Set<PropertyMonitor>();
 
   constructor(
     private readonly kernel: Kernel,
@@ -38,8 +41,10 @@ export class PluginMonitors {
         for (const monitor of this.all) monitor.discardView(node);
       },
     });
-    if (propertiesOf(cluster, 'eventually').length > 0)
-      this.sampleEvery(eventualTimesOf(cluster).sampleTicks);
+    if (propertiesOf(cluster, 'eventually').length === 0) return;
+    this.deadlines = new Deadlines(cluster);
+    kernel.subscribe(this.deadlines);
+    this.sampleEvery(this.deadlines.times.sampleTicks);
   }
 
   get now(): number {
@@ -52,18 +57,29 @@ export class PluginMonitors {
 
   /** Records no event, because a replay omits the faults that were skipped. */
   allows(fault: ProposedFault): boolean {
-    const [broken] = this.evaluate('an assumption', (monitor) => monitor.brokenBy(fault) ?? []);
+    const [broken] = this.evaluate('an assumption', () =>
+      this.all.flatMap((monitor) => monitor.brokenBy(fault) ?? []),
+    );
     if (broken === undefined) this.faults.push({ ...fault, at: this.now });
     else this.skipped.set(broken, (this.skipped.get(broken) ?? 0) + 1);
     return broken === undefined;
   }
 
+  afterUpdate(monitor: PropertyMonitor): void {
+    if (this.isDue(monitor)) this.record(monitor, monitor.sample(true));
+  }
+
+  /** Past its deadline, a property must always hold, and samples could miss a violation. */
+  private isDue({ plugin }: PropertyMonitor): boolean {
+    return this.deadlines !== undefined && this.now > this.deadlines.of(plugin.kind);
+  }
+
   /** No handler is running, so the kernel cannot attribute an exception or a hang to the plug-in. */
-  private evaluate<T>(what: string, call: (monitor: PropertyMonitor) => T | T[]): T[] {
+  private evaluate<T>(what: string, call: () => T): T {
     const where = `${what}, tick ${this.now}`;
     this.handled.outside = where;
     try {
-      const results = this.all.flatMap(call);
+      const results = call();
       this.handled.outside = undefined;
       return results;
     } catch (error) {
@@ -73,11 +89,32 @@ export class PluginMonitors {
 
   private sampleEvery(ticks: number): void {
     this.kernel.at(this.now + ticks, 'application', () => {
-      for (const event of this.evaluate('an eventual property', (monitor) => monitor.sample())) {
-        const kind = customStoreEvents.numberOf(event.kind);
-        this.kernel.log.emit(kind, 0, 0, 0, 0, event, Number(event.holds), 0);
-      }
+      for (const monitor of this.all) this.sample(monitor, false);
       this.sampleEvery(ticks);
+    });
+  }
+
+  private sample(monitor: PropertyMonitor, ignoresDetail: boolean): void {
+    const changes = this.evaluate('an eventual property', () => monitor.sample(ignoresDetail));
+    this.record(monitor, changes);
+  }
+
+  private record(monitor: PropertyMonitor, changes: readonly RecordedPropertyChange[]): void {
+    for (const event of changes) {
+      const kind = customStoreEvents.numberOf(event.kind);
+      this.kernel.log.emit(kind, 0, 0, 0, 0, event, Number(event.holds), 0);
+    }
+    if (monitor.dependsOnTime) this.pollClock(monitor, this.deadlines!);
+  }
+
+  /** No handler announces a change that time makes, such as the end of a lease. */
+  private pollClock(monitor: PropertyMonitor, deadlines: Deadlines): void {
+    if (this.polled.has(monitor) || this.now < deadlines.of(monitor.plugin.kind)) return;
+    this.polled.add(monitor);
+    const ticks = Math.ceil(deadlines.times.settleTicks / CLOCK_POLLS_PER_SETTLE_TIME) || 1;
+    this.kernel.at(this.now + ticks, 'application', () => {
+      this.polled.delete(monitor);
+      if (this.isDue(monitor)) this.sample(monitor, true);
     });
   }
 }

@@ -27,7 +27,11 @@ import {
   type GenerateOptions,
 } from './generate/generate-scenario';
 import { endingAt } from './shrink/times';
-import { serves } from '../scenario/model/cluster-plugins';
+import {
+  eventualPropertiesOfStore,
+  eventualTimesOf,
+  serves,
+} from '../scenario/model/cluster-plugins';
 
 /**
  * Number of re-replication retry intervals to wait, in addition to the tombstone grace period, for
@@ -115,7 +119,10 @@ export class GeneratedRun {
       ? []
       : [this.readAllKeys.bind(this), this.probe.bind(this)];
     let wasSettled = false;
-    let tick = this.written.durationTicks + pollTicks;
+    // A store's eventual properties are only sampled until the last operation has settled.
+    const quietTicks =
+      eventualPropertiesOfStore(cluster).length > 0 ? eventualTimesOf(cluster).settleTicks : 0;
+    let tick = this.written.durationTicks + quietTicks + pollTicks;
     while (tick < durationTicks) {
       yield tick;
       const run = application.run();

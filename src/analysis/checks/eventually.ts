@@ -9,48 +9,72 @@ import {
   reportProblems,
 } from '../../history/verdict';
 import { type Address, isClient } from '../../node/base/address';
-import type { EventSink, ViewFor } from '../../node/base/events';
-import { eventualTimesOf, propertiesOf } from '../../scenario/model/cluster-plugins';
+import type { EventSink, EventView } from '../../node/base/events';
+import { eventualPropertiesOfStore, propertiesOf } from '../../scenario/model/cluster-plugins';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
+import { Deadlines } from '../state/deadlines';
 import { faultTimeline } from '../state/fault-timeline';
 import { formatTime } from '../../common/time-format';
 
 const CHECK = 'eventually';
 
+interface Violation {
+  readonly name: string;
+  readonly id: number;
+  readonly detail: string;
+  readonly from: number;
+  /** The tick at which the property held again. */
+  until: number;
+  /** The tick of the latest action on the plug-in before `until`. */
+  lastAction: number;
+}
+
+/**
+ * Only the time after the last fault counts. An action postpones only the violations that follow it,
+ * so a property that holds while clients work needs no quiet time at the end of the run.
+ */
 export class Eventually implements EventSink {
-  readonly kinds = [
-    'propertyChanged',
-    'started',
-    'crashed',
-    'stopped',
-    'paused',
-    'resumed',
-    'changed',
-  ] as const;
-  /** The latest violation of each property, and the tick at which it held again. */
-  private readonly violations = new Map<string, { id: number; detail: string; until: number }>();
+  readonly kinds;
+  private readonly deadlines: Deadlines;
+  /** The latest violation of each property. */
+  private readonly latest = new Map<string, Violation>();
+  /** The latest that outlasted the deadline of its action, which no later action excuses. */
+  private readonly overdue = new Map<string, Violation>();
+  private readonly ofStore: readonly string[];
   /** The running nodes, and whether each is paused. */
   private readonly up = new Map<Address, boolean>();
-  private lastFault = 0;
 
-  constructor(private readonly scenario: Scenario) {}
+  constructor(private readonly scenario: Scenario) {
+    const { cluster } = scenario;
+    this.ofStore = eventualPropertiesOfStore(cluster);
+    this.deadlines = new Deadlines(cluster);
+    this.kinds = ['propertyChanged', ...this.deadlines.kinds] as const;
+  }
 
-  on({ kind, id, time, node, data }: ViewFor<Eventually>): void {
-    if (kind === 'propertyChanged') {
-      const { name, holds, detail } = data;
-      if (!holds) this.violations.set(name, { id, detail, until: Infinity });
-      else if (this.violations.has(name)) this.violations.get(name)!.until = time;
-    } else if (!isClient(node)) {
-      this.lastFault = time;
-      if (kind === 'crashed' || kind === 'stopped') this.up.delete(node);
-      else if (kind !== 'changed') this.up.set(node, kind === 'paused');
+  on(event: EventView): void {
+    const { kind, id, time, node } = event;
+    if (kind !== 'propertyChanged') this.deadlines.on(event);
+    for (const violation of this.latest.values()) {
+      if (violation.until !== Infinity) continue;
+      if (time > this.deadlines.after(violation.lastAction))
+        this.overdue.set(violation.name, { ...violation, until: time });
+      violation.lastAction = this.lastActionOn(violation.name);
     }
+    if (event.kind === 'propertyChanged') {
+      const { name, holds, detail } = event.data;
+      const lastAction = this.lastActionOn(name);
+      if (!holds)
+        this.latest.set(name, { name, id, detail, from: time, until: Infinity, lastAction });
+      else if (this.latest.has(name)) this.latest.get(name)!.until = time;
+    } else if (kind === 'crashed' || kind === 'stopped') this.up.delete(node);
+    else if (!isClient(node) && (kind === 'started' || kind === 'paused' || kind === 'resumed'))
+      this.up.set(node, kind === 'paused');
   }
 
   verdict({ plan, scenario: { schedule } }: RunRecord, now: number): RawVerdict {
-    const { cluster } = this.scenario;
-    const names = propertiesOf(cluster, CHECK);
+    const { deadlines } = this;
+    const names = propertiesOf(this.scenario.cluster, CHECK);
     if (names.length === 0) return nothingToCheck(CHECK, 'plug-in with eventual properties');
     const scheduleEnd = schedule === undefined ? 0 : (schedule.until ?? now);
     const isFaulty =
@@ -58,37 +82,41 @@ export class Eventually implements EventSink {
       this.up.size === 0 ||
       [...this.up.values()].includes(true) ||
       faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && hasEffect(step, 'links'));
-    const since = isFaulty ? now : Math.max(this.lastFault, scheduleEnd);
-    const { settleTicks, sampleTicks } = eventualTimesOf(cluster);
-    const deadline = Math.ceil((since + settleTicks) / sampleTicks) * sampleTicks;
-    const last = `the last fault or start was at ${formatTime(since, this.scenario.tickMicros)}`;
-    if (deadline >= now) {
-      const why = isFaulty ? 'a fault has not ended' : last;
-      return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };
-    }
-    const late = [...this.violations].filter(([, { until }]) => until > deadline);
-    if (late.length === 0)
-      return pass(
-        CHECK,
-        `${names.join(', ')} held from ${formatTime(deadline, this.scenario.tickMicros)} on`,
-      );
-    const problems = late.map(([site, { detail, until }]) => {
-      const when =
-        until === Infinity
-          ? 'at the end'
-          : `at ${formatTime(until - sampleTicks, this.scenario.tickMicros)}`;
-      const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
-      return {
-        code: 'violated',
-        site,
-        description: `${site} did not hold ${when}, although ${last}${suffix}`,
-      };
-    });
-    return reportProblems(
-      CHECK,
-      'fail',
-      problems,
-      late.map(([, { id }]) => id),
+    const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd);
+    const time = (tick: number) => formatTime(tick, this.scenario.tickMicros);
+    const lastOf = (tick: number) =>
+      `the last ${tick > since ? 'operation' : 'fault or start'} was at ${time(tick)}`;
+    const startOf = ({ lastAction }: Violation) => Math.max(since, lastAction);
+    const isLate = (each: Violation) => Math.min(each.until, now) > deadlines.after(startOf(each));
+    const late = [...this.latest].flatMap(
+      ([name, latest]) => [latest, this.overdue.get(name) ?? latest].find(isLate) ?? [],
     );
+    if (late.length > 0) {
+      const problems = late.map((each) => {
+        const { name, detail, from, until } = each;
+        const first = Math.max(from, deadlines.after(startOf(each)));
+        const when = until === Infinity ? 'the end' : time(first);
+        const suffix = detail === '' ? '' : `: ${JSON.stringify(detail)}`;
+        const description = `${name} did not hold at ${when}, although ${lastOf(startOf(each))}${suffix}`;
+        return { code: 'violated', site: name, description };
+      });
+      return reportProblems(
+        CHECK,
+        'fail',
+        problems,
+        late.map(({ id }) => id),
+      );
+    }
+    const excused = [...this.latest.values()].filter(({ until }) => until > deadlines.after(since));
+    const start = Math.max(since, ...excused.map(startOf));
+    const deadline = deadlines.after(start);
+    if (deadline < now) return pass(CHECK, `${names.join(', ')} held from ${time(deadline)} on`);
+    const advice = start > since ? ', so stop the clients earlier' : '';
+    const why = isFaulty ? 'a fault has not ended' : lastOf(start) + advice;
+    return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };
+  }
+
+  private lastActionOn(property: string): number {
+    return this.deadlines.lastAction[this.ofStore.includes(property) ? 'store' : 'protocol'];
   }
 }

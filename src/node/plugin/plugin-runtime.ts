@@ -136,13 +136,17 @@ export class PluginRuntime<Extra = unknown> {
   }
 
   private pluginHost(recovered: readonly Kinded[]): PluginHost {
-    const { host, plugin, timers, view } = this;
+    const { host, monitor, plugin, timers, view } = this;
+    const clock = (name: 'monotonicNow' | 'wallNow') => () => {
+      monitor.hasReadClock = true;
+      return host[name]();
+    };
     return {
       self: host.self,
       boot: host.boot,
       random: { below: (bound) => host.random.below(bound) },
-      monotonicNow: () => host.monotonicNow(),
-      wallNow: () => host.wallNow(),
+      monotonicNow: clock('monotonicNow'),
+      wallNow: clock('wallNow'),
       send: (to, message) => {
         host.send(to, plugin.messages.toWire(to, message));
       },

@@ -17,8 +17,13 @@ export function nodeFault(kind: NodeFault['kind'], address: Address): NodeFault 
 const NAMES: NodeName[] = [];
 
 export class PropertyMonitor implements ViewStore {
-  /** A node's state changes only in its own handlers, so the other nodes need no new `inspect`. */
+  /** Hosts set this whenever the plug-in reads a clock. */
+  hasReadClock = false;
+  /** Whether the passing of time alone could change the results of the latest `sample`. */
+  dependsOnTime = false;
   private readonly states = new Map<NodeName, unknown>();
+  /** The nodes whose latest `inspect` read a clock. Any other state changes only in a handler. */
+  private readonly timed = new Map<Address, PluginNode>();
   private readonly byAddress = new Map<Address, unknown>();
   /** The invariants that have held so far. Only the first violation of each is reported. */
   private readonly holding: Map<string, Property>;
@@ -34,6 +39,7 @@ export class PropertyMonitor implements ViewStore {
     readonly run: Pick<RunContext, 'now' | 'faults'> & {
       readonly tickMicros?: number | undefined;
       readonly schedule?: { hostFor?(host: Host): Host } | undefined;
+      afterUpdate?(monitor: PropertyMonitor): void;
     },
   ) {
     this.holding = plugin.invariants(options);
@@ -49,16 +55,14 @@ export class PropertyMonitor implements ViewStore {
   discardView(node: Address): void {
     this.states.delete(nodeName(node));
     this.byAddress.delete(node);
+    this.timed.delete(node);
   }
 
   /** Returns the invariants that a node's new state violates. */
   update(address: Address, node: PluginNode): RecordedViolation[] {
     if (this.holding.size + this.eventually.size + this.assumptions.size === 0) return [];
-    if (typeof node.inspect !== 'function')
-      throw new TypeError(`a ${this.plugin.kind} with properties needs an inspect method`);
-    const state = node.inspect();
-    this.states.set((NAMES[address] ??= nodeName(address)), state);
-    this.byAddress.set(address, state);
+    this.inspect(address, node);
+    if (this.holding.size > 0) this.refresh(address);
     const violations: RecordedViolation[] = [];
     for (const [name, invariant] of this.holding) {
       const detail = this.evaluate('invariant', name, invariant);
@@ -66,23 +70,35 @@ export class PropertyMonitor implements ViewStore {
       this.holding.delete(name);
       violations.push({ kind: 'invariantViolated', name, detail });
     }
+    this.run.afterUpdate?.(this);
     return violations;
   }
 
-  /** Returns the eventual properties whose result differs from that of the previous call. */
-  sample(): RecordedPropertyChange[] {
-    if (this.states.size === 0) return [];
-    return [...this.eventually].flatMap(([name, property]) => {
-      const result = this.evaluate('property', name, property);
-      if (result === this.sampled.get(name)) return [];
-      this.sampled.set(name, result);
+  /**
+   * Returns the eventual properties whose result differs from the one last returned.
+   * @param ignoresDetail whether to omit a violation of which only the description has changed
+   */
+  sample(ignoresDetail: boolean): RecordedPropertyChange[] {
+    if (this.states.size === 0 || this.eventually.size === 0) return [];
+    this.refresh();
+    this.hasReadClock = this.timed.size > 0;
+    const changes: RecordedPropertyChange[] = [];
+    for (const [name, property] of this.eventually) {
+      const result = this.evaluate('property', name, property, this.watchedContext());
+      const previous = this.sampled.get(name);
       const holds = result === true;
-      return { kind: 'propertyChanged', name, holds, detail: holds ? '' : result };
-    });
+      if (result === previous || (ignoresDetail && !holds && typeof previous === 'string'))
+        continue;
+      this.sampled.set(name, result);
+      changes.push({ kind: 'propertyChanged', name, holds, detail: holds ? '' : result });
+    }
+    this.dependsOnTime = this.hasReadClock;
+    return changes;
   }
 
   /** Returns the name of the first assumption that a fault would break. */
   brokenBy(fault: ProposedFault): string | undefined {
+    if (this.assumptions.size > 0) this.refresh();
     for (const [name, assumption] of this.assumptions) {
       const result: unknown = assumption(fault, this.states, this.context());
       if (result === false) return name;
@@ -91,8 +107,30 @@ export class PropertyMonitor implements ViewStore {
     return undefined;
   }
 
-  private evaluate(noun: string, name: string, property: Property): true | string {
-    const result: unknown = property(this.states, this.context());
+  private inspect(address: Address, node: PluginNode): void {
+    if (typeof node.inspect !== 'function')
+      throw new TypeError(`a ${this.plugin.kind} with properties needs an inspect method`);
+    this.hasReadClock = false;
+    const state = node.inspect();
+    if (this.hasReadClock as boolean) this.timed.set(address, node);
+    else if (this.timed.size > 0) this.timed.delete(address);
+    this.states.set((NAMES[address] ??= nodeName(address)), state);
+    this.byAddress.set(address, state);
+  }
+
+  /** Brings the states that depend on a clock up to date. */
+  private refresh(except?: Address): void {
+    if (this.timed.size === 0) return;
+    for (const [address, node] of this.timed) if (address !== except) this.inspect(address, node);
+  }
+
+  private evaluate(
+    noun: string,
+    name: string,
+    property: Property,
+    context = this.context(),
+  ): true | string {
+    const result: unknown = property(this.states, context);
     if (typeof result === 'boolean' || typeof result === 'string') return result || '';
     throw new TypeError(`the ${noun} ${name} must return true, false or a description`);
   }
@@ -101,5 +139,14 @@ export class PropertyMonitor implements ViewStore {
     const { run, options, byAddress } = this;
     this.memory ??= this.plugin.memory();
     return { now: run.now, faults: run.faults, options, byAddress, memory: this.memory };
+  }
+
+  /** Returns a context in which reading `now` counts as reading a clock. */
+  private watchedContext(): RunContext {
+    const get = () => {
+      this.hasReadClock = true;
+      return this.run.now;
+    };
+    return Object.defineProperty(this.context(), 'now', { get });
   }
 }

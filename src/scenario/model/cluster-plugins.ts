@@ -38,6 +38,11 @@ export function propertiesOf(cluster: Cluster, check: 'invariants' | 'eventually
   ]);
 }
 
+export function eventualPropertiesOfStore(cluster: Cluster): string[] {
+  const store = storeBehind(cluster.customStore);
+  return [...(store?.eventually(optionsOf(store, cluster)).keys() ?? [])];
+}
+
 /** Returns what the links guarantee for the messages of the cluster's plug-ins. */
 export function linksOf(cluster: Selection): Required<AdaptedPlugin['links']> {
   const plugins = pluginsIn(cluster);

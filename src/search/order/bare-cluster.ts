@@ -26,7 +26,7 @@ export class BareCluster implements SteppedCluster {
   failure: FailureIdentity | undefined;
   handlers = 0;
   boots = 0;
-  private readonly monitor: PropertyMonitor;
+  readonly monitor: PropertyMonitor;
   private history: BareHistory | undefined;
 
   /** @param validates whether to check what the plug-in sends and records, which takes time */

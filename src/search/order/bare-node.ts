@@ -5,6 +5,7 @@ import type { Address } from '../../node/base/address';
 import type { Host } from '../../node/host/host';
 import type { MembershipListener } from '../../node/membership/core/membership';
 import { PluginView } from '../../node/plugin/plugin-view';
+import type { PropertyMonitor } from '../../node/plugin/property-monitor';
 import type { StoreHost, StoreNode } from '../../node/plugin/store-api';
 import type { BareSetup, View } from './bare-setup';
 
@@ -14,6 +15,7 @@ const NO_LISTENER = new Proxy({}, { get: () => ignore }) as MembershipListener;
 interface Cluster {
   readonly setup: BareSetup;
   readonly stepper: Stepper;
+  readonly monitor: PropertyMonitor;
   readonly validates: boolean;
   afterHandler(node: BareNode): void;
 }
@@ -86,11 +88,14 @@ export class BareNode {
 
   private host(): StoreHost & { tickMicros: number | undefined } {
     const { self, boot, log } = this;
-    const { setup, stepper, validates } = this.cluster;
+    const { setup, stepper, monitor, validates } = this.cluster;
     const { random } = stepper.nodes[self]!;
     const { messages, events, records } = setup.plugin;
     const timers: Pending[] = [];
-    const now = () => stepper.now;
+    const now = () => {
+      monitor.hasReadClock = true;
+      return stepper.now;
+    };
     const members = () => [
       ...(setup.ownsView
         ? this.view.members()
