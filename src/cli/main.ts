@@ -2,6 +2,8 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { runCommandLine } from './command-line';
+import { writeInBackground } from './process/background-output';
+import { forceExit } from './process/force-exit';
 import { handleWriteErrors } from './terminal/terminal';
 
 // Only plug-ins use the console, and their output must not mix with the JSON.
@@ -13,15 +15,13 @@ const EXIT_GRACE_MS = 1000;
 if (isMainThread) {
   const isServer = ['serve', 'proxy', 'cluster'].includes(process.argv[2] ?? '');
   handleWriteErrors({ areFatal: !isServer });
-  // DNS lookups may use half of libuv's threads, so two slow names would exhaust the default of 4.
-  // libuv reads the variable before its first asynchronous file operation or lookup.
-  if (isServer) process.env['UV_THREADPOOL_SIZE'] ??= '32';
+  if (isServer) writeInBackground([process.stdout, process.stderr]);
   // Processes spawned by `cluster` must exit with their parent, even if it dies while they are
   // starting.
   if (process.argv[2] === 'serve' || process.argv[2] === 'proxy') exitWithParent();
   void runCommandLine(process.argv.slice(2)).then((code) => {
     process.exitCode = code;
-    if (isServer) setTimeout(() => process.exit(), EXIT_GRACE_MS).unref();
+    if (isServer) setTimeout(forceExit, EXIT_GRACE_MS, code).unref();
   });
 } else {
   // This is a worker thread started by `search` or `compare`.

@@ -62,15 +62,6 @@ test('a node needs no process report, and exits although a timer is left', async
   expect(node.child!.exitCode).toBe(0);
 });
 
-test('a node has threads to spare while 16 of them are blocked, as slow lookups would do', async () => {
-  execFileSync('mkfifo', [a.here.at('fifo')]);
-  const block = `require('fs').open(${JSON.stringify(a.here.at('fifo'))}, () => {})`;
-  await start({
-    nodeFlags: preload(`setImmediate(() => { for (let i = 0; i < 16; i++) ${block}; });`),
-  });
-  expect(await send('SET', 'k', 'v')).toBe('OK');
-});
-
 test('kv fails if its output is closed, and says how far it got', async () => {
   await start();
   const kv = `./Application kv --host 127.0.0.1 --port ${node.port}`;

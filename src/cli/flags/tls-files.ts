@@ -1,6 +1,8 @@
 /** The files of `--tls-cert`, `--tls-key` and `--tls-ca`: their validation, renewal and expiry. */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { constants } from 'node:fs';
+import { open } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import { InputError } from '../../common/input-error';
@@ -95,6 +97,8 @@ export class TlsFiles implements CertificateStatus {
   /** Replaces all files or none. Returns whether they differ from those in use. */
   private async reload(log: Log): Promise<boolean> {
     try {
+      const { tlsCert, tlsKey, tlsCa } = this.flags;
+      for (const file of [tlsCert, tlsKey, tlsCa]) await mapDefined(file, prefetch);
       const pems = this.read();
       if (isDeepStrictEqual(pems, this.pems)) {
         this.lastProblem = undefined;
@@ -182,6 +186,13 @@ export function readPem(file: string): Buffer {
   const bytes = Buffer.from(readLimited(file, PEM_BYTES_MAX, 'a file'));
   if (bytes.includes('-----BEGIN ')) return bytes;
   throw new InputError(file, 'the file does not contain a PEM-encoded certificate or key');
+}
+
+/** Waits for a stalled disk off the main thread. Errors are left for `readPem` to explain. */
+async function prefetch(file: string): Promise<void> {
+  const handle = await open(file, constants.O_RDONLY | constants.O_NONBLOCK).catch(() => undefined);
+  await handle?.read().catch(() => undefined);
+  await handle?.close();
 }
 
 function parse({ tlsCert = '', tlsKey = '', tlsCa = '' }: TlsFlags, pems: Pems): Loaded {

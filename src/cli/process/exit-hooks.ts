@@ -1,5 +1,7 @@
 /** Cleanup hooks that run on exit, and graceful handling of termination signals. */
 
+import { DUPLICATE_SIGNAL_MS } from './stop-signals';
+
 /** Termination signals and their conventional exit codes. */
 const SIGNALS: readonly [NodeJS.Signals, number][] = [
   ['SIGINT', 130],
@@ -10,6 +12,7 @@ const SIGNALS: readonly [NodeJS.Signals, number][] = [
 const tasks = new Set<() => void>();
 /** If set, the next termination signal aborts this controller instead of exiting the process. */
 let interceptor: AbortController | undefined;
+let interceptedAt = -Infinity;
 let isListening = false;
 
 /**
@@ -39,7 +42,9 @@ function listen(): void {
   });
   for (const [signal, code] of SIGNALS) {
     process.on(signal, () => {
+      if (performance.now() - interceptedAt < DUPLICATE_SIGNAL_MS) return;
       if (interceptor === undefined) process.exit(code);
+      interceptedAt = performance.now();
       interceptor.abort(code);
       interceptor = undefined;
     });

@@ -19,10 +19,14 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOTFOUND: 'host not found',
 };
 
-const lookup = sharedLookup();
+const defaultLookup = sharedLookup();
 
 /** @param tls undefined for a plain TCP connection */
-export function openSocket({ host, port }: Contact, tls: TlsOptions | undefined): Socket {
+export function openSocket(
+  { host, port }: Contact,
+  tls: TlsOptions | undefined,
+  lookup = defaultLookup,
+): Socket {
   if (tls === undefined) return connect({ host, port, lookup, noDelay: true });
   const servername = serverNameOf(host);
   return connectTls({ host, port, lookup, ca: tls.ca, servername }).setNoDelay(true);

@@ -1,6 +1,6 @@
 /** The client library's connection to one node. It carries messages in RINGSIM commands. */
 
-import type { Socket } from 'node:net';
+import type { LookupFunction, Socket } from 'node:net';
 import {
   type ClientRequestMessage,
   clientRequestMessages,
@@ -18,6 +18,7 @@ export interface NodeCredentials {
   readonly password?: string | undefined;
   /** TLS is used only if this is set. */
   readonly tls?: TlsOptions | undefined;
+  readonly lookup?: LookupFunction;
 }
 
 export interface NodeConnectionListener {
@@ -48,10 +49,10 @@ export class NodeConnection {
 
   constructor(
     node: Contact,
-    { password, tls }: NodeCredentials,
+    { password, tls, lookup }: NodeCredentials,
     private readonly listener: NodeConnectionListener,
   ) {
-    this.socket = openSocket(node, tls).setKeepAlive(true, KEEP_ALIVE_MS);
+    this.socket = openSocket(node, tls, lookup).setKeepAlive(true, KEEP_ALIVE_MS);
     this.socket.on('data', (chunk: Buffer) => {
       this.read(chunk);
     });

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import fs, { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect } from 'node:tls';
@@ -235,4 +235,19 @@ describe('the chain of a renewal', () => {
       expect(files.pems.cert).toEqual(bundle('secondLeaf first'));
     });
   });
+});
+
+test('a poll waits for a stalled disk off the main thread', async () => {
+  let resume!: (error: Error) => void;
+  const stalled = new Promise<never>((_, reject) => (resume = reject));
+  const open = jest.spyOn(fs.promises, 'open').mockReturnValueOnce(stalled);
+  write(RENEWED);
+  hangUp();
+  await new Promise(setImmediate);
+  expect(files.pems.cert).toEqual(NODE_TLS.cert);
+  expect(open).toHaveBeenCalledTimes(1);
+  resume(new Error('timed out'));
+  await files.polled;
+  expect(files.pems.cert).toEqual(RENEWED.cert);
+  open.mockRestore();
 });

@@ -3,6 +3,7 @@
 import { HOST, type PlannedNode, type PlannedProxy, proxyArgs, serveArgs } from './cluster-plan';
 import { ServerProcess } from './server-process';
 import { CLI_NAME } from '../../process/cli-name';
+import { onStopSignal } from '../../process/stop-signals';
 import { printLine } from '../../terminal/terminal';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -24,12 +25,10 @@ export class ClusterSupervisor {
 
   /** Starts the nodes and waits until all have exited. Returns true if a signal stopped them. */
   async run(): Promise<boolean> {
-    for (const signal of SIGNALS) {
-      process.once(signal, () => {
-        this.isStopping = true;
-        for (const child of this.processes) child.stop();
-      });
-    }
+    onStopSignal(SIGNALS, () => {
+      this.isStopping = true;
+      for (const child of this.processes) child.stop();
+    });
     const nodes = this.plan.map((node, i) =>
       this.start(this.colorize(i + 1, node.id), node.port, serveArgs(node)),
     );

@@ -4,11 +4,13 @@ import type { Argv } from 'yargs';
 import { InputError } from '../../../common/input-error';
 import { mapDefined } from '../../../common/omit-undefined';
 import { seedsOf } from '../../../node/cluster/seeds';
+import { isolatedLookup } from '../../process/isolated-lookup';
 import type { ProxyServer } from '../../../server/proxy/proxy-server';
 import { readProxyCredentials } from '../../flags/credentials';
 import { parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { VERSION } from '../../process/cli-name';
+import { onStopSignal } from '../../process/stop-signals';
 import { command, requireNoPositionals } from '../command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';
 import { cacheFlags, parseCacheFlags } from './cache-flags';
@@ -41,15 +43,15 @@ export const proxy = command({
     const nodes = new NodeWatcher(seeds, log, redisCliCommand(port, access));
     let stop: (error?: InputError) => void;
     const stopped = new Promise<InputError | undefined>((resolve) => (stop = resolve));
-    const onSignal = () => {
+    onStopSignal(['SIGINT', 'SIGTERM'], () => {
       stop();
-    };
-    process.once('SIGINT', onSignal).once('SIGTERM', onSignal);
+    });
     const server = await ProxyServer.start({
       host,
       port,
       ...access,
       tls,
+      lookup: isolatedLookup(),
       cache,
       redis: { scripting: !flags.noScripting, multiKeyTransactions: flags.multiKeyTransactions },
       seeds: () => nodes.seeds,

@@ -11,7 +11,6 @@ import type { WithIds } from '../../../server/admin/node-ids';
 import { describeRingRejection, UNBLOCK_PURGE } from '../../../server/admin/ring-advice';
 import type { ServerCredentials } from '../../flags/credentials';
 import { wrapToTerminal } from '../../terminal/terminal';
-import { backgroundOutput } from './log-output';
 
 /** The values of `--log`. `words` is an older alias of `text`. */
 export const LOG_FORMATS = ['text', 'json', 'words'] as const;
@@ -23,6 +22,12 @@ const DISK_FULL_INTERVAL_MS = 60_000;
 
 type Fields = Readonly<Record<string, unknown>>;
 
+function writeToStdout(text: string, onLost: () => void): void {
+  process.stdout.write(text, (error) => {
+    if (error) onLost();
+  });
+}
+
 export class ServeLog {
   private diskFullLoggedAt = -Infinity;
   private lostLines = 0;
@@ -30,7 +35,7 @@ export class ServeLog {
   constructor(
     private readonly node: string,
     private readonly format: (typeof LOG_FORMATS)[number],
-    private readonly output = backgroundOutput(),
+    private readonly output = writeToStdout,
   ) {}
 
   /**

@@ -12,6 +12,8 @@ import { parseJoinList } from '../../flags/join-list';
 import { parseRecordFlags } from '../../flags/record-flags';
 import { keepHeapCompact } from '../../process/compact-heap';
 import { CLI_NAME, VERSION } from '../../process/cli-name';
+import { onStopSignal } from '../../process/stop-signals';
+import { isolatedLookup } from '../../process/isolated-lookup';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
 import { redisCliCommand, ServeLog } from './serve-log';
@@ -69,6 +71,7 @@ export const serve = command({
         advertise,
         directory: dataDir,
         join: contacts,
+        lookup: isolatedLookup(),
         bootstrapExpect,
         settings,
         isSpare: flags.spare,
@@ -119,8 +122,7 @@ export const serve = command({
           resolve(0);
         });
       };
-      process.once('SIGINT', stop);
-      process.once('SIGTERM', stop);
+      onStopSignal(['SIGINT', 'SIGTERM'], stop);
       node.started.then(() => {
         const client = redisCliCommand(port, access);
         if (grpc !== undefined) log.write('grpc', `${nodeId} serves gRPC on ${host}:${grpc.port}`);

@@ -1,6 +1,3 @@
-import fs from 'node:fs';
-import { Writable } from 'node:stream';
-import { backgroundOutput } from '../../../../src/cli/commands/serve/log-output';
 import { ServeLog } from '../../../../src/cli/commands/serve/serve-log';
 import type { StorageEvent } from '../../../../src/node/storage/storage-events';
 
@@ -50,17 +47,3 @@ test('the first line that can be written again says how many were lost', () => {
   for (const text of ['a', 'fails', 'fails', 'b', 'c']) log.write('test', text);
   expect(written).toBe('a\nlog lines lost: 2\nb\nc\n');
 });
-
-test.each([
-  ['pipe', {}, 1],
-  ['file', { fd: -1 }, 0],
-])('a stalled %s holds at most about a megabyte of lines', (_, fields, directWrites) => {
-  jest.spyOn(fs, 'writeFile').mockImplementation(() => undefined);
-  const [write, onLost] = [jest.fn(), jest.fn()];
-  const output = backgroundOutput(Object.assign(new Writable({ write }), fields) as never);
-  for (let i = 0; i < 20; i++) output('x'.repeat(100_000), onLost);
-  expect(onLost).toHaveBeenCalledTimes(9);
-  expect(write).toHaveBeenCalledTimes(directWrites);
-});
-
-afterEach(() => jest.restoreAllMocks());
