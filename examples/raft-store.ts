@@ -358,4 +358,6 @@ export default keyValueStore({
       (a, b, all) => hasCommittedEntries(a, b) || !isElectable(a, all),
     ),
   },
+  // The invariants also hold in a cluster that never elects a leader.
+  sometimes: { leaderElected: (nodes) => [...nodes.values()].some(({ isLeader }) => isLeader) },
 });

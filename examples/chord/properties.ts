@@ -189,6 +189,11 @@ const PROGRESS = {
   ),
 };
 
+function nodeJoined(_: unknown, { byAddress, options }: Run): boolean {
+  const members = [...byAddress.values()].filter(({ successors }) => successors.length > 0);
+  return members.length > baseSize(options);
+}
+
 export const properties = {
   // Timeouts must be accurate, which rules out loss, delays, pauses and partitions.
   tolerates: ['crash', 'restart', 'membership'] as const,
@@ -211,6 +216,9 @@ export const properties = {
           },
         ]),
     ),
+  // The invariants also hold for a first ring that no other node ever joins.
+  sometimes: (options: Options & { readonly nodes: readonly Address[] }) =>
+    options.nodes.length > baseSize(options) ? { nodeJoined } : {},
   assumptions: {
     liveSuccessor: assume((lists, survivors, { r }) =>
       lists

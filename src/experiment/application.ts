@@ -93,7 +93,7 @@ export class Application {
   readonly schedule: ScheduleRunner | undefined;
   private readonly messages: Catalog;
   private readonly warnings: readonly Error[][];
-  private readonly monitors: PluginMonitors | undefined;
+  readonly monitors: PluginMonitors | undefined;
   private readonly timeline: CourseTimeline;
   private readonly script: ScriptRunner;
   private readonly faults: FaultInjector;

@@ -20,7 +20,7 @@ export class PluginMonitors {
   /** Number of faults that each assumption has ruled out. */
   readonly skipped = new Map<string, number>();
   schedule: ScheduleRunner | undefined;
-  private readonly all: readonly PropertyMonitor[];
+  readonly all: readonly PropertyMonitor[];
   /** Undefined without eventual properties. */
   private readonly deadlines: Deadlines | undefined;
   /** The monitors whose next poll of the clock is scheduled. */

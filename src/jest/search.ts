@@ -199,7 +199,8 @@ function summarize(
   const ifMissed = isReplay() ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
   const verdict = verdictOf(found, ifMissed, (index) => seeds[index]!);
   const { result, goalLines, problems, faults } = verdict;
-  const notes = [...verdict.notes, ...exploredLines(found.coverage.explored)];
+  const warnings = verdict.warnings.map((warning) => `Warning: ${warning}`);
+  const notes = [...verdict.notes, ...exploredLines(found.coverage.explored), ...warnings];
   if (result === 'pass') return { hasPassed: true, lines: notes.flatMap(prose) };
   const undecided = verdict.undecided.flatMap(({ check, reason, seed }) => [
     ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),

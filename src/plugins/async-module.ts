@@ -8,7 +8,7 @@ import { isAsync, originOf, withWireMessages } from '../scenario/builder/async-d
 import type { Members } from '../scenario/builder/plugin-definition';
 import { definitionIn } from '../scenario/builder/plugins';
 
-const CONDITIONS = ['invariants', 'eventually', 'assumptions'];
+const CONDITIONS = ['invariants', 'eventually', 'sometimes', 'assumptions'];
 
 /** Every boot evaluates the definition, but it is validated only once for each run. */
 const unchecked = (definition: object) => definition;

@@ -12,10 +12,11 @@ import { type Caveat, caveatsOf } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
+import { mergeReads, type PropertyReads } from './property-reads';
 
 /**
- * An event that the scenario expects in at least one run (a `sometimes` check), and the number of
- * runs in which it occurred.
+ * An event or a state that must occur in at least one run (`sometimes`), and the number of runs in
+ * which it did.
  */
 export interface Goal {
   /** Missing a `sometimes` condition fails a search. Missing another goal leaves it undecided. */
@@ -49,6 +50,7 @@ export interface SeedResult {
   readonly decided?: readonly KindCount[];
   readonly caveats?: readonly Caveat[];
   readonly coverage?: Coverage | undefined;
+  readonly reads?: readonly PropertyReads[];
 }
 
 /** Runs that failed the same check, or left it undecided, with the same code and site. */
@@ -75,6 +77,8 @@ export interface SearchResults {
   readonly caveats: readonly Caveat[];
   /** Empty unless the search generates faults. */
   readonly coverage: Coverage;
+  /** What the invariants and eventual properties read; undefined if none was traced. */
+  readonly reads?: readonly PropertyReads[] | undefined;
 }
 
 export const NO_RESULTS: SearchResults = {
@@ -199,6 +203,7 @@ export class ResultAccumulator {
   private readonly skipped = new Map<string, KindCount>();
   private readonly events = new Map<string, KindCount>();
   private explored: Explored | undefined;
+  private reads: PropertyReads[] = [];
 
   constructor(before: SearchResults = NO_RESULTS) {
     this.addAll(before);
@@ -218,6 +223,7 @@ export class ResultAccumulator {
       goals,
       caveats,
       coverage: result.coverage ?? NO_RESULTS.coverage,
+      reads: result.reads,
     });
   }
 
@@ -237,6 +243,7 @@ export class ResultAccumulator {
     if (coverage.explored)
       this.explored = mergeExplored(this.explored ?? NOTHING_EXPLORED, coverage.explored);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
+    if (found.reads) this.reads = mergeReads([...this.reads, ...found.reads]);
   }
 
   results(): SearchResults {
@@ -249,6 +256,7 @@ export class ResultAccumulator {
       decided: [...this.decided.values()],
       goals: [...this.goals.values()],
       caveats: [...this.caveats.values()],
+      ...(this.reads.length > 0 && { reads: this.reads }),
       coverage: {
         faults: [...this.faults.values()],
         events: [...this.events.values()],

@@ -18,6 +18,7 @@ import { type Caveat, CAVEAT_KINDS } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSION } from './generate/generator-version';
 import type { Explored } from './order/explored';
+import type { ConstantRead, PropertyReads } from './property-reads';
 import {
   type Crash,
   type FailureGroup,
@@ -28,7 +29,7 @@ import {
 } from './results';
 
 const FORMAT = 'ringsim search';
-const VERSION = 5;
+const VERSION = 6;
 /** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
 export const UNCLASSIFIED = 'unclassified';
 
@@ -141,6 +142,14 @@ const validateSearchFile = object<SearchFile>({
         }),
       ),
     }),
+    reads: optional(
+      list(
+        object<PropertyReads>({
+          property: text,
+          constants: optional(list(object<ConstantRead>({ path: text, value: text }))),
+        }),
+      ),
+    ),
     goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),
     caveats: list(object<Caveat>({ kind: oneOf(...CAVEAT_KINDS), subject: text, runs: count })),
   }),

@@ -18,6 +18,7 @@ import {
 import type { GenerateOptions } from './generate/generate-scenario';
 import { type Counts, GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
+import { PropertyCoverage } from './property-coverage';
 import { combineResults, hasNothingToCheck, type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
@@ -25,7 +26,7 @@ import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from
 export interface SeedOptions {
   /** Runs a scenario, and evaluates the test's assertion on it. */
   readonly assert?: ((scenario: Scenario) => AssertionResult) | undefined;
-  /** Whether to include the run without generated faults, which a replay with them omits. */
+  /** Whether to add what a replay omits: the run without generated faults, and property coverage. */
   readonly checksAll?: boolean;
 }
 
@@ -42,7 +43,9 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
 ];
 
 /** Returns the seed's result, with the run that explains it. Stops at the first failure. */
-export function* seedSteps(seed: SearchSeed): Steps {
+export function* seedSteps(given: SearchSeed): Steps {
+  const properties = given.checksAll === true ? PropertyCoverage.of(given.scenario) : undefined;
+  const seed = { ...given, properties };
   const runs: SeedRun[] = [];
   for (const perform of RUNS) {
     const run = yield* perform(seed, runs);
@@ -53,7 +56,9 @@ export function* seedSteps(seed: SearchSeed): Steps {
   const decisive = runs.find(
     (run) => run.result.failure === result.failure && run.result.undecided === result.undecided,
   );
-  return { ...decisive!, result };
+  if (properties === undefined) return { ...decisive!, result };
+  const goals = [...result.goals, ...properties.goals()];
+  return { ...decisive!, result: { ...result, goals, reads: properties.propertyReads() } };
 }
 
 /** Varies the faults, settings, workload and order, with the checks that must hold despite them. */

@@ -14,12 +14,15 @@ import type { AssertionResult } from './assertion';
 import { caveatsOf } from './caveats';
 import { crashOf, NONDETERMINISM } from './failure-identity';
 import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
+import type { PropertyCoverage } from './property-coverage';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 
 /** One seed of a search, with the scenario as the user wrote it. */
 export interface Seed extends SeededScenario {
   readonly mode: FaultMode;
+  /** Shared by all runs of the seed. Undefined outside a search. */
+  readonly properties?: PropertyCoverage | undefined;
   /** Recognizes the error of the caller's own time limit. */
   readonly isHang?: (error: unknown) => boolean;
 }
@@ -68,7 +71,7 @@ export function plainDirector(scenario: Scenario): Director {
 
 /** A failure of apps is run twice, because their code may not be deterministic. */
 export function* runConfirmed(seed: Seed, create: () => Director, counts?: Counts): Steps {
-  const first = yield* runOnce(seed, create(), counts);
+  const first = yield* runTraced(seed, create, counts);
   if (first.fingerprint === undefined || first.result.failure === undefined) return first;
   if ((yield* runOnce(seed, create(), counts)).fingerprint === first.fingerprint) return first;
   const reason =
@@ -77,17 +80,32 @@ export function* runConfirmed(seed: Seed, create: () => Director, counts?: Count
   return { ...first, result: { ...first.result, failure } };
 }
 
+/** Tracing disturbs a property that keeps state in its module, so a failure must recur without it. */
+function* runTraced(seed: Seed, create: () => Director, counts?: Counts): Steps {
+  const before = seed.properties?.traces;
+  const run = yield* runOnce(seed, create(), counts, true);
+  const { check = '', crash } = run.result.failure ?? {};
+  const isSuspect = ['invariants', 'eventually'].includes(check) || crash?.isHang === false;
+  const wasTraced = seed.properties?.traces !== before;
+  return isSuspect && wasTraced ? yield* runOnce(seed, create(), counts) : run;
+}
+
 /** An exception becomes the run's failure. */
 export function* runOnce(
-  { scenario, seed, mode, isHang }: Seed,
+  { scenario, seed, mode, isHang, properties }: Seed,
   run: Director,
   counts?: Counts,
+  tracesReads = false,
 ): Steps {
   const hasFingerprint = scenario.apps !== undefined;
   let application: Application | undefined;
   try {
     application = (yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] })!;
     application.trackHandlers();
+    for (const monitor of application.monitors?.all ?? []) {
+      properties?.countReached(monitor);
+      if (tracesReads) properties?.trace(monitor);
+    }
     const ticks = run.direct(application);
     let next = ticks.next();
     for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };

@@ -4,6 +4,7 @@ import { describeFailedRuns, type RunEvaluation } from '../experiment/run-evalua
 import { NOTHING_TO_CHECK } from '../history/verdict';
 import { type CaveatKind, caveatLines } from './caveats';
 import { describeInjected, injectedKinds } from './coverage-report';
+import { vacuityWarnings } from './property-reads';
 import type { Goal, SearchResults } from './results';
 
 /** Its undecided runs exclude those that had nothing to check, if other runs decided the check. */
@@ -14,6 +15,8 @@ export interface SearchVerdict extends Pick<SearchResults, 'unknown' | 'undecide
   readonly goalLines: readonly string[];
   /** One line for each kind of caveat. */
   readonly notes: readonly string[];
+  /** One for each property that may have tested nothing. Empty if a run failed. */
+  readonly warnings: readonly string[];
   /** Sentences that say why the runs do not amount to a pass. */
   readonly problems: readonly string[];
   /** A sentence about the faults that took effect, if the search generated any. */
@@ -63,8 +66,9 @@ export function verdictOf(
     failed + unknown > 0 && describeFailedRuns(failed, unknown, runs),
     failures.length > 1 && `There are ${failures.length} distinct failures.`,
     missed === 'fail' &&
-      'A "sometimes" check failed because the expected event did not occur in any run.',
-    missed === 'unknown' && 'A "sometimes" check is undecided, because its event has not occurred.',
+      'A "sometimes" check failed because the expected event or state did not occur in any run.',
+    missed === 'unknown' &&
+      'A "sometimes" check is undecided, because its event or state has not occurred.',
     ...gaps.map((gap) => `The search is undecided, because ${gap}.`),
   ];
   return {
@@ -88,6 +92,7 @@ export function verdictOf(
       ),
       ...(broken.length > 0 ? [HOW_TO_REQUIRE] : []),
     ],
+    warnings: failed > 0 ? [] : vacuityWarnings(found.reads ?? []),
     problems: problems.filter((problem) => problem !== false),
     faults: isVacuous || injected?.length ? [describeInjected(coverage)] : [],
   };

@@ -19,6 +19,7 @@ test.each<[string, unknown]>([
   ['problem', 'consensus'],
   ['settleTicks', 500],
   ['assumptions', ['no Byzantine faults']],
+  ['sometimes', 0.5],
   ['parameters', { electionTicks: 300 }],
   ['operations', { put: () => 'ok' }],
 ])('a store of release 0.5 can keep a helper named %s', (key, helper) => {

@@ -23,7 +23,14 @@ test('the draft elects two leaders, but only with restarts', async () => {
   a.here.write('election.yaml', scenario!);
   const { code, stdout } = await search(draft!);
   expect([code, stdout]).toEqual([1, expect.stringContaining('violated oneLeader')]);
-  expect((await search(draft!.replace(", 'restart'", ''))).code).toBe(0);
+  const correct = draft!.replace(", 'restart'", '');
+  const passed = await search(correct);
+  expect([passed.code, passed.stdout]).toEqual([0, expect.not.stringContaining('Warning')]);
+  const idle = await search(correct.replace('votes++', 'votes'));
+  expect([idle.code, idle.stdout]).toEqual([
+    1,
+    expect.stringContaining('sometimes(elected) never'),
+  ]);
 });
 
 test('the guide quotes the example', () => {

@@ -31,6 +31,7 @@ export interface AdaptedPlugin {
   readonly isLegacy: boolean;
   readonly invariants: (options: object) => Map<string, Property>;
   readonly eventually: (options: object) => Map<string, Property>;
+  readonly sometimes: (options: object) => Map<string, Property>;
   readonly assumptions: (options: object) => Map<string, Assumption>;
   readonly memory: () => unknown;
   readonly problem: (options: object, nodes: number) => ParameterProblem | undefined;

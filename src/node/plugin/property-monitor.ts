@@ -21,6 +21,11 @@ export class PropertyMonitor implements ViewStore {
   hasReadClock = false;
   /** Whether the passing of time alone could change the results of the latest `sample`. */
   dependsOnTime = false;
+  /** The `sometimes` properties that have not held yet. */
+  readonly unreached: Map<string, Property>;
+  onReached: ((name: string) => void) | undefined;
+  /** Called with each new state, after the invariants have seen it. */
+  onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
   private readonly states = new Map<NodeName, unknown>();
   /** The nodes whose latest `inspect` read a clock. Any other state changes only in a handler. */
   private readonly timed = new Map<Address, PluginNode>();
@@ -44,6 +49,7 @@ export class PropertyMonitor implements ViewStore {
   ) {
     this.holding = plugin.invariants(options);
     this.eventually = plugin.eventually(options);
+    this.unreached = plugin.sometimes(options);
     this.assumptions = plugin.assumptions(options);
   }
 
@@ -60,9 +66,10 @@ export class PropertyMonitor implements ViewStore {
 
   /** Returns the invariants that a node's new state violates. */
   update(address: Address, node: PluginNode): RecordedViolation[] {
-    if (this.holding.size + this.eventually.size + this.assumptions.size === 0) return [];
+    const dueNow = this.holding.size + this.unreached.size;
+    if (dueNow + this.eventually.size + this.assumptions.size === 0) return [];
     this.inspect(address, node);
-    if (this.holding.size > 0) this.refresh(address);
+    if (dueNow > 0) this.refresh(address);
     const violations: RecordedViolation[] = [];
     for (const [name, invariant] of this.holding) {
       const detail = this.evaluate('invariant', name, invariant);
@@ -70,6 +77,7 @@ export class PropertyMonitor implements ViewStore {
       this.holding.delete(name);
       violations.push({ kind: 'invariantViolated', name, detail });
     }
+    this.reportCoverage();
     this.run.afterUpdate?.(this);
     return violations;
   }
@@ -105,6 +113,15 @@ export class PropertyMonitor implements ViewStore {
       if (result !== true) throw new TypeError(`the assumption ${name} must return true or false`);
     }
     return undefined;
+  }
+
+  private reportCoverage(): void {
+    for (const [name, property] of this.unreached) {
+      if (this.evaluate('property', name, property) !== true) continue;
+      this.unreached.delete(name);
+      this.onReached?.(name);
+    }
+    this.onUpdate?.(this.states, this.context());
   }
 
   private inspect(address: Address, node: PluginNode): void {

@@ -44,7 +44,7 @@ const TABLES = ['messages', 'events', 'records'];
 const FUNCTIONS = ['create', 'problem', 'memory', 'settleTicks', 'noticeTicks', 'ringPlace'];
 export const SHARED_KEYS = [
   ...['name', ...TABLES, 'parameters', 'async', 'ownsNode', 'tolerates', 'links'],
-  ...['invariants', 'eventually', 'assumptions', ...FUNCTIONS],
+  ...['invariants', 'eventually', 'sometimes', 'assumptions', ...FUNCTIONS],
 ];
 const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
 const KINDS_MAX = 32;
@@ -99,6 +99,7 @@ export function adaptPlugin(
     links: requireLinks(members['links'] ?? {}, reject),
     invariants: functions('invariants'),
     eventually: functions('eventually'),
+    sometimes: functions('sometimes'),
     assumptions: functions('assumptions'),
     memory: () => (keys.includes('memory') ? code.memory?.() : undefined) ?? {},
     problem: (options, nodes) =>

@@ -112,6 +112,7 @@ const FORMERLY_FREE: Readonly<Record<string, (value: unknown) => boolean>> = {
   problem: isFunction,
   settleTicks: isFunction,
   assumptions: (value) => [value, ...valuesOf(value)].some(isFunction),
+  sometimes: (value) => valuesOf(value).some(isFunction),
   parameters: (value) => valuesOf(value).some((each) => 'kind' in Object(each)),
   links: (value) => ['fifo', 'reliable'].some((key) => key in Object(value)),
   operations: (value) => Array.isArray(value) && typeof value[0] === 'string',

@@ -109,6 +109,8 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
   readonly invariants?: Conditions<Property<State, Options, Memory>, Options>;
   /** Conditions by name that must hold from `settleTicks` after the last fault or start. */
   readonly eventually?: Conditions<Property<State, Options, Memory>, Options>;
+  /** Conditions by name that must hold after some handler, in at least one run of a search. */
+  readonly sometimes?: Conditions<Property<State, Options, Memory>, Options>;
   /** Conditions on faults by name. A fault that would break one is skipped and counted. */
   readonly assumptions?: Conditions<Assumption<State, Options, Memory>, Options>;
   /** Maximum ticks that the cluster needs to recover. Required with `eventually`. */

@@ -2,6 +2,7 @@
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Schedule } from '../../scenario/parts/schedule';
+import type { PropertyCoverage } from '../property-coverage';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';
 import type { ScheduleSource } from './schedule-source';
@@ -16,6 +17,8 @@ const BYTES_PER_CALL = 4096;
 /** The runs that are repeated with a fresh instance of the module. */
 const PROBES = [4, 64];
 const EARLY_SCHEDULES = 300;
+/** One schedule in this many looks for variation in what the properties read. */
+const TRACE_EVERY = 7;
 
 export class Explorer {
   readonly setup: BareSetup;
@@ -26,6 +29,8 @@ export class Explorer {
   /** The latest run, which a time limit may have aborted. */
   cluster: BareCluster | undefined;
   states = new Visits();
+  /** The first run that reached each `sometimes` property which the simulator had not reached. */
+  readonly witnesses = new Map<string, BareCluster>();
   /** A bug often shows first as an unusual change, such as a counter that falls. */
   private changes = new Visits();
   private readonly shapes = new StateShapes();
@@ -36,6 +41,7 @@ export class Explorer {
     scenario: Scenario,
     seed: string,
     private readonly source: ScheduleSource,
+    private readonly properties?: PropertyCoverage,
   ) {
     this.setup = new BareSetup(scenario, seed);
   }
@@ -50,6 +56,7 @@ export class Explorer {
     const start = isGuided && source.draw.below(8) > 0 ? visits.rare(source.draw) : undefined;
     const cluster = this.begin(start?.schedule ?? source.begin(), this.needsReload);
     const { stepper } = cluster;
+    this.cover(cluster);
     let strategy: Strategy | undefined;
     stepper.source = {
       next: () => {
@@ -68,6 +75,7 @@ export class Explorer {
     this.work += 1 + cluster.handlers + bootCost * cluster.boots;
     if (setup.views !== views) {
       [this.states, this.changes] = [new Visits(), new Visits()];
+      this.witnesses.clear();
       return false;
     }
     // State in the module can cause a failure, or hide one.
@@ -76,6 +84,17 @@ export class Explorer {
     again.play();
     this.needsReload ||= this.outcomeOf(again) !== this.outcomeOf(cluster);
     return again.failure !== undefined;
+  }
+
+  private cover(cluster: BareCluster): void {
+    const { properties, witnesses } = this;
+    if (properties === undefined) return;
+    const { monitor } = cluster;
+    for (const name of monitor.unreached.keys())
+      if (witnesses.has(name) || properties.isReached(monitor, name))
+        monitor.unreached.delete(name);
+    monitor.onReached = (name) => witnesses.set(name, cluster);
+    if (this.schedules % TRACE_EVERY === 0) properties.trace(monitor);
   }
 
   private outcomeOf({ failure, handlers, stepper }: BareCluster): string {

@@ -1,6 +1,7 @@
 /** Follows the timed run of a seed with schedules: many in the explorer, and a few in the simulator. */
 
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../scenario/model/scenario';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
 import { caveatsOf } from '../caveats';
@@ -8,6 +9,7 @@ import { CRASH } from '../failure-identity';
 import type { Counts } from '../generated-run';
 import { endingAt } from '../shrink/times';
 import { plainDirector, runOnce, type Seed, type SeedRun, type Steps } from '../single-run';
+import type { BareCluster } from './bare-cluster';
 import { canRunBare } from './bare-setup';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './explored';
 import { Explorer } from './explorer';
@@ -80,22 +82,22 @@ class OrderSearch {
     if (!canRunBare(scenario) || !EXPLORED_CHECKS.includes(known ?? CRASH)) return undefined;
     const expect = scenario.expect.filter(({ check }) => EXPLORED_CHECKS.includes(check));
     const wanted = expect.filter(({ check }) => check === (known ?? check));
-    const explorer = new Explorer({ ...scenario, expect: wanted }, seed.seed, source);
+    const explorer = new Explorer(
+      { ...scenario, expect: wanted },
+      seed.seed,
+      source,
+      seed.properties,
+    );
     // Without a check, it can only find exceptions.
     const budget = expect.length > 0 ? workOf(seed.seed, events) : events;
     const hasFailed = yield* exploreUpTo(budget, explorer);
     const { schedules, steps, setup, states, cluster } = explorer;
     this.add({ schedules, steps, states: states.hashes() }, setup.arrived);
     this.isCovered = !hasFailed && expect.length === scenario.expect.length && !setup.views;
-    if (!hasFailed) return undefined;
-    const { stepper, failure } = cluster!;
+    if (!hasFailed) return yield* this.confirm(explorer.witnesses.values());
+    const { failure } = cluster!;
     const failing = { ...scenario, expect: expect.filter(({ check }) => check === failure?.check) };
-    const { schedule, now } = stepper;
-    const proposed = endingAt(
-      withSteps(failing, schedule, stepper.steps),
-      Math.max(now, schedule.from) + 1,
-    );
-    const run = yield* runOnce(seed, plainDirector(proposed), this.counts);
+    const run = yield* this.simulate(failing, cluster!);
     if (run.evaluation?.unmet.every(({ isUndecided }) => isUndecided))
       this.unconfirmed.push(failure?.check ?? CRASH);
     return this.isWanted(run) ? run : undefined;
@@ -112,6 +114,23 @@ class OrderSearch {
       left -= SETUP_EVENTS + (run.events ?? left);
     }
     return undefined;
+  }
+
+  /** A `sometimes` property counts as reached only in the simulator. Returns a run that fails there. */
+  private *confirm(witnesses: Iterable<BareCluster>): Steps<SeedRun | undefined> {
+    for (const witness of new Set(witnesses)) {
+      const run = yield* this.simulate({ ...this.source.scenario, expect: [] }, witness);
+      if (this.isWanted(run)) return run;
+    }
+    return undefined;
+  }
+
+  private simulate(scenario: Scenario, { stepper: { schedule, steps, now } }: BareCluster): Steps {
+    const proposed = endingAt(
+      withSteps(scenario, schedule, steps),
+      Math.max(now, schedule.from) + 1,
+    );
+    return runOnce(this.seed, plainDirector(proposed), this.counts);
   }
 
   private isWanted({ result: { failure } }: SeedRun): boolean {

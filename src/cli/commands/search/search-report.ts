@@ -78,7 +78,7 @@ export async function printSearch(
   const ifMissed =
     runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
   const { result, passed, unknown, undecided, ...lines } = verdictOf(found, ifMissed);
-  const { goalLines, notes, problems, faults } = lines;
+  const { goalLines, notes, warnings, problems, faults } = lines;
   const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'pass']);
   if (isJson) {
     const withCommands = [];
@@ -93,7 +93,7 @@ export async function printSearch(
       ...coverage.explored,
       states: distinctStatesOf(coverage.explored),
     };
-    const tested = { decided, goals, missing, skipped, caveats, injected };
+    const tested = { decided, goals, missing, skipped, caveats, warnings, injected };
     const all = { runs, passed, unknown, ...groups, ...tested };
     printLine(formatJson({ ...all, coverage: { ...coverage, explored } }));
     return code;
@@ -126,7 +126,8 @@ export async function printSearch(
     print(`\n${reproducerLines(answer).join('\n')}\n`);
   }
   const color = await loadColors();
-  const paint = code !== 0 ? color.red : broken.length > 0 ? String : color.green;
+  for (const warning of warnings) printProse(`Warning: ${escapeControlCharacters(warning)}`);
+  const paint = code !== 0 ? color.red : broken.length + warnings.length > 0 ? String : color.green;
   const breaks = broken.map((group) => `${group.check} broke in ${group.runs}`).join(' and ');
   const met = breaks === '' ? 'met the expectations' : `passed the required checks, but ${breaks}`;
   const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} ${met}.`;

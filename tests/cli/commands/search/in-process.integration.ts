@@ -90,7 +90,7 @@ test('an unmet `sometimes` goal fails a whole search, but not a single run or a 
     'crashed never happened',
     'joined on n2 happened in 3 of 3 runs (100%)',
     expect.stringMatching(
-      /^A "sometimes" check failed because the expected event did not occur in any run\. Rerun: /,
+      /^A "sometimes" check failed because the expected event or state did not occur in any run\. Rerun: /,
     ),
   ]);
   expect((await runCli(a.here, 'run', 'goals.yaml', '--no-logs')).code).toBe(0);
