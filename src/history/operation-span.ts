@@ -6,10 +6,17 @@
 
 import type { EventData } from '../node/base/events';
 import type { StoreCompletedEvent } from '../node/messages/store-events';
-import type { RequestId } from '../node/messages/store-messages';
+import type { Reason, RequestId } from '../node/messages/store-messages';
 
 export type OperationStart = EventData['asked' | 'invoked'];
 export type OperationEnd = EventData['answered' | 'completed'];
+
+const KEY_STATE_REASONS: readonly Reason[] = [
+  'no such key',
+  'exists',
+  'mismatch',
+  'not an integer',
+];
 
 export function startEventKind({ client }: RequestId): OperationStart['kind'] {
   return client > 0 ? 'asked' : 'invoked';
@@ -17,6 +24,14 @@ export function startEventKind({ client }: RequestId): OperationStart['kind'] {
 
 export function endEventKind({ client }: RequestId): OperationEnd['kind'] {
   return client > 0 ? 'answered' : 'completed';
+}
+
+/**
+ * Whether the store served the operation: it succeeded, or the state of the key ruled it out. Any
+ * other failure is a refusal, which says nothing about the key.
+ */
+export function isAnswered({ outcome, reason }: Pick<OperationEnd, 'outcome' | 'reason'>): boolean {
+  return outcome === 'ok' || (outcome === 'fail' && KEY_STATE_REASONS.includes(reason));
 }
 
 /**

@@ -44,7 +44,7 @@ export class SinkRegistry {
   staleReadDetector(scenario: Scenario): StaleReadDetector {
     return this.getOrCreate(
       StaleReadDetector,
-      () => new StaleReadDetector(earlyExpiryTicks(scenario)),
+      () => StaleReadDetector.of(scenario),
       (sink) => withForgottenRequests(sink, scenario),
     );
   }

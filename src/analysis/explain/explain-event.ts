@@ -101,7 +101,7 @@ class ReadFindings {
     const monotone = new ReadsAreMonotone(purges, scenario.tickMicros, (read, earlier) => {
       if (read === id) this.earlier = earlier;
     });
-    this.detector = new StaleReadDetector(earlyExpiryTicks(scenario));
+    this.detector = StaleReadDetector.of(scenario);
     this.siblings = new SiblingTracker(earlyExpiryTicks(scenario));
     this.sinks = [this.detector, purges, monotone, this.siblings];
   }
@@ -125,13 +125,13 @@ function* explainWrongRead(
   const { store, customStore } = scenario.cluster;
   if (customStore !== undefined) {
     if (stale === undefined) return undefined;
-    const { supersededBy } = stale;
-    const write = supersededBy === 0 ? undefined : yield* findOperationEnd(scenario, supersededBy);
+    const cited = stale.failedWrite ?? stale.supersededBy;
+    const write = cited === 0 ? undefined : yield* findOperationEnd(scenario, cited);
     return new CustomStoreExplainer(event, write, stale);
   }
   const hit = event.kind === 'answered' ? yield* findCacheHit(scenario, event.id) : undefined;
   if (store?.atomic === true && hit === undefined) return undefined;
-  // `supersededBy` is 0 if the value was never written, so there is no newer write to explain.
+  // `supersededBy` is 0 if no write stored the value, so there is no newer write to explain.
   let newer = (store?.clock === 'vector' ? wrong?.write : stale?.supersededBy) ?? 0;
   if (newer === 0 && earlier !== undefined) newer = yield* findWrite(event.key, earlier.version);
   if (newer === 0 && wrong?.winner !== undefined) {

@@ -39,7 +39,8 @@ export class ClientHistoryBuilder<S extends EventSink> {
   /** Completes an operation. For a read, `value` is the result. */
   ends(begun: InvokedOperation, outcome: Outcome = 'ok', value = begun.value): this {
     const kind = begun.client > 0 ? 'answered' : 'completed';
-    return this.emit(kind, { ...begun, value, outcome });
+    const isMissing = begun.operation === 'read' && outcome === 'fail';
+    return this.emit(kind, { ...begun, value, outcome, reason: isMissing ? 'no such key' : '' });
   }
 
   /** Emits a node event that is not visible to clients. */

@@ -90,7 +90,7 @@ export class StoreHistory<S extends EventSink> {
 
   answers(request: Request, end: End = {}): this {
     const { outcome = 'ok', value = request.value } = end;
-    return this.emit('answered', 1, { ...request, outcome, value });
+    return this.emit('answered', 1, { ...request, outcome, reason: reasonOf(request, end), value });
   }
 
   /** Emits a complete scripted operation coordinated by n1, without replica events. */
@@ -133,8 +133,13 @@ export class StoreHistory<S extends EventSink> {
   }
 }
 
+function reasonOf({ operation }: Request, { outcome, reason }: End) {
+  return reason ?? (operation === 'read' && outcome === 'fail' ? 'no such key' : '');
+}
+
 function ended(request: Request, end: End): object {
-  const { outcome = 'ok', reason = '', value = request.value, version = 0, replaced } = end;
+  const reason = reasonOf(request, end);
+  const { outcome = 'ok', value = request.value, version = 0, replaced } = end;
   const beside = replaced === undefined ? {} : { replaced };
   return { ...request, outcome, reason, value, version: versionOf(version), ...beside };
 }

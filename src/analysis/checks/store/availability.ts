@@ -9,21 +9,14 @@
  */
 
 import type { Address } from '../../../node/base/address';
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { Reason } from '../../../node/messages/store-messages';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { isAnswered } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'availability';
-const KEY_STATE_REASONS: readonly Reason[] = [
-  'no such key',
-  'exists',
-  'mismatch',
-  'not an integer',
-];
 /**
  * Placeholder coordinator address for operations issued by clients. It matches no node, so a node
  * crash never marks these operations as abandoned.
@@ -102,11 +95,4 @@ export class AvailabilityCheck implements EventSink {
       this.ended++;
     }
   }
-}
-
-export function isAnswered({
-  outcome,
-  reason,
-}: Pick<StoreCompletedEvent, 'outcome' | 'reason'>): boolean {
-  return outcome === 'ok' || (outcome === 'fail' && KEY_STATE_REASONS.includes(reason));
 }

@@ -69,6 +69,8 @@ export function expiringHistory(
   return operations.flatMap((source): ExpiringOperation[] => {
     const { key, invokedAt, completedAt, command } = source;
     const operation = source.input.type as OperationName;
+    // The model tells an overflow from a value that is not an integer, but this result does not.
+    if (operation === 'increment' && source.output === false) return [];
     const change = command?.change ?? changeOfRecorded(source);
     const [from, to] = ticksOf(source, lastTick);
     const now = clocks.lowest(from, to);

@@ -21,7 +21,7 @@ import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
 import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/messages/store-events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
-import { isAnswered } from './availability';
+import { isAnswered } from '../../../history/operation-span';
 import type {
   Operation,
   OperationResponse,

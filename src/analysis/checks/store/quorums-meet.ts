@@ -9,7 +9,7 @@ import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';
-import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
+import { startEventKind, endEventKind, isAnswered } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
@@ -60,7 +60,7 @@ export class QuorumsMeet implements EventSink {
       this.floors.set(name, this.acknowledged.get(data.key) ?? NONE);
     const floor = this.floors.get(name);
     if (floor === undefined) return;
-    if (kind === 'completed' && isFinalResult(data)) this.checkRead(id, time, data, floor);
+    if (kind === 'completed' && isAnswered(data)) this.checkRead(id, time, data, floor);
     if (kind === endEventKind(data)) this.floors.delete(name);
   }
 

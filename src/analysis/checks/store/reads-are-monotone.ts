@@ -10,7 +10,7 @@ import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';
-import { startEventKind, endEventKind, isFinalResult } from '../../../history/operation-span';
+import { startEventKind, endEventKind, isAnswered } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
@@ -59,7 +59,7 @@ export class ReadsAreMonotone implements EventSink {
     const read = this.reads.get(name);
     // Ignore a coordinator's late response to a read that the client has already completed.
     if (read === undefined) return;
-    if (kind === 'completed' && read.result === undefined && isFinalResult(data)) {
+    if (kind === 'completed' && read.result === undefined && isAnswered(data)) {
       read.result = { version: data.version, isValue: data.outcome === 'ok', event: id };
       this.checkRead(id, time, data, read.floor);
     }

@@ -5,7 +5,7 @@
 
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
-import { endEventKind } from '../../../history/operation-span';
+import { endEventKind, isAnswered } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';
 import { WrittenValues } from '../trackers/bloom-filter';
 import { formatTime } from '../../../common/time-format';
@@ -26,9 +26,9 @@ export class ReadsWereWritten implements EventSink {
       if (operation !== 'read' && operation !== 'delete') this.written.add(key, value);
       return;
     }
-    if (operation !== 'read' || kind !== endEventKind(data) || data.outcome === 'unknown') return;
+    if (operation !== 'read' || kind !== endEventKind(data) || !isAnswered(data)) return;
     this.violations.hasChecked = true;
-    // A failed read returns no value to check.
+    // A read of a missing key returns no value to check.
     if (data.outcome === 'fail') return;
     const invented = (data.siblings ?? [value]).find((each) => !this.written.has(key, each));
     if (invented === undefined) return;

@@ -61,7 +61,7 @@ function noStaleReads(
     );
   }
   if (stale.length === 0) return pass(check, 'no read was stale');
-  const evidence = stale.flatMap(({ event, supersededBy }) => [event, supersededBy]);
+  const evidence = stale.flatMap((read) => [read.event, read.failedWrite ?? read.supersededBy]);
   return reportProblems(
     check,
     'fail',
@@ -83,11 +83,15 @@ function formatReadCount(reads: number): string {
 }
 
 function describeStaleRead(
-  { time, key, value, byDelete, supersededBy }: StaleRead,
+  { time, key, value, byDelete, supersededBy, failedWrite }: StaleRead,
   tickMicros?: number,
 ): Problem {
   const what = value === undefined ? 'nothing' : JSON.stringify(value);
   const read = `a read of ${JSON.stringify(key)} returned ${what} at ${formatTime(time, tickMicros)}`;
+  if (failedWrite !== undefined) {
+    const description = `${read}, though the write of that value was reported as failed`;
+    return { code: 'failedWrite', key, description };
+  }
   if (supersededBy === 0 && value !== undefined)
     return { code: 'neverWritten', key, description: `${read}, which was never written` };
   const description = `${read}, though ${byDelete ? 'a delete' : 'a newer write'} had been acknowledged`;

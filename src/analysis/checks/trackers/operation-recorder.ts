@@ -1,7 +1,7 @@
 /** Records a run's client operations as input for the linearizability checker. */
 
 import type { AskedEvent } from '../../../history/event';
-import { endEventKind, startEventKind } from '../../../history/operation-span';
+import { endEventKind, isAnswered, startEventKind } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { nodeName } from '../../../node/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
@@ -105,10 +105,12 @@ export class OperationRecorder implements EventSink {
     return type === 'increment' ? { type, value } : { type, value, isBlind: !this.hasConditions };
   }
 
-  /** Returns undefined for a failed write that reveals nothing about the key. */
+  /** Returns undefined for a failed operation that reveals nothing about the key. */
   private outputOf({ operation, outcome, reason, value }: End): StoreOutput | undefined {
+    if (!isAnswered({ outcome, reason })) return undefined;
     if (operation === 'read') return outcome === 'ok' ? value : null;
     if (outcome === 'ok') return operation === 'increment' ? value : true;
+    if (operation === 'increment') return reason === 'not an integer' ? false : undefined;
     if (operation === 'compareAndSet')
       return reason === 'no such key' ? null : reason === 'mismatch' ? false : undefined;
     const isCreate = operation === 'create' || operation === 'setIfAbsent';

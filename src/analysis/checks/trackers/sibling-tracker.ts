@@ -9,6 +9,7 @@
 
 import {
   endEventKind,
+  isAnswered,
   startEventKind,
   type OperationStart,
   type OperationEnd,
@@ -165,7 +166,7 @@ export class SiblingTracker implements EventSink {
     const read = this.reads.get(requestKey(payload));
     this.reads.delete(requestKey(payload));
     const { key, outcome, siblings = outcome === 'ok' ? [payload.value] : [] } = payload;
-    if (read === undefined || outcome === 'unknown') return;
+    if (read === undefined || !isAnswered(payload)) return;
     const { values, replaced } = this.historyOf(key);
     const returned = [...values].filter(({ value }) => siblings.includes(value));
     const version =

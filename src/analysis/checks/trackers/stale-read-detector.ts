@@ -1,9 +1,10 @@
 /**
  * Detects stale reads by modeling each key as a regular register (Lamport, 1986). A read is stale
  * if it returns a superseded value. Write B supersedes write A if B began after A ended and B was
- * acknowledged before the read began. A write with an unknown outcome may take effect at any later
- * time, so it never supersedes a value and is never superseded. A read may find a key missing once
- * its TTL has elapsed on the nodes' clocks.
+ * acknowledged before the read began. A write ends when it is acknowledged, or earlier when a read
+ * returns a value that only this write explains. Until then, a write with an unknown outcome may
+ * take effect at any time. A read may find a key missing once its TTL has elapsed on the nodes'
+ * clocks.
  *
  * The timing and outcome of a client's operation are taken from the client. For an operation that
  * the scenario submits directly to a node, they are taken from the coordinator.
@@ -13,10 +14,16 @@ import type { Address } from '../../../node/base/address';
 import type { Outcome } from '../../../node/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';
-import type { OperationStart, OperationEnd } from '../../../history/operation-span';
+import {
+  isAnswered,
+  type OperationStart,
+  type OperationEnd,
+} from '../../../history/operation-span';
 import { decodeChange } from '../../../history/change';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { earlyExpiryTicks } from '../store/early-expiry';
 
-/** A read that returned a superseded value, or one that was never written. */
+/** A read that returned a superseded value, or one that no write stored. */
 export interface StaleRead {
   /** ID of the event that completed the read. */
   readonly event: number;
@@ -24,17 +31,27 @@ export interface StaleRead {
   readonly key: string;
   /** The value returned; undefined if the key was not found. */
   readonly value: string | undefined;
-  /** ID of the event that acknowledged the superseding write; 0 if the value was never written. */
+  /** ID of the event that acknowledged the superseding write; 0 if no write stored the value. */
   readonly supersededBy: number;
+  /** ID of the event that reported a write of the value as failed, if any. */
+  readonly failedWrite?: number | undefined;
   /** True if the superseding write was a delete. */
   readonly byDelete: boolean;
 }
 
+/** A write that is in flight or has an unknown outcome. */
+interface UnsettledWrite {
+  /** How often a coordinator has received the write. Each attempt may take effect separately. */
+  attempts: number;
+  /** The tick at which a read first returned the value, or Infinity. */
+  observedAt: number;
+}
+
 /** Summarizes all writes of one value to a key, or all deletes of the key. */
 interface Writes {
-  /** Number of writes of this value that are still in flight. */
-  open: number;
-  /** The tick at which a write of this value was last acknowledged. */
+  /** The writes of this value that are still in flight. */
+  readonly open: Set<UnsettledWrite>;
+  /** The latest tick at which an acknowledged write of this value ended. */
   endedAt: number;
   /** The first tick at which the value may have expired, assuming correct clocks. */
   expiresFrom: number;
@@ -53,8 +70,8 @@ interface KeyHistory {
    * grouped under `undefined`.
    */
   readonly writes: Map<string | undefined, Writes>;
-  /** Values of writes with an unknown outcome; `undefined` stands for a delete. */
-  readonly unknown: Set<string | undefined>;
+  /** The writes with an unknown outcome, by value; `undefined` stands for a delete. */
+  readonly unknown: Map<string | undefined, UnsettledWrite>;
   /** The first tick at which a value from a write with an unknown outcome may have expired. */
   unknownExpiresFrom: number;
   /** In-flight operations, oldest first. */
@@ -78,7 +95,7 @@ interface UnknownValue {
   readonly value: string;
 }
 
-interface TrackedOperation {
+interface TrackedOperation extends UnsettledWrite {
   readonly payload: OperationStart | OperationEnd;
   /** The node that received the operation. */
   readonly node: Address;
@@ -94,6 +111,8 @@ interface TrackedOperation {
 const STALE_READS_MAX = 1000;
 /** Maximum number of writes with an unknown outcome to remember. The oldest is evicted. */
 export const UNKNOWN_MAX = 10_000;
+/** Maximum number of failed writes to remember. They affect only how a wrong read is described. */
+const FAILED_MAX = 5000;
 const NOTHING: NewestWrite = { begunAt: -1, event: 0, isDelete: false };
 
 export class StaleReadDetector implements EventSink {
@@ -131,12 +150,27 @@ export class StaleReadDetector implements EventSink {
   private readonly keys = new Map<string, KeyHistory>();
   /** Eviction queue of the values written by operations with an unknown outcome, oldest first. */
   private readonly unknown: UnknownValue[] = [];
+  /** The events that reported writes as failed, by key and value, oldest first. */
+  private readonly failed = new Map<string, number>();
+
+  static of(scenario: Scenario): StaleReadDetector {
+    const { customStore, recorded } = scenario.cluster;
+    const builtInClocks = recorded === undefined ? 'simulated' : 'real';
+    return new StaleReadDetector(
+      earlyExpiryTicks(scenario),
+      customStore === undefined ? builtInClocks : undefined,
+    );
+  }
 
   /**
    * @param earlyExpiryTicks the maximum number of ticks by which clock skew can shorten a TTL; a
    * value that disappears earlier than that counts as a lost write
+   * @param versionClocks the clocks by which the store is known to order its writes, if any
    */
-  constructor(private readonly earlyExpiryTicks = Infinity) {}
+  constructor(
+    private readonly earlyExpiryTicks = Infinity,
+    private readonly versionClocks?: 'simulated' | 'real',
+  ) {}
 
   on(event: ViewFor<StaleReadDetector>): void {
     if (event.kind === 'crashed' || event.kind === 'stopped') {
@@ -148,11 +182,14 @@ export class StaleReadDetector implements EventSink {
       return;
     }
     const isClientEvent = event.kind === 'asked' || event.kind === 'answered';
-    // Track a client's operation once, from the client's own events, and ignore the coordinator's
-    // events for each attempt.
-    if (isClientEvent !== event.data.client > 0) return;
-    if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, event.data);
-    else this.end(event, event.data, event.data.outcome);
+    // Track a client's operation once, from the client's own events, and only count its attempts.
+    if (isClientEvent === event.data.client > 0) {
+      if (event.kind === 'asked' || event.kind === 'invoked') this.begin(event, event.data);
+      else this.end(event, event.data, event.data.outcome);
+    }
+    if (event.kind === 'invoked' && event.data.operation !== 'read')
+      for (const write of unsettledWrites(this.keyOf(event.data.key), writtenBy(event.data)))
+        write.attempts++;
   }
 
   /**
@@ -169,15 +206,17 @@ export class StaleReadDetector implements EventSink {
 
   private begin({ time, node }: EventView, payload: OperationStart): void {
     const key = this.keyOf(payload.key);
-    key.open.set(requestKey(payload), { payload, node, begunAt: time, newest: key.newest });
+    const { newest } = key;
+    const operation = { payload, node, begunAt: time, newest, attempts: 0, observedAt: Infinity };
+    key.open.set(requestKey(payload), operation);
     if (payload.operation === 'read') return;
-    const written = payload.operation === 'delete' ? undefined : payload.value;
+    const written = writtenBy(payload);
     const writes = key.writes.get(written) ?? {
-      open: 0,
+      open: new Set(),
       endedAt: -Infinity,
       expiresFrom: Infinity,
     };
-    writes.open++;
+    writes.open.add(operation);
     const ttlTicks = payload.options?.ttlTicks ?? 0;
     if (ttlTicks > 0) writes.expiresFrom = Math.min(writes.expiresFrom, time + ttlTicks);
     key.writes.set(written, writes);
@@ -189,8 +228,8 @@ export class StaleReadDetector implements EventSink {
     const open = key.open.get(id);
     if (open === undefined) return;
     key.open.delete(id);
-    if (payload.operation === 'read') this.checkRead(event, payload, outcome, open, key);
-    else this.endWrite(event, payload, outcome, open, key);
+    if (payload.operation !== 'read') this.endWrite(event, payload, outcome, open, key);
+    else if ('outcome' in payload && isAnswered(payload)) this.checkRead(event, payload, open, key);
   }
 
   private endWrite(
@@ -201,18 +240,22 @@ export class StaleReadDetector implements EventSink {
     key: KeyHistory,
   ): void {
     const isDelete = payload.operation === 'delete';
-    const written = isDelete ? undefined : payload.value;
+    const written = writtenBy(payload);
     const writes = key.writes.get(written);
     // `begin` created this entry for the same value, so it should always exist.
     if (writes === undefined) return;
-    writes.open--;
+    writes.open.delete(open);
     if (outcome === 'unknown') {
-      this.keepUnknown(key, written);
+      this.keepUnknown(key, written, open);
       key.unknownExpiresFrom = Math.min(key.unknownExpiresFrom, writes.expiresFrom);
     }
-    // A failed write had no effect.
+    if (outcome === 'fail' && !isDelete && writes.endedAt === -Infinity) {
+      this.failed.set(nameOf(payload), event.id);
+      if (this.failed.size > FAILED_MAX) this.failed.delete(this.failed.keys().next().value!);
+    }
     if (outcome !== 'ok') return;
-    writes.endedAt = event.time;
+    if (this.failed.size > 0) this.failed.delete(nameOf(payload));
+    writes.endedAt = Math.max(writes.endedAt, Math.min(event.time, this.endOf(open)));
     if (open.begunAt < key.newest.begunAt) return;
     key.newest = { begunAt: open.begunAt, event: event.id, isDelete };
     this.prune(key);
@@ -220,21 +263,26 @@ export class StaleReadDetector implements EventSink {
 
   private checkRead(
     event: EventView,
-    payload: OperationStart | OperationEnd,
-    outcome: Outcome,
+    payload: OperationEnd,
     open: TrackedOperation,
     key: KeyHistory,
   ): void {
-    if (outcome === 'unknown') return;
-    const value = outcome === 'ok' ? payload.value : undefined;
+    const value = payload.outcome === 'ok' ? payload.value : undefined;
     const { newest } = open;
     if (newest !== NOTHING) this.hasChecked[newest.isDelete ? 'byDelete' : 'byWrite'] = true;
-    if (mayBeCurrent(key.writes.get(value), newest.begunAt) || key.unknown.has(value)) return;
+    if ((key.writes.get(value)?.endedAt ?? -Infinity) >= newest.begunAt) return;
     const expiresFrom = value === undefined ? firstExpiry(key, newest.begunAt) : Infinity;
     if (expiresFrom <= event.time) return;
     const isNearExpiry =
       expiresFrom < Infinity && expiresFrom - event.time <= this.earlyExpiryTicks;
-    if (isNearExpiry && this.hasClockFaults) {
+    const mayBeExpired = isNearExpiry && this.hasClockFaults;
+    const sources = unsettledWrites(key, value).filter(
+      (each) => this.endOf(each) >= newest.begunAt,
+    );
+    if (sources.length === 1 && !mayBeExpired && !key.hasEvictedUnknown)
+      sources[0]!.observedAt = Math.min(sources[0]!.observedAt, event.time);
+    if (sources.length > 0) return;
+    if (mayBeExpired) {
       this.undecidedByClockFaults++;
       return;
     }
@@ -242,13 +290,28 @@ export class StaleReadDetector implements EventSink {
       this.undecidedCounts[newest.isDelete ? 'byDelete' : 'byWrite']++;
       return;
     }
-    const isNeverWritten = value !== undefined && !key.writes.has(value) && !key.hasPruned;
+    const isNeverWritten =
+      value !== undefined && !key.writes.has(value) && !key.unknown.has(value) && !key.hasPruned;
+    const failedWrite =
+      value === undefined || key.unknown.has(value) ? undefined : this.failed.get(nameOf(payload));
     const byDelete = newest.isDelete && !isNeverWritten;
-    const supersededBy = isNeverWritten ? 0 : newest.event;
+    const supersededBy = isNeverWritten || failedWrite !== undefined ? 0 : newest.event;
     const count = ++this.staleCounts[byDelete ? 'byDelete' : 'byWrite'];
     if (count > STALE_READS_MAX) return;
     const { id, time } = event;
-    this.staleReads.push({ event: id, time, key: payload.key, value, supersededBy, byDelete });
+    const read = { event: id, time, key: payload.key, value };
+    this.staleReads.push({ ...read, supersededBy, failedWrite, byDelete });
+  }
+
+  /**
+   * Returns the tick after which a write cannot take effect, as far as reads show. They show nothing
+   * if clocks order the writes and may be wrong: a write with a timestamp from a fast clock can wait
+   * on a minority of the replicas, be read there, and still win over later writes.
+   */
+  private endOf({ attempts, observedAt }: UnsettledWrite): number {
+    const mayBeSkewed =
+      this.versionClocks === 'real' || (this.versionClocks === 'simulated' && this.hasClockFaults);
+    return attempts > 1 || mayBeSkewed ? Infinity : observedAt;
   }
 
   /** Forgets superseded values that no in-flight or future read can validly return. */
@@ -264,10 +327,15 @@ export class StaleReadDetector implements EventSink {
     }
   }
 
-  /** Remembers a write with an unknown outcome. Any later read may return its value. */
-  private keepUnknown(key: KeyHistory, written: string | undefined): void {
-    if (key.unknown.has(written)) return;
-    key.unknown.add(written);
+  /** Remembers a write with an unknown outcome. Several of one value count as attempts of one. */
+  private keepUnknown(
+    key: KeyHistory,
+    written: string | undefined,
+    { attempts, observedAt }: UnsettledWrite,
+  ): void {
+    const isRepeated = key.unknown.has(written);
+    key.unknown.set(written, { attempts: isRepeated ? Infinity : attempts, observedAt });
+    if (isRepeated) return;
     // Do not queue deletes for eviction: all deletes of a key share one entry, so they use little
     // memory.
     if (written === undefined) return;
@@ -281,10 +349,10 @@ export class StaleReadDetector implements EventSink {
   private keyOf(name: string): KeyHistory {
     const known = this.keys.get(name);
     if (known !== undefined) return known;
-    const before = { open: 0, endedAt: NOTHING.begunAt, expiresFrom: Infinity };
+    const before: Writes = { open: new Set(), endedAt: NOTHING.begunAt, expiresFrom: Infinity };
     const key: KeyHistory = {
       writes: new Map([[undefined, before]]),
-      unknown: new Set(),
+      unknown: new Map(),
       unknownExpiresFrom: Infinity,
       open: new Map(),
       newest: NOTHING,
@@ -296,13 +364,25 @@ export class StaleReadDetector implements EventSink {
   }
 }
 
+function writtenBy({ operation, value }: OperationStart | OperationEnd): string | undefined {
+  return operation === 'delete' ? undefined : value;
+}
+
+function nameOf({ key, value }: OperationStart | OperationEnd): string {
+  return JSON.stringify([key, value]);
+}
+
+function unsettledWrites(key: KeyHistory, value: string | undefined): UnsettledWrite[] {
+  const unknown = key.unknown.get(value);
+  return [...(key.writes.get(value)?.open ?? []), ...(unknown === undefined ? [] : [unknown])];
+}
+
 /**
  * Whether the value of `writes` may still be current, given that the key's latest acknowledged
  * write began at tick `newest`.
  */
-function mayBeCurrent(writes: Writes | undefined, newest: number): boolean {
-  if (writes === undefined) return false;
-  return writes.open > 0 || writes.endedAt >= newest;
+function mayBeCurrent(writes: Writes, newest: number): boolean {
+  return writes.open.size > 0 || writes.endedAt >= newest;
 }
 
 /**

@@ -6,6 +6,7 @@
 
 import {
   endEventKind,
+  isAnswered,
   startEventKind,
   type OperationStart,
   type OperationEnd,
@@ -114,7 +115,7 @@ export class StalenessTracker implements EventSink {
     if (begun === undefined || payload.outcome === 'unknown') return;
     const history = this.historyOf(payload.key);
     if (payload.operation === 'read') {
-      this.endRead(event, payload, begun, history);
+      if (isAnswered(payload)) this.endRead(event, payload, begun, history);
       return;
     }
     const isIncrement = payload.operation === 'increment';

@@ -32,7 +32,8 @@ export class CustomStoreExplainer implements Explainer {
   private since: number | undefined;
 
   /**
-   * @param write the acknowledged write that a stale read missed, or else the key's latest one
+   * @param write the write that a stale read missed or the failed one that it returned, or else the
+   * key's latest acknowledged write
    * @param stale set if the event is a stale read
    */
   constructor(
@@ -86,8 +87,12 @@ export class CustomStoreExplainer implements Explainer {
     const { stale, write, applied } = this;
     if (write === undefined) return stale ? ['No client wrote this value to the key.'] : [];
     const what = `${describeEvent(write, context)} at ${eventTimeOf(write, context)}`;
+    const wrong =
+      stale?.failedWrite === undefined
+        ? `The read is stale: ${what}, before the read began.`
+        : `That is the value of a write that was reported as failed: ${what}.`;
     return [
-      stale ? `The read is stale: ${what}, before the read began.` : `Before that, ${what}.`,
+      stale ? wrong : `Before that, ${what}.`,
       ...(applied.length === 0 ? [] : [`${namesOf(applied)} applied that write.`]),
     ];
   }

@@ -23,7 +23,7 @@ export type StoreInput =
   | ConditionalInput
   /** The output is true, or false if the key had another value, or null if it had none. */
   | { readonly type: 'compareAndSet'; readonly expected: string; readonly value: string }
-  /** Adds the integer `value`. The output is the sum. */
+  /** Adds the integer `value`. The output is the sum, or false if there is no integer sum. */
   | { readonly type: 'increment'; readonly value: string }
   /** An atomic change in a recording. It has no output. */
   | ({ readonly type: 'change'; readonly operation: string } & RecordedChange)
@@ -102,6 +102,7 @@ export const storeModel: Model<Value, StoreInput, StoreOutput> = {
     const origin = mark < 0 ? state : state!.slice(mark + 1);
     if (input.type === 'increment') {
       const sum = integerSum(value ?? '0', input.value).value;
+      if (output === false) return sum === undefined ? state : undefined;
       if (sum === undefined || (output ?? sum) !== sum) return undefined;
       return sum + ORIGIN + (origin ?? '');
     }
@@ -112,7 +113,7 @@ export const storeModel: Model<Value, StoreInput, StoreOutput> = {
     return (needs === EXISTS ? actual !== null : actual === needs) ? writes : undefined;
   },
   isReadOnly: (input, output) =>
-    input.type !== 'increment' && effectOf(input, output)?.writes === undefined,
+    input.type === 'increment' ? output === false : effectOf(input, output)?.writes === undefined,
   footprint(input, output) {
     const effect = effectOf(input, output);
     if (effect === undefined) return undefined;
@@ -123,6 +124,8 @@ export const storeModel: Model<Value, StoreInput, StoreOutput> = {
     if (input.type === 'read')
       return `read returned ${typeof output === 'string' ? formatValue(output) : 'nothing'}`;
     if (input.type === 'change') return [input.operation, describeChange(input)].join(' ').trim();
+    if (input.type === 'increment' && output === false)
+      return `increment by ${input.value} had no integer sum`;
     if (input.type === 'increment')
       return `increment by ${input.value}${typeof output === 'string' ? ` returned ${output}` : ''}`;
     if (input.type === 'compareAndSet') {

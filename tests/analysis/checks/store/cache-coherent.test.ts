@@ -89,7 +89,7 @@ test("a read must reflect its client's own writes", () => {
 });
 
 test('a value is neither returned after its expiry nor missing before it', () => {
-  const missing = { outcome: 'fail' };
+  const missing = { outcome: 'fail', reason: 'no such key' };
   expect(new History(100).read(101, TTL)).toBe('pass');
   expect(new History(100).read(102, TTL)).toMatch('after its expiry');
   expect(new History(100).read(101, VALIDATE, missing)).toBe('pass');

@@ -37,7 +37,7 @@ test.each([
       ['answered', 1, { ...put, outcome: 'ok' }],
       ['changed', 2, { text: 'clock {}' }],
       ['asked', at, read],
-      ['answered', at, { ...read, outcome: 'fail' }],
+      ['answered', at, { ...read, outcome: 'fail', reason: 'no such key' }],
     ] as const;
     for (const [kind, time, data] of events) feed(detector, { id: 1, node: 1, kind, time, data });
     expect([detector.staleReads.length, detector.undecidedByClockFaults]).toEqual([

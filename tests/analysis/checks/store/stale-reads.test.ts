@@ -99,3 +99,18 @@ test('a missing value with a TTL is undecided after a clock fault', () => {
   });
   expect(finalizeDefaultVerdict(deletesStayDeleted(trace.sink)).verdict).toBe('pass');
 });
+
+test.each([0, 1, 2])(
+  'the value of a failed write is named as such after %i more writes',
+  (count) => {
+    const trace = story().writes(1, 2, 'k', 'a', 'fail');
+    const failure = trace.id;
+    for (let i = 1; i <= count; i++) trace.writes(10 * i, 10 * i + 1, 'k', `v${i}`);
+    expect(acknowledgedWritesSurvive(trace.reads(50, 51, 'k', 'a').sink)).toMatchObject({
+      verdict: 'fail',
+      reason:
+        'a read of "k" returned "a" at tick 51, though the write of that value was reported as failed',
+      evidence: [trace.id, failure],
+    });
+  },
+);

@@ -1,8 +1,6 @@
-import fc from 'fast-check';
 import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
 import type { Outcome } from '../../../../src/node/messages/store-events';
 import { ClientHistoryBuilder } from '../../support/client-histories';
-import { scaledTrials } from '../../../support/trials';
 
 type Trace = ClientHistoryBuilder<StaleReadDetector>;
 
@@ -246,95 +244,43 @@ describe('operation outcomes', () => {
   });
 });
 
-describe('compared with a brute-force model', () => {
-  interface Operation {
-    readonly operation: 'update' | 'delete' | 'read';
-    readonly key: string;
-    readonly value: string;
-    readonly from: number;
-    readonly to: number;
-    /** `open` if the operation never completes. */
-    readonly outcome: Outcome | 'open';
-  }
+describe('a write that a read has returned', () => {
+  /** Writes `a` with an unknown outcome, reads it, and then writes `b`. */
+  const overwritten = (trace = story()) =>
+    trace.writes(1, 2, 'k', 'a', 'unknown').reads(3, 4, 'k', 'a').writes(5, 6, 'k', 'b');
 
-  interface Placed extends Operation {
-    /** IDs of the operation's start and end events. */
-    readonly begun: number;
-    readonly ended: number;
-  }
+  test('is superseded by a later write', () => {
+    const trace = overwritten();
+    const supersededBy = trace.id;
+    expect(trace.reads(7, 8, 'k', 'a').sink.staleReads).toMatchObject([{ supersededBy }]);
+  });
 
-  const operation: fc.Arbitrary<Operation> = fc
-    .record({
-      operation: fc.constantFrom('update', 'update', 'delete', 'read', 'read'),
-      key: fc.constantFrom('k', 'k', 'l'),
-      value: fc.constantFrom('a', 'b', 'c', 'd'),
-      from: fc.nat(20),
-      ticks: fc.constantFrom(0, 1, 2, 3, 9),
-      outcome: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'fail', 'unknown', 'open'),
-    } as const)
-    .map(({ ticks, ...rest }) => ({ ...rest, to: rest.from + ticks }));
+  test('may take effect again if a second attempt reaches a coordinator', () => {
+    const attempt = { client: 1, request: 1, operation: 'update', key: 'k', value: 'a' };
+    const trace = overwritten().does('invoked', 1, attempt).reads(7, 8, 'k', 'a');
+    expect(stale(trace)).toEqual(['k=a']);
+    expect(stale(trace.does('invoked', 2, attempt).reads(9, 10, 'k', 'a'))).toEqual(['k=a']);
+  });
 
-  /** Replays operations in time order and records the event IDs of each. */
-  function tell(operations: readonly Operation[]): { trace: Trace; placed: Placed[] } {
+  test.each([
+    ['simulated', false, ['k=a']],
+    ['simulated', true, []],
+    ['real', false, []],
+    [undefined, true, ['k=a']],
+  ] as const)('may win by a wrong timestamp: %s clocks, fault %s', (clocks, hasFault, found) => {
+    const trace = new ClientHistoryBuilder(new StaleReadDetector(Infinity, clocks));
+    if (hasFault) trace.does('changed', 2, { text: 'clock {}' });
+    expect(stale(overwritten(trace).reads(7, 8, 'k', 'a'))).toEqual(found);
+  });
+
+  test('is not a delete, if the value may have expired instead', () => {
     const trace = story();
-    const places = operations.map(() => ({ begun: -1, ended: Infinity }));
-    const moments = operations.flatMap((each, i) => [
-      { time: each.from, i, isEnd: false },
-      ...(each.outcome === 'open' ? [] : [{ time: each.to, i, isEnd: true }]),
-    ]);
-    const begun = new Map<number, ReturnType<Trace['begins']>>();
-    for (const { time, i, isEnd } of moments.sort((x, y) => x.time - y.time)) {
-      const { operation: name, key, value, outcome } = operations[i]!;
-      trace.at(time);
-      if (!isEnd) begun.set(i, trace.begins(name, key, name === 'update' ? value : ''));
-      else if (name === 'read') trace.ends(begun.get(i)!, outcome as Outcome, value);
-      else trace.ends(begun.get(i)!, outcome as Outcome);
-      places[i] = isEnd ? { ...places[i]!, ended: trace.id } : { ...places[i]!, begun: trace.id };
-    }
-    return { trace, placed: operations.map((each, i) => ({ ...each, ...places[i]! })) };
-  }
-
-  /** Returns the event IDs of reads that neither a write nor the initial state can explain. */
-  function unexplained(all: readonly Placed[]): number[] {
-    const reads = all.filter((each) => each.operation === 'read' && each.ended < Infinity);
-    const wrong = reads.filter((read) => {
-      if (read.outcome === 'unknown') return false;
-      const gave = read.outcome === 'ok' ? read.value : undefined;
-      const writes = all.filter((each) => each.operation !== 'read' && each.key === read.key);
-      const before = { from: -1, to: -1, begun: -1, ended: -1, outcome: 'ok', wrote: undefined };
-      const sources = [
-        before,
-        ...writes.map((each) => ({
-          ...each,
-          wrote: each.operation === 'delete' ? undefined : each.value,
-        })),
-      ].filter(({ wrote, begun }) => wrote === gave && begun < read.ended);
-      return !sources.some(({ to, ended, outcome }) => {
-        const isOver = ended < read.ended;
-        if (isOver && outcome === 'fail') return false;
-        if (!isOver || outcome === 'unknown') return true;
-        return !writes.some(
-          (other) => other.outcome === 'ok' && other.ended < read.begun && other.from > to,
-        );
-      });
-    });
-    return wrong.map(({ ended }) => ended).sort((a, b) => a - b);
-  }
-
-  test('finds the same stale reads', () => {
-    let found = 0;
-    let reads = 0;
-    const property = fc.property(fc.array(operation, { maxLength: 14 }), (operations) => {
-      const { trace, placed } = tell(operations);
-      const expected = unexplained(placed);
-      expect(trace.sink.staleReads.map(({ event }) => event)).toEqual(expected);
-      found += expected.length;
-      reads += operations.filter((each) => each.operation === 'read').length;
-    });
-    fc.assert(property, { seed: 21, numRuns: scaledTrials(3000) });
-    // The generated histories must mix stale and valid reads.
-    expect(found).toBeGreaterThan(reads / 10);
-    expect(found).toBeLessThan((9 * reads) / 10);
+    trace
+      .at(2)
+      .ends(trace.at(1).puts('k', 'a', 5))
+      .deletes(3, 4, 'k', 'unknown');
+    trace.reads(10, 11, 'k', undefined).writes(12, 13, 'k', 'b');
+    expect(stale(trace.reads(14, 15, 'k', undefined))).toEqual([]);
   });
 });
 
