@@ -78,6 +78,8 @@ export interface Probes {
   readonly checkMethod: (owner: unknown, method: string) => unknown;
   /** Returns a prototype that is about to receive a method with a computed name. */
   readonly growing: (prototype: unknown) => unknown;
+  /** Gives a function that was renamed its original name, and returns it. */
+  readonly named: (target: object, name: string) => object;
   readonly require: (name: string) => unknown;
   readonly import: (name: string) => unknown;
   readonly importMeta: (file: string, isMain: boolean) => object;
@@ -92,6 +94,7 @@ export interface Probes {
   /** Makes a lowered function, or the method `key` of `target`, look async. Returns `target`. */
   readonly tagAsync: (target: object, isGenerator: boolean, key?: string) => object;
   readonly AsyncLoop: new () => object;
+  readonly delegate: (iterable: unknown) => object;
   readonly asyncHelpers: object;
   /** The program sets the names of Node.js's modules, unresolved imports and installed packages. */
   readonly externals: Record<'builtIn' | 'missing' | 'installed', readonly string[]>;

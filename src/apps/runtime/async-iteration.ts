@@ -19,19 +19,22 @@ function resultOf(result: unknown): Result {
 
 function asyncIteratorOf(value: unknown): Source {
   const iterable = value as Record<symbol, (() => Source) | undefined>;
-  if (iterable[Symbol.asyncIterator]) return iterable[Symbol.asyncIterator]!();
+  const source = iterable[Symbol.asyncIterator]?.();
+  if (source !== undefined) return source;
   const iterator = iterable[Symbol.iterator]?.();
   if (iterator === undefined) throw new TypeError(`${typeof value} is not async iterable`);
-  const adapt = (method: Method) => (sent?: unknown) =>
-    new VirtualPromise((resolve, reject) => {
-      if (iterator[method]) {
-        const { done, value } = resultOf(iterator[method](sent));
-        VirtualPromise.resolve(value).then((value: unknown) => {
-          resolve({ value, done });
-        }, reject);
-      } else if (method === 'throw') reject(sent);
-      else resolve({ value: sent, done: true });
-    });
+  const adapt =
+    (method: Method) =>
+    (...sent: [unknown?]) =>
+      new VirtualPromise((resolve, reject) => {
+        if (iterator[method]) {
+          const { done, value } = resultOf(iterator[method](...sent));
+          VirtualPromise.resolve(value).then((value: unknown) => {
+            resolve({ value, done });
+          }, reject);
+        } else if (method === 'throw') reject(sent[0]);
+        else resolve({ value: sent[0], done: true });
+      });
   return { next: adapt('next'), return: adapt('return'), throw: adapt('throw') };
 }
 
@@ -49,13 +52,14 @@ export class AsyncLoop {
 
   *take(result: Result): Generator {
     if (resultOf(result).done) return;
-    this.mustClose = this.iterator!.return !== undefined;
+    this.mustClose = Boolean(this.iterator!.return);
     yield result.value;
     // A body that leaves the loop does not resume this generator.
     this.isDone = this.mustClose = false;
   }
 
   close = (): unknown => this.iterator!.return!();
+  closed = resultOf;
   fail = (error: unknown): unknown => this.#errors.push(error);
 
   /** An error of the body takes precedence over an error of `close`. */
@@ -202,10 +206,13 @@ export const asyncHelpers = {
   __await: Suspension,
   __asyncGenerator: (self: unknown, args: [] | null, body: () => Body): object =>
     new AsyncGenerator(body.apply(self, args ?? [])),
-  *__yieldStar(iterable: unknown): Generator<unknown, unknown, unknown> {
-    return yield new Suspension(undefined, asyncIteratorOf(iterable));
-  },
+  __yieldStar: (iterable: unknown): unknown => iterable,
 };
+
+/** Wraps the operand of `yield*` in an async generator. */
+export function* delegate(iterable: unknown): Generator<unknown, unknown, unknown> {
+  return yield new Suspension(undefined, asyncIteratorOf(iterable));
+}
 
 function functionPrototype(name: string, more?: object): object {
   const constructor = unsupportedApi(name) as { prototype: object };

@@ -2,7 +2,7 @@
 
 import type { Probes } from '../realm';
 import { latest } from './advice';
-import { asyncHelpers, AsyncLoop, tagAsync } from './async-iteration';
+import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './async-iteration';
 import { changing } from './built-in-changes';
 import { commandCreated, commandEncoded } from './command-sites';
 import { commandSent } from './dropped-commands';
@@ -53,6 +53,7 @@ export const probes: Probes = {
     if (isObject(prototype)) Object.create(prototype);
     return changing(prototype);
   },
+  named: (target, value) => Object.defineProperty(target, 'name', { value }),
   require: requireModule,
   import: importModule,
   importMeta(file, isMain) {
@@ -75,5 +76,5 @@ export const probes: Probes = {
       }
     },
   }),
-  ...{ latest, loading, tagAsync, AsyncLoop, asyncHelpers, externals },
+  ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, externals },
 };

@@ -1,6 +1,7 @@
 /** Rewrites the asynchronous syntax whose meaning esbuild would change when it lowers it. */
 
 import type { AnyNode, Function as FunctionNode, ForOfStatement } from 'acorn';
+import { namingOf } from './function-names';
 
 export interface Editor {
   insert(position: number, text: string): void;
@@ -19,7 +20,26 @@ export function rewriteAsync(
   switch (node.type) {
     case 'FunctionExpression':
     case 'ArrowFunctionExpression':
-      return node.async && asyncMethod(parent) === undefined ? [tag(String(node.generator))] : [];
+      return node.async && !asyncMethod(parent) && !namingOf(parent)
+        ? [tag(String(node.generator))]
+        : [];
+    case 'CallExpression': {
+      // The tag goes around the call that names a function, where it cannot hide the name.
+      const named = namingOf(node)?.target as Partial<FunctionNode> | undefined;
+      return named?.async ? [tag(String(named.generator))] : [];
+    }
+    case 'MemberExpression': {
+      // esbuild gives an async arrow function its `this` only if it uses that word.
+      const { object, property, computed } = node;
+      if (object.type !== 'Super' || enclosing?.type !== 'ArrowFunctionExpression') return [];
+      if (computed) return [editor.wrap(property.start, property.end, '(this, ', ')')];
+      editor.replace({ start: property.start - 1, end: property.start }, '');
+      return [editor.wrap(property.start, property.end, '[(this, "', '")]')];
+    }
+    case 'YieldExpression':
+      // esbuild passes the operand of every `yield*` to one helper, even in an ordinary generator.
+      if (!node.delegate || !enclosing?.async) return [];
+      return [editor.wrap(node.argument!.start, node.argument!.end, '$sim.delegate((', '))')];
     case 'ObjectExpression':
       return node.properties.flatMap(methodTag).map(tag);
     case 'ClassBody':
@@ -72,7 +92,7 @@ function methodTag(member: AnyNode): string[] {
 function rewriteForAwait(editor: Editor, labeled: AnyNode, { start, right }: ForOfStatement) {
   editor.replace({ start, end: start + 'for await'.length }, 'for');
   const close = `} catch ($error) { $loop.fail($error) }
-    finally { try { if ($loop.mustClose) await $loop.close() } finally { $loop.rethrow() } }`;
+    finally { try { if ($loop.mustClose) $loop.closed(await $loop.close()) } finally { $loop.rethrow() } }`;
   const open = 'for (const $loop = new $sim.AsyncLoop(); !$loop.isDone; ) try {';
   return [
     editor.wrap(labeled.start, labeled.end, open, close),

@@ -108,8 +108,7 @@ function bundleOptions(entry: string, base: string, isPlugin: boolean): BuildOpt
     },
     // `"sideEffects": false` in the user's package.json would drop the whole program.
     ignoreAnnotations: true,
-    // Naming each closure is too slow for a module that boots thousands of times a second.
-    keepNames: !isPlugin,
+    keepNames: true,
     sourcemap: 'external',
     sourcesContent: false,
     logLevel: 'silent',

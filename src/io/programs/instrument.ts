@@ -14,6 +14,7 @@ import type {
 } from 'acorn';
 import { changedObjects } from '../../apps/changed-objects';
 import { type Editor, rewriteAsync } from './async-syntax';
+import { FunctionNames, namingOf } from './function-names';
 import { childrenOf, ModuleScope } from './module-variables';
 
 /** Where a node of the bundle came from. */
@@ -37,8 +38,8 @@ type Locate = (line: number, column: number) => Origin | undefined;
 export const REQUIRE_MAIN = '$requireMain';
 
 /** The variables that inserted code refers to, which the program must not declare. */
-export const RESERVED_NAMES =
-  '$at, $caller, $changing, $error, $frame, $loop, $sim, $step, Promise';
+export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $loop, $main, $sim, $step,
+  Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
 
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
 const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
@@ -59,8 +60,11 @@ const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
   ['encodeCommand', [/\/RESP\/encoder\.[jt]s$/, 'commandEncoded($1)']],
 ]);
 
-/** The globals that are used most become local variables, which are faster to read. */
-const PROLOGUE = `const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, $frame = 0, ${REQUIRE_MAIN} = require.main;
+/**
+ * The globals that are used most become local variables, which are faster to read. Outside strict
+ * mode, esbuild would rename the functions that are declared in a block.
+ */
+const PROLOGUE = `'use strict'; const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, $frame = 0, ${REQUIRE_MAIN} = require.main;
 const { Promise, Buffer } = globalThis;`;
 
 /**
@@ -90,6 +94,7 @@ class Rewriter implements Editor {
   /** In a plug-in, the scope of the bundle and that of the current CommonJS module. */
   private readonly scopes: ModuleScope[] = [];
   private readonly moduleBodies = new Set<unknown>();
+  private readonly names = new FunctionNames(this);
   private readonly changed = new Set<AnyNode>();
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
   private readonly edits: { start: number; end: number; text: string }[] = [];
@@ -110,6 +115,10 @@ class Rewriter implements Editor {
   }
 
   visit(node: AnyNode, parent?: AnyNode): void {
+    if (this.names.removed.has(node)) {
+      this.replace(node, '');
+      return;
+    }
     const editsBefore = this.edits.length;
     const isFunction = node.type.includes('Function');
     if (parent !== undefined) this.markStatement(node, parent);
@@ -122,7 +131,8 @@ class Rewriter implements Editor {
       parent.callee.name === 'Promise';
     if (isExecutor) this.insert(node.start, '$sim.watchPromise(');
     const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
-    const close = this.rewrite(node, parent);
+    closers.unshift(...this.names.rewrite(node, parent));
+    const close = namingOf(node) ? undefined : this.rewrite(node, parent);
     // The children of a node that was replaced are gone.
     if (this.edits.slice(editsBefore).some(({ end, start }) => start < end && end === node.end))
       return;
@@ -251,7 +261,12 @@ class Rewriter implements Editor {
       const leave =
         '} catch ($error) { throw $sim.thrown($error) } finally { $sim.leave($caller) }';
       if (body.type === 'BlockStatement')
-        return this.wrap(body.start + 1, body.end - 1, enter + this.hoistRedeclared(body), leave);
+        return this.wrap(
+          body.start + 1,
+          body.end - 1,
+          enter + this.hoistRedeclared(body, params),
+          leave,
+        );
       const start = this.code.lastIndexOf('=>', body.start) + '=>'.length;
       return this.wrap(start, node.end, `{${enter} $at($frame + ${site}); return (`, `) ${leave}}`);
     }
@@ -270,14 +285,19 @@ class Rewriter implements Editor {
   }
 
   /** Unlike a function's body, a `try` block cannot declare the name of a function twice. */
-  private hoistRedeclared({ body, start, end }: BlockStatement): string {
+  private hoistRedeclared(
+    { body, start, end }: BlockStatement,
+    params: readonly AnyNode[],
+  ): string {
     const ids = body.flatMap((each) => (each.type === 'FunctionDeclaration' ? each.id : []));
     let hoisted = '';
     for (const id of ids) {
-      const isRepeated = ids.some((other) => other !== id && other.name === id.name);
+      const isRepeated = [...ids, ...params].some(
+        (other) => other !== id && 'name' in other && other.name === id.name,
+      );
       if (!isRepeated && !this.code.slice(start, end).includes(`var ${id.name}`)) continue;
       this.insert(id.end, `$${id.start}`);
-      hoisted += `var ${id.name} = ${id.name}$${id.start};`;
+      hoisted += `var ${id.name} = $sim.named(${id.name}$${id.start}, "${id.name}");`;
     }
     return hoisted;
   }

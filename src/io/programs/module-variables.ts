@@ -1,6 +1,7 @@
 /** Makes the user's functions report which module variables they use. See `VariableWatch`. */
 
 import type { AnyNode } from 'acorn';
+import { NAME_HELPER } from './function-names';
 
 export function childrenOf(node: AnyNode): AnyNode[] {
   const isNamed = 'computed' in node && !node.computed;
@@ -34,6 +35,7 @@ export class ModuleScope {
           : [],
     );
     this.declared = new Set(patterns.flatMap(namesIn));
+    this.declared.delete(NAME_HELPER);
   }
 
   /** Returns the statement that starts a function with this body. */
