@@ -11,12 +11,16 @@ const PROGRAM = `${IOREDIS}import assert from 'node:assert';
   import { createHash } from 'node:crypto';
   import { hostname } from 'node:os';
   import { format } from 'node:util';
+  const coin = () => Math.random() - 0.5;
   for (let round = 0; ; round++) {
     const date = structuredClone(new Date());
     assert.deepStrictEqual({ date }, { date: new Date() });
     const text = format(
       String(date), date.toLocaleString(), date.getHours(), +new Date(2024, 5), Date.parse('2024-06-01 12:00'),
-      1.1 ** round, Math.random(), crypto.randomUUID(), performance.now(), process.hrtime(),
+      [4, 6, 9, 100].flatMap((n) => [Array, Uint8Array].map((type) => type.from(Array(n).keys()))).map((items) =>
+        [items.toSorted(coin), items.sort(coin)].join()).join(),
+      Array.from({ length: 20 }, Math.random).flatMap((x) => [Math.log(x), Math.log2(x), Math.log10(x), Math.exp(x), 3 ** x]).join(),
+      String(coin), 1.1 ** round, Math.random(), crypto.randomUUID(), performance.now(), process.hrtime(),
       new Error('message').stack, new URL(process.env.REDIS_URL).port, import.meta.url,
       process.version, hostname(), typeof self, typeof window, Object.keys(globalThis),
     );

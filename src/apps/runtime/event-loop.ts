@@ -8,6 +8,7 @@ import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } f
 import { VirtualFunction } from './function';
 import { microtasks, ticks } from './jobs';
 import { unhandledRejections } from './promise';
+import { useSort } from './sort';
 import { reportStuckPromises } from './stuck-promises';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
 import { stopIfFailedProbe } from './unsupported';
@@ -67,6 +68,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   const { constructor } = functionPrototype;
   restore = () => {
     undoBuiltInChanges();
+    useSort('native');
     setErrorHooks(stackTraceLimit, prepareStackTrace);
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
     functionPrototype.constructor = constructor;
@@ -74,6 +76,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   setErrorHooks(0, undefined);
   // Any function leads to this constructor, whose code would see the real globals.
   functionPrototype.constructor = VirtualFunction;
+  useSort('own');
   applyBuiltInChanges(changes, isGuarded);
 }
 

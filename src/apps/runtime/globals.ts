@@ -8,6 +8,7 @@ import { random, webCrypto } from './crypto';
 import { DateTimeFormat, VirtualDate } from './date';
 import { VirtualFunction } from './function';
 import { queueMicrotask } from './jobs';
+import { portableMath } from './math';
 import { requireModule } from './modules';
 import { performance, virtualProcess } from './process';
 import { VirtualPromise } from './promise';
@@ -18,27 +19,6 @@ import { partialApi, unsupportedApi, withStandIns } from './unsupported';
 const UNSUPPORTED = `Atomics Blob BroadcastChannel CompressionStream DecompressionStream EventSource
   File FormData Headers MessageChannel PerformanceObserver ReadableStream Request Response
   TransformStream WebAssembly WebSocket WritableStream eval fetch`.split(/\s+/);
-
-const nativePow = Math.pow;
-
-/**
- * Engines round powers differently, and backoff delays use them. Multiplication is exact to the
- * bit. The compiler turns `**` into this function, so it also receives big integers.
- */
-function pow(base: number | bigint, exponent: number | bigint): number | bigint {
-  if (typeof base === 'bigint') return integerPower(base, exponent as bigint, 1n);
-  if (!Number.isSafeInteger(exponent)) return nativePow(base, exponent as number);
-  const power = integerPower(base, BigInt(Math.abs(exponent as number)), 1);
-  if (exponent >= 0) return power;
-  return Number.isFinite(power) ? 1 / power : nativePow(base, exponent as number);
-}
-
-function integerPower<T extends number | bigint>(base: T, exponent: bigint, one: T): T {
-  if (exponent < 0n) throw new RangeError('Exponent must be non-negative');
-  if (exponent === 0n) return one;
-  const half = integerPower(base, exponent / 2n, one) as number;
-  return (exponent % 2n === 0n ? half * half : half * half * (base as number)) as T;
-}
 
 /** Garbage collection is not deterministic, so nothing is ever collected. */
 class WeakRef {
@@ -60,7 +40,7 @@ class FinalizationRegistry {
 
 export function installGlobals(): void {
   addBase64Url();
-  Object.assign(Math, { random, pow });
+  Object.assign(Math, portableMath, { random });
   for (const name of UNSUPPORTED) Reflect.set(globalThis, name, unsupportedApi(name));
   Object.assign(globalThis, timerFunctions, {
     ...{ AbortController, AbortSignal, DOMException, Event, EventTarget },
