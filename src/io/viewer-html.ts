@@ -42,6 +42,13 @@ export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
   );
 }
 
+/** Makes the page warn if its run has another fingerprint than the run in Node.js. */
+export function expecting(run: ViewerRun, { fingerprint }: { fingerprint: string }): ViewerRun {
+  const ifOther =
+    'This run differs from the run in Node.js. Either the simulated code depends on the JavaScript engine, or this is a bug in ringsim.';
+  return { ...run, before: { fingerprint, ifOther } };
+}
+
 /**
  * Returns the viewer's input for a time window of a real cluster.
  * @param notes sentences to show above the run

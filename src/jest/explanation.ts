@@ -4,7 +4,10 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
+import { createApplication } from '../experiment/create-application';
+import { ReactorError } from '../simulation/execution-context';
+import type { Scenario } from '../scenario/model/scenario';
+import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
 import { type CheckToExplain, explainRun, explanationOf } from '../experiment/explain-run';
 import { replayScenario } from '../history/replay-scenario';
 import { matcherLogOf } from '../search/assertion';
@@ -62,7 +65,7 @@ function writePage(file: string, run: ObservedRun): string {
   const scenario = { ...replayScenario(run.record()), durationTicks: Math.max(1, run.now) };
   try {
     const recorded = asRecorded(run);
-    if (recorded === undefined) writeFileSync(file, renderViewerHtml({ scenario, seed: run.seed }));
+    if (recorded === undefined) writeFileSync(file, renderRerun(scenario, run.seed));
     else {
       const html = renderViewerHtml(recordedViewerRun(recorded.window(), recorded.gaps));
       writeFileSync(file, html, { mode: 0o600 });
@@ -72,4 +75,15 @@ function writePage(file: string, run: ObservedRun): string {
     return `Cannot write ${file}: ${(error as Error).message}`;
   }
   return `Wrote ${file}. Open it in a browser to view the run.`;
+}
+
+/** The page runs a scenario that has the test's steps and ends now, so that gives the fingerprint. */
+function renderRerun(scenario: Scenario, seed: string): string {
+  const application = createApplication(scenario, seed);
+  try {
+    application.advance();
+  } catch (error) {
+    if (!(error instanceof ReactorError)) throw error;
+  }
+  return renderViewerHtml(expecting({ scenario, seed }, application.run()));
 }

@@ -55,6 +55,7 @@ test('an .html value writes the viewer for the run so far', () => {
   }, file);
   expect(said).toBe(`Wrote ${file}. Open it in a browser to view the run.`);
   expect(here.read('run.html')).toContain('"durationTicks":50,');
+  expect(here.read('run.html')).toContain(`"before":{"fingerprint":"${sim.record().fingerprint}"`);
 });
 
 test('a failure with nothing to explain still offers the viewer', () => {

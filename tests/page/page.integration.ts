@@ -46,6 +46,23 @@ describeInBrowser('the viewer in a browser', () => {
     expect(stdout).toContain((await full.textContent())!);
   });
 
+  test('warns if its run differs from that of the CLI', async () => {
+    const plugin = (value: string) => `module.exports = require('ringsim').membershipProtocol({
+      name: 'engine', async: true, ownsNode: true,
+      create() { setTimeout(() => {}, ${value}); return {}; } });`;
+    a.here.write('s.yaml', 'protocol: ./engine.js\nduration: 1s\ncluster: { nodes: 1 }');
+    a.here.write('engine.js', plugin('5'));
+    await open('s.yaml');
+    expect(await tab.page.locator('.other').textContent()).toBe('');
+
+    // Node.js and browsers word this error differently.
+    const message = `(() => { try { new URL(''); } catch (error) { return error.message; } })()`;
+    a.here.write('engine.js', plugin(`${message}.length`));
+    await open('s.yaml');
+    const { fingerprint } = await runCli(a.here, 'run', 's.yaml', '--no-logs');
+    await tab.page.getByText(`The expected fingerprint is ${fingerprint}.`).waitFor();
+  });
+
   test('runs Lua scripts as the CLI does', async () => {
     const args = ['testcases/scripts.yaml', '--seed', '1'];
     await open(...args);

@@ -133,14 +133,15 @@ async function viewCommand(
   const runs = found.map(({ run }, i) => {
     return found.length === 1 ? run : { ...run, given: given[i]! };
   });
-  for (const [i, { scenario }] of runs.entries()) {
-    const why = whyNotShown(scenario);
-    if (why !== undefined) throw new InputError(given[i]!, why);
-  }
   const path = out ?? `${found.map(({ name }) => name).join('-')}.run.html`;
   const title = runs.map((run) => `${formatTitle(run.scenario)}, seed ${run.seed}`).join(' vs. ');
   const inputs = found.flatMap(({ files }) => files);
   return writePage({ path, inputs, title, text: renderViewerHtml(...runs), shouldOpen });
+}
+
+function rejectUnshown(given: string, scenario: ViewerRun['scenario']): void {
+  const why = whyNotShown(scenario);
+  if (why !== undefined) throw new InputError(given, why);
 }
 
 /** Writes the playground, an HTML scenario editor that is preloaded with the bundled scenarios. */
@@ -180,12 +181,17 @@ async function loadScenarioRun(
 ): Promise<GivenRun> {
   const [named] = readScenarios([file], undefined, plugins);
   const seed = given === undefined ? named!.seed : parseSeed(given);
-  const { scenario, crashTick } = await withGeneratedFaults(
+  const { scenario } = await withGeneratedFaults(
     { scenario: named!.scenarioFor(seed), seed },
     faults,
   );
-  const mayThrow = crashTick !== undefined || pluginSourcesOf(scenario).length > 0;
-  const run = mayThrow ? await withException({ scenario, seed }) : { scenario, seed };
+  rejectUnshown(file, scenario);
+  const run = await withException({ scenario, seed }).catch((error: unknown) => {
+    // A run that the simulator refuses has no fingerprint, and its page shows the same refusal.
+    if (error instanceof InputError && pluginSourcesOf(scenario).length === 0)
+      return { scenario, seed };
+    throw error;
+  });
   const paths = Object.fromEntries(pluginSourcesOf(scenario).map(({ kind, path }) => [kind, path]));
   const flags = formatFlag('seed', seed) + formatFaultFlag(faults) + formatPluginFlags(paths);
   const shrinkCommand = faults === 'none' ? undefined : `${formatCommand('shrink', file)} ${flags}`;
@@ -196,6 +202,7 @@ function loadSavedRun(given: string, plugins: Plugins): GivenRun {
   const { file, directory, saved } = readSavedRunFile(given, plugins);
   const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
   const run = { ...seededReplay(saved), before };
+  rejectUnshown(given, run.scenario);
   return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };
 }
 

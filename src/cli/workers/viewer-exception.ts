@@ -1,4 +1,4 @@
-/** Prepares the viewer for a run that ends with an exception or never ends. */
+/** Tells the viewer how a run ends: with which fingerprint and exception, or in an endless loop. */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { escapeControlCharacters } from '../../common/input-error';
 import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
 import { HANDLER_KINDS } from '../../experiment/last-handled';
+import { expecting } from '../../io/viewer-html';
 import type { EventView } from '../../node/base/events';
 import type { ViewerRun } from '../../page/worker/protocol';
 import { endingAt } from '../../search/shrink/times';
@@ -14,30 +15,41 @@ import { isHang } from './advance';
 import { driveRun, type SeededScenario } from './drive-run';
 import { UserCodeError } from './user-code-error';
 
+/** Runs the scenario here, to find the fingerprint that the page must reproduce. */
+export async function withFingerprint(seeded: SeededScenario): Promise<ViewerRun> {
+  return expecting(seeded, await driveRun(seeded, [], undefined, () => undefined));
+}
+
 /** Runs the scenario here, where source maps and a time limit apply, to find how it ends. */
 export async function withException({ scenario, seed }: SeededScenario): Promise<ViewerRun> {
   const end: { tick: number; error?: Error } = { tick: 0 };
   const on = ({ time }: EventView) => (end.tick = time);
-  await driveRun({ scenario, seed }, [{ kinds: HANDLER_KINDS, on }], undefined, (error) => {
-    end.error = error;
-  });
+  const record = await driveRun(
+    { scenario, seed },
+    [{ kinds: HANDLER_KINDS, on }],
+    undefined,
+    (error) => {
+      end.error = error;
+    },
+  );
   const { tick, error } = end;
-  if (error === undefined) return { scenario, seed };
+  const run = expecting({ scenario, seed }, record);
+  if (error === undefined) return run;
   if (isHang(error)) {
     if (tick === 0) throw error;
     printProse(`The run hangs at tick ${tick}, so the viewer ends just before it.`);
     const cut = endingAt(scenario, tick);
     // Without an end, the remaining steps of a schedule would prolong the run.
-    return {
+    return withFingerprint({
       scenario: { ...cut, ...(cut.schedule && { schedule: { until: tick, ...cut.schedule } }) },
       seed,
-    };
+    });
   }
   const line = escapeControlCharacters(error.message.split('\n')[0]!);
   printProse(`The run stops with an exception: ${line}`);
-  if (!(error instanceof UserCodeError)) return { scenario, seed, exception: { message: line } };
+  if (!(error instanceof UserCodeError)) return { ...run, exception: { message: line } };
   const message = escapeControlCharacters(error.problem);
-  return { scenario, seed, exception: { message, source: sourceAt(error.frame) } };
+  return { ...run, exception: { message, source: sourceAt(error.frame) } };
 }
 
 /** Returns the numbered lines around the location of a stack frame. */

@@ -112,7 +112,7 @@ function showOutcome(
   }
   if (before !== undefined && before.fingerprint !== fingerprint) {
     findPart(view, 'other').textContent =
-      `${before.ifOther} The saved fingerprint is ${before.fingerprint}.`;
+      `${before.ifOther} The expected fingerprint is ${before.fingerprint}.`;
   }
   findPart(view, 'shown').hidden = false;
 }

@@ -27,8 +27,8 @@ export interface ViewerRun {
   /** For a run with generated faults, the shell command that minimizes it. */
   readonly shrinkCommand?: string | undefined;
   /**
-   * Set when viewing a saved run: its recorded fingerprint (a hash of all events), and the warning
-   * to show if the rerun has a different one.
+   * The fingerprint (a hash of all events) that the run had when it was saved or the page was
+   * written, and the warning to show if the rerun has a different one.
    */
   readonly before?: { readonly fingerprint: string; readonly ifOther: string };
   /** The tick at which the viewer opens if no check failed. Defaults to an event of interest. */

@@ -33,9 +33,6 @@ interface Target {
   readonly name: string;
 }
 
-const DIVERGED_MESSAGE =
-  'The run in the browser diverged from the command-line run. This is a bug in ringsim.';
-
 export class RunSaver {
   readonly sinks: readonly EventSink[];
   private readonly checks: RunChecks | undefined;
@@ -84,11 +81,10 @@ export class RunSaver {
   async finish(run: RunRecord): Promise<void> {
     const { lines, checks } = this;
     if (this.pageFile !== undefined) {
-      const { renderViewerHtml } = await import('../../../io/viewer-html.js');
-      const before = { fingerprint: run.fingerprint, ifOther: DIVERGED_MESSAGE };
+      const { expecting, renderViewerHtml } = await import('../../../io/viewer-html.js');
       this.pageFile.write(
         basename(this.options.page!),
-        renderViewerHtml({ ...this.seeded, before }),
+        renderViewerHtml(expecting(this.seeded, run)),
       );
     }
     lines?.finish();

@@ -9,6 +9,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
+import { withFingerprint } from '../../workers/viewer-exception';
 import { OutputFiles } from '../../files/output-files';
 import { renderViewerHtml, whyNotShown } from '../../../io/viewer-html';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
@@ -50,7 +51,7 @@ export class ShrinkDirectory {
       [SCENARIO, text],
       [TEST, generateTest(seeded)],
       ...(await explainFailure(seeded, failure)),
-      ...renderPage(seeded),
+      ...(await renderPage(seeded)),
     ]);
     const files = this.open([...texts.keys()]);
     for (const [name, content] of texts) files.write(name, content);
@@ -66,10 +67,12 @@ export class ShrinkDirectory {
 }
 
 /** Returns the viewer page, unless the scenario or one of its plug-ins cannot run in a browser. */
-function renderPage(seeded: SeededScenario): (readonly [name: string, content: string])[] {
+async function renderPage(
+  seeded: SeededScenario,
+): Promise<(readonly [name: string, content: string])[]> {
   if (whyNotShown(seeded.scenario) !== undefined) return [];
   try {
-    return [[PAGE, renderViewerHtml(seeded)]];
+    return [[PAGE, renderViewerHtml(await withFingerprint(seeded))]];
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     for (const line of `warning: ${PAGE} was not written: ${error.message}`.split('\n')) warn(line);

@@ -23,7 +23,11 @@ test('shrink writes a minimal, runnable scenario and an explanation of its failu
   );
   const [, again = ''] = /Rerun: (.*)\n$/.exec(stdout)!;
   expect(again).toBe('./Application run least/shrunk.yaml --no-logs');
-  expect((await runCliCommand(here, again)).code).toBe(0);
+  const rerun = await runCliCommand(here, again);
+  expect(rerun.code).toBe(0);
+  expect(here.read('least/shrunk.html')).toContain(
+    `"before":{"fingerprint":"${rerun.fingerprint}"`,
+  );
   const repeated = await runCli(here, 'shrink', 'least/shrunk.yaml');
   expect(repeated.stdout).toContain('\nDone: the scenario still has 1 step, 3 operations');
 });
