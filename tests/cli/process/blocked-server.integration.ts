@@ -1,6 +1,6 @@
 /** Servers whose resolver, log or disk hangs, and servers that are signaled twice. */
 
-import { execFileSync, spawn } from 'node:child_process';
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, constants, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -14,12 +14,16 @@ const a = tempDirectoryPerTest();
 const ONE_THREAD = ['env', 'UV_THREADPOOL_SIZE=1'];
 let node: ServeProcess;
 let peer: ServeProcess;
+const others: ChildProcess[] = [];
 
 beforeEach(() => {
   [node, peer] = [new ServeProcess('n1'), new ServeProcess('n2')];
   execFileSync('mkfifo', [a.here.at('fifo')]);
 });
-afterEach(() => Promise.all([node.remove(), peer.remove()]));
+afterEach(async () => {
+  for (const child of others.splice(0)) child.kill('SIGKILL');
+  await Promise.all([node.remove(), peer.remove()]);
+});
 
 const start = (options: StartOptions = {}, server = node) =>
   server.start({ storage: 'kind: log', timeout: '2s', ...options });
@@ -86,17 +90,14 @@ describe('lookups that hang', () => {
     const flags = ['--host', '127.0.0.1', '--port', String(await freePort())];
     const words = [APPLICATION, 'proxy', ...flags, '--join', `gone.test:${node.port}`];
     const proxy = spawn(process.execPath, [...preload(fakeResolver()), ...words]);
-    try {
-      let log = '';
-      proxy.stdout.on('data', (text) => (log += String(text)));
-      await until(() => a.here.read('outage') !== '');
-      rmSync(a.here.at('outage'));
-      await until(() => log.includes('is ready'));
-      proxy.kill('SIGTERM');
-      expect(await once(proxy, 'close')).toEqual([0, null]);
-    } finally {
-      proxy.kill('SIGKILL');
-    }
+    others.push(proxy);
+    let log = '';
+    proxy.stdout.on('data', (text) => (log += String(text)));
+    await until(() => a.here.read('outage') !== '');
+    rmSync(a.here.at('outage'));
+    await until(() => log.includes('is ready'));
+    proxy.kill('SIGTERM');
+    expect(await once(proxy, 'close')).toEqual([0, null]);
   });
 });
 
@@ -148,16 +149,13 @@ describe('a full pipe that another process has made blocking', () => {
 
   test('gets a megabyte of the backlog once it is read', async () => {
     const reader = spawn('cat', [a.here.at('fifo')]);
-    try {
-      let log = '';
-      reader.stdout.on('data', (text) => (log += String(text)));
-      await until(() => log.length > 1_000_000);
-      node.child!.kill('SIGHUP');
-      await until(() => log.includes('received SIGHUP'));
-      expect(log.match(/^x{100000}$/gm)).toHaveLength(11);
-    } finally {
-      reader.kill();
-    }
+    others.push(reader);
+    let log = '';
+    reader.stdout.on('data', (text) => (log += String(text)));
+    await until(() => log.length > 1_000_000);
+    node.child!.kill('SIGHUP');
+    await until(() => log.includes('received SIGHUP'));
+    expect(log.match(/^x{100000}$/gm)).toHaveLength(11);
   });
 });
 
