@@ -10,12 +10,14 @@ import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
 import { type Assertion, type AssertionResult, evaluateAssertion } from '../search/assertion';
+import { boundsLines } from '../search/bounds';
 import { ASSERTION, CRASH } from '../search/failure-identity';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
 import { exploredLines } from '../search/order/explored';
 import { ResultAccumulator, type SearchResults, type SeedResult } from '../search/results';
 import { runSeedSync } from '../search/seed-run';
 import type { SeedRun } from '../search/single-run';
+import { describeSubject } from '../search/subject';
 import { verdictOf } from '../search/verdict';
 import { requireOptions } from './observation';
 import {
@@ -154,10 +156,11 @@ function prepareSearch(
       results.add(index, withReplay(runSeed, seed, running) as SeedResult);
       if (process.uptime() >= deadline) break;
     }
-    const { hasPassed, lines } = summarize(name, results.results(), list, running());
+    const { hasPassed, lines } = summarize(first, results.results(), list, running());
     if (!hasPassed) throw errorOf(lines);
     if (watched?.isVacuous() === true && !isReplay()) throw errorOf(prose(NOTHING_ASSERTED));
-    if (lines.length > 0) console.info([`${escapeControlCharacters(name)}:`, ...lines].join('\n'));
+    const title = prose(`${name}: ${describeSubject(first)}`);
+    if (lines.length > 0) console.info([...title, ...lines].join('\n'));
   };
   return { name, search };
 }
@@ -191,7 +194,7 @@ function failureLines(
 
 /** @param found the results of runs of which none failed, with indexes in place of the seeds */
 function summarize(
-  name: string,
+  { name, tickMicros }: Scenario,
   found: SearchResults,
   seeds: readonly string[],
   running: RunningTest,
@@ -199,8 +202,14 @@ function summarize(
   const ifMissed = isReplay() ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
   const verdict = verdictOf(found, ifMissed, (index) => seeds[index]!);
   const { result, goalLines, problems, faults } = verdict;
-  const warnings = verdict.warnings.map((warning) => `Warning: ${warning}`);
-  const notes = [...verdict.notes, ...exploredLines(found.coverage.explored), ...warnings];
+  const notes = [
+    ...verdict.notes,
+    ...exploredLines(found.coverage.explored),
+    ...boundsLines(found.bounds, tickMicros),
+  ];
+  if (found.runs < seeds.length)
+    notes.push(`Stopped at maxTime: only ${found.runs} of ${seeds.length} seeds ran.`);
+  notes.push(...verdict.warnings.map((warning) => `Warning: ${warning}`));
   if (result === 'pass') return { hasPassed: true, lines: notes.flatMap(prose) };
   const undecided = verdict.undecided.flatMap(({ check, reason, seed }) => [
     ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),

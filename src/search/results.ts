@@ -8,6 +8,7 @@ import type { RunEvaluation, UnmetExpectation } from '../experiment/run-evaluato
 import { NOTHING_TO_CHECK, type Verdict } from '../history/verdict';
 import { nodeName } from '../node/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
+import { type Bounds, mergeBounds, NO_BOUNDS } from './bounds';
 import { type Caveat, caveatsOf } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
@@ -51,6 +52,7 @@ export interface SeedResult {
   readonly caveats?: readonly Caveat[];
   readonly coverage?: Coverage | undefined;
   readonly reads?: readonly PropertyReads[];
+  readonly bounds?: Bounds | undefined;
 }
 
 /** Runs that failed the same check, or left it undecided, with the same code and site. */
@@ -79,6 +81,8 @@ export interface SearchResults {
   readonly coverage: Coverage;
   /** What the invariants and eventual properties read; undefined if none was traced. */
   readonly reads?: readonly PropertyReads[] | undefined;
+  /** Undefined in the results of a release that did not measure them. */
+  readonly bounds?: Bounds | undefined;
 }
 
 export const NO_RESULTS: SearchResults = {
@@ -148,6 +152,7 @@ export function combineResults(runs: readonly SeedResult[]): SeedResult {
     decided: distinct([...decided, ...decided.filter((each) => !each.runs)], ({ kind }) => kind),
     goals: distinct([...goals, ...goals.filter((each) => each.runs)], ({ goal }) => goal),
     caveats: distinct(caveats, caveatKey).filter(({ kind }) => kind !== 'noChecks' || !hasChecks),
+    bounds: runs.reduce((all, { bounds }) => mergeBounds(all, bounds), NO_BOUNDS),
     coverage: runs.reduce<Coverage | undefined>(
       (all, { coverage }) => (coverage ? { ...all, ...coverage } : all),
       undefined,
@@ -204,6 +209,7 @@ export class ResultAccumulator {
   private readonly events = new Map<string, KindCount>();
   private explored: Explored | undefined;
   private reads: PropertyReads[] = [];
+  private bounds = NO_BOUNDS;
 
   constructor(before: SearchResults = NO_RESULTS) {
     this.addAll(before);
@@ -224,6 +230,7 @@ export class ResultAccumulator {
       caveats,
       coverage: result.coverage ?? NO_RESULTS.coverage,
       reads: result.reads,
+      bounds: result.bounds ?? NO_BOUNDS,
     });
   }
 
@@ -232,6 +239,7 @@ export class ResultAccumulator {
     const { runs, unknown, failures, undecided, broken, decided, goals, caveats, coverage } = found;
     this.runs += runs;
     this.unknown += unknown;
+    this.bounds = mergeBounds(this.bounds, found.bounds ?? { ...NO_BOUNDS, unmeasured: runs });
     addRuns(this.failures, failures, identityKey);
     addRuns(this.undecided, undecided, identityKey);
     addRuns(this.broken, broken, ({ check }) => check);
@@ -257,6 +265,7 @@ export class ResultAccumulator {
       goals: [...this.goals.values()],
       caveats: [...this.caveats.values()],
       ...(this.reads.length > 0 && { reads: this.reads }),
+      bounds: this.bounds,
       coverage: {
         faults: [...this.faults.values()],
         events: [...this.events.values()],

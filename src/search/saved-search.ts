@@ -14,6 +14,8 @@ import {
   type ValidatorOf,
   text,
 } from '../common/validators';
+import type { Oversized } from '../simulation/network/emulnet';
+import type { Bounds } from './bounds';
 import { type Caveat, CAVEAT_KINDS } from './caveats';
 import type { Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSION } from './generate/generator-version';
@@ -149,6 +151,14 @@ const validateSearchFile = object<SearchFile>({
           constants: optional(list(object<ConstantRead>({ path: text, value: text }))),
         }),
       ),
+    ),
+    bounds: optional(
+      object<Bounds>({
+        clockStepTicks: count,
+        diskDelayTicks: count,
+        oversized: list(object<Oversized>({ kind: text, bytes: count })),
+        unmeasured: count,
+      }),
     ),
     goals: list(object<Goal>({ goal: text, isCondition: flag, runs: count })),
     caveats: list(object<Caveat>({ kind: oneOf(...CAVEAT_KINDS), subject: text, runs: count })),

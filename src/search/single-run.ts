@@ -11,6 +11,7 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';
 import type { AssertionResult } from './assertion';
+import { NO_BOUNDS } from './bounds';
 import { caveatsOf } from './caveats';
 import { crashOf, NONDETERMINISM } from './failure-identity';
 import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
@@ -122,11 +123,14 @@ export function* runOnce(
       ...caveatsOf('idleStep', idle),
       ...(isIdle ? caveatsOf('noSteps') : []),
     ];
+    const { kernel } = application;
+    const oversized = [...kernel.net.oversized.values()];
+    const bounds = { ...NO_BOUNDS, ...kernel.largestFaults(), oversized };
     return {
       scenario: run.scenario,
       evaluation: next.value,
-      events: application.kernel.log.count,
-      result: { ...result, caveats, coverage: run.coverage?.(application) },
+      events: kernel.log.count,
+      result: { ...result, caveats, bounds, coverage: run.coverage?.(application) },
       ...(hasFingerprint && { fingerprint: application.run().fingerprint }),
     };
   } catch (error) {

@@ -84,6 +84,8 @@ export class SimulatedDisk {
   slowSyncTicks = 0;
   /** Extra latency of every table operation, in ticks, on top of `slowTicks`. */
   stallTicks = 0;
+  /** The most extra latency that an operation has had. */
+  largestDelayTicks = 0;
   /** Whether the disk is full. If so, record writes fail and file writes store only a prefix. */
   isFull = false;
   /** The kinds of disk operation that fault injection is currently making fail. */
@@ -106,15 +108,14 @@ export class SimulatedDisk {
     return this.options.latencyTicks + this.slowTicks;
   }
 
+  /** Returns the latency of an operation that is being submitted. */
   ticksFor(operation: StorageOperation): number {
     const { kind } = operation;
     const isSync = kind === 'fsync' || kind === 'fsyncNames' || kind === 'tableFlush';
-    const syncTicks = (this.options.fsyncTicks ?? 0) + this.slowSyncTicks;
-    return (
-      this.latencyTicks +
-      (isSync ? syncTicks : 0) +
-      (isTableOperation(operation) ? this.stallTicks : 0)
-    );
+    const extraTicks =
+      (isSync ? this.slowSyncTicks : 0) + (isTableOperation(operation) ? this.stallTicks : 0);
+    this.largestDelayTicks = Math.max(this.largestDelayTicks, this.slowTicks + extraTicks);
+    return this.latencyTicks + (isSync ? (this.options.fsyncTicks ?? 0) : 0) + extraTicks;
   }
 
   /**

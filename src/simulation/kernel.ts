@@ -274,6 +274,18 @@ export class Kernel {
     return { clock, disk: storage };
   }
 
+  /** Returns the largest clock step and disk delay that any machine has had. */
+  largestFaults(): { readonly clockStepTicks: number; readonly diskDelayTicks: number } {
+    let [clockStepTicks, diskDelayTicks] = [0, 0];
+    for (const host of this.hosts) {
+      const machine = host?.machineIfAny;
+      if (machine === undefined) continue;
+      clockStepTicks = Math.max(clockStepTicks, machine.clock.largestStepTicks);
+      diskDelayTicks = Math.max(diskDelayTicks, machine.storage.largestDelayTicks);
+    }
+    return { clockStepTicks, diskDelayTicks };
+  }
+
   /** Logs an event for an injected fault. `node` is the affected node, or 0 for a network fault. */
   changed(node: Address, step: string, text: string): void {
     this.digest.reset();

@@ -3,6 +3,8 @@
 const MILLION = 1_000_000;
 
 export class NodeClock {
+  /** The size of the largest step so far, in either direction. */
+  largestStepTicks = 0;
   /** Drift of both clocks in parts per million; greater than -1,000,000. */
   private driftPpm = 0;
   /** The value of the monotonic clock when the drift was last changed, in millionths of a tick. */
@@ -24,6 +26,7 @@ export class NodeClock {
   /** Steps the wall clock forward, or backward if `ticks` is negative. */
   step(ticks: number): void {
     this.ahead += ticks;
+    this.largestStepTicks = Math.max(this.largestStepTicks, Math.abs(ticks));
   }
 
   /** Sets the drift from now on. Positive values make the clocks run fast. */

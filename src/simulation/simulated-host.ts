@@ -91,7 +91,7 @@ export interface World {
  * host is also its own random number generator, and optional state is created on demand.
  */
 export class SimulatedHost extends Stream implements Host {
-  private machineIfAny: Machine | undefined;
+  machineIfAny: Machine | undefined;
 
   constructor(
     readonly self: Address,

@@ -4,11 +4,19 @@ import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
+import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../failure-identity';
 import type { Counts } from '../generated-run';
 import { endingAt } from '../shrink/times';
-import { plainDirector, runOnce, type Seed, type SeedRun, type Steps } from '../single-run';
+import {
+  type Director,
+  plainDirector,
+  runOnce,
+  type Seed,
+  type SeedRun,
+  type Steps,
+} from '../single-run';
 import type { BareCluster } from './bare-cluster';
 import { canRunBare } from './bare-setup';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './explored';
@@ -48,7 +56,8 @@ export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Step
   const coverage = { ...result.coverage!, explored: search.explored };
   const caveats = [...result.caveats!, ...caveatsOf('unconfirmed', search.unconfirmed)];
   const found = run && { undecided: undefined, failure: run.result.failure };
-  return { ...(run ?? timed), result: { ...result, ...found, caveats, coverage } };
+  const bounds = mergeBounds(search.bounds, result.bounds);
+  return { ...(run ?? timed), result: { ...result, ...found, bounds, caveats, coverage } };
 }
 
 /**
@@ -62,6 +71,7 @@ function workOf(seed: string, events: number): number {
 
 class OrderSearch {
   explored = NOTHING_EXPLORED;
+  bounds = NO_BOUNDS;
   /** The check that failed in the explorer but not in the simulator, if any. */
   readonly unconfirmed: string[] = [];
   /** Whether the explorer has covered every check and kind of step. */
@@ -107,7 +117,7 @@ class OrderSearch {
   *sample(events: number): Steps<SeedRun | undefined> {
     for (let left = this.isCovered ? 1 : events; left > 0;) {
       const order = new OrderRun(this.source);
-      const run = yield* runOnce(this.seed, order, this.counts);
+      const run = yield* this.run(order);
       const steps = run.scenario.schedule!.steps.length;
       this.add({ schedules: 1, simulated: 1, steps }, order.runner?.arrived);
       if (this.isWanted(run)) return run;
@@ -130,7 +140,13 @@ class OrderSearch {
       withSteps(scenario, schedule, steps),
       Math.max(now, schedule.from) + 1,
     );
-    return runOnce(this.seed, plainDirector(proposed), this.counts);
+    return this.run(plainDirector(proposed));
+  }
+
+  private *run(director: Director): Steps {
+    const run = yield* runOnce(this.seed, director, this.counts);
+    this.bounds = mergeBounds(this.bounds, run.result.bounds);
+    return run;
   }
 
   private isWanted({ result: { failure } }: SeedRun): boolean {

@@ -93,6 +93,12 @@ export interface NetworkCounts {
   readonly dropped: Record<DropReason, number>;
 }
 
+/** A kind of message that was dropped for its size, and the size of the largest one. */
+export interface Oversized {
+  readonly kind: string;
+  readonly bytes: number;
+}
+
 const TYPES = 256;
 
 /** The services that the kernel provides to the network. */
@@ -125,6 +131,7 @@ interface HeldMessage {
 }
 
 export class EmulNet {
+  readonly oversized = new Map<string, Oversized>();
   readonly counts: NetworkCounts = {
     sent: 0,
     duplicated: 0,
@@ -264,9 +271,12 @@ export class EmulNet {
     // Assign a sequence number even to a message that is dropped, so that an overloaded network
     // does not change the random decisions for other messages.
     if (exists) this.order.add(from, to, this.log.time);
-    if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true)
+    if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true) {
+      const { kind, encodedBytes = bytes } = parcel;
+      if (encodedBytes > (this.oversized.get(kind)?.bytes ?? 0))
+        this.oversized.set(kind, { kind, bytes: encodedBytes });
       this.drop('too large', from, to, type, sentId);
-    else if (this.inFlight >= this.options.maxInFlight) {
+    } else if (this.inFlight >= this.options.maxInFlight) {
       this.drop('network full', from, to, type, sentId);
     } else if (!exists) this.drop('nobody there', from, to, type, sentId);
     else this.accept(from, to, parcel, sentId);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { exitCodeOf } from '../../../experiment/run-evaluator';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
+import { boundsLines } from '../../../search/bounds';
 import type { FailureGroup } from '../../../search/results';
 import { formatShare, verdictOf } from '../../../search/verdict';
 import { NONDETERMINISM } from '../../../search/failure-identity';
@@ -43,6 +44,8 @@ export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
   /** Whether `--max-time` ended the search. */
   readonly isOutOfTime?: boolean;
+  /** The seeds that remain to be run, if the search stopped early. */
+  readonly seedsLeft: number;
   /** The first order run that failed, which saves exploring its seed again. */
   readonly firstScheduled?: { readonly seed: number; readonly scenario: Scheduled } | undefined;
   /** Undefined with `--no-shrink`. With a directory, every failure is shrunk, not only the first. */
@@ -73,8 +76,8 @@ export async function printSearch(
 ): Promise<number> {
   const { search, found, missing } = report;
   const { runs, failures, broken, decided, goals, caveats, coverage } = found;
-  const skipped =
-    search.faults === 'none' ? [] : skippedChecks(report.scenarioFor(String(search.seeds.first)));
+  const scenario = report.scenarioFor(String(search.seeds.first));
+  const skipped = search.faults === 'none' ? [] : skippedChecks(scenario);
   const ifMissed =
     runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
   const { result, passed, unknown, undecided, ...lines } = verdictOf(found, ifMissed);
@@ -94,7 +97,8 @@ export async function printSearch(
       states: distinctStatesOf(coverage.explored),
     };
     const tested = { decided, goals, missing, skipped, caveats, warnings, injected };
-    const all = { runs, passed, unknown, ...groups, ...tested };
+    const limits = { bounds: found.bounds, seedsLeft: report.seedsLeft };
+    const all = { runs, passed, unknown, ...groups, ...tested, ...limits };
     printLine(formatJson({ ...all, coverage: { ...coverage, explored } }));
     return code;
   }
@@ -117,7 +121,8 @@ export async function printSearch(
   if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
   if (hasOtherGenerator(search))
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
-  for (const line of [...notes, ...coverageLines(coverage)])
+  const bounds = boundsLines(found.bounds, scenario.tickMicros);
+  for (const line of [...notes, ...coverageLines(coverage), ...bounds])
     printProse(escapeControlCharacters(line));
   for (const line of goalLines) printLine(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);

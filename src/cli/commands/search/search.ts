@@ -22,7 +22,9 @@ import {
   searchFile,
   type SeedRange,
 } from '../../../search/saved-search';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { parseMaxTime } from '../../../search/options';
+import { describeSubject } from '../../../search/subject';
 import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../command';
@@ -249,16 +251,16 @@ async function mergeCommand(
   const { seeds } = whole.search;
   const bytes = readUnchangedScenario(whole.search);
   const scenarioFor = await createScenarioFactory({ ...whole.search, bytes });
-  if (!isJson)
-    printLine(
-      escapeControlCharacters(
-        `${scenarioFor(String(seeds.first)).name}: ${formatSeedRange(seeds)}`,
-      ),
-    );
+  if (!isJson) printTitle(scenarioFor(String(seeds.first)), formatSeedRange(seeds));
   const signal = interceptNextSignal();
   const shrinking = shrinks ? { signal } : undefined;
-  const code = await printSearch({ ...whole, scenarioFor, shrinking }, isJson);
+  const seedsLeft = countOf(seeds) - whole.found.runs;
+  const code = await printSearch({ ...whole, scenarioFor, shrinking, seedsLeft }, isJson);
   return signal.aborted ? (signal.reason as number) : code;
+}
+
+function printTitle(scenario: Scenario, seeds: string): void {
+  printLine(escapeControlCharacters(`${scenario.name}: ${seeds}; ${describeSubject(scenario)}`));
 }
 
 interface SearchRunOptions {
@@ -284,8 +286,7 @@ async function searchSeeds(
   const scenario = scenarioFor(String(firstSeed));
   const saved = kept === undefined ? search : withCodeDigest(search, scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
-  if (!isJson)
-    printLine(escapeControlCharacters(`${scenario.name}: ${formatSeedRange(part)}${shard}`));
+  if (!isJson) printTitle(scenario, formatSeedRange(part) + shard);
   const left = countOf(part) - begun.found.runs;
   const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
   const signal = interceptNextSignal();
@@ -300,12 +301,12 @@ async function searchSeeds(
   const findings = await collectFindings(searched, begun.found, batch);
   const { found, cause = 'Interrupted' } = findings;
   kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
-  const next =
-    found.runs < countOf(part) ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
+  const seedsLeft = countOf(part) - found.runs;
+  const next = seedsLeft > 0 ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrinking = shrinks ? { directory, signal } : undefined;
   const isOutOfTime = next !== undefined && cause === OUT_OF_TIME;
   const report = { ...findings, search, missing: [], scenarioFor, shrinking, isOutOfTime };
-  const code = await printSearch(report, isJson, next);
+  const code = await printSearch({ ...report, seedsLeft }, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;
 }
 
