@@ -22,6 +22,7 @@ export class ParcelMaker {
   private readonly parcel: Mutable<Parcel> = {
     kind: '',
     isDivisible: false,
+    isRequest: false,
     content: undefined,
     bytes: 0,
     encodedBytes: 0,
@@ -56,6 +57,7 @@ export class ParcelMaker {
     }
     parcel.kind = message.kind;
     parcel.isDivisible = kind.isDivisible;
+    parcel.isRequest = kind.isRequest;
     this.latest = message;
     parcel.encodedBytes = this.messages.size(message, kind);
     parcel.bytes = this.bytesOf?.(message) ?? parcel.encodedBytes;

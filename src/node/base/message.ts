@@ -39,7 +39,11 @@ type Declarations<U extends Kinded> = {
   readonly [K in U['kind']]: Declaration<Extract<U, { kind: K }>>;
 };
 
+/** Marks a request, reply or datagram of a plug-in. Being a symbol, it is not a key for users. */
+export const IS_REQUEST = Symbol.for('ringsim.isRequest');
+
 interface AnyDeclaration {
+  readonly [IS_REQUEST]?: boolean;
   readonly number: number;
   readonly fields: Readonly<Record<string, Field<unknown>>>;
   readonly isDivisible?: boolean;
@@ -53,6 +57,7 @@ export interface KindId {
 
 export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWriter, ByteReader> {
   readonly isDivisible: boolean;
+  readonly isRequest: boolean;
   readonly fieldNames: readonly string[];
   readonly fieldTypes: readonly Field<unknown>[];
 }
@@ -61,10 +66,10 @@ export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWr
 const KIND_BYTES = 1;
 
 function declareKind(name: string, declaration: AnyDeclaration): DeclaredKind {
-  const { number, fields, isDivisible = false } = declaration;
+  const { number, fields, isDivisible = false, [IS_REQUEST]: isRequest = false } = declaration;
   const fieldNames = Object.keys(fields);
   const fieldTypes = Object.values(fields);
-  return withCodec({ name, number, isDivisible, fieldNames, fieldTypes }, fields, name);
+  return withCodec({ name, number, isDivisible, isRequest, fieldNames, fieldTypes }, fields, name);
 }
 
 export class Catalog {

@@ -1,5 +1,6 @@
 /** Declares the requests and datagrams of an async plug-in as ordinary messages. */
 
+import { IS_REQUEST } from '../../node/base/message';
 import { REPLY_SUFFIX, UNNAMED_DATAGRAM } from '../../node/plugin/async-api';
 import { fields } from '../../node/plugin/field-types';
 import { datagramField } from '../../node/plugin/value-fields';
@@ -25,7 +26,7 @@ export function withWireMessages(definition: object, importsDgram = false): obje
   const messages = { ...tableOf(rest['messages'] ?? {}, 'messages', reject) };
   const declare = (part: string, kind: string, declared: object) => {
     if (Object.hasOwn(messages, kind)) reject(part, `another message is named ${kind}; rename one`);
-    messages[kind] = { fields: declared };
+    messages[kind] = { fields: declared, [IS_REQUEST]: true };
   };
   for (const [kind, given] of Object.entries(tableOf(requests, 'requests', reject))) {
     const part = `requests.${kind}`;

@@ -54,7 +54,7 @@ import { referenceTo, type StoreReference } from '../../node/plugin/attached-sto
 import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 import { TICKS_MAX } from '../parts/ticks';
-import { propertiesOf } from '../model/cluster-plugins';
+import { pluginsIn, propertiesOf } from '../model/cluster-plugins';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -157,6 +157,11 @@ export function cluster(
   );
   const ring = ringSettings(options.ring);
   const customStore = customStoreOf(options, plugins);
+  const membership = membershipOptions(options.membership, plugins.protocols, plugins.protocol);
+  // The default size limit is the course's, which real requests and sockets do not have.
+  const exemptsRequests =
+    options.network?.maxMessageBytes === undefined &&
+    pluginsIn({ membership, customStore }).some(({ isAsync }) => isAsync);
   const written: Scenario = {
     name,
     tickMicros: options.tickMicros,
@@ -170,7 +175,7 @@ export function cluster(
         (options.start === 'converged' ? { nodes, ticks: 1 } : defaultStartRate(nodes)),
       later: options.later ?? [],
       nodeOrder: options.nodeOrder ?? 'arrival',
-      membership: membershipOptions(options.membership, plugins.protocols, plugins.protocol),
+      membership,
       store: store && options.preset ? withDerivedDefaults(store, ring) : store,
       ...(customStore && { customStore }),
       storage: storageOptions(options.storage),
@@ -182,6 +187,7 @@ export function cluster(
       delay: { distribution: 'constant', ticks: 1 },
       maxMessageBytes: 3983,
       maxInFlight: Math.max(IN_FLIGHT, IN_FLIGHT_PER_NODE * nodes),
+      ...(exemptsRequests && { limitRequests: false }),
       ...options.network,
     },
     disk: { latencyTicks: 0, maxRecords: 10_000_000, ...options.disk },

@@ -30,7 +30,7 @@ export function scheduleSourceOf(
   const limits = orderLimitsOf(scenario, random, faultToleranceOf(scenario, named));
   if (limits === undefined) return undefined;
   const expect = checksOf(scenario).filter((each) => testsPlugin(each, scenario));
-  const { maxMessageBytes, maxInFlight } = scenario.network;
+  const { maxMessageBytes, maxInFlight, limitRequests } = scenario.network;
   const { latencyTicks, fsyncTicks = 0, maxRecords } = scenario.disk;
   const syncTicks = limits.stalls ? 0 : latencyTicks + fsyncTicks;
   const scheduled: Scenario = {
@@ -42,6 +42,7 @@ export function scheduleSourceOf(
       delay: { distribution: 'constant', ticks: limits.minDelayTicks },
       maxMessageBytes,
       maxInFlight,
+      ...(limitRequests !== undefined && { limitRequests }),
     },
     disk: { latencyTicks: 0, maxRecords, ...(syncTicks > 0 && { fsyncTicks: syncTicks }) },
     workload: { announcements: [], operations: [] },

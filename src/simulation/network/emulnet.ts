@@ -50,6 +50,8 @@ export interface NetworkOptions {
    * The maximum message size in bytes. Larger messages are dropped, unless they can be fragmented.
    */
   readonly maxMessageBytes: number;
+  /** Whether that limit applies to the requests, replies and datagrams of plug-ins. Default: true. */
+  readonly limitRequests?: boolean;
   /**
    * The maximum number of messages in flight on all links, including messages queued on suspended
    * links. Further messages are dropped.
@@ -68,6 +70,8 @@ export interface Parcel extends FilteredMessage {
   readonly encodedBytes?: number;
   /** Whether an oversized message is fragmented. Its fragments arrive together or not at all. */
   readonly isDivisible?: boolean;
+  /** Whether `limitRequests` decides if it has a size limit. */
+  readonly isRequest?: boolean;
   readonly type: number;
   readonly digestLow: number;
   readonly digestHigh: number;
@@ -409,9 +413,11 @@ export class EmulNet {
     }
   }
 
-  private partsOf({ bytes, encodedBytes = bytes }: Parcel): number {
-    const { maxMessageBytes } = this.options;
-    return encodedBytes <= maxMessageBytes ? 1 : Math.ceil(encodedBytes / maxMessageBytes);
+  private partsOf({ bytes, encodedBytes = bytes, isRequest }: Parcel): number {
+    const { maxMessageBytes, limitRequests } = this.options;
+    if (encodedBytes <= maxMessageBytes || (isRequest === true && limitRequests === false))
+      return 1;
+    return Math.ceil(encodedBytes / maxMessageBytes);
   }
 
   private linkOf(from: number, to: number, message: FilteredMessage): LinkSettings {

@@ -1,6 +1,6 @@
 /** The `network` section of a scenario file. */
 
-import { count, end, moment, share, size } from '../core/scalar-kinds';
+import { count, end, flag, moment, share, size } from '../core/scalar-kinds';
 import { latency } from './latency';
 import { withShorthand, map } from '../core/container-kinds';
 
@@ -44,6 +44,10 @@ export const network = map(
         builderDefault: '3983B',
         field: 'maxMessageBytes',
       },
+    ),
+    limitRequests: flag(
+      'Whether `maxMessageSize` applies to the requests, replies and datagrams of async plug-ins.',
+      { implicitDefault: 'true if `maxMessageSize` is set' },
     ),
     maxInFlight: count(
       'Messages in flight in the whole network, beyond which messages are dropped.',
