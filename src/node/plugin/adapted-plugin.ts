@@ -7,6 +7,12 @@ import type { Declarations } from './declarations';
 import type { Assumption, PluginHost, PluginNode, Property, RingPlace } from './plugin-api';
 import type { PluginMessages } from './plugin-messages';
 
+/** The largest faults that a plug-in tolerates. Without a bound, a search uses its own sizes. */
+export interface FaultBounds {
+  readonly clockStepTicks?: number | undefined;
+  readonly diskDelayTicks?: number | undefined;
+}
+
 export interface AdaptedPlugin {
   readonly kind: 'protocol' | 'store';
   readonly name: string;
@@ -20,6 +26,7 @@ export interface AdaptedPlugin {
   readonly records: Declarations | undefined;
   /** Undefined if the plug-in does not declare the faults that it tolerates. */
   readonly tolerates: readonly FaultKindName[] | undefined;
+  readonly bounds: FaultBounds;
   readonly links: { readonly fifo?: boolean; readonly reliable?: boolean };
   readonly parameters: Readonly<Record<string, Parameter>>;
   /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */

@@ -4,6 +4,7 @@ import { siteSuffix } from '../../common/failure-site';
 import { requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
+import { optional, whole } from '../../common/validators';
 import type { Catalog } from '../../node/base/message';
 import type { AdaptedPlugin } from '../../node/plugin/adapted-plugin';
 import { Declarations, type DeclarationTable } from '../../node/plugin/declarations';
@@ -45,10 +46,13 @@ const FUNCTIONS = ['create', 'problem', 'memory', 'settleTicks', 'noticeTicks', 
 export const SHARED_KEYS = [
   ...['name', ...TABLES, 'parameters', 'async', 'ownsNode', 'tolerates', 'links'],
   ...['invariants', 'eventually', 'sometimes', 'assumptions', ...FUNCTIONS],
+  ...['maxClockStepTicks', 'maxDiskDelayTicks'],
 ];
 const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
 const KINDS_MAX = 32;
 const NOTICE_TICKS = 1000;
+/** A day of milliseconds. Runs are lengthened by multiples of a bound, which must fit in a time. */
+const BOUND_TICKS_MAX = 86_400_000;
 
 /**
  * @param path the module that the plug-in was loaded from, if any
@@ -81,6 +85,10 @@ export function adaptPlugin(
     if (!isComputed) resolve({});
     return resolve;
   };
+  const bound = (key: string) => {
+    optional(whole(1, BOUND_TICKS_MAX))(members[key], `${origin}: ${key}`);
+    return members[key] as number | undefined;
+  };
   const code = given as Pick<AdaptedPlugin, 'create'> & Partial<AdaptedPlugin>;
   const notice = ['noticeTicks', 'settleTicks'].find((key) => members[key] !== undefined);
   let isFirstBoot = true;
@@ -96,6 +104,10 @@ export function adaptPlugin(
     parameters: requireParameters(parameters, origin),
     tolerates:
       tolerates === undefined ? undefined : requireFaultKinds(`${origin}: tolerates`, tolerates),
+    bounds: {
+      clockStepTicks: bound('maxClockStepTicks'),
+      diskDelayTicks: bound('maxDiskDelayTicks'),
+    },
     links: requireLinks(members['links'] ?? {}, reject),
     invariants: functions('invariants'),
     eventually: functions('eventually'),

@@ -96,6 +96,13 @@ export interface PluginDefinition<Messages, Events, Records, State, Declared, Me
    * `delay` and `crash` for a store.
    */
   readonly tolerates?: readonly FaultKindName[];
+  /**
+   * The largest step of a wall clock that `clock` faults make. By default, the size follows the
+   * store's timeout, or else the latency.
+   */
+  readonly maxClockStepTicks?: number;
+  /** The longest time by which `slow-disk` faults delay a sync. It has the same default. */
+  readonly maxDiskDelayTicks?: number;
   /** What the network guarantees for the plug-in's messages. Default: nothing. */
   readonly links?: {
     /** Messages from one node to another arrive in the order in which they were sent. */

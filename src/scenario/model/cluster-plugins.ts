@@ -1,6 +1,6 @@
 /** Looks up the custom protocol and the custom store of a cluster. */
 
-import type { AdaptedPlugin } from '../../node/plugin/adapted-plugin';
+import type { AdaptedPlugin, FaultBounds } from '../../node/plugin/adapted-plugin';
 import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
 import { type AnyProtocol, customProtocolOf, protocolOf } from '../../node/membership/protocols';
 import { allNodes, type Scenario } from './scenario';
@@ -52,6 +52,15 @@ export function linksOf(cluster: Selection): Required<AdaptedPlugin['links']> {
   };
 }
 
+/** Returns the smallest of each bound that the cluster's plug-ins state. */
+export function faultBoundsOf(cluster: Selection): FaultBounds {
+  const least = (key: keyof FaultBounds) => {
+    const stated = pluginsIn(cluster).flatMap(({ bounds }) => bounds[key] ?? []);
+    return stated.length === 0 ? undefined : Math.min(...stated);
+  };
+  return { clockStepTicks: least('clockStepTicks'), diskDelayTicks: least('diskDelayTicks') };
+}
+
 export function hasPluginDisk(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ records }) => records !== undefined);
 }
@@ -88,6 +97,7 @@ export function eventualTimesOf(cluster: Cluster) {
   const all = pluginsIn(cluster).map((each) =>
     each.settleTicks(optionsOf(each, cluster), cluster.nodes),
   );
-  const settleTicks = Math.max(0, ...all);
+  // A slow sync can still be pending when its fault ends.
+  const settleTicks = Math.max(0, ...all) + (faultBoundsOf(cluster).diskDelayTicks ?? 0);
   return { settleTicks, sampleTicks: Math.ceil(settleTicks / SAMPLES_PER_SETTLE_TIME) || 1 };
 }

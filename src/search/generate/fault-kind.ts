@@ -3,6 +3,7 @@
 import type { Contention } from '../../analysis/state/cluster-health';
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../node/base/address';
+import type { FaultBounds } from '../../node/plugin/adapted-plugin';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import type { FaultClass } from '../../scenario/model/fault-traits';
@@ -71,6 +72,8 @@ export interface FaultTargets {
   readonly spareOwners: number;
   /** Upper bound, in ticks, for generated disk slowdowns, message delays and clock adjustments. */
   readonly shortTicks: number;
+  /** The sizes that plug-ins state, which replace `shortTicks` for clock steps and disk delays. */
+  readonly bounds: FaultBounds;
   /** The typical round-trip time of a request, including the replica's disk write. */
   readonly roundTripTicks: number;
   /** The most that faults may add to a round trip without excusing errors; at least 1. */

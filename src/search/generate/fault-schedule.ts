@@ -22,6 +22,7 @@ import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
 import { logUniform, oneOf } from './random-choice';
 import { RING_KINDS } from './ring-kinds';
+import { withinBounds } from './stated-bounds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
@@ -123,7 +124,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const deferred: DeferredFault[] = [];
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
-  for (const [name, kind] of Object.entries(table)) {
+  for (const [name, kind] of Object.entries(withinBounds(table, targets.bounds))) {
     const { focuses = [], conflicts } = kind;
     if (!isPossible(kind, tolerance, targets)) continue;
     const draw = random.stream(`search: ${name}`);
@@ -154,7 +155,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     kinds.set(name, ids);
   }
   // A kind that only this run's shape lacks must not be reported as ruled out by the scenario.
-  for (const [name, kind] of Object.entries(KINDS))
+  for (const [name, kind] of Object.entries(withinBounds(KINDS, targets.bounds)))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
   const last = isSingle ? [] : blackout(random, settings);
   deferred.sort((a, b) => a.at - b.at);

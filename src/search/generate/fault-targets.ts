@@ -22,6 +22,7 @@ import { survivesClockJumps } from './clock-jump';
 import type { FaultTargets } from './fault-kind';
 import { oneOf, someOf } from './random-choice';
 import {
+  faultBoundsOf,
   hasPluginDisk,
   noticeTicksOf,
   pluginEventsOf,
@@ -128,6 +129,7 @@ export function faultTargetsOf(
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
+    bounds: faultBoundsOf(cluster),
     roundTripTicks: roundTripTicksOf(scenario),
     healthyBandwidth: healthyBandwidthOf(cluster),
     spareTicks: {

@@ -63,7 +63,9 @@ export function orderLimitsOf(
   if (nodes > NODES_MAX || (latency && latency.distribution !== 'uniform')) return undefined;
   const lastTick = Math.floor(0.75 * durationTicks);
   const targets = faultTargetsOf(scenario, random, tolerance, { firstTick: 0, lastTick });
-  const { mildDelayTicks, hasLog, expendable, spacing } = targets;
+  const { mildDelayTicks, hasLog, expendable, spacing, bounds } = targets;
+  // A stall has no limit, but neither has a pause, which holds up a sync as well.
+  const mayStall = bounds.diskDelayTicks === undefined || allows('pause');
   const clients = customStore && workloadClientsOf(withGeneratedWorkload(scenario, random));
   const noticeTicks = noticeTicksOf(cluster);
   const readyTick = clients?.firstTick ?? startTick(scenario, nodes) + noticeTicks;
@@ -72,7 +74,7 @@ export function orderLimitsOf(
     minDelayTicks: latency?.minTicks ?? 1,
     maxDelayTicks: latency?.maxTicks ?? mildDelayTicks,
     pauses: !latency && allows('partition', 'pause'),
-    stalls: !latency && hasLog && allows('partition', 'slow-disk'),
+    stalls: !latency && hasLog && mayStall && allows('partition', 'slow-disk'),
     duplicates: !hasAssumptions && allows('duplicate'),
     // A message that outlives a restart is a delayed one.
     restarts: allows('restart', 'delay'),

@@ -24,7 +24,9 @@ function search(...args: string[]): Promise<Result> {
 test('groups identical failures and prints commands for the first seed of each', async () => {
   const { code, stderr, lines, lastLine, stdout } = await search('flaky.yaml', '--seeds', '12');
   expect({ code, stderr }).toEqual({ code: 1, stderr: '' });
-  expect(lines[0]).toBe('five nodes: 12 seeds, 1 to 12');
+  expect(lines[0]).toBe(
+    'five nodes: 12 seeds, 1 to 12; built-in protocol heartbeat, no store, 5 nodes',
+  );
   const [line = '', ...more] = lines.filter((each) => each.startsWith('noFalseRemovals'));
   expect(more).toEqual([]);
   const [, runs, seed = ''] =
@@ -45,7 +47,7 @@ test('reports success if no seed fails', async () => {
   const { code, lines } = await search('good.yaml', '--seeds', '5..7');
   expect(code).toBe(0);
   expect(lines).toEqual([
-    'good: 3 seeds, 5 to 7',
+    'good: 3 seeds, 5 to 7; built-in protocol heartbeat, no store, 3 nodes',
     'All 3 runs met the expectations. Rerun: ./Application search good.yaml --seeds 5..7',
   ]);
 });
