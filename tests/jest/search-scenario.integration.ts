@@ -57,7 +57,7 @@ describe('an assertion', () => {
     const report = reportOf(converging, { seeds: 3, faults: true }, (run) => {
       expect(run.scenario.workload).toEqual(converging.workload);
     });
-    expect(report).toBe('passed');
+    expect(report).toMatch(/^passed x: .*\nTested with: .*$/);
   });
 
   test('fails with its own message, a minimal scenario and the events', () => {
@@ -336,7 +336,9 @@ describe('the search of a plug-in', () => {
   };
 
   test('says how much it explored', () => {
-    expect(reportWith(() => true)).toMatch(/^passed.*Explored: \d+ schedules.*schedule: goodbye$/s);
+    expect(reportWith(() => true)).toMatch(
+      /^passed.*Explored: \d+ schedules.*schedule: goodbye$/ms,
+    );
   });
 
   test("keeps the lines of an invariant's exception, without their colors", () => {
