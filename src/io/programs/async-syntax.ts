@@ -1,13 +1,8 @@
 /** Rewrites the asynchronous syntax whose meaning esbuild would change when it lowers it. */
 
 import type { AnyNode, Function as FunctionNode, ForOfStatement } from 'acorn';
+import type { Editor } from './editor';
 import { namingOf } from './function-names';
-
-export interface Editor {
-  insert(position: number, text: string): void;
-  replace(range: { start: number; end: number }, text: string): void;
-  wrap(start: number, end: number, open: string, close: string): () => void;
-}
 
 /** Makes the edits that precede a node's children, and returns those that follow them. */
 export function rewriteAsync(

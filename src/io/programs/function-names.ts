@@ -5,7 +5,7 @@
  */
 
 import type { AnyNode, Literal } from 'acorn';
-import type { Editor } from './async-syntax';
+import type { Editor } from './editor';
 
 export const NAME_HELPER = '__name';
 

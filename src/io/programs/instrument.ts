@@ -13,7 +13,8 @@ import type {
   NewExpression,
 } from 'acorn';
 import { changedObjects } from '../../apps/changed-objects';
-import { type Editor, rewriteAsync } from './async-syntax';
+import { rewriteAsync } from './async-syntax';
+import type { Editor } from './editor';
 import { FunctionNames, namingOf } from './function-names';
 import { childrenOf, ModuleScope } from './module-variables';
 
