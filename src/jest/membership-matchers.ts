@@ -63,6 +63,7 @@ function checkAllJoined(run: ObservedRun, observers: Observers): MatcherFinding 
   const bad = findings.filter(({ pass }) => !pass);
   return {
     pass: findings.length > 0 && findings.every(({ pass }) => pass),
+    isUndecided: bad.length > 0 && bad.every(({ isUndecided }) => isUndecided),
     expected: `every started node to have joined the view of every other node${formatTimeLimit(ticksWithin(observers.within, run), run)}`,
     received:
       bad.length === 0
@@ -85,21 +86,25 @@ function checkJoined(
   const eligible = [...others].filter(([, start]) => failedAt === undefined || start < failedAt);
   // If no other node could have seen the join, check the membership view of the node itself.
   const observerNodes = eligible.length === 0 ? [subject] : eligible.map(([other]) => other);
+  const from = (other: number) => Math.max(startedAt ?? 0, others.get(other) ?? 0);
   const inTime = (other: number) => {
     const time = joinedAt.get(other);
-    const from = Math.max(startedAt ?? 0, others.get(other) ?? 0);
-    return time !== undefined && (within === undefined || time - from <= within);
+    return time !== undefined && (within === undefined || time - from(other) <= within);
   };
-  const { pass, who, whoNegated } = checkObservers(
+  const hasTimeLeft = (other: number) =>
+    startedAt !== undefined && within !== undefined && from(other) + within > run.now;
+  const { pass, isUndecided, who, whoNegated } = checkObservers(
     by ?? (isNot ? 'any' : 'all'),
     run,
     observerNodes,
     inTime,
+    hasTimeLeft,
   );
   const missing = observerNodes.filter((other) => !joinedAt.has(other));
   const claim = `to have seen ${name} join${formatTimeLimit(within, run)}`;
   return {
     pass: startedAt !== undefined && pass,
+    isUndecided,
     expected: `${who} ${claim}`,
     negated: `${whoNegated} ${claim}`,
     received: [
@@ -132,12 +137,15 @@ export function toHaveRemoved(
     if (time === undefined || within === undefined) return time !== undefined;
     return failedAt !== undefined && time - failedAt <= within;
   };
+  const hasTimeLeft = () =>
+    failedAt !== undefined && within !== undefined && failedAt + within > run.now;
   // Under `.not`, `by` defaults to `any`, so the assertion is that no node removed the member.
-  const { pass, who, whoNegated } = checkObservers(
+  const { pass, isUndecided, who, whoNegated } = checkObservers(
     by ?? (this.isNot === true ? 'any' : 'all'),
     run,
     all,
     inTime,
+    hasTimeLeft,
   );
   const name = nodeName(subject);
   const missing = [...all].filter((other) => !removedAt.has(other));
@@ -145,6 +153,7 @@ export function toHaveRemoved(
   const claim = `to have removed ${name}${formatTimeLimit(within, run)}`;
   const finding = {
     pass,
+    isUndecided,
     expected: `${who} ${claim}`,
     negated: `${whoNegated} ${claim}`,
     received: [

@@ -8,6 +8,8 @@ export type By = string | readonly string[];
 
 export interface ObserverResult {
   readonly pass: boolean;
+  /** Whether it does not pass, but could in a longer run. */
+  readonly isUndecided: boolean;
   /** Describes the selected nodes in the failure message, for example `every node` or `n1, n2`. */
   readonly who: string;
   /**
@@ -21,14 +23,22 @@ export interface ObserverResult {
  * Tests a condition on the observing nodes that `by` selects.
  * @param all the eligible observers
  * @param predicate the condition to test on each observer
+ * @param hasTimeLeft whether the run ended before an observer's deadline
  */
 export function checkObservers(
   by: By,
   run: ObservedRun,
   all: Iterable<Address>,
   predicate: (node: Address) => boolean,
+  hasTimeLeft: (node: Address) => boolean,
 ): ObserverResult {
   const nodes = [...all];
+  const mayPass = (node: Address) => predicate(node) || (nodes.includes(node) && hasTimeLeft(node));
+  const result = select(by, run, nodes, predicate);
+  return { ...result, isUndecided: !result.pass && select(by, run, nodes, mayPass).pass };
+}
+
+function select(by: By, run: ObservedRun, nodes: Address[], predicate: (node: Address) => boolean) {
   // `all` requires at least one eligible node, so that the assertion cannot pass vacuously.
   if (by === 'all') {
     const pass = nodes.length > 0 && nodes.every(predicate);

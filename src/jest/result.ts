@@ -10,8 +10,12 @@ import { matcherLogOf } from '../search/assertion';
 import { evaluateCheck } from './evaluate-check';
 import { callingTest } from './seeds';
 
+const TOO_SHORT = 'undecided: the run ended before the time limit; make it longer';
+
 export interface MatcherFinding {
   readonly pass: boolean;
+  /** Whether the run ended before the deadline, which fails the assertion even with `.not`. */
+  readonly isUndecided?: boolean;
   /** The text after "Expected:". */
   readonly expected: string;
   /** The text after "Expected:" under `.not`. Defaults to `expected` prefixed with "not". */
@@ -33,9 +37,12 @@ export function buildResult(
   run: ObservedRun,
   matcher: string,
   args: readonly unknown[],
-  { pass, expected, negated = `not ${expected}`, received, checks = [], toExplain }: MatcherFinding,
+  finding: MatcherFinding,
 ): MatcherResult {
   const { isNot, utils } = context;
+  const { expected, negated = `not ${expected}`, isUndecided, checks = [], toExplain } = finding;
+  const pass = isUndecided ? isNot === true : finding.pass;
+  const received = [...finding.received, ...(isUndecided ? [TOO_SHORT] : [])];
   const [first, second] = args
     .filter((arg) => arg !== undefined)
     .map((arg) => utils.stringify(arg, 2));

@@ -275,6 +275,30 @@ describe('toHaveRemoved', () => {
   });
 });
 
+describe('a time limit after the end of the run', () => {
+  const crashed = observation(history().startsTogether(1, 2, 3).at(50).crashes(3).at(60));
+
+  const UNDECIDED = 'undecided: the run ended before the time limit';
+
+  test('leaves a removal undecided, with or without `.not`', () => {
+    for (const assertion of [expect(crashed), expect(crashed).not])
+      expect(() => {
+        assertion.toHaveRemoved('n3', { within: 30 });
+      }).toThrow(UNDECIDED);
+  });
+
+  test.each(['n4', undefined])('leaves the join of %s undecided', (node) => {
+    expect(() => {
+      expect(untold).not.toHaveJoined(node, { by: 'all', within: 30 });
+    }).toThrow(UNDECIDED);
+  });
+
+  test('does not matter once the result is known', () => {
+    expect(untold).toHaveJoined('n4', { by: 'any', within: 30 });
+    expect(crashed).not.toHaveRemoved('n3', { within: 10 });
+  });
+});
+
 describe('toHaveFalseRemovals', () => {
   const mistakes = history().startsTogether(1, 2, 3).at(40).removes(1, 2).at(44).joins(1, 2);
 
