@@ -1,6 +1,7 @@
 /** Connects the properties and assumptions of a run's plug-ins to its kernel. */
 
 import { Deadlines } from '../analysis/state/deadlines';
+import type { Address } from '../node/base/address';
 import { customStoreEvents, type RecordedPropertyChange } from '../node/plugin/custom-store-events';
 import type { ProposedFault } from '../node/plugin/plugin-api';
 import { PropertyMonitor } from '../node/plugin/property-monitor';
@@ -9,11 +10,14 @@ import { optionsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-pl
 import type { Scenario } from '../scenario/model/scenario';
 import { ReactorError } from '../simulation/execution-context';
 import type { Kernel } from '../simulation/kernel';
+import { ChangeDetector } from './change-detector';
 import type { LastHandled } from './last-handled';
 import type { ScheduleRunner } from './schedule/schedule-target';
 
 /** Bounds the cost of following the clock if ticks are short. */
 const CLOCK_POLLS_PER_SETTLE_TIME = 5000;
+/** With more nodes, it is cheaper to look for a change in one than to evaluate a property of all. */
+const FEW_NODES = 16;
 
 export class PluginMonitors {
   readonly faults: (ProposedFault & { readonly at: number })[] = [];
@@ -25,10 +29,12 @@ export class PluginMonitors {
   private readonly deadlines: Deadlines | undefined;
   /** The monitors whose next poll of the clock is scheduled. */
   private readonly polled = new Set<PropertyMonitor>();
+  /** A detector is valid only while it sees every update. */
+  private readonly detectors = new Map<PropertyMonitor, ChangeDetector>();
 
   constructor(
     private readonly kernel: Kernel,
-    cluster: Scenario['cluster'],
+    private readonly cluster: Scenario['cluster'],
     private readonly handled: LastHandled,
     readonly tickMicros: number | undefined,
   ) {
@@ -65,8 +71,16 @@ export class PluginMonitors {
     return broken === undefined;
   }
 
-  afterUpdate(monitor: PropertyMonitor): void {
-    if (this.isDue(monitor)) this.record(monitor, monitor.sample(true));
+  afterUpdate(monitor: PropertyMonitor, node: Address, state: unknown): void {
+    const { detectors } = this;
+    if (!this.isDue(monitor)) {
+      detectors.delete(monitor);
+      return;
+    }
+    if (this.cluster.nodes > FEW_NODES && !detectors.has(monitor))
+      detectors.set(monitor, new ChangeDetector());
+    if (detectors.get(monitor)?.hasChanged(node, state) !== false)
+      this.record(monitor, monitor.sample(true));
   }
 
   /** Past its deadline, a property must always hold, and samples could miss a violation. */

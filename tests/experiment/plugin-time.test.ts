@@ -111,3 +111,46 @@ describe('an eventual property with 400 ticks to settle', () => {
     expect(verdictWith([1005, 1100], [1000], 'protocol')).toMatch(/^fail/);
   });
 });
+
+describe('an eventual property of a large cluster', () => {
+  class Hidden {
+    #size = 0;
+    get size() {
+      return this.#size;
+    }
+    add() {
+      this.#size = 1;
+    }
+    clear() {
+      this.#size = 0;
+    }
+  }
+
+  function run(stateOf: () => Set<number> | Hidden) {
+    let evaluations = 0;
+    const create = (host: PluginHost) => {
+      const errors = stateOf();
+      for (let tick = 500; tick < 1000; tick += 10) host.setTimer(tick, ignore);
+      host.setTimer(1005, () => errors.add(1));
+      host.setTimer(1010, errors.clear.bind(errors));
+      return { onMessage: ignore, inspect: () => ({ errors }) };
+    };
+    const calm = (nodes: ReadonlyMap<string, unknown>) => {
+      evaluations++;
+      return [...nodes.values()].every((each) => (each as { errors: Hidden }).errors.size === 0);
+    };
+    const protocol = { ...BASE, create, eventually: { calm }, settleTicks: () => 400 };
+    const verdict = verdictOf(runScenario(cluster({ ...SIZE, nodes: 20 }, { protocol })));
+    return { verdict, evaluations };
+  }
+
+  test('is evaluated after the handlers that change a state, and few others', () => {
+    const { verdict, evaluations } = run(() => new Set());
+    expect(verdict).toMatch(/^fail/);
+    expect(evaluations).toBeLessThan(200);
+  });
+
+  test('sees a change in a private field', () => {
+    expect(run(() => new Hidden()).verdict).toMatch(/^fail/);
+  });
+});

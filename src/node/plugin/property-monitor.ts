@@ -44,7 +44,7 @@ export class PropertyMonitor implements ViewStore {
     readonly run: Pick<RunContext, 'now' | 'faults'> & {
       readonly tickMicros?: number | undefined;
       readonly schedule?: { hostFor?(host: Host): Host } | undefined;
-      afterUpdate?(monitor: PropertyMonitor): void;
+      afterUpdate?(monitor: PropertyMonitor, node: Address, state: unknown): void;
     },
   ) {
     this.holding = plugin.invariants(options);
@@ -78,7 +78,7 @@ export class PropertyMonitor implements ViewStore {
       violations.push({ kind: 'invariantViolated', name, detail });
     }
     this.reportCoverage();
-    this.run.afterUpdate?.(this);
+    this.run.afterUpdate?.(this, address, this.byAddress.get(address));
     return violations;
   }
 
