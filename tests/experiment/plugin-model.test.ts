@@ -5,6 +5,7 @@ import { replayScenario } from '../../src/history/replay-scenario';
 import { pluginsOf } from '../../src/scenario/builder/plugins';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
+import { minimalYaml } from '../../src/search/shrink/default-settings';
 
 const ignore = () => undefined;
 const NODE = { onMessage: ignore, onOperation: ignore, inspect: ignore };
@@ -116,6 +117,17 @@ describe.each(['protocol', 'store'])('a %s that owns the node', (kind) => {
     expect(cluster({ ...SIZE, expectFailure: ['invariants'] }, { [kind]: plugin }).expect).toEqual(
       [],
     );
+  });
+
+  test('adds none when that scenario becomes a regression test', () => {
+    const properties = { eventually: { a: () => true }, invariants: { b: () => true } };
+    const plugin = { ...BASE, settleTicks: () => 5000, ...properties };
+    const reproducer = cluster({ ...SIZE, expectFailure: ['invariants'] }, { [kind]: plugin });
+    const edited = minimalYaml(reproducer).replace('expectFailure', 'expect');
+    const scenario = readYaml('x.yaml', Buffer.from(edited), [], pluginsOf(reproducer)).scenarioFor(
+      '1',
+    );
+    expect(verdictsOf(runScenario(scenario))).toEqual(['pass: b always held']);
   });
 
   test('skips the faults that break an assumption, node by node, and replays without them', () => {

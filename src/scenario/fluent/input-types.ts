@@ -79,6 +79,8 @@ export interface ScenarioSpec extends ClusterSpec {
   readonly expect?: readonly ExpectationSpec[];
   /** Checks that must fail. */
   readonly expectFailure?: readonly ExpectationSpec[];
+  /** Whether to add the check `eventually` if a plug-in has eventual properties. Default: true. */
+  readonly addEventually?: boolean;
 }
 
 /**

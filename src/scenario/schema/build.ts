@@ -108,7 +108,10 @@ export function buildScenario(
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }
-  return scenario;
+  const listed = more.expect ?? [];
+  if (document.addEventually !== false || listed.some(({ check }) => check === 'eventually'))
+    return scenario;
+  return { ...scenario, expect: scenario.expect.filter(({ check }) => check !== 'eventually') };
 }
 
 function compileApp(

@@ -5,7 +5,7 @@ import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
 import { apps } from './keys/apps';
 import { clusterWith } from './keys/cluster';
 import { disk } from './keys/disk';
-import { duration, text, tickLength } from './core/scalar-kinds';
+import { duration, flag, text, tickLength } from './core/scalar-kinds';
 import { network } from './keys/network';
 import { schedule } from './keys/schedule';
 import { workload } from './keys/workload';
@@ -48,6 +48,10 @@ const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
         list(expectationSchema),
         'Checks that must fail, for scenarios that demonstrate an anomaly.',
       ),
+      addEventually: flag(
+        'Whether to add the check `eventually` if a plug-in has eventual properties.',
+        { implicitDefault: true },
+      ).schema,
     },
   );
 

@@ -64,7 +64,7 @@ function mayBeDefault(path: Path): boolean {
   if (item !== undefined && item.length > 0)
     return item.length === 1 && DEFAULTED_STEP_KEYS.includes(item[0]!);
   if (path.length > 1) return key !== 'nodes' && part !== 'expectFailure' && part !== 'expect';
-  return !['name', 'duration', 'cluster'].includes(part);
+  return !['name', 'duration', 'cluster', 'addEventually'].includes(part);
 }
 
 function minimalInput(scenario: Scenario): object {

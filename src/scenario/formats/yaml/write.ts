@@ -12,6 +12,7 @@ import { network as networkKeys } from '../../schema/keys/network';
 import { schedule as scheduleKeys } from '../../schema/keys/schedule';
 import type { Schedule } from '../../parts/schedule';
 import { workload as workloadKeys } from '../../schema/keys/workload';
+import { propertiesOf } from '../../model/cluster-plugins';
 import type { Scenario } from '../../model/scenario';
 import { writeAction } from '../../schema/actions';
 import { writeExpectation } from '../../schema/expectations';
@@ -62,7 +63,14 @@ export function toFileObject(scenario: Scenario): object {
     schedule: scenario.schedule && scheduleOf(scenario.schedule, ticks),
     expect: scenario.expect.map((each) => writeExpectation(each, ticks)),
     expectFailure: scenario.expectFailure.map((each) => writeExpectation(each, ticks)),
+    addEventually: omitsEventually(scenario) ? false : undefined,
   });
+}
+
+/** A reproducer usually ends before the cluster can recover, also once its bug is fixed. */
+function omitsEventually({ cluster, workload, expect, expectFailure }: Scenario): boolean {
+  if ('course' in workload || propertiesOf(cluster, 'eventually').length === 0) return false;
+  return ![...expect, ...expectFailure].some(({ check }) => check === 'eventually');
 }
 
 type Ticks = (ticks: number) => string;
