@@ -12,7 +12,7 @@ import { contactOf } from '../node/base/contact';
 import type { RecordedEvent } from '../node/base/message';
 import { ClientServices } from './client-services';
 import { maxClientConnections } from './net/connection-limit';
-import type { RocksTable } from './host/rocks-table';
+import type { DirectoryGuard } from './host/directory-guard';
 import { runtimeOptions } from './config/settings';
 import { NodeListener } from './net/listener';
 import { type SessionExit, MachineHost } from './host/machine-host';
@@ -52,22 +52,12 @@ export class NodeServer {
     private readonly options: ServeOptions,
     private readonly callbacks: NodeServerCallbacks,
     passwordKeys: PasswordKeys | undefined,
-    table?: RocksTable,
+    guard: DirectoryGuard,
   ) {
-    const {
-      id,
-      directory,
-      join,
-      bootstrapExpect,
-      isSpare = false,
-      settings,
-      secret,
-      certificates,
-    } = options;
+    const { id, join, bootstrapExpect, isSpare = false, settings, secret, certificates } = options;
     this.collector = options.createMetrics?.();
     this.host = new MachineHost({
-      directory,
-      table,
+      guard,
       credentials: {
         authentication: secret === undefined ? passwordKeys : new ClusterSecret(secret),
         certificates,
@@ -144,6 +134,10 @@ export class NodeServer {
   metrics(): Promise<string> | undefined {
     const snapshot = this.services?.metricsSnapshot(this.host.peers.traffic);
     return snapshot && this.collector?.render(snapshot, this.host.disk.table?.status());
+  }
+
+  watermark(): Uint8Array | undefined {
+    return this.node.queries?.watermark();
   }
 
   async close(): Promise<void> {

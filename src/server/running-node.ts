@@ -3,11 +3,14 @@
  * within the process when the node requests that.
  */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import type { StoredIdentity } from '../node/cluster/identity';
 import { describePermanentChange, sharedSettings } from '../node/cluster/shared-settings';
 import type { NodeStatus } from '../node/node';
 import { InputError } from '../common/input-error';
-import { lockDirectory } from './host/directory-lock';
+import { DirectoryGuard, DURABLE_FILES } from './host/directory-guard';
+import { type DirectoryLock, lockDirectory } from './host/directory-lock';
+import { isCausedByFullDisk } from './host/file-disk';
 import {
   readStoredIdentity,
   rejectNestedCopy,
@@ -24,6 +27,8 @@ import { defaultSettings } from './config/settings';
 import type { ServingNode } from './serving-node';
 
 export type { ServeOptions } from './config/serve-options';
+
+const LOCK_RETRY_MS = 1000;
 
 export class RunningNode {
   /** Resolves once the node accepts clients. Rejects with an InputError if it cannot or must not start. */
@@ -85,27 +90,51 @@ export class RunningNode {
   private async run(ready: () => void): Promise<void> {
     const { id, directory, settings, onExit } = this.options;
     if (settings.storage?.kind === 'lsm') this.rocksDb = await loadRocksDb();
-    const lock = await lockDirectory(directory);
+    const lock = await this.lockOnceThereIsSpace();
+    if (lock === undefined) return;
+    const guard = new DirectoryGuard(lock);
     try {
-      let exit = await this.runSession(ready);
+      await guard.start();
+      let exit = await this.runSession(guard, ready);
       while (exit?.kind === 'restart') {
-        if (exit.reset !== undefined) await resetDirectory(directory, exit.reset);
-        exit = await this.runSession(ready);
+        const { reset } = exit;
+        if (reset !== undefined)
+          await guard.change(DURABLE_FILES, (path) => resetDirectory(path, reset));
+        exit = await this.runSession(guard, ready);
       }
       if (exit?.kind === 'halt') throw new InputError(id, exit.reason);
       if (exit === undefined) return;
       onExit();
       if (this.active === undefined) throw new InputError(directory, 'cannot be read');
     } finally {
+      guard.stop();
       lock.close();
     }
+  }
+
+  /** Some file systems need space even for the lock. Resolves with undefined after `stop`. */
+  private async lockOnceThereIsSpace(): Promise<DirectoryLock | undefined> {
+    const { directory, onNotice } = this.options;
+    for (let attempt = 0; !this.isStopping; attempt++) {
+      try {
+        return await lockDirectory(directory);
+      } catch (error) {
+        if (!isCausedByFullDisk(error as Error) || !readStoredIdentity(directory)) throw error;
+        if (attempt === 0) onNotice?.('saveFailed', 'waiting for disk space to create the lock');
+        await delay(LOCK_RETRY_MS);
+      }
+    }
+    return undefined;
   }
 
   /**
    * Runs the node until it exits or requests a restart, and resolves with the reason. Resolves with
    * undefined after `stop`.
    */
-  private async runSession(ready: () => void): Promise<SessionExit | undefined> {
+  private async runSession(
+    guard: DirectoryGuard,
+    ready: () => void,
+  ): Promise<SessionExit | undefined> {
     if (this.isStopping) return undefined;
     const stored = loadIdentity(this.options);
     const passwordKeys =
@@ -113,7 +142,8 @@ export class RunningNode {
     const ended = new Promise<SessionExit | undefined>((resolve) => {
       this.endSession = resolve;
     });
-    const table = this.rocksDb && new RocksTable(this.rocksDb, this.options.directory);
+    const table = this.rocksDb && new RocksTable(this.rocksDb, guard.lock.path);
+    guard.table = table;
     if (table !== undefined)
       table.onReadError = (cause) =>
         this.options.onNotice?.('readFailed', `a read failed: ${cause}`);
@@ -127,13 +157,14 @@ export class RunningNode {
         exited: (exit) => this.endSession?.(exit),
       },
       passwordKeys,
-      table,
+      guard,
     );
     await server.open(stored);
     this.server = server;
     const exit = await ended;
     this.server = undefined;
     await server.close();
+    await guard.checkAfterSession(server.watermark());
     return exit;
   }
 }

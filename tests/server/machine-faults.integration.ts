@@ -1,10 +1,10 @@
 /** A `serve` process, and the commands around it, on a machine that misbehaves. */
 
 import { execFileSync } from 'node:child_process';
-import { once } from 'node:events';
-import { rmSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
+import { describeLostFiles } from './support/lost-files';
 import { ServeProcess, type StartOptions } from './lsm/serve-process';
 
 const a = tempDirectoryPerTest();
@@ -43,14 +43,30 @@ test('with its data and its log on a full disk, a node reports that and serves r
   expect(await node.metric('ringsim_disk_full')).toBe(0);
 });
 
-test('a node whose WAL is deleted exits and says why', async () => {
+describeLostFiles('log', ['log', 'snapshot', 'node.json']);
+
+test('a node that restarts on a full disk waits for space', async () => {
   await start();
   await send('SET', 'k', 'v');
-  const closed = once(node.child!, 'close');
-  rmSync(join(node.directory, 'log'));
-  await node.until(async () => (await send('SET', 'k', 'v').catch(String)) !== 'OK');
-  expect(await closed).toEqual([1, null]);
-  expect(node.log).toContain('a data file was deleted or replaced while in use: append log');
+  await node.kill('SIGTERM');
+  await node.spawn({ storage: 'kind: log', wrapper: ['prlimit', '--fsize=0:'] });
+  await node.until(() => node.log.includes('waiting for disk space to write node.json'));
+  execFileSync('prlimit', [`--pid=${node.child!.pid!}`, '--fsize=unlimited:']);
+  await node.untilHealthy();
+  expect(await send('GET', 'k')).toBe('v');
+});
+
+test('a node waits for space for its lock too', async () => {
+  await start();
+  await node.kill('SIGTERM');
+  const failOnce = `const { prototype } = require('net').Server, { listen } = prototype;
+    prototype.listen = function (...args) {
+      if (!String(args[0]).endsWith('/lock')) return listen.apply(this, args);
+      prototype.listen = listen;
+      throw Object.assign(new Error('no space'), { code: 'ENOSPC' });
+    };`;
+  await start({ nodeFlags: preload(failOnce) });
+  expect(node.log).toContain('waiting for disk space to create the lock');
 });
 
 test('a node needs no process report, and exits although a timer is left', async () => {

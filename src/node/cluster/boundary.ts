@@ -41,7 +41,7 @@ export type NodeInput =
   /** The identity from the `count`th call of `save`, or a later one, is durable. */
   | { readonly kind: 'saved'; readonly count: number }
   /** An attempt to save the identity failed. The host tries again. */
-  | { readonly kind: 'saveFailed'; readonly reason: string }
+  | { readonly kind: 'saveFailed'; readonly reason: string; readonly isFull?: boolean }
   /** A request from a client or an operator. Only an active node accepts commands. */
   | {
       readonly kind: 'command';

@@ -29,6 +29,8 @@ export class ClusterNode implements NodeBoundary {
    * is saving its initial identity.
    */
   private phase: Bootstrap | Admission | undefined;
+  /** Whether the data directory was empty at the start. */
+  private isNew = false;
 
   constructor(
     private readonly host: ClusterHost,
@@ -76,7 +78,9 @@ export class ClusterNode implements NodeBoundary {
         return;
       case 'saveFailed':
         // An active node keeps serving while the host retries.
-        if (active === undefined) host.halt(input.reason);
+        if (active !== undefined) return;
+        if (input.isFull !== true || this.isNew) host.halt(input.reason);
+        this.session.report('waiting', 'waiting for disk space to write node.json');
         return;
       case 'start':
         this.start(input.stored);
@@ -88,6 +92,7 @@ export class ClusterNode implements NodeBoundary {
     host.setTimer(ROUND_TICKS, ROUND);
     session.seeds.onRound();
     if (stored === undefined) {
+      this.isNew = true;
       // Save the storage id before bootstrapping, so that a founding node that restarts midway is
       // not mistaken for one that has lost its data.
       const candidate = { id: session.options.id, storageId: randomId(host.random), rejoin: [] };

@@ -49,6 +49,8 @@ export interface NodeQueries {
   evictedRequestIds(): number;
   /** The state of the table of clients that cache this node's keys. */
   cacheReaders(): ReaderStatus;
+  /** What the file `watermark` would contain if it were written now. */
+  watermark(): Uint8Array | undefined;
 }
 
 export function queriesOf(active: ActiveNode, session: number): NodeQueries {
@@ -81,5 +83,6 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
       store.eventual.planned.deduplicator.votes.evictions +
       (acceptor === undefined ? 0 : acceptor.requests.evictions + acceptor.histories.evictions),
     cacheReaders: () => active.readers.status(),
+    watermark: () => store.store.storage.watermark?.content(),
   };
 }

@@ -27,6 +27,8 @@ export interface StorageListener {
 export interface Storage {
   /** Set if the records stay on disk. The store then reads them here and keeps no copy. */
   readonly table?: DiskRecords;
+  /** Set if the engine records how far its WAL has been synced. */
+  readonly watermark?: { content(): Uint8Array | undefined } | undefined;
   /** Loads the stored records. Must be called once, before any other method. */
   recover(): void;
   /** Stores a record, replacing the key's previous one. */

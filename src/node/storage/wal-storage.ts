@@ -57,7 +57,7 @@ export type StateFactory<S> = (disk: DiskTaskRunner, onProgress: () => void) => 
 export class WalStorage<S extends WalState = WalState> implements Storage {
   readonly state: S;
   private readonly disk: DiskTaskRunner;
-  private readonly watermark: WatermarkWriter | undefined;
+  readonly watermark: WatermarkWriter | undefined;
   /**
    * The sequence number of the last committed change. The next WAL entry has this number plus 1.
    */

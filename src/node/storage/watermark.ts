@@ -42,14 +42,22 @@ export class WatermarkWriter {
     }
   }
 
+  /** The up-to-date content of the file; undefined while nothing is known to be durable. */
+  content(): Uint8Array | undefined {
+    return this.durable === 0 ? undefined : this.encode();
+  }
+
+  private encode(): Uint8Array {
+    return encodeTrailer({ number: this.durable, count: 0 }, true);
+  }
+
   private readonly updateDue = new Timer('watermark', () => {
     this.isScheduled = false;
     this.write();
   });
 
   private write(): void {
-    const bytes = encodeTrailer({ number: this.durable, count: 0 }, true);
-    this.disk.run([{ kind: 'writeFile', file: WATERMARK, bytes }], (ok) => {
+    this.disk.run([{ kind: 'writeFile', file: WATERMARK, bytes: this.encode() }], (ok) => {
       // A failed write may have destroyed the previous watermark.
       if (!ok) this.advance(this.durable, false);
     });

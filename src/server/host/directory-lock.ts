@@ -1,12 +1,15 @@
 /**
- * Locks a data directory by listening on a Unix socket in it. A dead process leaves its socket file behind, but
- * connections to it fail.
+ * Locks a data directory. A lock in the kernel decides between processes. The holder also listens on
+ * a Unix socket in the directory, because that is the only lock that earlier releases know. A dead
+ * process leaves its socket file behind, but connections to it fail.
  */
 
 import { once } from 'node:events';
 import {
+  type BigIntStats,
   closeSync,
   existsSync,
+  fstatSync,
   fsyncSync,
   lstatSync,
   mkdirSync,
@@ -22,6 +25,7 @@ import { connect, createServer, type Server } from 'node:net';
 import { dirname, join } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { PRIVATE_DIRECTORY } from './file-modes';
+import { openLocked } from './kernel-lock';
 
 const LOCK = 'lock';
 /**
@@ -29,6 +33,8 @@ const LOCK = 'lock';
  * longer paths.
  */
 const SOCKET_PATH_BYTES_MAX = 103;
+/** Some Node.js versions pad an abstract socket's name to this length, and others do not. */
+const ABSTRACT_NAME_BYTES = 108;
 /**
  * Errors to ignore when syncing a parent directory, which may be unreadable or on a file system
  * that cannot sync directories.
@@ -45,24 +51,36 @@ const CANNOT_WRITE = ['EROFS', 'EACCES', 'EPERM', 'ENOSPC', 'EDQUOT'];
 /** No process was found to hold the lock, but the directory is read-only or its disk is full. */
 export class UnwritableDirectory extends InputError {}
 
+export interface DirectoryLock {
+  readonly directory: string;
+  /**
+   * The path through which to write. On Linux, it leads to the locked directory even after another
+   * one has taken its name.
+   */
+  readonly path: string;
+  /** What must stay in place for the lock to be of use. */
+  readonly held: readonly (readonly [name: string, path: string, stats: BigIntStats])[];
+  close(): void;
+}
+
 /**
- * Creates the directory if necessary, and holds its lock until the returned server is closed.
+ * Creates the directory if necessary, and holds its lock until that is closed.
  * @throws InputError if another process holds the lock, or the directory is unusable
  */
-export async function lockDirectory(directory: string): Promise<Server> {
+export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   try {
     mkdirSync(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
     // Sync the parents of any empty directory, not only of one created just now. An operator or a
     // crashed process may have created it without syncing.
     if (readdirSync(directory).length === 0) syncAncestors(realpathSync(directory));
-    const path = join(directory, LOCK);
-    const isShort = Buffer.byteLength(path) <= SOCKET_PATH_BYTES_MAX;
-    const lock = await (isShort ? acquire(path) : acquireByAlias(directory));
+    const lock = await acquire(directory);
     if (lock !== undefined) return lock;
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const Failure = CANNOT_WRITE.includes(code ?? '') ? UnwritableDirectory : InputError;
-    throw new Failure(directory, `this path cannot be used as a data directory: ${message}`);
+    const cause = message.replace(/\/proc\/self\/fd\/\d+/, () => directory);
+    const problem = `this path cannot be used as a data directory: ${cause}`;
+    throw Object.assign(new Failure(directory, problem), { cause: error });
   }
   throw new InputError(
     directory,
@@ -89,11 +107,62 @@ function syncAncestors(directory: string): void {
   syncAncestors(parent);
 }
 
-/**
- * Acquires the lock by listening on its socket. Resolves with undefined if another process holds
- * the lock.
- */
-async function acquire(path: string): Promise<Server | undefined> {
+export function isSameFile(a: BigIntStats | undefined, b: BigIntStats): boolean {
+  return a?.ino === b.ino && a.dev === b.dev;
+}
+
+/** Resolves with undefined if another process holds the lock. */
+async function acquire(directory: string): Promise<DirectoryLock | undefined> {
+  const opened = openLocked(directory);
+  if (opened === undefined) return undefined;
+  const stats = fstatSync(opened.fd, { bigint: true });
+  const path = existsSync('/proc/self/fd') ? `/proc/self/fd/${opened.fd}` : directory;
+  const socketPath = join(path, LOCK);
+  let substitute: Server | undefined;
+  let socket: Server | undefined;
+  const release = () => {
+    substitute?.close();
+    closeSync(opened.fd);
+    // Closing a server unlinks its path, which may be someone else's socket by now. A path through
+    // the descriptor no longer leads there.
+    socket?.close();
+  };
+  try {
+    if (!opened.isLocked && process.platform === 'linux') {
+      // The kernel also has only one abstract socket of a name, but for each network namespace.
+      const name = `\0ringsim-${stats.dev}-${stats.ino}`;
+      substitute = await listenOn(name.padEnd(ABSTRACT_NAME_BYTES, '-'));
+      if (substitute === undefined) return undefined;
+    }
+    // Some earlier releases listen on an overlong path, which Node.js truncates.
+    if (await isListening(join(directory, LOCK))) return undefined;
+    socket = await withShortPath(path, (short) => takeSocket(join(short, LOCK)));
+    if (socket === undefined) return undefined;
+  } finally {
+    if (socket === undefined) release();
+  }
+  const socketStats = lstatSync(socketPath, { bigint: true });
+  return {
+    directory,
+    path,
+    held: [
+      ['the data directory', directory, stats],
+      [`the file ${LOCK}`, socketPath, socketStats],
+    ],
+    close: () => {
+      try {
+        if (isSameFile(lstatSync(socketPath, { bigint: true }), socketStats))
+          unlinkSync(socketPath);
+      } catch {
+        // A socket file that stays behind is harmless.
+      }
+      release();
+    },
+  };
+}
+
+/** Listens on the lock's socket. Resolves with undefined if another process does. */
+async function takeSocket(path: string): Promise<Server | undefined> {
   const lock = await listenOn(path);
   if (lock !== undefined || (await isListening(path))) return lock;
   // Some backup tools restore a socket as an empty file.
@@ -104,46 +173,17 @@ async function acquire(path: string): Promise<Server | undefined> {
   return listenOn(path);
 }
 
-async function acquireByAlias(directory: string): Promise<Server | undefined> {
-  // First check whether an older release holds the lock. Older releases listen on the overlong
-  // path, which Node.js truncates.
-  if (await isListening(join(directory, LOCK))) return undefined;
-  const { path, release } = shortAlias(directory);
-  let lock: Server | undefined;
-  try {
-    lock = await acquire(join(path, LOCK));
-    // Keep the directory's short alias until the lock is released, because closing the server
-    // unlinks the socket file through that alias.
-    return lock?.once('close', release);
-  } finally {
-    if (lock === undefined) release();
-  }
-}
-
-/**
- * Creates a short alias for a directory whose path is too long for a Unix socket. Prefers a /proc
- * path to a symlink in /tmp, which may be read-only in a container.
- */
-function shortAlias(directory: string): { path: string; release: () => void } {
-  if (existsSync('/proc/self/fd')) {
-    const fd = openSync(directory, 'r');
-    return {
-      path: `/proc/self/fd/${fd}`,
-      release: () => {
-        closeSync(fd);
-      },
-    };
-  }
+/** Calls `use` with a path to the directory that is short enough for a Unix socket. */
+async function withShortPath<T>(directory: string, use: (path: string) => Promise<T>): Promise<T> {
+  if (Buffer.byteLength(join(directory, LOCK)) <= SOCKET_PATH_BYTES_MAX) return use(directory);
   // Use /tmp instead of TMPDIR, whose path may itself be too long.
   const temporary = mkdtempSync('/tmp/ringsim-');
-  const path = join(temporary, 'data');
-  symlinkSync(realpathSync(directory), path);
-  return {
-    path,
-    release: () => {
-      rmSync(temporary, { recursive: true, force: true });
-    },
-  };
+  try {
+    symlinkSync(realpathSync(directory), join(temporary, 'data'));
+    return await use(join(temporary, 'data'));
+  } finally {
+    rmSync(temporary, { recursive: true, force: true });
+  }
 }
 
 /** Listens on a Unix socket. Resolves with undefined if the socket file already exists. */
@@ -165,8 +205,9 @@ function isListening(path: string): Promise<boolean> {
       socket.destroy();
       resolve(true);
     });
-    socket.on('error', () => {
-      resolve(false);
+    socket.on('error', ({ code }: NodeJS.ErrnoException) => {
+      // The backlog of a suspended process can be full.
+      resolve(code === 'EAGAIN');
     });
   });
 }

@@ -7,7 +7,6 @@ import {
   close,
   constants,
   fdatasync,
-  fstat,
   fsync,
   ftruncate,
   open,
@@ -16,7 +15,7 @@ import {
   writeFile,
   writeSync,
 } from 'node:fs';
-import { open as openHandle, stat } from 'node:fs/promises';
+import { open as openHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callbackify, promisify } from 'node:util';
 import type {
@@ -27,6 +26,7 @@ import type {
   FileOperation,
 } from '../../node/host/host';
 import { isTableOperation } from '../../node/host/table';
+import type { DirectoryGuard } from './directory-guard';
 import { PRIVATE_FILE } from './file-modes';
 import type { RocksTable } from './rocks-table';
 
@@ -36,14 +36,16 @@ const APPEND_EXISTING = constants.O_WRONLY | constants.O_APPEND;
 /** Error codes for a full disk, an exceeded quota and the file size limit. */
 const DISK_FULL_CODES: readonly (string | undefined)[] = ['ENOSPC', 'EDQUOT', 'EFBIG'];
 
+/** Whether an error wraps a system error that is due to a lack of space. */
+export function isCausedByFullDisk({ cause }: Error): boolean {
+  return DISK_FULL_CODES.includes((cause as NodeJS.ErrnoException | undefined)?.code);
+}
+
 /**
  * Number of bytes to write synchronously before yielding to the event loop. Writing this much takes
  * about a millisecond at most.
  */
 const YIELD_AFTER_BYTES = 65_536;
-
-/** How often a file that is being appended to is checked for having been deleted or replaced. */
-const VERIFY_INTERVAL_MS = 1000;
 
 interface Content {
   readonly bytes: Uint8Array;
@@ -74,7 +76,7 @@ export class FileDisk implements Disk {
    * snapshot are interleaved. A descriptor follows its file's renames, so that an append cannot
    * recreate a file that someone has deleted.
    */
-  private readonly descriptors = new Map<string, { readonly fd: number; verifiedAt: number }>();
+  private readonly descriptors = new Map<string, number>();
   /** Bytes written since the last yield to the event loop. */
   private bytesSinceYield = 0;
   /** Callbacks to run when the operation queue next becomes empty. */
@@ -84,12 +86,14 @@ export class FileDisk implements Disk {
    * @param onResult receives the result of each operation, always after `submit` has returned
    * @param allocate provides the buffer for reading a range of a file
    * @param table performs table operations; needed only with `lsm` storage
+   * @param guard is told of every change; needed only for a running node
    */
   constructor(
     private readonly directory: string,
     private readonly onResult: (token: DiskToken, result: DiskResult) => void,
     private readonly allocate: AllocateRead = (_, bytes) => Buffer.allocUnsafe(bytes),
     readonly table?: RocksTable,
+    private readonly guard?: DirectoryGuard,
   ) {}
 
   submit(operation: DiskOperation): DiskToken {
@@ -118,7 +122,7 @@ export class FileDisk implements Disk {
     const descriptors = [...this.descriptors.values()];
     this.descriptors.clear();
     // Errors are ignored: durability depends on fsync, never on close.
-    await Promise.allSettled(descriptors.map(({ fd }) => promisify(close)(fd)));
+    await Promise.allSettled(descriptors.map((fd) => promisify(close)(fd)));
   }
 
   private next(): void {
@@ -140,7 +144,7 @@ export class FileDisk implements Disk {
       case 'append':
         this.withFile(operation.file, 'a', done, (fd) => {
           const error = catchError(() => {
-            writeAll(fd, operation.bytes);
+            this.writeAll(operation.file, fd, operation.bytes);
           });
           this.continueAfterWrite(operation.bytes.length, () => {
             done(error);
@@ -154,7 +158,9 @@ export class FileDisk implements Disk {
         return;
       case 'truncate':
         this.withFile(operation.file, APPEND_EXISTING, done, (fd) => {
-          ftruncate(fd, operation.size, done);
+          this.change([operation.file], done, (end) => {
+            ftruncate(fd, operation.size, end);
+          });
         });
         return;
       case 'fsyncNames':
@@ -168,11 +174,38 @@ export class FileDisk implements Disk {
             });
         });
         return;
+      case 'readFile':
+        this.performByPath(operation, done);
+        return;
       default:
-        this.closeDescriptor(removedName(operation), (failure) => {
-          if (failure) done(failure);
-          else this.performByPath(operation, done);
+        this.change([operation.file, ...('to' in operation ? [operation.to] : [])], done, (end) => {
+          this.closeDescriptor(removedName(operation), (failure) => {
+            if (failure) end(failure);
+            else this.performByPath(operation, end);
+          });
         });
+    }
+  }
+
+  /** Runs an action that may create, remove or resize the files. */
+  private change(
+    files: readonly string[],
+    done: Done,
+    action: (end: (error?: Error | null) => void) => void,
+  ): void {
+    if (this.guard === undefined) action(done);
+    else callbackify(() => this.guard!.change(files, () => promisify(action)()))(done);
+  }
+
+  /**
+   * Writes synchronously: copying to the page cache is faster than a round trip through the thread
+   * pool. Only `fsync` waits for the disk.
+   */
+  private writeAll(file: string, fd: number, bytes: Uint8Array): void {
+    for (let offset = 0; offset < bytes.length;) {
+      const written = writeSync(fd, bytes, offset);
+      this.guard?.noteAppend(file, written);
+      offset += written;
     }
   }
 
@@ -227,27 +260,18 @@ export class FileDisk implements Disk {
   private withFile(file: string, flags: 'a' | number, done: Done, use: (fd: number) => void): void {
     const known = this.descriptors.get(file);
     if (known !== undefined) {
-      const now = performance.now();
-      if (flags !== 'a' || now - known.verifiedAt < VERIFY_INTERVAL_MS) use(known.fd);
-      else
-        callbackify(requireSameFile)(
-          join(this.directory, file),
-          known.fd,
-          (error?: Error | null) => {
-            known.verifiedAt = error ? -Infinity : now;
-            if (error) done(error);
-            else use(known.fd);
-          },
-        );
+      use(known);
       return;
     }
-    open(join(this.directory, file), flags, PRIVATE_FILE, (error, fd) => {
-      if (error !== null) {
-        (flags === 'a' ? done : ignoringMissing(done))(error);
-        return;
-      }
-      this.descriptors.set(file, { fd, verifiedAt: performance.now() });
-      use(fd);
+    const opened: Done = (error) => {
+      if (error) (flags === 'a' ? done : ignoringMissing(done))(error);
+      else use(this.descriptors.get(file)!);
+    };
+    this.change([file], opened, (end) => {
+      open(join(this.directory, file), flags, PRIVATE_FILE, (error, fd) => {
+        if (error === null) this.descriptors.set(file, fd);
+        end(error);
+      });
     });
   }
 
@@ -255,22 +279,8 @@ export class FileDisk implements Disk {
     const known = this.descriptors.get(file);
     this.descriptors.delete(file);
     if (known === undefined) done();
-    else close(known.fd, done);
+    else close(known, done);
   }
-}
-
-/** Writes and syncs succeed on a descriptor whose file has been deleted, moved or replaced. */
-async function requireSameFile(path: string, fd: number): Promise<void> {
-  const [named, opened] = await Promise.all([stat(path), promisify(fstat)(fd)]);
-  if (named.ino !== opened.ino) throw Object.assign(new Error('replaced'), { code: 'ESTALE' });
-}
-
-/**
- * Writes synchronously: copying to the page cache is faster than a round trip through the thread
- * pool. Only `fsync` waits for the disk.
- */
-function writeAll(fd: number, bytes: Uint8Array): void {
-  for (let written = 0; written < bytes.length;) written += writeSync(fd, bytes, written);
 }
 
 async function read(

@@ -10,7 +10,7 @@ import { InputError } from '../../common/input-error';
 import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
 import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 
-const FILE = 'node.json';
+export const IDENTITY_FILE = 'node.json';
 const DATA_FILES = [TABLE, ...STORAGE_FILES];
 const FORMAT = 3;
 /**
@@ -27,7 +27,7 @@ const RECOVERY_ADVICE =
  * @throws InputError if the file is damaged or was written by a newer version
  */
 export function readStoredIdentity(directory: string): StoredIdentity | undefined {
-  const path = join(directory, FILE);
+  const path = join(directory, IDENTITY_FILE);
   if (!existsSync(path)) return undefined;
   const json = readJson(path);
   const { format } = (json ?? {}) as { readonly format?: unknown };
@@ -51,7 +51,7 @@ export function readIdentity(directory: string): Identity | undefined {
 /** Whether the directory has data files but no `node.json`, which a node always writes first. */
 export function hasOrphanedData(directory: string): boolean {
   const has = (name: string) => existsSync(join(directory, name));
-  return !has(FILE) && DATA_FILES.some(has);
+  return !has(IDENTITY_FILE) && DATA_FILES.some(has);
 }
 
 /**
@@ -62,7 +62,7 @@ export function hasOrphanedData(directory: string): boolean {
 export function rejectOrphanedData(directory: string): void {
   if (!hasOrphanedData(directory)) return;
   throw new InputError(
-    join(directory, FILE),
+    join(directory, IDENTITY_FILE),
     `the file is missing, but the directory has data files. ${RECOVERY_ADVICE}`,
   );
 }
@@ -96,12 +96,11 @@ function readJson(path: string): unknown {
  * in place.
  */
 export async function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
-  const path = join(directory, FILE);
+  const path = join(directory, IDENTITY_FILE);
   const format =
     'cluster' in identity && identity.isAtomic === true ? FORMAT : FORMAT_BEFORE_ATOMIC;
   const text = `${JSON.stringify({ format, ...identity }, undefined, 2)}\n`;
   try {
-    await mkdir(directory, { recursive: true, mode: PRIVATE_DIRECTORY });
     const file = await open(`${path}.new`, 'w', PRIVATE_FILE);
     try {
       await file.writeFile(text);
@@ -112,7 +111,8 @@ export async function writeIdentity(directory: string, identity: StoredIdentity)
     await rename(`${path}.new`, path);
     await syncDirectory(directory);
   } catch (error) {
-    throw new InputError(path, `cannot be written: ${(error as Error).message}`);
+    const problem = `cannot be written: ${(error as Error).message}`;
+    throw Object.assign(new InputError(path, problem), { cause: error });
   }
 }
 
@@ -125,7 +125,7 @@ export async function resetDirectory(directory: string, candidate: Candidate): P
   while (existsSync(join(directory, `set-aside-${count}`))) count++;
   const target = join(directory, `set-aside-${count}`);
   await mkdir(target, PRIVATE_DIRECTORY);
-  await copyFile(join(directory, FILE), join(target, FILE));
+  await copyFile(join(directory, IDENTITY_FILE), join(target, IDENTITY_FILE));
   for (const file of DATA_FILES) {
     if (existsSync(join(directory, file))) await rename(join(directory, file), join(target, file));
   }

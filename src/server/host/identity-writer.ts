@@ -1,7 +1,8 @@
 /** Writes `node.json` in the background, one write at a time, skipping superseded versions. */
 
 import type { StoredIdentity } from '../../node/cluster/identity';
-import { writeIdentity } from './identity-file';
+import type { DirectoryGuard } from './directory-guard';
+import { IDENTITY_FILE, writeIdentity } from './identity-file';
 
 const RETRY_MS = 1000;
 
@@ -13,7 +14,7 @@ export class IdentityWriter {
 
   /** @param onFailure called after each failed write, which is then retried */
   constructor(
-    private readonly directory: string,
+    private readonly guard: DirectoryGuard,
     private readonly onFailure: (error: Error) => void,
   ) {}
 
@@ -35,7 +36,7 @@ export class IdentityWriter {
       const identity = this.unsaved;
       const covered = this.callbacks.length;
       try {
-        await writeIdentity(this.directory, identity);
+        await this.guard.change([IDENTITY_FILE], (path) => writeIdentity(path, identity));
       } catch (error) {
         this.retry = setTimeout(() => {
           this.writing ??= this.write();

@@ -13,8 +13,8 @@ import type { Message, RecordedEvent } from '../../node/base/message';
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
 import type { ProcedureInput, TimedProcedureOutput } from '../../node/data/procedure';
 import { evaluateProcedure } from '../../node/redis/sandbox/procedure';
-import { FileDisk } from './file-disk';
-import type { RocksTable } from './rocks-table';
+import type { DirectoryGuard } from './directory-guard';
+import { FileDisk, isCausedByFullDisk } from './file-disk';
 import { IdentityWriter } from './identity-writer';
 import { Dialer } from '../net/dialer';
 import type { Credentials } from '../net/outbound-connection';
@@ -31,6 +31,7 @@ const OWN_BATCHES_MAX = 8;
 /** Why a node stopped itself or asked to be restarted. */
 export type SessionExit =
   | { readonly kind: 'diskFailed' }
+  | { readonly kind: 'directoryLost' }
   | { readonly kind: 'halt'; readonly reason: string }
   | { readonly kind: 'restart'; readonly reset: Candidate | undefined };
 
@@ -42,8 +43,7 @@ class NodeExit extends Error {
 }
 
 export interface MachineHostOptions {
-  readonly directory: string;
-  readonly table?: RocksTable | undefined;
+  readonly guard: DirectoryGuard;
   readonly credentials: Credentials;
   /** Called whenever the node's identity, which includes its peers, changes. */
   readonly onIdentity?: (identity: StoredIdentity) => void;
@@ -89,10 +89,19 @@ export class MachineHost implements ClusterHost {
     const onResult = (token: DiskToken, result: DiskResult) => {
       this.deliver({ kind: 'disk', token, result });
     };
-    this.disk = new FileDisk(options.directory, onResult, undefined, options.table);
-    this.identity = new IdentityWriter(options.directory, ({ message }) => {
-      this.deliver({ kind: 'saveFailed', reason: message });
+    const { guard } = options;
+    this.disk = new FileDisk(guard.lock.path, onResult, undefined, guard.table, guard);
+    this.identity = new IdentityWriter(guard, (error) => {
+      this.deliver({
+        kind: 'saveFailed',
+        reason: error.message,
+        isFull: isCausedByFullDisk(error),
+      });
     });
+    guard.onLoss = () => {
+      this.node = undefined;
+      options.exited({ kind: 'directoryLost' });
+    };
   }
 
   run(node: NodeBoundary, stored: StoredIdentity | undefined): void {

@@ -12,6 +12,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
+import { readdir, readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 import { DamagedTable, isEnvironmental } from './rocks-errors';
@@ -38,6 +39,10 @@ const OPTIONS = {
 const DATA_FILE = /^\d+\.(sst|blob)$/;
 const BLOB_FILE = /^\d+\.blob$/;
 const MANIFEST = /^MANIFEST-\d+$/;
+const OPTIONS_FILE = /^OPTIONS-\d+$/;
+const FILE_NUMBER_DIGITS = 6;
+/** The size of a blob file's header and footer. */
+const BLOB_FRAME_BYTES = 62;
 
 export function hasDataFiles(path: string): boolean {
   return namesIn(path).some((name) => DATA_FILE.test(name));
@@ -97,9 +102,43 @@ export function linkWithNewMetadata(binding: RocksBinding, path: string, target:
     if (!name.startsWith('OPTIONS-')) rmSync(join(target, name), { recursive: true });
   const names = namesIn(path).filter((name) => DATA_FILE.test(name) || MANIFEST.test(name));
   for (const name of names) symlinkSync(resolve(path, name), join(target, name));
-  const manifests = names.filter((name) => MANIFEST.test(name));
-  const newest = manifests.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).at(-1);
+  const newest = newestOf(names.filter((name) => MANIFEST.test(name)));
   if (newest !== undefined) writeFileSync(join(target, 'CURRENT'), `${newest}\n`);
+}
+
+export type TableFile = readonly [name: string, minSize: number];
+
+export function liveDataFiles(database: RocksDatabase): TableFile[] {
+  const listing = database.getDBProperty('rocksdb.sstables') ?? '';
+  const find = (pattern: RegExp, extension: string, overhead = 0) =>
+    [...listing.matchAll(pattern)].map(([, number, size]): TableFile => [
+      `${number!.padStart(FILE_NUMBER_DIGITS, '0')}.${extension}`,
+      Number(size) + overhead,
+    ]);
+  return [
+    ...find(/^ (\d+):(\d+)\[/gm, 'sst'),
+    ...find(/^blob_file_number: (\d+) .*?total_blob_bytes: (\d+)/gm, 'blob', BLOB_FRAME_BYTES),
+  ];
+}
+
+/**
+ * The other files that the database needs. RocksDB itself replaces `CURRENT`, so that file is judged
+ * by its content: if it names no manifest, it is listed with a size that it cannot have.
+ */
+export async function liveMetadataFiles(path: string): Promise<TableFile[]> {
+  const badCurrent: TableFile = ['CURRENT', Infinity];
+  try {
+    const manifest = (await readFile(join(path, 'CURRENT'), 'latin1')).trimEnd();
+    const options = newestOf((await readdir(path)).filter((name) => OPTIONS_FILE.test(name)));
+    return [MANIFEST.test(manifest) ? [manifest, 1] : badCurrent, [options ?? 'OPTIONS-*', 1]];
+  } catch (error) {
+    // Other errors, such as a lack of descriptors, say nothing about the files.
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? [badCurrent] : [];
+  }
+}
+
+function newestOf(names: string[]): string | undefined {
+  return names.sort((a, b) => a.length - b.length || (a < b ? -1 : 1)).at(-1);
 }
 
 /** The numbers of the blob files in use; undefined unless RocksDB's listing was understood. */

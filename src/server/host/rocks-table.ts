@@ -19,6 +19,8 @@ import { DamagedTable, diskFullCode, failureOf } from './rocks-errors';
 import {
   contradictsMetadata,
   hasDataFiles,
+  liveDataFiles,
+  liveMetadataFiles,
   openForReading,
   openForWriting,
   restoreCurrent,
@@ -44,6 +46,8 @@ export interface EngineStatus {
 export class RocksTable implements Table {
   /** Receives the cause of a read that failed although the table is not damaged. */
   onReadError: ((cause: string) => void) | undefined;
+  /** Changes whenever the table is closed, after which a file's name may be used again. */
+  generation = {};
   private readonly path: string;
   private readonly readOnly: boolean;
   private database: RocksDatabase | undefined;
@@ -52,6 +56,8 @@ export class RocksTable implements Table {
    * compared it with the checkpoint, so the files that RocksDB deletes as obsolete are not needed.
    */
   private isWritable = false;
+  /** The data files at startup. Damage to those may be old, and leads to a rebuild once it is read. */
+  private inherited = new Map<string, number>();
   private pendingFlushes = 0;
   /** The latest batch. The binding would commit concurrent batches in any order. */
   private lastWrite: Promise<unknown> = Promise.resolve();
@@ -113,6 +119,15 @@ export class RocksTable implements Table {
     }
   }
 
+  /** The minimum size of each file that the table needs, by its path in the data directory. */
+  async filesInUse(): Promise<Map<string, number>> {
+    const metadata = this.database === undefined ? [] : await liveMetadataFiles(this.path);
+    const files = this.database === undefined ? [] : [...metadata, ...liveDataFiles(this.database)];
+    return new Map(
+      files.map(([name, size]) => [join(TABLE, name), this.inherited.has(name) ? 0 : size]),
+    );
+  }
+
   /** Returns undefined until the table is open. */
   status(): EngineStatus | undefined {
     const { database } = this;
@@ -139,7 +154,8 @@ export class RocksTable implements Table {
 
   private readFailure(error: unknown): TableFailure {
     const failure = failureOf(error);
-    if (failure === 'failed') this.onReadError?.((error as Error).message);
+    if (failure === 'failed')
+      this.onReadError?.((error as Error).message.replaceAll(this.path, TABLE));
     return failure;
   }
 
@@ -158,6 +174,8 @@ export class RocksTable implements Table {
   private tryToClose(): boolean {
     const { database } = this;
     this.database = undefined;
+    this.generation = {};
+    this.inherited.clear();
     this.isWritable = false;
     this.full = undefined;
     try {
@@ -192,7 +210,9 @@ export class RocksTable implements Table {
       return {
         ok: false,
         reason: failureOf(error),
-        code: String(error).replace(/^\w*Error: /, ''),
+        code: String(error)
+          .replace(/^\w*Error: /, '')
+          .replaceAll(this.path, TABLE),
       };
     const isFatal = (this.database?.getLastError()?.severity ?? 0) >= FATAL_SEVERITY;
     const advice = isFatal ? ', so writes resume only after a restart' : '';
@@ -230,6 +250,7 @@ export class RocksTable implements Table {
     }
     if (!readOnly) restoreCurrent(path);
     this.database = openForReading(binding, path);
+    this.inherited = new Map(liveDataFiles(this.database));
     if (readOnly || !contradictsMetadata(this.database, path)) return;
     this.tryToClose();
     throw new DamagedTable('the data files do not match the manifest');

@@ -8,9 +8,11 @@ import {
   writeIdentity,
 } from '../../../src/server/host/identity-file';
 import { IdentityWriter } from '../../../src/server/host/identity-writer';
+import { guardsPerTest } from '../support/guards';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 
 const a = tempDirectoryPerTest();
+const guardOf = guardsPerTest();
 
 const COMMON = {
   cluster: 'c',
@@ -50,7 +52,7 @@ test.each([
 });
 
 test('the writer skips superseded versions and confirms only durable ones', async () => {
-  const writer = new IdentityWriter(a.here.path, () => undefined);
+  const writer = new IdentityWriter(await guardOf(a.here.path), () => undefined);
   const seen: number[] = [];
   for (const boot of [5, 6, 7])
     writer.save({ ...IDENTITY, boot }, () => seen.push(readIdentity(a.here.path)!.boot));

@@ -1,6 +1,10 @@
-import { tmpdir } from 'node:os';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MachineHost } from '../../../src/server/host/machine-host';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { guardsPerTest } from '../support/guards';
+
+const a = tempDirectoryPerTest();
+const guardOf = guardsPerTest();
 
 /**
  * Runs a node that answers each of its own messages with another one, up to `count` in all. Returns
@@ -9,7 +13,7 @@ import { MachineHost } from '../../../src/server/host/machine-host';
 async function exchangeWithSelf(count: number): Promise<number> {
   const ignore = () => undefined;
   const host = new MachineHost({
-    directory: tmpdir(),
+    guard: await guardOf(a.here.path),
     credentials: {},
     record: ignore,
     exited: ignore,

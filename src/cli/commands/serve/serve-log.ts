@@ -144,10 +144,7 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
       return `the ring change has stalled${cause}; run the owners command for the cause and the fix`;
     },
     keyUnblocked: ({ key }) => `commands for the key ${JSON.stringify(key)} succeed again`,
-    diskFailed: (fields) =>
-      ['ENOENT', 'ESTALE'].includes(String(fields['code']))
-        ? `a data file was deleted or replaced while in use: ${formatDiskError(fields)}`
-        : `the disk failed: ${formatDiskError(fields)}`,
+    diskFailed: (fields) => `the disk failed: ${formatDiskError(fields)}`,
   }),
 );
 

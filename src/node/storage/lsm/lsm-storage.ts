@@ -30,6 +30,7 @@ interface QueuedChange {
 export class LsmStorage implements Storage, DiskRecords {
   readonly table: DiskRecords = this;
   readonly deadlineOf = deadlineOf;
+  readonly watermark: Storage['watermark'];
   private readonly wal: WalStorage<TableState>;
   /**
    * The latest uncommitted change of each key, if reads must see it: removals, and all changes to
@@ -51,6 +52,7 @@ export class LsmStorage implements Storage, DiskRecords {
     this.wal = new WalStorage(host, options, { ...listener, done }, (disk, onProgress) => {
       return new TableState(host, all, disk, onProgress);
     });
+    this.watermark = this.wal.watermark;
   }
 
   get index(): TableIndex {

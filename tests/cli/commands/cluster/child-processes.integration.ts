@@ -1,6 +1,7 @@
 /** `cluster`: the node plan and the child processes. */
 
 import { once } from 'node:events';
+import { mkdirSync } from 'node:fs';
 import net, { createServer } from 'node:net';
 import { planNodes } from '../../../../src/cli/commands/cluster/cluster-plan';
 import { writeIdentity } from '../../../../src/server/host/identity-file';
@@ -22,6 +23,7 @@ function store(
   peers: readonly number[],
   id = `node${number}`,
 ): Promise<void> {
+  mkdirSync(here.at('data', String(number)), { recursive: true });
   return writeIdentity(here.at('data', String(number)), {
     cluster: 'c',
     number,
