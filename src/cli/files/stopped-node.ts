@@ -1,8 +1,12 @@
 /** Access to the data directory of a stopped node, for offline commands. */
 
+import { lchownSync, lstatSync, readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Identity } from '../../node/cluster/identity';
 import { InputError } from '../../common/input-error';
 import { warn } from '../terminal/terminal';
+
+const ROOT = 0;
 
 /**
  * Runs an action while holding the directory's lock.
@@ -15,7 +19,25 @@ export async function withStoppedNode<T>(
   // Validate the directory before locking it, because locking creates the directory if the path is
   // mistyped.
   await requireIdentity(directory);
-  return withLock(directory, 'write', async () => action(await requireIdentity(directory)));
+  return keepingOwner(directory, () =>
+    withLock(directory, 'write', async () => action(await requireIdentity(directory))),
+  );
+}
+
+/** Gives the files that an action creates as root to the node's user, who could not open them. */
+async function keepingOwner<T>(directory: string, action: () => Promise<T>): Promise<T> {
+  const { uid, gid } = statSync(join(directory, 'node.json'));
+  if (process.geteuid?.() !== ROOT || uid === ROOT) return action();
+  const filesOfRoot = () =>
+    readdirSync(directory)
+      .map((name) => join(directory, name))
+      .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.uid === ROOT);
+  const before = filesOfRoot();
+  try {
+    return await action();
+  } finally {
+    for (const path of filesOfRoot()) if (!before.includes(path)) lchownSync(path, uid, gid);
+  }
 }
 
 /**
