@@ -232,6 +232,7 @@ export type {
   WorkPendingEvent,
   ScannedEvent,
   DiskResumedEvent,
+  RebuildBlockedEvent,
   KeyBlockedEvent,
   KeyUnblockedEvent,
   StartupEvent,

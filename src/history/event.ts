@@ -463,6 +463,11 @@ export interface DiskResumedEvent extends NodeEvent {
   readonly kind: 'diskResumed';
 }
 
+/** Too few replicas are intact to rebuild the damaged data of `node` (production preset only). */
+export interface RebuildBlockedEvent extends NodeEvent {
+  readonly kind: 'rebuildBlocked';
+}
+
 /** Commands for `key` have failed on `node` for 10 s despite a connected quorum (production preset only). */
 export interface KeyBlockedEvent extends NodeEvent {
   readonly kind: 'keyBlocked';
@@ -766,6 +771,7 @@ export type SimulationEvent =
   | PeerFailedEvent
   | DiskStalledEvent
   | DiskResumedEvent
+  | RebuildBlockedEvent
   | KeyBlockedEvent
   | KeyUnblockedEvent
   | RingChangeStalledEvent

@@ -56,6 +56,7 @@ export interface NodeOptions extends Pick<
   | 'isStopping'
   | 'isAtomicEnabled'
   | 'markUsed'
+  | 'expectsData'
 > {
   readonly membership: MembershipOptions;
   /**
@@ -154,6 +155,7 @@ export class Node implements Reactor {
         isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,
+        expectsData: options.expectsData,
         clock: this.clockGuard,
         isCheckingClock: () => this.clockGuard?.currentState() === 'unchecked',
         storage: options.storage,

@@ -1,4 +1,4 @@
-/** `salvage`: recovers the readable data of a damaged node that has no peers. */
+/** `salvage`: recovers the readable data of a damaged node, and accepts the loss of the rest. */
 
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,9 +10,10 @@ import {
   diagnose,
   type NeededTable,
   type SalvagePlan,
+  withoutVote,
 } from '../../node/storage/salvage';
 import type { FileReport } from '../../node/storage/salvage-reader';
-import { readStoredRecords } from '../../node/storage/stored-records';
+import { readStoredRecords, type StoredRecordsProblem } from '../../node/storage/stored-records';
 import { TABLE } from '../../node/host/table';
 import { InputError, InputErrors } from '../../common/input-error';
 import { command, requireNoPositionals } from './command';
@@ -27,7 +28,7 @@ import { textFlag } from '../flags/flag-types';
 export const salvage = command({
   name: 'salvage',
   words: '',
-  describe: 'Recover the data of a damaged single-node cluster',
+  describe: 'Recover damaged data that peers cannot rebuild',
   flags: (flags) =>
     flags
       .options({
@@ -50,11 +51,13 @@ export const salvage = command({
 });
 
 async function salvageNode(directory: string, identity: Identity, yes: boolean): Promise<void> {
-  requireNoPeers(directory, identity);
+  // Ignore peers that have left, and peers with port 0, whose addresses were cleared by `fork`.
+  const hasPeers = identity.peers.some(({ hasLeft, port }) => hasLeft !== true && port !== 0);
+  if (hasPeers) await requireUnfinishedRebuild(directory, identity.id);
   printLine(`Checking the data of ${identity.id} in ${directory}`);
   const names = readdirSync(directory);
-  const plan = await runDiskTask(directory, diagnose(names));
-  if (plan.kind === 'intact' || (await isIntactTable(directory, names))) {
+  const plan = await runDiskTask(directory, diagnose(names, hasPeers));
+  if (plan.kind === 'intact' || (names.includes(TABLE) && !(await problemOf(directory)))) {
     printLine('The data directory does not need to be salvaged. Nothing was changed.');
     return;
   }
@@ -68,7 +71,8 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
   for (const problem of otherLosses(plan)) printProse(`  ${problem}`);
   const { table: needed, suffix } = plan;
   const name = needed?.name;
-  if (needed === undefined || name === undefined) await confirmAndWrite(directory, plan, yes);
+  if (needed === undefined || name === undefined)
+    await confirmAndWrite(directory, plan, hasPeers, yes);
   else {
     await withDamagedTable(directory, name, (table) => {
       if (table === undefined)
@@ -77,23 +81,24 @@ async function salvageNode(directory: string, identity: Identity, yes: boolean):
       const records = new TableSalvage(table, plan.records);
       const keys = countKeys(records);
       for (const line of describeTable(records, needed)) printProse(`  ${name}: ${line}`);
-      return confirmAndWrite(directory, { records, keys, suffix }, yes);
+      return confirmAndWrite(directory, { records, keys, suffix }, hasPeers, yes);
     });
   }
   printProse(`Salvage complete. Start ${identity.id} with its usual serve command.`);
+  if (hasPeers) printProse('It then merges the data of its peers. Salvage each damaged peer too.');
 }
 
-/** Whether the directory uses `lsm` storage, and all of its records are readable. */
-async function isIntactTable(directory: string, names: readonly string[]): Promise<boolean> {
+/** Why the current files do not hold the node's complete data; undefined if they do. */
+async function problemOf(directory: string): Promise<StoredRecordsProblem | undefined> {
   const ignore = () => undefined;
-  if (!names.includes(TABLE)) return false;
-  const isLsm = (await runDiskTask(directory, readStoredRecords(ignore))) === 'lsm';
-  return isLsm && (await readTable(directory, ignore)) === undefined;
+  const problem = await runDiskTask(directory, readStoredRecords(ignore));
+  return problem === 'lsm' ? readTable(directory, ignore) : problem;
 }
 
 async function confirmAndWrite(
   directory: string,
   plan: Parameters<typeof applySalvage>[0] & { readonly keys: number },
+  hasPeers: boolean,
   yes: boolean,
 ): Promise<void> {
   await confirm(
@@ -106,19 +111,16 @@ async function confirmAndWrite(
     yes,
   );
   printLine('Writing a new snapshot');
-  await runDiskTask(directory, applySalvage(plan));
+  const records = hasPeers ? withoutVote(plan.records) : plan.records;
+  await runDiskTask(directory, applySalvage({ ...plan, records }));
 }
 
-/**
- * Throws if the node has peers. A salvaged replica may have lost acknowledged writes, so it must
- * not count toward read quorums.
- */
-function requireNoPeers(directory: string, { id, peers }: Identity): void {
-  // Ignore peers that have left, and peers with port 0, whose addresses were cleared by `fork`.
-  if (peers.every(({ hasLeft, port }) => hasLeft === true || port === 0)) return;
+/** A rebuild loses nothing and resurrects no key, so a node with peers must try it first. */
+async function requireUnfinishedRebuild(directory: string, id: string): Promise<void> {
+  if ((await problemOf(directory)) === 'setAside') return;
   throw new InputErrors([
-    `${directory}: ${id} has peers, but the salvage command works only on single-node clusters.`,
-    'Start the node with its usual serve command to rebuild its data from the other replicas.',
+    `${directory}: ${id} has peers, and is not waiting to rebuild damaged data.`,
+    'Start the node with its usual serve command to rebuild its data from the other replicas. Its log says if it needs to be salvaged.',
     `If all other replicas are lost, fork this node into its own cluster first; see ${CLI_NAME} fork --help`,
   ]);
 }

@@ -62,7 +62,7 @@ export function withDamagedTable<T>(
 export function readTable(
   directory: string,
   visit: (key: string, record: StoredRecord) => void,
-): Promise<'damaged' | 'incomplete' | undefined> {
+): Promise<'damaged' | 'incomplete' | 'setAside' | undefined> {
   const fail = (): never => {
     throw new UnreadableRow();
   };

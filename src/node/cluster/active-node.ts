@@ -28,6 +28,8 @@ import type { NodeCondition, RingFacts } from '../ring/diagnosis';
 import type { Cancel, Command, Done } from '../requests/command';
 import type { KeyCommand } from '../requests/linearizable/messages';
 import { Drain } from './drain';
+import { recordEvent } from '../base/events';
+import { hasWal } from '../storage/storage-options';
 
 /**
  * How long a node waits after startup before it checks which peers left the cluster while it was
@@ -58,6 +60,7 @@ export class ActiveNode {
   private announcedConditions = '';
   private rounds = 0;
   private hasSettled = false;
+  private needsSalvage = false;
 
   constructor(
     private readonly session: NodeSession,
@@ -74,6 +77,7 @@ export class ActiveNode {
       peers.isConnected(peer) && peers.get(peer)!.storageId === undefined;
     this.readers = new ReaderTable(host);
     const isConnected = (peer: Address) => peers.isConnected(peer);
+    const isDurable = hasWal(settings.storage) && settings.storage.fsync !== 'never';
     const node = new Node(host, {
       ...settings,
       readers: this.readers,
@@ -89,6 +93,7 @@ export class ActiveNode {
         identity.isNew === true
           ? identityStore.change.bind(identityStore, { isNew: false })
           : undefined,
+      expectsData: identity.history.length > 1 && isDurable,
       // Use the known peers as gossip seeds, and this node itself only if there are none. A node
       // that is not a seed keeps resending its join request until a peer responds.
       membership: {
@@ -175,6 +180,7 @@ export class ActiveNode {
     if (this.disk.isFull) conditions.push('noSpace');
     if (this.blockedKeys.count > 0) conditions.push('keysBlocked');
     if (this.store.repairs.streaming.stalledSources().length > 0) conditions.push('streamStalled');
+    if (this.needsSalvage) conditions.push('needsSalvage');
     if (this.drain.hasBegun) conditions.push('stopping');
     return conditions;
   }
@@ -234,6 +240,7 @@ export class ActiveNode {
     this.disk.onRound();
     this.ringMonitor.onRound();
     this.blockedKeys.onRound();
+    this.checkRebuild();
     this.announceConditions();
     this.ownership.onRound();
     this.readers.onRound();
@@ -243,6 +250,12 @@ export class ActiveNode {
     const { peers } = this.identityStore;
     this.departures.watch(peers.present.map(({ number }) => nodeName(number)));
     this.markDepartures();
+  }
+
+  private checkRebuild(): void {
+    const { needsSalvage } = this.store.store.recovery;
+    if (needsSalvage && !this.needsSalvage) recordEvent(this.host, { kind: 'rebuildBlocked' });
+    this.needsSalvage = needsSalvage;
   }
 
   private announceConditions(): void {

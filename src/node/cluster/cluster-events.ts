@@ -31,6 +31,7 @@ export interface PeerFailedEvent {
 export type ConditionEvent =
   | { readonly kind: 'diskStalled' }
   | { readonly kind: 'diskResumed' }
+  | { readonly kind: 'rebuildBlocked' }
   | { readonly kind: 'keyBlocked'; readonly key: string; readonly reason: string }
   | { readonly kind: 'keyUnblocked'; readonly key: string }
   | { readonly kind: 'ringChangeStalled'; readonly from: readonly Address[] };
@@ -82,6 +83,7 @@ export const clusterEvents = Catalog.of<ClusterEvent>({
   keyBlocked: { number: 147, fields: { key: keyField, reason: sentence } },
   keyUnblocked: { number: 148, fields: { key: keyField } },
   ringChangeStalled: { number: 144, fields: { from: listOf(address, 0xffff) } },
+  rebuildBlocked: { number: 151, fields: {} },
   scanned: { number: 149, fields: { ticks: counter, error: sentence } },
   workPending: { number: 150, fields: { work: oneOf(...WORK), key: optional(keyField) } },
 });

@@ -402,6 +402,7 @@ export interface StreamKeys {
    * rebuilding any of them.
    */
   readonly whole: boolean;
+  /** Empty if the sender's data is in damaged files, so that it cannot say which keys exist. */
   readonly lists: readonly StreamList[];
   /** The timestamp of the sender's purge mark, if it has one. */
   readonly purgeMark?: number | undefined;

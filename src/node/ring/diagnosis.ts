@@ -26,6 +26,7 @@ export const NODE_CONDITIONS = [
   'keysBlocked',
   'stopping',
   'streamStalled',
+  'needsSalvage',
 ] as const;
 export type NodeCondition = (typeof NODE_CONDITIONS)[number];
 
@@ -54,6 +55,7 @@ const BLOCKING = [
   'diskFull',
   'memoryFull',
   'streamStalled',
+  'needsSalvage',
 ] as const;
 
 export type RingProblemCause =
@@ -84,7 +86,10 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const down = participantsOf(state).filter((node) => !isUp(node));
   const areVotesLost = down.length === 0 && !canDecide(facts);
   const hasShrunk = state.forced !== undefined && !isMoving(state) && countOwners(state) < replicas;
+  const damaged = nodesWith(facts, 'needsSalvage');
+  const rebuilding = nodesWith(facts, 'rebuilding').filter((node) => !damaged.includes(node));
   const problems: DiagnosedProblem[] = [
+    { cause: 'needsSalvage', nodes: damaged },
     ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
     { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
     { cause: 'noSpace', nodes: nodesWith(facts, 'noSpace') },
@@ -92,7 +97,7 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
     { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
     { cause: 'streamStalled', nodes: nodesWith(facts, 'streamStalled') },
     { cause: areVotesLost ? 'votesLost' : 'noVote', nodes: nodesWith(facts, 'noVote') },
-    { cause: 'rebuilding', nodes: nodesWith(facts, 'rebuilding') },
+    { cause: 'rebuilding', nodes: rebuilding },
     { cause: 'keysBlocked', nodes: nodesWith(facts, 'keysBlocked') },
     { cause: 'tooFewOwners', nodes: hasShrunk ? votersOf(state) : [] },
     { cause: 'removedNodeUp', nodes: state.forced?.removed.filter(isUp) ?? [] },

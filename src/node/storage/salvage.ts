@@ -10,11 +10,17 @@ import { mergeRecords } from '../conflicts/make-resolution';
 import {
   IDENTITY_KEY,
   isDataComplete,
+  lossMarker,
   MARKER_DATA_MISSING,
   MARKER_INTACT,
 } from '../data/loss-marker';
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../data/record';
+import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import { TABLE } from '../host/table';
+import {
+  decodePersistedRing,
+  encodePersistedRing,
+  RING_KEY,
+} from '../ring/consensus/persisted-ring';
 import { ChunkedFile } from './chunked-file';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';
@@ -68,8 +74,10 @@ export type SalvageDiagnosis =
 /**
  * Reads the data directory and reports which records can be salvaged. Does not modify any file.
  * @param names the names of all files in the data directory
+ * @param hasPeers whether the node has peers, from which it has been trying to rebuild. Its current
+ * files then hold only copies of their data, and are not used.
  */
-export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> {
+export function* diagnose(names: readonly string[], hasPeers = false): DiskTask<SalvageDiagnosis> {
   if (yield* isIntact()) return { kind: 'intact' };
   const records: Records = new HashTrie();
   const reports: FileReport[] = [];
@@ -77,7 +85,7 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
   let lostAtEnd = 0;
   let isLossUnknown = true;
   const generations = yield* generationsOf(names);
-  for (const generation of generations) {
+  for (const generation of generations.slice(hasPeers ? 1 : 0)) {
     const reader = new SalvageReader();
     for (const name of generation) {
       const file = yield* ChunkedFile.open(name);
@@ -110,7 +118,8 @@ export function* diagnose(names: readonly string[]): DiskTask<SalvageDiagnosis> 
   const unused = names.filter(
     (name) => name.includes(DAMAGED) && !name.startsWith(WATERMARK) && !used.includes(name),
   );
-  records.set(IDENTITY_KEY, { version: NO_VERSION, deleted: false, value: MARKER_INTACT });
+  // Peers may have writes that the salvaged records lack, so the node must still rebuild.
+  records.set(IDENTITY_KEY, lossMarker(hasPeers ? MARKER_DATA_MISSING : MARKER_INTACT));
   return {
     kind: 'damaged',
     reports,
@@ -142,6 +151,15 @@ export function* applySalvage({
   const ok = isWritten && (yield* inOrder([...setAside, ...INSTALL_SNAPSHOT]));
   if (!ok) yield DISCARD_SNAPSHOT;
   return ok;
+}
+
+/** Revokes the vote in salvaged ring state, because its latest promises may have been unreadable. */
+export function* withoutVote(records: SnapshotContent['records']): SnapshotContent['records'] {
+  for (const [key, record] of records) {
+    const ring = key === RING_KEY ? decodePersistedRing(record.value) : undefined;
+    if (ring === undefined) yield [key, record];
+    else yield [key, { ...record, value: encodePersistedRing({ ...ring, isVoter: false }) }];
+  }
 }
 
 /** Whether the current files are healthy enough for the node to serve without salvage. */

@@ -29,6 +29,8 @@ export interface Storage {
   readonly table?: DiskRecords;
   /** Set if the engine records how far its WAL has been synced. */
   readonly watermark?: { content(): Uint8Array | undefined } | undefined;
+  /** Whether this boot's recovery set damaged files aside. Set only with `guardsFiles`. */
+  readonly hasSetAside?: boolean;
   /** Loads the stored records. Must be called once, before any other method. */
   recover(): void;
   /** Stores a record, replacing the key's previous one. */

@@ -1,7 +1,7 @@
 /** Lets offline tools read the records of a stopped node. */
 
 import { HashTrie } from '../base/hash-trie';
-import { IDENTITY_KEY, isDataComplete } from '../data/loss-marker';
+import { IDENTITY_KEY, isDataComplete, recordsDamage } from '../data/loss-marker';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
 import type { DiskTask } from './disk-task';
 import { TABLE_FORMAT_VERSION } from './file-header';
@@ -10,10 +10,16 @@ import { Replay } from './replay';
 
 /**
  * Why the records cannot be read: a file has a `newer` format or is `damaged`, or the data is
- * `incomplete` because the node lost its storage and has not finished rebuilding. A
- * directory of `lsm` storage must be read with `readTableRecords`.
+ * `incomplete` because the node lost its storage and has not finished rebuilding. If that
+ * storage was in this directory, the data is `setAside` instead. A directory of `lsm` storage must be read with `readTableRecords`.
  */
-export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete' | 'lsm';
+export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete' | 'setAside' | 'lsm';
+
+/** The problem that a data loss marker reveals, if any. */
+export function lossOf(marker: StoredRecord | undefined): 'incomplete' | 'setAside' | undefined {
+  if (isDataComplete(marker)) return undefined;
+  return marker !== undefined && recordsDamage(marker) ? 'setAside' : 'incomplete';
+}
 
 /**
  * Calls `visit` once for each client key with the record that recovery would load, which may be a
@@ -35,7 +41,8 @@ export function* readStoredRecords(
     if (source === 'log') lastChanges.set(key, number);
   }).run();
   if ('file' in indexed) return 'damaged';
-  if (!isDataComplete(marker)) return 'incomplete';
+  const loss = lossOf(marker);
+  if (loss !== undefined) return loss;
   const visited = yield* new Replay(files, true, ({ key, record, number }, source) => {
     const isLatest = lastChanges.get(key) === (source === 'log' ? number : undefined);
     if (isLatest && record !== undefined && !key.startsWith(INTERNAL_KEY_PREFIX))

@@ -56,6 +56,7 @@ export type StateFactory<S> = (disk: DiskTaskRunner, onProgress: () => void) => 
 
 export class WalStorage<S extends WalState = WalState> implements Storage {
   readonly state: S;
+  hasSetAside = false;
   private readonly disk: DiskTaskRunner;
   readonly watermark: WatermarkWriter | undefined;
   /**
@@ -164,6 +165,7 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
   /** Renames damaged files and starts empty. The files are kept so that they can be salvaged. */
   private setAside(damage: FileDamage): void {
     recordEvent(this.host, { kind: 'storageDamaged', ...damage });
+    this.hasSetAside = this.options.guardsFiles;
     this.disk.start(setAside(this.host.boot, this.options.guardsFiles), () => {
       this.disk.start(this.state.startEmpty(), (empty) => {
         this.begin(empty);

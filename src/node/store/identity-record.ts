@@ -12,11 +12,19 @@
 
 import type { Host } from '../host/host';
 import { Timer } from '../host/timer';
-import { NO_VERSION, type StoredRecord } from '../data/record';
+import type { StoredRecord } from '../data/record';
 import type { SystemRecords } from '../storage/system-records';
-import { IDENTITY_KEY, MARKER_DATA_MISSING, MARKER_INTACT } from '../data/loss-marker';
+import {
+  IDENTITY_KEY,
+  lossMarker,
+  MARKER_DATA_MISSING,
+  MARKER_INTACT,
+  recordsDamage,
+} from '../data/loss-marker';
 
 export class IdentityRecord {
+  /** See `lossMarker`. Set it before the loss is recorded; it holds until the rebuild ends. */
+  isDamaged = false;
   /** The latest value of the data loss marker. It is durable only if `isStored` is true. */
   private state: string | undefined;
   private isStored = false;
@@ -74,13 +82,15 @@ export class IdentityRecord {
   }
 
   markRebuilt(version: string): void {
+    this.isDamaged = false;
     this.setState(version);
   }
 
   /** Loads the data loss marker during recovery. Returns false for any other record. */
-  onRecovered(name: string, { value }: StoredRecord): boolean {
+  onRecovered(name: string, marker: StoredRecord): boolean {
     if (name !== IDENTITY_KEY) return false;
-    this.state = value;
+    this.state = marker.value;
+    this.isDamaged = recordsDamage(marker);
     this.isStored = true;
     return true;
   }
@@ -104,7 +114,7 @@ export class IdentityRecord {
   }
 
   private store(): void {
-    const record = { version: NO_VERSION, deleted: false, value: this.state! };
+    const record = lossMarker(this.state!, this.isDamaged);
     this.storing = record;
     this.systemRecords.put(IDENTITY_KEY, record, (ok) => {
       // Ignore the result if a later write has superseded this one.

@@ -10,6 +10,7 @@ import {
   rangesContain,
   type TokenRange,
 } from '../ring/placement/token-range';
+import type { Storage } from '../storage/storage';
 import type { SystemRecords } from '../storage/system-records';
 import { Rebuild } from '../streaming/rebuild';
 import type { StreamSessions } from '../streaming/sessions';
@@ -22,6 +23,7 @@ import { recordEvent } from '../base/events';
 interface RecoveredParts {
   readonly replica: Replica;
   readonly index: TokenIndex;
+  readonly storage: Storage;
   readonly systemRecords: SystemRecords;
   readonly streams: StreamSessions;
 }
@@ -67,6 +69,11 @@ export class Recovery {
     );
   }
 
+  /** Whether files were damaged, and too few replicas are intact to replace their data. */
+  get needsSalvage(): boolean {
+    return this.identity.isDamaged && this.rebuild.lacksSources;
+  }
+
   /**
    * Whether the replica accepts records from repair and streaming. It does not during recovery, or
    * after a loss of storage until that loss is recorded on disk. Senders retry ignored records.
@@ -101,7 +108,7 @@ export class Recovery {
   /** Starts the rebuild after a loss of storage. */
   private readonly rebuildDue = new Timer('rebuild', () => {
     this.isWaiting = false;
-    this.rebuild.begin(this.dependencies.ring());
+    this.rebuild.begin(this.dependencies.ring(), this.identity.isDamaged);
   });
 
   /**
@@ -137,6 +144,9 @@ export class Recovery {
     const { isFound, isLossRecorded, rebuiltVersion } = this.identity;
     const whole =
       rebuiltVersion === undefined ? undefined : this.dependencies.ringNamed?.(rebuiltVersion);
+    if (!isFound)
+      this.identity.isDamaged =
+        this.dependencies.expectsData === true || this.parts.storage.hasSetAside === true;
     if (!isFound || isLossRecorded) this.beginRebuild();
     else if (whole !== undefined) this.rebuild.resume(whole, this.dependencies.ring());
   }

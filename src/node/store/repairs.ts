@@ -148,6 +148,7 @@ export class Repairs {
       marksTombstones: () => store.isAtomic,
       purgeMarkFor: (peer) => (lacksPurgeGuard(peer) ? undefined : store.purgeMark),
       isIntact: (ranges) => store.recovery.areRangesIntact(ranges),
+      isDamaged: () => store.recovery.identity.isDamaged,
     });
     this.streaming = new RangeStreamer({ ...options, streamFrom }, this.streams, {
       self: host.self,

@@ -7,11 +7,10 @@ import {
   type PersistedRing,
   decodePersistedRing,
   encodePersistedRing,
+  RING_KEY,
 } from '../ring/consensus/persisted-ring';
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from '../data/record';
+import { NO_VERSION, type StoredRecord } from '../data/record';
 import type { SystemRecords, StoredCallback } from '../storage/system-records';
-
-const RING = `${INTERNAL_KEY_PREFIX}ring`;
 
 export class RingRecord {
   /** The ring state found during recovery, if any. */
@@ -24,7 +23,7 @@ export class RingRecord {
    */
   persist(ring: PersistedRing, then: StoredCallback): void {
     this.systemRecords.put(
-      RING,
+      RING_KEY,
       { version: NO_VERSION, deleted: false, value: encodePersistedRing(ring) },
       then,
     );
@@ -32,7 +31,7 @@ export class RingRecord {
 
   /** Loads the ring state during recovery. Returns false for any other record. */
   onRecovered(name: string, { value }: StoredRecord): boolean {
-    if (name !== RING) return false;
+    if (name !== RING_KEY) return false;
     this.recovered = decodePersistedRing(value);
     return true;
   }

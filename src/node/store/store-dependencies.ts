@@ -58,6 +58,11 @@ export interface StoreDependencies {
    * Must durably record that this no longer holds, and then call its argument.
    */
   readonly markUsed?: ((then: () => void) => void) | undefined;
+  /**
+   * Whether the node has run on this data directory before, with storage that survives any crash.
+   * Empty storage then means that files were damaged or deleted, and not that the disk is new.
+   */
+  readonly expectsData?: boolean | undefined;
   /** Called once recovery has finished. */
   serving?(): void;
   /**

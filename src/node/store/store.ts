@@ -61,6 +61,8 @@ export interface StoreStatus {
    * affected token ranges until it has finished.
    */
   readonly isRebuilding: boolean;
+  /** Set if the rebuild cannot finish until the operator has salvaged the damaged files. */
+  readonly needsSalvage?: true;
 }
 
 /** A locally stored key, as listed by a scan. */
@@ -145,6 +147,7 @@ export class Store {
     this.recovery = new Recovery(host, options, dependencies, {
       replica,
       index,
+      storage: this.storage,
       systemRecords,
       streams,
     });
@@ -234,6 +237,7 @@ export class Store {
       ...(replica.table && { table: replica.table.status() }),
       droppedHints: repairs.hints?.dropped ?? 0,
       isRebuilding: this.recovery.isRebuilding,
+      ...(this.recovery.needsSalvage && { needsSalvage: true }),
     };
   }
 

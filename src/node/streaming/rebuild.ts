@@ -2,7 +2,8 @@
  * Rebuilds a replica that has lost its storage. Its empty replies could hide acknowledged writes
  * from a read quorum, so it ignores requests until it has streamed its ranges from enough other
  * replicas (`rebuildSourceCount`). If fewer than that have intact data, the node streams from all
- * of them as a best effort.
+ * of them as a best effort. It does not if its own or a source's files are damaged: they may hold
+ * the only copy of a write, so the rebuild waits until the operator has salvaged them.
  *
  * The node may start with an outdated ring, so whenever it learns a new ring version, it also
  * rebuilds the additional ranges that it owns in that version. During a ring change, it streams
@@ -21,7 +22,7 @@ import { type QuorumSizes, rebuildSourceCount } from '../ring/rebuild-sources';
 import type { RingVersion } from '../ring/ring-version';
 import { splitRanges, type TokenRing } from '../ring/placement/token-ring';
 import { groupBySource, type StreamGroup, startStreamGroup } from './stream-group';
-import type { StreamSession, StreamSessions } from './sessions';
+import type { SourceStandard, StreamSession, StreamSessions } from './sessions';
 
 export interface RebuildOptions extends QuorumSizes {
   /** Whether the cluster may have started with a single node and grown since. */
@@ -35,10 +36,15 @@ export interface RebuildListener {
   onRebuilt(version: string): void;
 }
 
+/** A transfer that never completes. */
+const NO_SOURCE = { sessions: [], needed: 1 };
+
 export class Rebuild {
   /** The name of the last ring version that was checked for token ranges to rebuild. */
   private version: string | undefined;
-  private sessions: StreamSession[] = [];
+  /** The sessions of each group of ranges, and how many intact sources the group needs. */
+  private transfers: { readonly sessions: StreamSession[]; readonly needed: number }[] = [];
+  private accepts: SourceStandard = 'damaged';
   /** The owned ranges that are fully rebuilt; undefined if this node has never lost its storage. */
   private rebuiltRanges: readonly TokenRange[] | undefined;
 
@@ -49,8 +55,19 @@ export class Rebuild {
     private readonly listener: RebuildListener,
   ) {}
 
-  /** Starts a rebuild of all token ranges that this node owns. */
-  begin(version: RingVersion): void {
+  /** Whether some range has too few acceptable sources, even if all the silent ones are intact. */
+  get lacksSources(): boolean {
+    return this.transfers.some(
+      ({ sessions, needed }) => sessions.filter((each) => !each.isSourceRejected).length < needed,
+    );
+  }
+
+  /**
+   * Starts a rebuild of all token ranges that this node owns.
+   * @param isDamaged whether the lost data is in damaged files
+   */
+  begin(version: RingVersion, isDamaged: boolean): void {
+    this.accepts = isDamaged ? 'intact' : 'rebuilding';
     this.rebuiltRanges = [];
     this.onRing(version);
   }
@@ -70,8 +87,7 @@ export class Rebuild {
     const { name } = version;
     if (this.rebuiltRanges === undefined || name === this.version) return;
     this.version = name;
-    this.streams.cancel(this.sessions);
-    this.sessions = [];
+    this.cancelTransfers();
     if (
       this.rebuiltRanges.length === 0 &&
       ringsOf(version).every((ring) => !this.isOwnershipKnown(version, ring))
@@ -79,6 +95,8 @@ export class Rebuild {
       // This node is not on the ring, or its ring may be outdated. Mark all token ranges as
       // missing, so that it serves no requests until it knows which ranges it owns.
       this.listener.onRangesMissing([{ first: 0, last: version.current.space.size - 1 }]);
+      // A cluster that has, or started with, one node may have nobody who knows a later ring.
+      if (version.owners.length === 1) this.transfers.push(NO_SOURCE);
       return;
     }
     const owned = this.owned(version);
@@ -98,17 +116,25 @@ export class Rebuild {
     let left = groups.length + 1;
     const onDone = () => {
       if (--left > 0) return;
-      this.streams.cancel(this.sessions);
-      this.sessions = [];
+      this.cancelTransfers();
       this.rebuiltRanges = owned;
+      // For ranges that it gains later, this node must not wait for a damaged source, which may be
+      // waiting for this node. The ring change itself waits for intact sources.
+      this.accepts = 'damaged';
       this.listener.onRebuilt(version.name);
     };
     for (const group of groups) {
-      this.sessions.push(...startStreamGroup(this.streams, group, version.epoch, onDone));
+      const sessions = startStreamGroup(this.streams, group, version.epoch, onDone);
+      this.transfers.push({ sessions, needed: Math.max(1, group.needed) });
     }
     // `left` includes one extra count for this call, so that the rebuild also completes when there
     // is nothing to stream.
     onDone();
+  }
+
+  private cancelTransfers(): void {
+    for (const { sessions } of this.transfers) this.streams.cancel(sessions);
+    this.transfers = [];
   }
 
   /**
@@ -129,8 +155,10 @@ export class Rebuild {
         .sort((a, b) => a - b);
       return { sources, needed: Math.min(sources.length, rebuildSourceCount(this.options)) };
     });
-    const asked = groups.filter(({ sources }) => sources.length > 0);
-    return asked.map((group) => ({ ...group, partial: true }));
+    const { accepts } = this;
+    // A group without sources never completes, which is right only if the data is in damaged files.
+    const asked = groups.filter(({ sources }) => sources.length > 0 || accepts === 'intact');
+    return asked.map((group) => ({ ...group, partial: true, accepts }));
   }
 
   /** The ranges for which this node is a current or pending replica. */

@@ -42,6 +42,12 @@ import {
   type StreamRequest,
 } from '../messages/store-messages';
 
+/**
+ * The least that a source must offer; a session asks a lesser source again until it recovers. A
+ * `rebuilding` source lists the keys that it has so far, and a `damaged` one lists none.
+ */
+export type SourceStandard = 'intact' | 'rebuilding' | 'damaged';
+
 /** The state of a streaming session with one source, kept by the receiving node. */
 export interface StreamSession {
   readonly source: Address;
@@ -49,6 +55,7 @@ export interface StreamSession {
   readonly epoch: number;
   /** Whether to accept data from a source that is itself rebuilding. */
   readonly partial: boolean;
+  readonly accepts: SourceStandard;
   /** Called at most once, when all ranges have been received. */
   readonly onDone: (isSourceIntact: boolean) => void;
   /** Called when the session has made no progress for `STALL_PERIODS` retry periods. */
@@ -67,6 +74,8 @@ export interface StreamSession {
    * source reports that it is rebuilding.
    */
   isSourceIntact: boolean;
+  /** Whether the source's latest answer fell short of `accepts`. */
+  isSourceRejected: boolean;
   /**
    * Keys that the source has listed and that are missing or stale on this node. The session is
    * complete when this map and `remaining` are both empty.
@@ -90,6 +99,8 @@ export interface StreamsView {
    * rebuilt.
    */
   isIntact(ranges: readonly TokenRange[]): boolean;
+  /** Whether the data that this node lacks is in damaged files. */
+  isDamaged(): boolean;
   /**
    * This node's promises, if it supports consensus. They are streamed with the keys, because the
    * receiver takes the place of a replica that may have made them.
@@ -107,7 +118,7 @@ export interface StreamsView {
 
 type SessionOptions = Pick<
   StreamSession,
-  'source' | 'epoch' | 'partial' | 'onDone' | 'onStalled' | 'onAnswer'
+  'source' | 'epoch' | 'partial' | 'accepts' | 'onDone' | 'onStalled' | 'onAnswer'
 >;
 
 export const STALL_PERIODS = 3;
@@ -166,6 +177,7 @@ export class StreamSessions {
       remaining: ranges.map((range) => this.state.index.toTokenRange(range)),
       partialLists: new Map(),
       isSourceIntact: true,
+      isSourceRejected: false,
       missing: new Map(),
       listedCount: 0,
       hasProgressed: false,
@@ -219,6 +231,11 @@ export class StreamSessions {
     }
     const whole = this.view.isIntact(arcs);
     if (replica.recovering || !(whole || partial)) return;
+    if (!whole && this.view.isDamaged()) {
+      // An earlier release sees no progress in this answer, so it too waits and asks again.
+      this.send(from, { kind: 'streamKeys', epoch: now, stream, whole, lists: [] });
+      return;
+    }
     const mark = this.view.purgeMarkFor?.(from)?.version ?? NO_VERSION;
     const purgeMark = mark === NO_VERSION ? undefined : mark.timestamp;
     const headerBytes =
@@ -251,6 +268,12 @@ export class StreamSessions {
   private takeKeys(from: Address, { stream: number, whole, lists }: StreamKeys): void {
     const stream = this.open.get(number);
     if (stream === undefined) return;
+    const isDamaged = lists.length === 0;
+    stream.isSourceRejected = isDamaged
+      ? stream.accepts !== 'damaged'
+      : !whole && stream.accepts === 'intact';
+    if (stream.isSourceRejected) return;
+    if (isDamaged) stream.remaining = [];
     stream.hasProgressed = true;
     stream.isSourceIntact &&= whole;
     for (const list of lists) {

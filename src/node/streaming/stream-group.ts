@@ -6,7 +6,7 @@
 import type { Address } from '../base/address';
 import { invariant } from '../base/invariant';
 import { type TokenRange, mergeRanges } from '../ring/placement/token-range';
-import type { StreamSession, StreamSessions } from './sessions';
+import type { SourceStandard, StreamSession, StreamSessions } from './sessions';
 
 export interface StreamGroup {
   readonly ranges: readonly TokenRange[];
@@ -18,6 +18,8 @@ export interface StreamGroup {
    * toward `needed`; if it cannot be reached, the transfer waits for all sources.
    */
   readonly partial: boolean;
+  /** Matters only if `partial` is set, because otherwise only intact sources answer. */
+  readonly accepts?: SourceStandard;
 }
 
 /** The nodes to stream from, and how many of them must finish. */
@@ -48,7 +50,7 @@ export function groupBySource(
  */
 export function startStreamGroup(
   streams: StreamSessions,
-  { ranges, sources, needed, partial }: StreamGroup,
+  { ranges, sources, needed, partial, accepts = 'intact' }: StreamGroup,
   epoch: number,
   onDone: () => void,
   onStalled?: () => void,
@@ -75,7 +77,7 @@ export function startStreamGroup(
   };
   const sessions = sources.map((source): StreamSession => {
     const handlers = { onDone: onSource, onStalled, onAnswer: () => onAnswer(source) };
-    return streams.begin({ source, epoch, partial, ...handlers }, ranges);
+    return streams.begin({ source, epoch, partial, accepts, ...handlers }, ranges);
   });
   return sessions;
 }

@@ -145,6 +145,11 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         `These nodes are over their memory limit: ${ids}. Ring changes and rebuilds that stream keys to these nodes may not finish.`,
         `Delete keys, or restart ${ids} with a higher memory limit.`,
       ];
+    case 'needsSalvage':
+      return [
+        `Data on ${ids} is damaged or missing, and too few replicas are intact to rebuild it. Commands for the affected keys fail.`,
+        `Keep the *.damaged-* files, and start any node that is down. If the problem remains, stop ${ids}, run the salvage command on each data directory, and restart. This recovers what is readable, and accepts the loss of the rest.`,
+      ];
     case 'rebuilding':
       if (participantsOf(facts.state).length === 1) {
         return [

@@ -15,6 +15,8 @@ export function findHealthProblem(
   { members, ring, store, clock }: NodeStatus,
 ): string | undefined {
   if (store?.isRecovered !== true) return 'replaying the WAL';
+  if (store.needsSalvage === true)
+    return 'data is damaged or missing, and too few replicas are intact to rebuild it; stop this node and run the salvage command';
   const owners: readonly string[] = ring?.owners ?? [];
   if (!owners.includes(name)) return 'not a ring owner';
   if (store.isRebuilding && owners.length === 1 && members.length <= 1) {

@@ -1,11 +1,13 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { chownSync, mkdirSync, readFileSync, statSync } from 'node:fs';
+import { defaultSettings } from '../../../src/server/config/settings';
 import { runCliCommand } from '../../support/run-cli';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { call, until } from '../../support/node-client';
-import { RealNodes } from '../../support/real-nodes';
+import { LOOPBACK, RealNodes } from '../../support/real-nodes';
 
 const REPORT = './Application salvage --data-dir data/1';
 const SALVAGE = `${REPORT} --yes`;
+const NOBODY = 65_534;
 
 const a = tempDirectoryPerTest();
 let nodes: RealNodes;
@@ -80,3 +82,58 @@ test('a disk error is reported with its file and code', async () => {
   const { code, stderr } = await runCliCommand(a.here, SALVAGE);
   expect([code, stderr]).toEqual([2, expect.stringMatching(/snapshot\.new: .* EISDIR/)]);
 });
+
+test('a cluster whose replicas are all damaged merges what each of them salvages', async () => {
+  const defaults = defaultSettings();
+  const settings = { ...defaults, store: { ...defaults.store!, operationTimeoutTicks: 1_000 } };
+  const startAll = async () => {
+    const join = nodes.ports.length;
+    const all = [await nodes.start(1, { directory: a.here.at('data/1'), settings })];
+    for (const n of [2, 3]) {
+      const first = { host: LOOPBACK, port: nodes.ports[join]! };
+      all.push(
+        await nodes.start(n, { directory: a.here.at(`data/${n}`), settings, join: [first] }),
+      );
+    }
+    return all;
+  };
+  const startHealthy = async () => {
+    const all = await startAll();
+    await until(() =>
+      all.every((node) => node.status().ring?.owners.length === 3 && !node.healthProblem()),
+    );
+    return all;
+  };
+  const original = await startHealthy();
+  for (const n of [1, 2, 3, 4]) await call(port(), 'SET', `k${n}`, `value ${n}`);
+  await until(() => original.every((node) => node.status().store!.keys === 4));
+  await nodes.stop();
+  for (const n of [1, 2, 3]) {
+    const log = readFileSync(a.here.at(`data/${n}/log`));
+    log[log.indexOf(`value ${n}`)]! ^= 1;
+    a.here.write(`data/${n}/log`, log);
+  }
+  const damaged = await startAll();
+  await until(() => damaged.every((node) => node.healthProblem()?.includes('salvage') === true));
+  await nodes.stop();
+  for (const n of [1, 2, 3]) {
+    const { code, stdout } = await runCliCommand(a.here, SALVAGE.replace('/1', `/${n}`));
+    expect([code, stdout]).toEqual([0, expect.stringContaining('can be recovered: 3')]);
+  }
+  await startHealthy();
+  const values = await call(port(), 'MGET', 'k1', 'k2', 'k3', 'k4');
+  expect(values).toEqual(['value 1', 'value 2', 'value 3', 'value 4']);
+}, 60_000);
+
+test.each([SALVAGE, './Application fork --data-dir data/1 --cluster-name drill --yes'])(
+  'the files keep their owner after %s',
+  async (command) => {
+    await damageNode();
+    const paths = () => a.here.list('data/1').map((name) => a.here.at('data/1', name));
+    // Only root can work on another user's files.
+    const owner = process.getuid!() || NOBODY;
+    for (const path of paths()) chownSync(path, owner, -1);
+    expect((await runCliCommand(a.here, command)).code).toBe(0);
+    expect(new Set(paths().map((path) => statSync(path).uid))).toEqual(new Set([owner]));
+  },
+);

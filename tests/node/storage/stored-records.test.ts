@@ -3,6 +3,7 @@ import { encodeHeader, FORMAT_VERSION } from '../../../src/node/storage/file-hea
 import { readStoredRecords } from '../../../src/node/storage/stored-records';
 import {
   IDENTITY_KEY,
+  lossMarker,
   MARKER_DATA_MISSING,
   MARKER_INTACT,
 } from '../../../src/node/data/loss-marker';
@@ -47,10 +48,10 @@ test('visits each client record that recovery loads exactly once', () => {
 });
 
 test('reports data that is incomplete, damaged or too new', () => {
-  const logWith = (value: string) =>
+  const logWith = (value: string, isDamaged = false) =>
     logBytes(
       [
-        { number: 1, key: IDENTITY_KEY, record: marker(value) },
+        { number: 1, key: IDENTITY_KEY, record: lossMarker(value, isDamaged) },
         { number: 2, key: 'a', record: recordOf(1) },
       ],
       true,
@@ -59,6 +60,7 @@ test('reports data that is incomplete, damaged or too new', () => {
   expect(read({ log: intact })).toHaveLength(1);
   expect(read({})).toBe('incomplete');
   expect(read({ log: logWith(MARKER_DATA_MISSING) })).toBe('incomplete');
+  expect(read({ log: logWith(MARKER_DATA_MISSING, true) })).toBe('setAside');
   expect(read({ log: intact.with(30, intact[30]! ^ 1) })).toBe('damaged');
   expect(read({ log: encodeHeader(FORMAT_VERSION + 1) })).toBe('newer');
 });

@@ -43,7 +43,7 @@ function listening(
 function rebuilding(nodes: number, replicas: number, writeQuorum: number) {
   const fake = new FakeStreams();
   const { rebuild, ends, lacking } = listening(1, replicas, writeQuorum, fake);
-  rebuild.begin(versionOf(1, nodes));
+  rebuild.begin(versionOf(1, nodes), false);
   expect(ends.shift()).toBe('begin');
   return { fake, rebuild, ends, lacking };
 }
@@ -79,7 +79,7 @@ test.each([2, 3, 4, 5, 6, 7])(
       for (const w of majorities) {
         const fake = new FakeStreams();
         const { rebuild, ends } = listening(1, n, w, fake, r);
-        rebuild.begin(versionOf(1, n));
+        rebuild.begin(versionOf(1, n), false);
         const sources =
           others.findIndex((source) => {
             fake.complete(source);
@@ -193,7 +193,7 @@ test('during a movement, a rebuild needs enough sources from both rings', () => 
 test('a node that owns no ranges waits for a ring in which it does', () => {
   const fake = new FakeStreams();
   const { rebuild, ends, lacking } = listening(4, 3, 2, fake);
-  rebuild.begin(versionOf(1, 3));
+  rebuild.begin(versionOf(1, 3), false);
   expect([fake.open, ends]).toEqual([[], ['begin']]);
   expect(lacking).toEqual([{ first: 0, last: SPACE.size - 1 }]);
   rebuild.onRing(versionOf(3, 4));

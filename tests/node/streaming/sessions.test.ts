@@ -65,6 +65,7 @@ class Node {
       epoch: () => this.epoch,
       compareWith: (node) => this.compared.push(node),
       isIntact: () => this.isWhole,
+      isDamaged: () => false,
     });
   }
 
@@ -98,7 +99,7 @@ function streaming(keys: readonly string[], arcs: readonly TokenRange[] = ALL, b
   const node = new Node(1, bytes);
   const ends: boolean[] = [];
   const onDone = (whole: boolean) => ends.push(whole);
-  node.streams.begin({ source: 2, epoch: 1, partial: true, onDone }, arcs);
+  node.streams.begin({ source: 2, epoch: 1, partial: true, accepts: 'rebuilding', onDone }, arcs);
   const take = <K extends string>(from: Node, kind: K) =>
     from.said().filter((message) => message.kind === kind) as Extract<StoreMessage, { kind: K }>[];
   return {
@@ -260,7 +261,10 @@ test('a request with many ranges is split to fit the message limit', () => {
 test('starting several streams sends one request per source and shares one timer', () => {
   const node = new Node(1, TWO_KEYS);
   for (const source of [2, 3, 4]) {
-    node.streams.begin({ source, epoch: 1, partial: false, onDone: () => undefined }, ALL);
+    node.streams.begin(
+      { source, epoch: 1, partial: false, accepts: 'intact', onDone: () => undefined },
+      ALL,
+    );
   }
   expect(node.host.sent.map(({ to }) => to)).toEqual([2, 3, 4]);
   expect(node.host.timers).toHaveLength(1);

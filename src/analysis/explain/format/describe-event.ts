@@ -244,6 +244,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
       return 'reported that its disk has stalled';
     case 'diskResumed':
       return 'reported that its disk works again';
+    case 'rebuildBlocked':
+      return 'reported that too few replicas are intact to rebuild its damaged data';
     case 'keyBlocked':
       return `reported that commands for ${event.key} keep failing (${event.reason})`;
     case 'keyUnblocked':

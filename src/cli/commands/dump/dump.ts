@@ -106,11 +106,12 @@ function dumpNode(directory: string, identity: Identity | undefined, out: string
   });
 }
 
-const REPAIR = `start the node to rebuild it from its peers, or run ${CLI_NAME} salvage if it has none`;
+const REPAIR = `start the node to rebuild it from its peers, or run ${CLI_NAME} salvage if they cannot`;
 const PROBLEMS: Readonly<Record<Exclude<StoredRecordsProblem, 'lsm'>, string>> = {
   newer: 'the directory was written by a newer version of ringsim; upgrade ringsim to read it',
   damaged: `the directory contains a damaged file; ${REPAIR}`,
   incomplete: `the directory is missing data; ${REPAIR}`,
+  setAside: `the directory is missing data that was damaged; ${REPAIR}`,
 };
 
 /**

@@ -120,6 +120,8 @@ const FORMATTERS: ReadonlyMap<string, EventFormatter> = new Map(
       `${String(member)} is short of memory, so tombstones are kept for at most ${Math.floor(Number(ticks) / 1000)} s; check ringsim_tombstone_retention_seconds when you copy the data directories`,
     purgeBlocked: ({ member }) =>
       `tombstones cannot be purged without ${String(member)}, so they pile up in memory; ${UNBLOCK_PURGE}`,
+    rebuildBlocked: () =>
+      'too few replicas are intact to rebuild the damaged or missing data, so commands for its keys fail; keep the *.damaged-* files, and start any peer that is down; if that does not help, stop this node and run salvage',
     rebuilt: () => 'rebuild from peers finished',
     tornTail: ({ bytes }) =>
       `discarded an incomplete write (${String(bytes)} bytes) at the end of the WAL`,

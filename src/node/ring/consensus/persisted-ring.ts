@@ -4,6 +4,7 @@
 
 import { oneOf, optional } from '../../base/fields';
 import { Catalog } from '../../base/message';
+import { INTERNAL_KEY_PREFIX } from '../../data/record';
 import type { Vote } from './paxos';
 import {
   ballot,
@@ -14,6 +15,8 @@ import {
   unforcedStateFields,
 } from './ring-messages';
 import { type ForcedChange, forcedLeavers, type RingState } from './ring-state';
+
+export const RING_KEY = `${INTERNAL_KEY_PREFIX}ring`;
 
 /** The ring state that must survive a restart. */
 export interface PersistedRing {

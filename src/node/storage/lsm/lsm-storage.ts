@@ -55,6 +55,10 @@ export class LsmStorage implements Storage, DiskRecords {
     this.watermark = this.wal.watermark;
   }
 
+  get hasSetAside(): boolean {
+    return this.wal.hasSetAside;
+  }
+
   get index(): TableIndex {
     return this.records.index;
   }

@@ -1,11 +1,12 @@
 /** Lets offline tools read the records of a stopped node that uses `lsm` storage. */
 
-import { IDENTITY_KEY, isDataComplete } from '../../data/loss-marker';
+import { IDENTITY_KEY } from '../../data/loss-marker';
 import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../../data/record';
 import type { Table, TableFailure } from '../../host/table';
 import type { DiskTask } from '../disk-task';
 import { openFiles } from '../recovery';
 import { Replay } from '../replay';
+import { lossOf } from '../stored-records';
 import { BufferedTable } from './buffered-table';
 import { readCheckpoint } from './checkpoint-file';
 import { ROW } from './row-format';
@@ -27,7 +28,7 @@ export function* readTableRecords(
   table: Table,
   fail: (failure: TableFailure) => never,
   visit: (key: string, record: StoredRecord) => void,
-): DiskTask<'damaged' | 'incomplete' | undefined> {
+): DiskTask<'damaged' | ReturnType<typeof lossOf>> {
   const files = yield* openFiles();
   const records = new TableRecords(new BufferedTable(table, fail), NO_LOOKUPS);
   const { number = 0 } = records.rows.get(ROW.summary, summaryField) ?? {};
@@ -36,7 +37,8 @@ export function* readTableRecords(
   const changes = new Map([[IDENTITY_KEY, records.get(IDENTITY_KEY)]]);
   const replay = new Replay(files, true, ({ key, record }) => changes.set(key, record));
   if ('file' in (yield* replay.runAfter(number, checkpoint))) return 'damaged';
-  if (!isDataComplete(changes.get(IDENTITY_KEY))) return 'incomplete';
+  const loss = lossOf(changes.get(IDENTITY_KEY));
+  if (loss !== undefined) return loss;
   for (const [key, record] of records.clientRecords()) if (!changes.has(key)) visit(key, record);
   for (const [key, record] of changes)
     if (record !== undefined && !key.startsWith(INTERNAL_KEY_PREFIX)) visit(key, record);
