@@ -36,6 +36,8 @@ export function guaranteedChecks({ cluster, workload }: Scenario): Expectation[]
     quorumsKeepAcknowledged: hasFullQuorums,
     deletesStayDeleted: clients !== undefined && clients.mix.delete > 0,
     storageKeepsAcknowledged: hasWal(storage),
+    // Generated faults never damage enough replicas to lose a write.
+    damageIsNotHidden: false,
     replicasAgree: store.antiEntropy !== undefined,
     replicated: store.antiEntropy !== undefined,
     readsAreMonotone: isMonotonic,

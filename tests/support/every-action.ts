@@ -97,6 +97,7 @@ export const EVERY_ACTION: Scenario = cluster({
     { check: 'quorumsKeepAcknowledged' },
     { check: 'oneVersionPerRequest' },
     { check: 'storageKeepsAcknowledged' },
+    { check: 'damageIsNotHidden' },
     { check: 'sometimes', kind: 'removed', node: 1, member: 5, key: 'k' },
   ],
   expectFailure: [{ check: 'noFalseRemovals' }, { check: 'deletesStayDeleted' }],

@@ -20,6 +20,7 @@ import { ReadsWereWritten } from './store/reads-were-written';
 import { replicasAgree } from './store/replicas-agree';
 import { replicated } from './store/replicated';
 import { siblingReads } from './store/sibling-reads';
+import { DamageIsNotHidden } from './store/damage-is-not-hidden';
 import { StorageKeepsAcknowledged } from './store/storage-keeps-acknowledged';
 import type { RawVerdict } from '../../history/verdict';
 import { VersionsNeverFall } from './store/versions-never-fall';
@@ -154,6 +155,10 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   oneVersionPerRequest: (sinks) => verdictOf(sinks.of(OneVersionPerRequest)),
   storageKeepsAcknowledged: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new StorageKeepsAcknowledged(tickMicros))),
+  damageIsNotHidden: (sinks, { cluster, tickMicros }) => {
+    const copies = sinks.replicaTracker(cluster.store?.replicas ?? 0);
+    return verdictOf(sinks.add(new DamageIsNotHidden(copies, tickMicros)));
+  },
   availability: (sinks, { tickMicros }, options) =>
     verdictOf(sinks.add(new AvailabilityCheck(options, tickMicros))),
   messageLoad: (_sinks, _, options) => (run, now) => messageLoad(run, now, options.atMost),

@@ -72,6 +72,7 @@ export const CHECK_TRAITS = {
     'oneStamp',
   ]),
   storageKeepsAcknowledged: row('replicas', 'safety', 'effect', []),
+  damageIsNotHidden: row('replicas', 'safety', 'effect', []),
   availability: row('clients', 'performance', 'effect', []),
   messageLoad: row('counts', 'performance', 'effect', []),
   detectionTime: row('counts', 'performance', 'effect', []),

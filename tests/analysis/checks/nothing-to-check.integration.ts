@@ -14,9 +14,11 @@ workload: { clients: 2, ratePerClient: 2/s, keys: 5, mix: { put: 100% } }
 const IDLE = WRITTEN.replace(/workload.*\n/, '');
 const ALONE = IDLE.replace('nodes: 3, replication: {}', 'nodes: 1');
 const READ = WRITTEN.replace('put: 100%', 'read: 60%, put: 20%, delete: 20%');
-const LOGS = WRITTEN.replace('replication: {}', 'replication: {}, storage: { kind: log }');
+const WITH_LOG = 'replication: {}, storage: { kind: log }';
+const LOGS = WRITTEN.replace('replication: {}', WITH_LOG);
 const SERVERS = WRITTEN.replace('replication: {}', 'preset: production').replace('20s', '6s');
 const CRASH = 'faults: [{ at: 9s, crash: { nodes: n3, restartAfter: 5s } }]\n';
+const ROT = CRASH.replace('[', '[{ at: 9s, disk: { nodes: n3, rot: log, bytes: [20, 60] } }, ');
 const GONE = 'faults: [{ at: 1s, crash: n3 }]\n';
 const RING = IDLE.replace('nodes: 3', 'nodes: 4, ring: operator');
 const REMOVAL = 'faults: [{ at: 9s, removeOwner: n4 }]\n';
@@ -74,6 +76,7 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
   versionsNeverFall: [IDLE, 'version', WRITTEN],
   oneVersionPerRequest: [IDLE, 'write', WRITTEN],
   storageKeepsAcknowledged: [LOGS, 'recoveries', LOGS + CRASH],
+  damageIsNotHidden: [LOGS, 'read', READ.replace('replication: {}', WITH_LOG) + ROT],
   healthyQuorumServes: [SERVERS.replace(/workload.*\n/, ''), 'request', SERVERS],
   goesQuiet: [
     SERVERS + GONE.replace('n3', '[n1, n2, n3]'),

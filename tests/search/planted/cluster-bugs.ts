@@ -1,4 +1,4 @@
-/** Bugs that disable safe bootstrap and rollback detection. */
+/** Bugs that disable safe bootstrap, rollback detection and the reporting of lost data. */
 
 import type { PlantedBug } from './planted-bug';
 
@@ -25,5 +25,14 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     right: "import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';",
     wrong: `import { type PeerCondition, recoveryFor } from './rollback';
       const isRolledBack = (..._: unknown[]) => false;`,
+  },
+  {
+    name: 'damage hidden',
+    effect: 'Replicas whose files are all damaged rebuild from each other, and serve no keys.',
+    scenario: 'tests/search/planted/damaged-replicas.yaml',
+    check: 'damageIsNotHidden',
+    file: 'store/recovery.ts',
+    right: 'this.dependencies.expectsData === true || this.parts.storage.hasSetAside === true',
+    wrong: 'false',
   },
 ];

@@ -39,13 +39,14 @@ interface Search {
   failure?: Failure | undefined;
 }
 
-const [file = '', storeFile] = process.argv.slice(2);
+const [file = '', onlyCheck = '', storeFile] = process.argv.slice(2);
 const store = storeFile && loadModule(storeFile).definition;
 const { scenarioFor } = readYaml(file, readFileSync(file), [], createPlugins({ store }));
 
 function failureWith(seed: string): Failure | undefined {
   try {
-    return seedResultOf(runGenerated(scenarioFor(seed), seed)).failure;
+    const run = runGenerated(scenarioFor(seed), seed);
+    return seedResultOf(run, ({ name }) => onlyCheck === '' || name === onlyCheck).failure;
   } catch (error) {
     // Patches are not type-checked. One that uses a name that has gone must not count as found.
     if (/is not (defined|a function)/.test(String(error))) throw error;

@@ -58,7 +58,7 @@ async function searchesFor(bug: PlantedBug): Promise<Row> {
     plugins: [planted(bug)],
     outfile: program,
   });
-  const args = [program, scenario];
+  const args = [program, scenario, bug.check ?? ''];
   if (bug.isStore === true) {
     writeFileSync(store, patchedSource(bug));
     args.push(store);

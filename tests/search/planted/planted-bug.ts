@@ -15,6 +15,8 @@ export interface PlantedBug extends Patch {
   readonly also?: Patch | readonly Patch[];
   /** The scenario to search, relative to the project root; `store.yaml` by default. */
   readonly scenario?: string;
+  /** The only check that counts, if the scenario's own faults make correct code fail others. */
+  readonly check?: string;
   /** Whether `file` is a custom store, which the scenario runs. */
   readonly isStore?: true;
   /** Whether the search is known to need more than its budget. A unit test must cover such a bug. */

@@ -221,6 +221,9 @@ export const CHECKS = {
   storageKeepsAcknowledged: check(
     'A restarted node recovers every write that it had acknowledged as written to its WAL.',
   ),
+  damageIsNotHidden: check(
+    'No read reports a key as absent while its acknowledged write is in damaged files, however many disks fail. Holds with the production preset.',
+  ),
   availability: withTimeWindow(
     check(
       'Enough of the completed operations succeed. "Not found" and "already exists" count as successes.',
