@@ -72,10 +72,10 @@ const NODE_LAYERS = [
 ];
 /** The only parts of src/node that the simulation kernel may use. */
 const HOST =
-  'node/(host/(host|table)|base/(sorted-map|message|address|fields|events|fingerprint))\\.ts$';
+  'node/(host/(host|table|procedure|stored-record)|base/(sorted-map|message|address|fields|events|fingerprint))\\.ts$';
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(apps/runtime/index|cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
+  '^src/(apps/runtime/plugin/entry|cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {

@@ -342,7 +342,7 @@ export type {
 export type { AnyKinded, Kinded, Message, RecordedEvent } from './node/base/message';
 export type { NodeStatus } from './node/node';
 export type { RingChange, RingMovement, RingStatus } from './node/ring/ring-status';
-export type { StoredRecord } from './node/data/record';
+export type { StoredRecord } from './node/host/stored-record';
 export type { HeartbeatOptions } from './node/membership/heartbeat/heartbeat';
 export type {
   MembershipOptions,
@@ -391,7 +391,7 @@ export type { Expectation } from './scenario/model/expectation';
 export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';
 export type { CommandEffect } from './node/requests/linearizable/messages';
-export type { Version } from './node/data/record';
+export type { Version } from './node/host/stored-record';
 export type { ClockStatus } from './node/clock/clock-guard';
 export type { ClockState } from './node/clock/clock-messages';
 export type { MemoryStatus } from './node/replica/memory-budget';

@@ -2,7 +2,7 @@
 
 import type { Parameter } from '../../src/node/membership/core/parameters';
 import { type AnyProtocol, PROTOCOLS } from '../../src/node/membership/protocols';
-import { fileKeyOf } from '../../src/scenario/builder/membership';
+import { fileKeyOf } from '../../src/node/membership/core/parameter-values';
 
 /**
  * Matches a generated table, between `<!-- parameters of phi -->` and `<!-- end -->`. Protocols with

@@ -6,7 +6,8 @@
 import { renderDiagram } from '../../src/analysis/explain/diagram/text';
 import { messageTypeOf, toSimulationEvent } from '../../src/history/event';
 import { nodeName, parseAddress } from '../../src/node/base/address';
-import { compareVersions, NO_VERSION, type Version } from '../../src/node/data/record';
+import { compareVersions, NO_VERSION } from '../../src/node/data/record';
+import type { Version } from '../../src/node/host/stored-record';
 import type { OperationName } from '../../src/node/messages/store-messages';
 import type { Outcome } from '../../src/node/messages/store-events';
 import type { EventSink, EventView, EventName } from '../../src/node/base/events';

@@ -1,7 +1,5 @@
 /** The contract between `createProcess`, the compiler and the runtime that each boot evaluates. */
 
-import type { AsyncDefinition, RequestDeclarations } from '../node/plugin/async-api';
-import type { PluginHost } from '../node/plugin/plugin-api';
 import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
 
 /** The name of `CompiledProgram.code` in stack traces. */
@@ -22,31 +20,10 @@ export interface Realm {
   evaluate(code: string, name: string, value: unknown): unknown;
 }
 
-/** The exports of the runtime's bundle. */
+/** What an app needs of the exports of the runtime's bundle. */
 export interface Runtime {
   readonly virtualProcess: VirtualProcess;
-  readonly loadPlugin: PluginLoader;
 }
-
-/** @param api what the program receives when it imports `ringsim` */
-export type PluginLoader = (api: object) => LoadedPlugin;
-
-export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & {
-  readonly messages?: object;
-};
-
-/** Evaluates the module afresh, and finds its definition with `select`. */
-export type LoadedPlugin = (select: (exports: unknown) => unknown) => {
-  readonly definition: unknown;
-  /** The definition's functions must be called through this. */
-  readonly run: (work: () => unknown) => unknown;
-  /** Boots a node with another instance of the module, and returns synchronous handlers. */
-  readonly create: (
-    declarations: AsyncDeclarations,
-    host: PluginHost,
-    options: { readonly nodes: readonly number[] },
-  ) => object;
-};
 
 /**
  * The functions that the compiler inserts calls of. A program sees them as the variable `$sim`.

@@ -11,12 +11,8 @@ import {
 } from '../node/client/cache/cache-options';
 import { addressOf } from '../node/base/contact';
 import { parseInteger } from '../node/data/numbers';
-import {
-  INTERNAL_KEY_PREFIX,
-  KEY_BYTES_MAX,
-  type StoredRecord,
-  VALUE_BYTES_MAX,
-} from '../node/data/record';
+import { INTERNAL_KEY_PREFIX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../node/data/record';
+import type { StoredRecord } from '../node/host/stored-record';
 import { decodeContext, INVALID_CONTEXT } from '../node/redis/commands/context-token';
 import { ClientError } from './client-error';
 import { checkOptions } from './options';

@@ -181,3 +181,14 @@ function summarize(value: unknown): string {
   const json = JSON.stringify(value);
   return json.length > SHOWN_MAX ? `${json.slice(0, SHOWN_MAX)}...` : json;
 }
+
+/** @throws InputError unless the value is an integer from `min` to `max` */
+export function requireInteger(
+  place: ErrorLocation,
+  value: number,
+  min: number,
+  max: number,
+): void {
+  if (Number.isInteger(value) && value >= min && value <= max) return;
+  throw new InputError(place, `cannot be ${value}: expected an integer from ${min} to ${max}`);
+}

@@ -7,7 +7,7 @@
 import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector, type FaultLane } from './faults/injector';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { isClient } from '../node/base/address';
+import { allNodes, isClient } from '../node/base/address';
 import type { Host } from '../node/host/host';
 import type { ViewStore } from '../node/membership/core/membership-protocol';
 import { protocolOf } from '../node/membership/protocols';
@@ -18,7 +18,6 @@ import { ringOf } from '../node/ring/placement/initial-ring';
 import { hasHybridTime } from '../node/clock/hybrid-clock';
 import type { RingOptions } from '../node/ring/ring-policy';
 import {
-  allNodes,
   appMachines,
   ringPlan,
   type Scenario,

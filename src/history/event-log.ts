@@ -2,7 +2,7 @@
 
 import { toSimulationEvent, type NodeReplacement, type SimulationEvent } from './event';
 import { EVENT_LEVELS, type EventLevel } from './history';
-import type { Version } from '../node/data/record';
+import type { Version } from '../node/host/stored-record';
 import type { OperationOptions } from '../node/messages/store-messages';
 import { InputError, escapeControlCharacters } from '../common/input-error';
 import {

@@ -7,7 +7,7 @@ import type { TokenAssignment } from '../node/ring/consensus/ring-state';
 import type { DiskOperation } from '../node/host/host';
 import type { LogFile } from '../node/storage/file-names';
 import type { AtomicCommand, Outcome } from '../node/messages/store-events';
-import type { Version } from '../node/data/record';
+import type { Version } from '../node/host/stored-record';
 import type { CommandEffect } from '../node/requests/linearizable/messages';
 import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
 import type { DropReason, EventView } from '../node/base/events';

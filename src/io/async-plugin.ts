@@ -9,7 +9,7 @@ import { InputError } from '../common/input-error';
 import { asyncDefinition } from '../plugins/async-module';
 import { originOf } from '../scenario/builder/async-definition';
 import { callSiteOf, type Members, noteCallSite } from '../scenario/builder/plugin-definition';
-import { loadEsbuild } from './compile-module';
+import { loadEsbuild } from './programs/esbuild';
 import { compileProgram } from './programs/compile-program';
 import { childrenOf } from './programs/module-variables';
 

@@ -1,14 +1,8 @@
 /** Locates the scenarios that are bundled with the package. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { IS_BUNDLE } from './bundle';
-
-/**
- * The package's root directory. It is the parent of `dist` in a bundle, and the parent of `src`
- * when running from source.
- */
-export const PACKAGE_ROOT = resolve(__dirname, IS_BUNDLE ? '..' : '../..');
+import { join } from 'node:path';
+import { PACKAGE_ROOT } from './bundle';
 
 /**
  * Resolves the path of a scenario file. If the path starts with `testcases/` and does not exist in

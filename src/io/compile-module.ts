@@ -4,14 +4,10 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 import { pathToFileURL } from 'node:url';
-import type { BuildFailure, Message } from 'esbuild';
-import { InputErrors } from '../common/input-error';
 import type { CompiledModule } from '../plugins/compiled-module';
+import { loadEsbuild, compilerErrors } from './programs/esbuild';
 
 export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
-
-/** Maximum number of compiler errors to report. */
-const ERRORS_MAX = 10;
 
 interface Bundle extends CompiledModule {
   /** Whether it has only the user's own ES modules, none of which uses `import.meta`. */
@@ -83,22 +79,4 @@ export function localFilesOf(file: string): string[] {
     // CommonJS runs without the compiler, even if an unused `require` names a missing file.
     return [file];
   }
-}
-
-export function loadEsbuild(): typeof import('esbuild') {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
-  return require('esbuild') as typeof import('esbuild');
-}
-
-/** Converts a failure of esbuild to InputErrors. Any other error is returned unchanged. */
-export function compilerErrors(error: unknown, path: string, purpose: string): unknown {
-  const { errors } = error as Partial<BuildFailure>;
-  if (errors === undefined) return error;
-  const lines = errors.slice(0, ERRORS_MAX).map((each) => formatError(each, path));
-  return new InputErrors([`${path}: cannot be compiled${purpose}`, ...lines]);
-}
-
-function formatError({ location, text }: Message, path: string): string {
-  if (location === null) return `${path}: ${text}`;
-  return `${location.file}:${location.line}:${location.column + 1}: ${text}`;
 }

@@ -1,11 +1,7 @@
 /** Validates the plug-ins that a program passes to the library. */
 
-import {
-  createPlugins,
-  definitionIn,
-  type PluginOptions,
-  type Plugins,
-} from '../scenario/builder/plugins';
+import { createPlugins, type PluginOptions, type Plugins } from '../scenario/builder/plugins';
+import { definitionIn } from '../scenario/builder/plugin-module';
 
 export function importedPlugins({ protocol, store, protocols = [] }: PluginOptions): Plugins {
   return createPlugins({

@@ -11,7 +11,7 @@ import { mapStackOf } from '../common/source-maps';
 import { asyncDefinition } from '../plugins/async-module';
 import { evaluateModule, type ModuleFactory, type ModuleObject } from '../plugins/compiled-module';
 import { isAsync } from '../scenario/builder/async-definition';
-import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugins';
+import { definitionIn, PLUGIN_API, type PluginModule } from '../scenario/builder/plugin-module';
 import { forbidInRuns } from '../simulation/leak-guard';
 import { compileAsyncPlugin, compileImported, declaresAsync } from './async-plugin';
 import { compileModule, PACKAGE_FILE } from './compile-module';

@@ -27,7 +27,7 @@ import type { StorageOptions } from './storage/storage-options';
 import type { StoreStatus } from './store/store';
 import type { StoreDependencies } from './store/store-dependencies';
 import type { StoreOptions } from './store/store-options';
-import type { StoredRecord, Version } from './data/record';
+import type { StoredRecord, Version } from './host/stored-record';
 import type { ReplicaRuntimeOptions } from './replica/replica';
 import { atomicEvents, atomicMessages } from './requests/linearizable/messages';
 import { storeEvents } from './messages/store-events';

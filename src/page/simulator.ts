@@ -43,12 +43,8 @@ import type {
   ViewerRun,
   WorkerRequest,
 } from './worker/protocol';
-import {
-  attachPlugins,
-  createPlugins,
-  definitionIn,
-  PLUGIN_API,
-} from '../scenario/builder/plugins';
+import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
+import { definitionIn, PLUGIN_API } from '../scenario/builder/plugin-module';
 import { attachPrograms } from '../scenario/builder/programs';
 import { asyncDefinition } from '../plugins/async-module';
 import { evaluateModule } from '../plugins/compiled-module';

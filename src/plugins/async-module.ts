@@ -2,11 +2,11 @@
 
 import { createRuntime } from '../apps/create-process';
 import { APPS_EPOCH_MS, type CompiledProgram, type ProcessHost } from '../apps/process-types';
-import type { LoadedPlugin } from '../apps/realm';
+import type { LoadedPlugin, PluginRuntime } from '../apps/runtime/plugin/loader';
 import { fields } from '../node/plugin/field-types';
 import { isAsync, originOf, withWireMessages } from '../scenario/builder/async-definition';
 import type { Members } from '../scenario/builder/plugin-definition';
-import { definitionIn } from '../scenario/builder/plugins';
+import { definitionIn } from '../scenario/builder/plugin-module';
 
 const CONDITIONS = ['invariants', 'eventually', 'sometimes', 'assumptions'];
 
@@ -39,7 +39,7 @@ export function asyncDefinition(
 ): unknown {
   const loaded =
     loadedPrograms.get(program) ??
-    createRuntime(program, { ...MACHINE } as ProcessHost).loadPlugin(API);
+    (createRuntime(program, { ...MACHINE } as ProcessHost) as PluginRuntime).loadPlugin(API);
   loadedPrograms.set(program, loaded);
   const { definition, run, create } = loaded(select);
   if (!isAsync(definition)) return definition;

@@ -3,7 +3,8 @@
 import type { Assumption } from '../node/plugin/plugin-api';
 import { nodeFault } from '../node/plugin/property-monitor';
 import { optionsOf, pluginsIn } from '../scenario/model/cluster-plugins';
-import { allNodes, type Scenario } from '../scenario/model/scenario';
+import type { Scenario } from '../scenario/model/scenario';
+import { allNodes } from '../node/base/address';
 
 /**
  * Whether an assumption may object to the link faults, partitions and pauses that a schedule

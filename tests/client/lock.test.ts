@@ -1,5 +1,6 @@
 import { acquireLock } from '../../src/client/lock';
-import { applyChange, type Entry } from '../../src/node/data/apply-change';
+import { applyChange } from '../../src/node/data/apply-change';
+import type { Entry } from '../../src/node/host/procedure';
 import type { Change } from '../../src/node/data/change';
 
 const ttlMs = 100;

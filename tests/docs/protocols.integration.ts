@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { withTables } from '../../scripts/docs/protocol-docs';
 import { PROTOCOLS } from '../../src/node/membership/protocols';
-import { fileKeyOf } from '../../src/scenario/builder/membership';
+import { fileKeyOf } from '../../src/node/membership/core/parameter-values';
 import { tempDirectoryPerTest, ROOT } from '../support/cli-program';
 import { BLOCKS, withPeriodStatement } from '../support/custom-protocol';
 import { codeBlocksOf, readDocument } from '../support/documents';

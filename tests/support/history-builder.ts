@@ -1,6 +1,7 @@
 /** Builds event histories by hand and feeds them to an event sink. */
 
-import { compareVersions, NO_VERSION, type Version } from '../../src/node/data/record';
+import { compareVersions, NO_VERSION } from '../../src/node/data/record';
+import type { Version } from '../../src/node/host/stored-record';
 import type { OperationName, Reason } from '../../src/node/messages/store-messages';
 import type { Outcome } from '../../src/node/messages/store-events';
 import { type EventSink, type EventName, createView } from '../../src/node/base/events';

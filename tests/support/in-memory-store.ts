@@ -1,4 +1,5 @@
-import { type AppliedChange, applyChange, type Entry } from '../../src/node/data/apply-change';
+import { type AppliedChange, applyChange } from '../../src/node/data/apply-change';
+import type { Entry } from '../../src/node/host/procedure';
 import { luaEngine } from '../../src/lua/engine';
 import { isProcedure } from '../../src/node/data/procedure';
 import { evaluateProcedure } from '../../src/node/redis/sandbox/procedure';

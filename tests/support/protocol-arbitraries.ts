@@ -5,7 +5,8 @@ import fc from 'fast-check';
 import { ADDRESS_MAX } from '../../src/node/base/address';
 import type { HeartbeatMessage } from '../../src/node/membership/heartbeat/heartbeat-messages';
 import type { WideRows } from '../../src/node/membership/heartbeat/rows';
-import { siblingRecord, type StoredRecord, type Version } from '../../src/node/data/record';
+import { siblingRecord } from '../../src/node/data/record';
+import type { StoredRecord, Version } from '../../src/node/host/stored-record';
 import {
   type KeyVersion,
   type OperationOptions,

@@ -12,7 +12,7 @@ import type { ClusterHost } from '../../src/node/cluster/cluster-host';
 import type { CommandArgument, CommandName, CommandReply } from '../../src/node/cluster/commands';
 import type { StoredIdentity } from '../../src/node/cluster/identity';
 import type { DiskResult } from '../../src/node/host/host';
-import type { StoredRecord } from '../../src/node/data/record';
+import type { StoredRecord } from '../../src/node/host/stored-record';
 import { valueBlock } from '../../src/recording/format/blocks';
 import { Recorder } from '../../src/recording/recorder';
 import { readSettings } from '../../src/server/config/settings';

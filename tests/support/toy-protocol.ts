@@ -1,7 +1,7 @@
 import { counter, oneOf, text, unsigned } from '../../src/node/base/fields';
 import type { DiskResult, Host, Reactor, TimerKind } from '../../src/node/host/host';
 import { Catalog, type Message } from '../../src/node/base/message';
-import type { StoredRecord } from '../../src/node/data/record';
+import type { StoredRecord } from '../../src/node/host/stored-record';
 import type { Delay } from '../../src/simulation/network/delay';
 import type { EventSink, EventView, EventName } from '../../src/node/base/events';
 import type { ReactorEntry } from '../../src/simulation/simulated-host';

@@ -1,11 +1,11 @@
 /** Explains the verdict of a check, usually by explaining the first event in its evidence. */
 
 import type { Verdict } from '../../history/verdict';
-import { type Address, nodeName } from '../../node/base/address';
+import { type Address, allNodes, nodeName } from '../../node/base/address';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import type { Expectation } from '../../scenario/model/expectation';
 import { traitsOfCheck } from '../../scenario/model/check-traits';
-import { allNodes, type Scenario } from '../../scenario/model/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import { notApplicable } from '../checks/applicability';
 import { RunChecks } from '../checks/run-checks';
 import { explainAppEvent } from './apps/explain-apps';

@@ -14,7 +14,7 @@ import { mayReadStale } from '../../scenario/parts/client-cache';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../node/base/events';
 import { customProtocolOf } from '../../node/membership/protocols';
-import type { Version } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 import { isAppEvent } from './apps/describe-app-event';
 import { explainAppEvent } from './apps/explain-apps';
 import { KeyHolders } from './consistency/key-holders';

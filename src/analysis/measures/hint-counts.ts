@@ -4,7 +4,8 @@
  */
 
 import type { Address } from '../../node/base/address';
-import { compareVersions, type Version } from '../../node/data/record';
+import { compareVersions } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 import type { EventSink, ViewFor, EventView } from '../../node/base/events';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */

@@ -4,7 +4,7 @@
  */
 
 import type { RunRecord } from '../../history/run';
-import { type Address, isClient } from '../../node/base/address';
+import { type Address, allNodes, isClient } from '../../node/base/address';
 import type { EventSink, EventView, EventName } from '../../node/base/events';
 import { ringOf } from '../../node/ring/placement/initial-ring';
 import {
@@ -14,7 +14,7 @@ import {
   type TokenRing,
 } from '../../node/ring/placement/token-ring';
 import { hasWal } from '../../node/storage/storage-options';
-import { allNodes, ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { type Impairment, impairmentsOf } from './impairments';
 import { NodeConditions } from './node-conditions';

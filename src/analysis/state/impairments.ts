@@ -3,11 +3,11 @@
  * hosts that no impairment names can all reach each other.
  */
 
-import { type Address, isClient } from '../../node/base/address';
+import { type Address, allNodes, isClient } from '../../node/base/address';
 import { SMALL_BYTES } from '../../node/data/record-size';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 import { hasEffect, kindOf, targetOf } from '../../scenario/model/fault-traits';
-import { type Scenario, allNodes } from '../../scenario/model/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { machinesOf, nodesIn } from './fault-steps';
 import { faultTimeline, findAfter } from './fault-timeline';

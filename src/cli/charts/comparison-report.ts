@@ -1,16 +1,12 @@
 /** Renders the HTML report of `compare`: a table with a histogram of one metric in each row. */
 
 import { escapeControlCharacters } from '../../common/input-error';
-import {
-  formatStatistics,
-  formatMetricValue,
-  groupByMetric,
-} from '../commands/compare/compare-output';
+import { formatStatistics, groupByMetric } from '../commands/compare/compare-output';
 import type { CompareRow } from '../commands/compare/compare-rows';
 import { type ChartRow, chartTable, legend, TABLE_STYLE } from './chart-table';
 import { element } from './markup';
 import { renderHtmlPage } from './html-page';
-import { type ChartScale, scaleOf } from './scale';
+import { type ChartScale, formatMetricValue, scaleOf } from './scale';
 import { strip } from './strip-chart';
 
 export interface ComparisonReport {

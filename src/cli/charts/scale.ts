@@ -2,7 +2,6 @@
 
 import { extent, max } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
-import { formatMetricValue } from '../commands/compare/compare-output';
 
 export interface ChartScale {
   /** Maps a value to its position on the chart, as a percentage of the width from 0 to 100. */
@@ -24,4 +23,10 @@ export function scaleOf(values: readonly number[]): ChartScale {
   // our own formatter.
   const textOf = low === high ? formatMetricValue : at.tickFormat(parts, 'f');
   return { at, ticks: ticks.map((tick) => ({ at: at(tick), text: textOf(tick) })) };
+}
+
+/** Formats a metric to three significant digits, or as an integer if it is 1000 or more. */
+export function formatMetricValue(value: number): string {
+  if (value === Infinity) return 'never';
+  return value >= 1000 ? value.toFixed(0) : String(Number(value.toPrecision(3)));
 }

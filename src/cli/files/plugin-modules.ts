@@ -8,7 +8,6 @@ import { isAsync } from '../../scenario/builder/async-definition';
 import {
   attachPlugins,
   createPlugins,
-  definitionIn,
   PLUGIN_KINDS,
   type PluginKind,
   type PluginPaths,
@@ -16,6 +15,7 @@ import {
   type Plugins,
   pluginSourcesOf,
 } from '../../scenario/builder/plugins';
+import { definitionIn } from '../../scenario/builder/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
 import { flushSignals, withTimeLimit } from '../workers/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../workers/user-code-error';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { readTableRecords } from '../../node/storage/lsm/stored-table-records';
-import type { StoredRecord } from '../../node/data/record';
+import type { StoredRecord } from '../../node/host/stored-record';
 import { type Table, TABLE } from '../../node/host/table';
 import { linkWithNewMetadata } from '../../server/host/rocks-files';
 import { RocksTable } from '../../server/host/rocks-table';

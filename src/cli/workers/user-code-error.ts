@@ -3,8 +3,7 @@
 import { basename, join } from 'node:path';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { mapStack } from '../../common/source-maps';
-import { IS_BUNDLE } from '../../io/bundle';
-import { PACKAGE_ROOT } from '../../io/bundled-scenarios';
+import { IS_BUNDLE, PACKAGE_ROOT } from '../../io/bundle';
 import { LeakError } from '../../simulation/leak-guard';
 import { warn } from '../terminal/terminal';
 import { TimeLimitError } from './time-limit';

@@ -1,15 +1,10 @@
 /** Starts the programs of `apps` on their machines, and restarts them as a supervisor would. */
 
 import { APPS_EPOCH_MS, REPLACE_ADVICE } from '../../apps/process-types';
-import type { Address } from '../../node/base/address';
+import { type Address, allNodes } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
 import type { Host, Reactor } from '../../node/host/host';
-import {
-  allNodes,
-  appMachines,
-  clientMachines,
-  type Scenario,
-} from '../../scenario/model/scenario';
+import { appMachines, clientMachines, type Scenario } from '../../scenario/model/scenario';
 import type { AppOptions } from '../../scenario/parts/apps';
 import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';

@@ -2,7 +2,7 @@
 
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
 import type { LuaEngine } from '../../node/host/lua';
-import type { ProcedureInput, TimedProcedureOutput } from '../../node/data/procedure';
+import type { ProcedureInput, TimedProcedureOutput } from '../../node/host/procedure';
 import { evaluateProcedure } from '../../node/redis/sandbox/procedure';
 import { UnsupportedError } from '../../simulation/execution-context';
 import { exposingRefusals } from '../apps/refusals';

@@ -1,11 +1,11 @@
 /** How the steps of a schedule, timed or untimed, act on a simulation. */
 
-import { nodeName } from '../../node/base/address';
+import { allNodes, nodeName } from '../../node/base/address';
 import type { Host } from '../../node/host/host';
 import type { ProposedFault } from '../../node/plugin/plugin-api';
 import { nodeFault } from '../../node/plugin/property-monitor';
 import type { FaultStep } from '../../scenario/model/fault-plan';
-import { allNodes, type Scenario } from '../../scenario/model/scenario';
+import type { Scenario } from '../../scenario/model/scenario';
 import {
   nodeOfStep,
   type Schedule,

@@ -3,9 +3,9 @@
  * message, timer and sync of their plug-ins, and it decides when they run. None runs early.
  */
 
-import type { Address } from '../../node/base/address';
+import { type Address, allNodes } from '../../node/base/address';
 import { linksOf } from '../../scenario/model/cluster-plugins';
-import { allNodes, type Scenario, startTick } from '../../scenario/model/scenario';
+import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
 import { typicalTicks } from '../../simulation/network/delay';
 import { Stream } from '../../simulation/random';

@@ -7,7 +7,7 @@
 import { type Address, clientAddress, clientNumber } from '../../node/base/address';
 import { firstRequestOf } from '../../node/messages/request-numbers';
 import { operationOptions } from '../../node/messages/operation-options';
-import type { StoredRecord } from '../../node/data/record';
+import type { StoredRecord } from '../../node/host/stored-record';
 import type { StoreAnsweredEvent } from '../../node/messages/store-events';
 import {
   ATOMIC_OPERATIONS,

@@ -2,13 +2,8 @@
 
 import type { Address } from '../../node/base/address';
 import { operationOptions } from '../../node/messages/operation-options';
-import {
-  compareTimes,
-  NO_VERSION,
-  type HybridTime,
-  type StoredRecord,
-  tombstone,
-} from '../../node/data/record';
+import { compareTimes, NO_VERSION, tombstone } from '../../node/data/record';
+import type { HybridTime, StoredRecord } from '../../node/host/stored-record';
 import type { StoreCompletedEvent } from '../../node/messages/store-events';
 import type { Operation } from '../../node/messages/store-messages';
 import type { Kernel } from '../../simulation/kernel';

@@ -5,7 +5,7 @@ import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
 import { PLUGIN_REPLACE_ADVICE } from '../../apps/process-types';
-import { loadEsbuild } from '../compile-module';
+import { loadEsbuild } from './esbuild';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
 

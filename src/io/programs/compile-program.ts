@@ -13,7 +13,7 @@ import {
 } from '../../apps/process-types';
 import { PACKAGE_MARKER, PROGRAM_URL } from '../../apps/realm';
 import { InputError } from '../../common/input-error';
-import { compilerErrors, loadEsbuild } from '../compile-module';
+import { compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../system-error';
 import { bundleProgram, installedPackages } from './bundle-program';
 import { instrument, type Origin } from './instrument';

@@ -6,9 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuildOptions } from 'esbuild';
-import { IS_BUNDLE } from '../bundle';
-import { PACKAGE_ROOT } from '../bundled-scenarios';
-import { loadEsbuild } from '../compile-module';
+import { IS_BUNDLE, PACKAGE_ROOT } from '../bundle';
+import { loadEsbuild } from './esbuild';
 
 /** Native async functions use native promises, and engines round `**` differently. */
 export const LOWERED = { 'async-await': false, 'exponent-operator': false };
@@ -27,7 +26,7 @@ const COMMON: BuildOptions = {
 /** Builds a function body that returns the exports of `src/apps/runtime`. */
 export const RUNTIME_BUILD: BuildOptions = {
   ...COMMON,
-  entryPoints: ['src/apps/runtime/index.ts'],
+  entryPoints: ['src/apps/runtime/plugin/entry.ts'],
   // This platform resolves `buffer`, `events` and the like to the npm packages of those names.
   platform: 'browser',
   // The main file of readable-stream exports `Readable` where Node.js exports `Stream`.

@@ -80,3 +80,7 @@ export function parseLoggedAddress(text: string): Address | undefined {
 function inRange(id: number): Address | undefined {
   return id >= 1 && id <= ADDRESS_MAX ? id : undefined;
 }
+
+export function allNodes(nodes: number): Address[] {
+  return Array.from({ length: nodes }, (_, i) => i + 1);
+}

@@ -34,7 +34,8 @@ import {
   withUncertainty,
 } from '../requests/command';
 import { isProcedure } from '../data/procedure';
-import { isSameVersion, NO_EXPIRY, type Version } from '../data/record';
+import { isSameVersion, NO_EXPIRY } from '../data/record';
+import type { Version } from '../host/stored-record';
 import { SMALL_BYTES } from '../data/record-size';
 import {
   cancellationOf,

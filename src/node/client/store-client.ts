@@ -9,7 +9,8 @@ import type { Host, Reactor, TimerKind } from '../host/host';
 import { fireTimer } from '../host/timer';
 import type { Message } from '../base/message';
 import { asRetry, operationOptions } from '../messages/operation-options';
-import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from '../data/record';
+import { compareTimes, NO_VERSION, versionAt } from '../data/record';
+import type { HybridTime, Version } from '../host/stored-record';
 import { isFinal, type Operation } from '../messages/store-messages';
 import { timeAfter } from '../clock/hybrid-clock';
 import {

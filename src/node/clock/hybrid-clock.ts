@@ -8,7 +8,8 @@
  */
 
 import type { Host } from '../host/host';
-import { compareTimes, NO_VERSION, type HybridTime, type Version, versionAt } from '../data/record';
+import { compareTimes, NO_VERSION, versionAt } from '../data/record';
+import type { HybridTime, Version } from '../host/stored-record';
 import { type StoreClock, unguardedClock } from './wall-clock';
 
 export interface ClockOptions {

@@ -1,6 +1,7 @@
 /** Lists the work that a node has not finished. An idle node of a healthy cluster has none. */
 
-import { isExpired, type StoredRecord } from '../data/record';
+import { isExpired } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { retentionOf } from '../replica/expiry';
 import type { ActiveNode } from './active-node';
 import type { PendingWork } from './cluster-events';

@@ -4,7 +4,7 @@
  */
 
 import type { ReplicaRequest, SiblingSet } from '../messages/store-messages';
-import type { StoredRecord, Version } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 
 /**
  * What a replica does with a write. It must `store` the write, has already `applied` it, or rejects

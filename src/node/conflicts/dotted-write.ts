@@ -13,9 +13,7 @@ import {
   isAlive,
   isExpired,
   laterVersion,
-  type Receipt,
   storedExpiry,
-  type StoredRecord,
   VALUE_BYTES_MAX,
   visibleSiblings,
 } from '../data/record';
@@ -27,7 +25,8 @@ import {
   recordFrom,
   stateOf,
 } from './vector-clocks';
-import { counterOf, type Dot, joinVectors } from '../data/version-vector';
+import { counterOf, joinVectors } from '../data/version-vector';
+import type { Dot, Receipt, StoredRecord } from '../host/stored-record';
 
 export interface SiblingOptions {
   /** With vector clocks, the maximum number of siblings that a write may leave; 32 by default. */

@@ -1,13 +1,8 @@
 /** Conflict resolution that keeps only the write with the highest version. */
 
 import type { ReplicaRequest } from '../messages/store-messages';
-import {
-  compareRecords,
-  compareVersions,
-  isAlive,
-  type StoredRecord,
-  tombstone,
-} from '../data/record';
+import { compareRecords, compareVersions, isAlive, tombstone } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { ConflictResolution, KeyState, WriteDecision } from './conflict-resolution';
 
 export class LastWriteWins implements ConflictResolution {

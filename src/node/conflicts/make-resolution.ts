@@ -1,7 +1,7 @@
 /** Selects the conflict resolution that `replication.clock` asks for. */
 
 import type { ClockOptions } from '../clock/hybrid-clock';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { ConflictResolution } from './conflict-resolution';
 import { LastWriteWins } from './last-write-wins';
 import { VectorClocks } from './vector-clocks';

@@ -12,18 +12,15 @@ import {
   laterVersion,
   NO_EXPIRY,
   NO_VERSION,
-  type Receipt,
   RECORD_BYTES_MAX,
   recordField,
-  type Sibling,
   siblingRecord,
-  type StoredRecord,
   tombstone,
-  type Version,
   visibleSiblings,
 } from '../data/record';
 import type { ConflictResolution, KeyState, WriteDecision } from './conflict-resolution';
-import { containsDot, joinVectors, pruneVector, type VersionVector } from '../data/version-vector';
+import { containsDot, joinVectors, pruneVector } from '../data/version-vector';
+import type { Receipt, Sibling, StoredRecord, Version, VersionVector } from '../host/stored-record';
 
 /** A record keeps the receipts of this many of the newest replaced writes. */
 export const RECEIPTS_KEPT = 16;

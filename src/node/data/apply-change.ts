@@ -4,13 +4,7 @@ import { byteLength } from '../base/value-encoding';
 import { storableTime, VALUE_BYTES_MAX } from './record';
 import type { Change, ChangeResult } from './change';
 import { addFloats, addIntegers, type Sum } from './numbers';
-
-/** The contents of a key that exists. */
-export interface Entry {
-  readonly value: string;
-  /** The expiry time on the wall clock; undefined if the key has no TTL. */
-  readonly expiresAt?: number | undefined;
-}
+import type { Entry } from '../host/procedure';
 
 export interface AppliedChange {
   /** The key's contents afterward; undefined if it does not exist. */

@@ -1,6 +1,7 @@
 /** The system record that tells lost storage from an empty store. `IdentityRecord` maintains it. */
 
-import { INTERNAL_KEY_PREFIX, NO_VERSION, type StoredRecord } from './record';
+import { INTERNAL_KEY_PREFIX, NO_VERSION } from './record';
+import type { StoredRecord } from '../host/stored-record';
 
 export const IDENTITY_KEY = `${INTERNAL_KEY_PREFIX}identity`;
 /** The value of the data loss marker on a node that has never lost its storage. */

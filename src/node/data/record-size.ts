@@ -1,6 +1,7 @@
 /** Estimates the V8 heap use of a record from the lengths of its key and values. */
 
-import { type StoredRecord, valuesLength } from './record';
+import { valuesLength } from './record';
+import type { StoredRecord } from '../host/stored-record';
 
 /** An operation is large if it moves more bytes than this. A smaller one counts as this much. */
 export const SMALL_BYTES = 16_384;

@@ -12,7 +12,8 @@ import {
   text,
   unsigned,
 } from '../base/fields';
-import { coversVector, type Dot, vectorField, type VersionVector } from './version-vector';
+import { coversVector, vectorField } from './version-vector';
+import type { HybridTime, Receipt, Sibling, StoredRecord, Version } from '../host/stored-record';
 
 export const KEY_BYTES_MAX = 1024;
 export const VALUE_BYTES_MAX = 1024 * 1024;
@@ -21,31 +22,6 @@ export const VALUE_BYTES_MAX = 1024 * 1024;
  * can exceed the size of one value. A record and one more value must fit in a network frame.
  */
 export const RECORD_BYTES_MAX = 2.5 * VALUE_BYTES_MAX;
-
-/** A reading of a wall clock or a hybrid logical clock. */
-export interface HybridTime {
-  /** Wall-clock time in ticks. For a hybrid clock, the newest wall-clock time that it has seen. */
-  readonly timestamp: number;
-  /**
-   * A hybrid clock's logical counter, which orders events with the same timestamp. A counter of 0
-   * is represented as undefined.
-   */
-  readonly logical?: number | undefined;
-}
-
-/**
- * The version of a write. Versions are ordered by timestamp, then by the writer's id and a counter
- * that the writer never reuses, so two writes never tie.
- */
-export interface Version extends HybridTime {
-  readonly storageId: number;
-  readonly counter: number;
-  /**
-   * With vector clocks, a record's causal history. The other fields are then those of the highest
-   * version that any write in that history was assigned, which is called the write's stamp.
-   */
-  readonly vector?: VersionVector | undefined;
-}
 
 /** The version of a missing or unknown record. It is older than every assigned version. */
 export const NO_VERSION: Version = { timestamp: 0, logical: undefined, storageId: 0, counter: 0 };
@@ -56,37 +32,6 @@ export function versionAt(
   counter: number,
 ): Version {
   return { timestamp, logical, storageId, counter };
-}
-
-/** Identifies a write under vector clocks, so that a retry is not applied again. */
-export interface Receipt {
-  readonly stamp: Version;
-  /** Whether the write was retried, so that it may have a second dot elsewhere. */
-  readonly isRetry: boolean;
-}
-
-/** One of the concurrent values of a key. */
-export interface Sibling extends Dot, Receipt {
-  readonly value: string;
-  readonly expiresAt?: number | undefined;
-}
-
-/** A value, or the tombstone that a delete leaves. With vector clocks, see `siblingRecord`. */
-export interface StoredRecord {
-  readonly version: Version;
-  readonly deleted: boolean;
-  /** The stored value; empty for a tombstone. */
-  readonly value: string;
-  /**
-   * The wall-clock time at which the value expires; undefined for tombstones and values without a
-   * TTL. On expiry, the value becomes a tombstone with the same version. A tombstone dated at the
-   * expiry time would wrongly supersede writes made in between.
-   */
-  readonly expiresAt?: number | undefined;
-  /** With vector clocks, the key's values, highest stamp first. */
-  readonly siblings?: readonly Sibling[] | undefined;
-  /** With vector clocks, recently replaced writes and deletes, highest stamp first. */
-  readonly receipts?: readonly Receipt[] | undefined;
 }
 
 /**

@@ -5,21 +5,7 @@
  */
 
 import { counter, type Field, flag, listOf, struct } from '../base/fields';
-
-export interface Dot {
-  readonly actor: number;
-  readonly counter: number;
-}
-
-export interface VectorEntry extends Dot {
-  /** The timestamp of the latest write that added or saw a sibling from this actor. */
-  readonly usedAt: number;
-  /** Whether the record has a sibling from this actor. Such an entry is never pruned. */
-  readonly hasSibling: boolean;
-}
-
-/** Entries in ascending order of actor, with at most one for each. */
-export type VersionVector = readonly VectorEntry[];
+import type { Dot, VectorEntry, VersionVector } from '../host/stored-record';
 
 /**
  * How many of the most recently used entries survive pruning. Every restart adds an actor, so a

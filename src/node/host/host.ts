@@ -2,8 +2,8 @@
 
 import type { Address } from '../base/address';
 import type { AnyKinded, Message } from '../base/message';
-import type { ProcedureInput, TimedProcedureOutput } from '../data/procedure';
-import type { StoredRecord } from '../data/record';
+import type { ProcedureInput, TimedProcedureOutput } from './procedure';
+import type { StoredRecord } from './stored-record';
 import type { Table, TableOperation } from './table';
 
 /**

@@ -16,7 +16,8 @@ import type { TokenRange } from '../ring/placement/token-range';
 import { fmix32 } from '../base/murmur3';
 import type { TokenIndex } from './token-index';
 import type { HashSums } from './merkle-tree';
-import { type Version, versionField } from '../data/record';
+import { versionField } from '../data/record';
+import type { Version } from '../host/stored-record';
 
 /**
  * The digest of a token range: its record count, and the sums of the low and high 32-bit words of

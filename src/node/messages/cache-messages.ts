@@ -2,7 +2,8 @@
 
 import { counter, listOf, oneOf, optional, struct, unsigned } from '../base/fields';
 import type { Declaration } from '../base/message';
-import { keyField, valueField, type Version, versionField } from '../data/record';
+import { keyField, valueField, versionField } from '../data/record';
+import type { Version } from '../host/stored-record';
 
 /** Marks a read whose result the client wants to cache. */
 export interface CacheQuery {

@@ -30,11 +30,10 @@ import {
   NO_EXPIRY,
   NO_VERSION,
   recordField,
-  type StoredRecord,
   valueField,
-  type Version,
   versionField,
 } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import {
   type CacheQuery,
   cacheQueryField,

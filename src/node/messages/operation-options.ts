@@ -1,12 +1,7 @@
 /** Builds the per-operation options that a client sends to its coordinator. */
 
-import {
-  type HybridTime,
-  NO_EXPIRY,
-  NO_VERSION,
-  type StoredRecord,
-  type Version,
-} from '../data/record';
+import { NO_EXPIRY, NO_VERSION } from '../data/record';
+import type { HybridTime, StoredRecord, Version } from '../host/stored-record';
 import type { Operation, OperationOptions } from './store-messages';
 
 interface OptionsInput {

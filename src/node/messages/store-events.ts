@@ -3,14 +3,8 @@
 import { address, counter, listOf, maybe, optional, struct, text, unsigned } from '../base/fields';
 import { Catalog } from '../base/message';
 import { type Change, changeField, type ChangeResult, changeResultField } from '../data/change';
-import {
-  keyField,
-  recordField,
-  type StoredRecord,
-  valueField,
-  type Version,
-  versionField,
-} from '../data/record';
+import { keyField, recordField, valueField, versionField } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import {
   clientField,
   operationField,

@@ -5,16 +5,8 @@ import { address, counter, flag, listOf, oneOf, optional, struct, unsigned } fro
 import { Catalog } from '../base/message';
 import type { TokenRange } from '../ring/placement/token-range';
 import type { RangeDigest } from '../index/range-digests';
-import {
-  keyField,
-  recordField,
-  type HybridTime,
-  storageKeyField,
-  type StoredRecord,
-  valueField,
-  type Version,
-  versionField,
-} from '../data/record';
+import { keyField, recordField, storageKeyField, valueField, versionField } from '../data/record';
+import type { HybridTime, StoredRecord, Version } from '../host/stored-record';
 
 export const ATOMIC_OPERATIONS = ['setIfAbsent', 'compareAndSet', 'increment'] as const;
 export const OPERATIONS = ['create', 'read', 'update', 'delete', 'put'] as const;

@@ -12,7 +12,7 @@ import type { Address } from '../base/address';
 import { recordEvent } from '../base/events';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { Replica } from '../replica/replica';
 import type { KeyVersion, PurgeScope } from '../messages/store-messages';
 import { type PurgeParticipant, WINDOW_KEYS } from './purge-participant';

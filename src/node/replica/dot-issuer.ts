@@ -17,7 +17,8 @@ import {
   repeatWrite,
   type SiblingOptions,
 } from '../conflicts/dotted-write';
-import { counterOf, type Dot } from '../data/version-vector';
+import { counterOf } from '../data/version-vector';
+import type { Dot, StoredRecord } from '../host/stored-record';
 import {
   type DotRequest,
   isTransient,
@@ -26,7 +27,7 @@ import {
   type RequestId,
   type SiblingsRequest,
 } from '../messages/store-messages';
-import { type StoredRecord, tombstone, versionAt } from '../data/record';
+import { tombstone, versionAt } from '../data/record';
 import type { StoreClock } from '../clock/wall-clock';
 import { isPastGrace } from './expiry';
 import { recordBytes } from '../data/record-size';

@@ -8,7 +8,8 @@
 import { HashTrie } from '../base/hash-trie';
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
-import { isExpired, type StoredRecord, type Version } from '../data/record';
+import { isExpired } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import type { StoreClock } from '../clock/wall-clock';
 
 export interface TombstoneGraceOptions {

@@ -12,8 +12,8 @@ import {
   INTERNAL_KEY_PREFIX,
   isSameVersion,
   NO_VERSION,
-  type Version,
 } from '../data/record';
+import type { Version } from '../host/stored-record';
 import type { Replica } from './replica';
 import type { StoredCallback, SystemRecords } from '../storage/system-records';
 

@@ -4,14 +4,8 @@
  * fall below those of its earlier holders.
  */
 
-import {
-  covers,
-  INTERNAL_KEY_PREFIX,
-  NO_VERSION,
-  type StoredRecord,
-  type Version,
-  versionAt,
-} from '../data/record';
+import { covers, INTERNAL_KEY_PREFIX, NO_VERSION, versionAt } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import type { KeyVersion } from '../messages/store-messages';
 import type { SystemRecords } from '../storage/system-records';
 import { LONG_GRACE_TICKS } from './default-grace';

@@ -4,7 +4,8 @@
  * receives messages that were sent before the restart.
  */
 
-import { covers, type Version } from '../data/record';
+import { covers } from '../data/record';
+import type { Version } from '../host/stored-record';
 
 /**
  * The number of purged keys per map. When the current map is full, it replaces the previous one, so

@@ -22,16 +22,8 @@ import { recordBytes } from '../data/record-size';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
 import { conflictResolutionOf } from '../conflicts/make-resolution';
 import { LastArrivalWins } from '../conflicts/last-write-wins';
-import {
-  covers,
-  isAlive,
-  NO_VERSION,
-  storedExpiry,
-  type StoredRecord,
-  tombstone,
-  valuesLength,
-  type Version,
-} from '../data/record';
+import { covers, isAlive, NO_VERSION, storedExpiry, tombstone, valuesLength } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import { type ClockOptions, isTooFarAhead } from '../clock/hybrid-clock';
 import { PurgedVersions } from './purged-versions';
 import { ReplyCache } from './reply-cache';

@@ -6,7 +6,7 @@
 import type { Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
 import type { DeadlineKind, DiskRecords } from '../storage/storage';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { StoreClock } from '../clock/wall-clock';
 import type { ExpiryListener } from './expiry';
 

@@ -3,7 +3,7 @@
  * reported as failed. A deliberate retry of a failed write runs again.
  */
 
-import type { Version } from '../data/record';
+import type { Version } from '../host/stored-record';
 import { RequestMap } from '../messages/request-map';
 import type { RequestId } from '../messages/store-messages';
 import { ReplyCache } from '../replica/reply-cache';

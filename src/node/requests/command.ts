@@ -4,13 +4,8 @@
  */
 
 import { type Change, changeOf, type ChangeResult, expiryMode } from '../data/change';
-import {
-  NO_EXPIRY,
-  NO_VERSION,
-  storableTime,
-  type StoredRecord,
-  type Version,
-} from '../data/record';
+import { NO_EXPIRY, NO_VERSION, storableTime } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import type {
   OperationName,
   OperationOptions,

@@ -9,7 +9,7 @@ import { InFlightSet } from '../base/in-flight-map';
 import type { Address } from '../base/address';
 import type { Message } from '../base/message';
 import { isProcedure } from '../data/procedure';
-import type { Version } from '../data/record';
+import type { Version } from '../host/stored-record';
 import { RequestMap } from '../messages/request-map';
 import type { Reason, RequestId } from '../messages/store-messages';
 import {

@@ -7,13 +7,8 @@ import {
   subtractRange,
   type TokenRange,
 } from '../ring/placement/token-range';
-import {
-  compareTimes,
-  type HybridTime,
-  type StoredRecord,
-  tombstone,
-  VALUE_BYTES_MAX,
-} from '../data/record';
+import { compareTimes, tombstone, VALUE_BYTES_MAX } from '../data/record';
+import type { HybridTime, StoredRecord } from '../host/stored-record';
 
 /** About how many keys one page examines. */
 const KEYS_MAX = 1_000;

@@ -2,7 +2,8 @@
 
 import type { Address } from '../base/address';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
-import { compareVersions, covers, type StoredRecord } from '../data/record';
+import { compareVersions, covers } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { isTransient, type Outcome, type Reason } from '../messages/store-messages';
 import { isRead, type QuorumCall, type ReceivedReply } from './quorum-call';
 

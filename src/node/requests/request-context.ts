@@ -8,7 +8,8 @@ import type { Store } from '../store/store';
 import type { StoreOptions } from '../store/store-options';
 import type { ClusterView, QuorumCalls } from './quorum-call';
 import type { WriteBack } from './write-back';
-import { laterVersion, NO_VERSION, type Version } from '../data/record';
+import { laterVersion, NO_VERSION } from '../data/record';
+import type { Version } from '../host/stored-record';
 import type { RequestId } from '../messages/store-messages';
 import type { RoundTime } from './round-time';
 

@@ -2,7 +2,7 @@
 
 import type { Address } from '../base/address';
 import type { ConflictResolution } from '../conflicts/conflict-resolution';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { Host } from '../host/host';
 import type { StabilizationMessage } from '../messages/store-messages';
 import { recordOf } from '../replica/replica';

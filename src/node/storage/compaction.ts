@@ -5,7 +5,7 @@
  */
 
 import type { FileOperation } from '../host/host';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { type DiskTask, inOrder, SYNC_DIRECTORY } from './disk-task';
 import { encodeHeader } from './file-header';
 import { NEW_SNAPSHOT, OLD_WAL } from './file-names';

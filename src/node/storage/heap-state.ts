@@ -2,7 +2,7 @@
 
 import { HashTrie } from '../base/hash-trie';
 import { invariant } from '../base/invariant';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { compact } from './compaction';
 import { DiskBudget } from './disk-budget';
 import { type DiskTask, inOrder } from './disk-task';

@@ -4,7 +4,7 @@
  */
 
 import type { DiskResult, DiskToken, Host } from '../host/host';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { abortOnDiskError } from './disk-task-runner';
 import type { Storage, StorageListener, StorageToken } from './storage';
 

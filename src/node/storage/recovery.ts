@@ -1,7 +1,8 @@
 /** Rebuilds the records from the snapshot and the WAL. */
 
 import { HashTrie } from '../base/hash-trie';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
+import { INTERNAL_KEY_PREFIX } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION } from './file-header';

@@ -1,7 +1,7 @@
 /** Reads every valid entry of a damaged snapshot and WAL, and counts what is missing. */
 
 import { HashTrie } from '../base/hash-trie';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { ChunkedFile } from './chunked-file';
 import type { DiskTask } from './disk-task';
 import { FORMAT_VERSION, TABLE_FORMAT_VERSION } from './file-header';

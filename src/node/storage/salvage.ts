@@ -14,7 +14,8 @@ import {
   MARKER_DATA_MISSING,
   MARKER_INTACT,
 } from '../data/loss-marker';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
+import { INTERNAL_KEY_PREFIX } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { TABLE } from '../host/table';
 import {
   decodePersistedRing,

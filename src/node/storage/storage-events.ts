@@ -3,7 +3,8 @@
 import { counter, flag, oneOf, optional, text } from '../base/fields';
 import type { DiskOperation } from '../host/host';
 import { Catalog } from '../base/message';
-import { keyField, type Version, versionField } from '../data/record';
+import { keyField, versionField } from '../data/record';
+import type { Version } from '../host/stored-record';
 import { FILES, type LogFile } from './file-names';
 
 export type StorageEvent =

@@ -2,7 +2,7 @@
 
 import type { DiskResult, DiskToken } from '../host/host';
 import type { TokenIndex } from '../index/token-index';
-import type { StoredRecord, Version } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 
 /** Identifies a put or a removal until it is acknowledged. */
 export type StorageToken = number;

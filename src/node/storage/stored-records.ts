@@ -2,7 +2,8 @@
 
 import { HashTrie } from '../base/hash-trie';
 import { IDENTITY_KEY, isDataComplete, recordsDamage } from '../data/loss-marker';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
+import { INTERNAL_KEY_PREFIX } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { DiskTask } from './disk-task';
 import { TABLE_FORMAT_VERSION } from './file-header';
 import { findNewerFormat, openFiles } from './recovery';

@@ -2,7 +2,8 @@
 
 import { InFlightMap } from '../base/in-flight-map';
 import type { RecordCollection, Storage, StorageToken } from './storage';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
+import { INTERNAL_KEY_PREFIX } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 
 /** The prefix of the storage keys of hints. A replica's address, a space and a client key follow. */
 export const HINT_PREFIX = `${INTERNAL_KEY_PREFIX}hint `;

@@ -9,9 +9,9 @@ import {
   SYSTEM_KEY_EXTRA_BYTES,
   storageKeyField,
   recordField,
-  type StoredRecord,
   VALUE_BYTES_MAX,
 } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { crc32 } from './crc32';
 
 /** A put or a removal of one key. */

@@ -1,6 +1,6 @@
 /** The interface between the WAL and the records that its changes are applied to. */
 
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { DiskTask } from './disk-task';
 import type { NewerFormat } from './recovery';
 import type { FileDamage, ReplayResult, StoredFiles } from './replay';

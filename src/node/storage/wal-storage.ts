@@ -8,7 +8,8 @@
 import type { DiskResult, DiskToken, FileOperation, Host, TimerId } from '../host/host';
 import { Timer } from '../host/timer';
 import { invariant } from '../base/invariant';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../data/record';
+import { INTERNAL_KEY_PREFIX } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { COMMIT_BYTES } from './disk-budget';
 import { DiskTaskRunner } from './disk-task-runner';
 import { type DiskTask, inOrder, SYNC_DIRECTORY, untilDone } from './disk-task';

@@ -12,7 +12,7 @@
 
 import type { Host } from '../host/host';
 import { Timer } from '../host/timer';
-import type { StoredRecord } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { SystemRecords } from '../storage/system-records';
 import {
   IDENTITY_KEY,

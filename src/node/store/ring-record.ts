@@ -9,7 +9,8 @@ import {
   encodePersistedRing,
   RING_KEY,
 } from '../ring/consensus/persisted-ring';
-import { NO_VERSION, type StoredRecord } from '../data/record';
+import { NO_VERSION } from '../data/record';
+import type { StoredRecord } from '../host/stored-record';
 import type { SystemRecords, StoredCallback } from '../storage/system-records';
 
 export class RingRecord {

@@ -2,7 +2,7 @@
 
 import type { Address } from '../base/address';
 import type { StoreClock } from '../clock/wall-clock';
-import type { Version } from '../data/record';
+import type { Version } from '../host/stored-record';
 import type { PersistedRing } from '../ring/consensus/persisted-ring';
 import type { RingSettings } from '../ring/placement/ring-settings';
 import type { RingVersion } from '../ring/ring-version';

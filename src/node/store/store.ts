@@ -2,7 +2,8 @@
 
 import { type Address, nodeName } from '../base/address';
 import { VersionClock } from '../clock/hybrid-clock';
-import { isAlive, NO_VERSION, type StoredRecord, type Version } from '../data/record';
+import { isAlive, NO_VERSION } from '../data/record';
+import type { StoredRecord, Version } from '../host/stored-record';
 import type { Host } from '../host/host';
 import { KeyIndex } from '../index/key-index';
 import { TOKEN_COUNT } from '../index/merkle-tree';

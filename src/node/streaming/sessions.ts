@@ -26,13 +26,8 @@ import {
   checksumKeys,
   type TokenEntry,
 } from '../repair/key-lists';
-import {
-  covers,
-  coversTombstone,
-  INTERNAL_KEY_PREFIX,
-  NO_VERSION,
-  type Version,
-} from '../data/record';
+import { covers, coversTombstone, INTERNAL_KEY_PREFIX, NO_VERSION } from '../data/record';
+import type { Version } from '../host/stored-record';
 import {
   STREAM_RANGE_BYTES,
   STREAM_HEADER_BYTES,

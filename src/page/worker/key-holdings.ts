@@ -9,7 +9,8 @@ import { WriteVersions } from '../../analysis/explain/operations/write-versions'
 import type { History } from '../../history/history';
 import type { Address } from '../../node/base/address';
 import type { EventView } from '../../node/base/events';
-import { compareVersions, NO_VERSION, type Version } from '../../node/data/record';
+import { compareVersions, NO_VERSION } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 
 /** One version of a key and the nodes that hold it. */

@@ -2,7 +2,8 @@
 
 import type { NodeInput } from '../../node/cluster/boundary';
 import { type Change, changeOf } from '../../node/data/change';
-import { type HybridTime, NO_VERSION, type StoredRecord } from '../../node/data/record';
+import { NO_VERSION } from '../../node/data/record';
+import type { HybridTime, StoredRecord } from '../../node/host/stored-record';
 import type { Outcome, Reason } from '../../node/messages/store-messages';
 import {
   APPLIED,

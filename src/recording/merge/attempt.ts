@@ -4,7 +4,7 @@ import type { RecordedChange } from '../../history/event';
 import type { Change } from '../../node/data/change';
 import type { StoreAnsweredEvent } from '../../node/messages/store-events';
 import type { OperationName, RequestId } from '../../node/messages/store-messages';
-import type { Version } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 
 export interface Attempt {
   readonly operation: OperationName;

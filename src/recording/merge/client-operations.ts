@@ -15,7 +15,8 @@ import type {
   ReplicaReply,
   RequestId,
 } from '../../node/messages/store-messages';
-import { compareVersions, isSameVersion, NO_VERSION, type Version } from '../../node/data/record';
+import { compareVersions, isSameVersion, NO_VERSION } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 import type { HostCall, Step } from '../recording';
 import { describeResult } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';

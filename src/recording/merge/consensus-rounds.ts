@@ -5,7 +5,7 @@ import type {
   CommandEffect,
   KeyResponse,
 } from '../../node/requests/linearizable/messages';
-import type { Version } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 
 /** The write that left a key in some state. */
 export interface Source {

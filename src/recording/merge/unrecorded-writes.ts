@@ -4,7 +4,8 @@
  */
 
 import type { StoreEvent } from '../../node/messages/store-events';
-import { compareVersions, NO_VERSION, type Version } from '../../node/data/record';
+import { compareVersions, NO_VERSION } from '../../node/data/record';
+import type { Version } from '../../node/host/stored-record';
 import type { RecordedOperation } from './client-operations';
 import { type ConsensusRounds, nameOf, type Source } from './consensus-rounds';
 

@@ -13,8 +13,8 @@ import { requireSynchronous } from '../../node/membership/checked-membership';
 import type { ParameterProblem } from '../../node/membership/core/membership-protocol';
 import type { Parameter } from '../../node/membership/core/parameters';
 import { nodeMessages } from '../../node/node';
-import { allNodes } from '../model/scenario';
-import { parameterDefault, requireParameter } from './membership';
+import { allNodes } from '../../node/base/address';
+import { parameterDefault, requireParameter } from '../../node/membership/core/parameter-values';
 import {
   callSiteOf,
   type Members,

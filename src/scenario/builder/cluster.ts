@@ -26,13 +26,8 @@ import {
   requireStoreParameters,
 } from './membership';
 import { requireOwnerChanges } from '../validate/owner-changes';
-import {
-  NEEDS_STORE,
-  requireOneOf,
-  requireFields,
-  requireNodes,
-  requireInteger,
-} from '../validate/assertions';
+import { NEEDS_STORE, requireOneOf, requireFields, requireNodes } from '../validate/assertions';
+import { requireInteger } from '../../common/validators';
 import { requireApps } from '../validate/apps';
 import { requireClients } from '../validate/clients';
 import { requireFaults, requireStepReferences } from '../validate/faults';
@@ -53,7 +48,7 @@ import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
 import { referenceTo, type StoreReference } from '../../node/plugin/attached-store';
 import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
-import { TICKS_MAX } from '../parts/ticks';
+import { TICKS_MAX } from '../parts/quantities';
 import { pluginsIn, propertiesOf } from '../model/cluster-plugins';
 
 /** Options for `cluster`, with all times in whole ticks. */

@@ -7,7 +7,7 @@ import {
   type CustomProtocolName,
 } from '../../node/membership/protocols';
 import { InputError } from '../../common/input-error';
-import { fileKeyOf } from './membership';
+import { fileKeyOf } from '../../node/membership/core/parameter-values';
 import {
   type CustomMessages,
   type MessageOf,

@@ -1,11 +1,7 @@
 /** Defaults and validation for the options of a membership protocol. */
 
 import type { Address } from '../../node/base/address';
-import {
-  type MembershipOptions,
-  type Parameter,
-  type ParameterValue,
-} from '../../node/membership/core/parameters';
+import type { MembershipOptions, Parameter } from '../../node/membership/core/parameters';
 import {
   type AnyProtocol,
   PROTOCOLS,
@@ -13,16 +9,15 @@ import {
   customProtocolOf,
   withProtocol,
 } from '../../node/membership/protocols';
-import { type ErrorLocation, fieldAt } from '../../common/field-location';
+import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { formatDuration } from '../../common/time-format';
 import { suggestName } from '../../common/nearest-word';
-import { requireNodes, requireInteger } from '../validate/assertions';
-import { parseTime } from '../parts/quantities';
-import { TICKS_MAX } from '../parts/ticks';
+import { requireNodes } from '../validate/assertions';
 import { storeBehind } from '../../node/plugin/attached-store';
 import { optionsOf } from '../model/cluster-plugins';
 import type { Scenario } from '../model/scenario';
+import { parameterDefault, requireParameter } from '../../node/membership/core/parameter-values';
 
 const DEFAULT_PROTOCOL = 'heartbeat';
 
@@ -34,11 +29,6 @@ export type PartialMembershipOptions = {
   readonly protocol?: string;
   readonly introducers?: readonly Address[];
 } & Readonly<Record<string, unknown>>;
-
-/** Returns a parameter's key in scenario files, which drops the `Ticks` suffix. */
-export function fileKeyOf(parameter: string): string {
-  return parameter.replace(/Ticks$/, '');
-}
 
 /**
  * Fills in the defaults of a protocol's options.
@@ -59,18 +49,6 @@ export function parameterDefaults(parameters: Readonly<Record<string, Parameter>
   return Object.fromEntries(
     Object.entries(parameters).map(([name, each]) => [name, parameterDefault(each)]),
   );
-}
-
-/**
- * Returns the default value of a protocol parameter. Durations are returned in ticks: `inCourse` if
- * the parameter declares it, and otherwise `default` converted at 1 ms per tick.
- */
-export function parameterDefault(parameter: Parameter): ParameterValue {
-  if (parameter.kind !== 'time') return parameter.default;
-  if (parameter.inCourse !== undefined) return parameter.inCourse;
-  const time = parseTime(parameter.default);
-  if (time === undefined) return NaN;
-  return 'ticks' in time ? time.ticks : Math.ceil(time.micros / 1000);
 }
 
 function protocolNamed(name: unknown, protocols: Protocols): AnyProtocol {
@@ -130,33 +108,4 @@ function requireValues(
   }
   for (const [name, declared] of Object.entries(parameters))
     requireParameter(fieldAt(section, name), values[name], declared);
-}
-
-/** @throws InputError if the value does not match the parameter's declaration */
-export function requireParameter(place: ErrorLocation, value: unknown, declared: Parameter): void {
-  switch (declared.kind) {
-    case 'time':
-      requireInteger(place, value as number, declared.min, TICKS_MAX);
-      return;
-    case 'count':
-      requireInteger(place, value as number, declared.min, declared.max);
-      return;
-    case 'number': {
-      const { min, max } = declared;
-      if (Number.isFinite(value) && Number(value) >= min && Number(value) <= max) return;
-      throw new InputError(
-        place,
-        `cannot be ${String(value)}: expected a number from ${min} to ${max}`,
-      );
-    }
-    case 'flag':
-      if (typeof value === 'boolean') return;
-      throw new InputError(place, `cannot be ${String(value)}: expected true or false`);
-    case 'word':
-      if (declared.words.includes(value as string)) return;
-      throw new InputError(
-        place,
-        `cannot be ${String(value)}: expected ${declared.words.join(' or ')}`,
-      );
-  }
 }

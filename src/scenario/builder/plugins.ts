@@ -1,6 +1,5 @@
 /** Plug-ins: user code that a scenario runs in place of a built-in component. */
 
-import { fields } from '../../node/plugin/field-types';
 import {
   type AnyProtocol,
   customProtocolOf,
@@ -10,12 +9,13 @@ import {
 } from '../../node/membership/protocols';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
-import { adaptProtocol, type ProtocolDefinition, membershipProtocol } from './custom-protocol';
+import { adaptProtocol, type ProtocolDefinition } from './custom-protocol';
 import { fieldAt } from '../../common/field-location';
 import { type AdaptedStore, referenceTo, storeBehind } from '../../node/plugin/attached-store';
 import { type ProgramLoader, programOf } from './programs';
-import { adaptStore, type CustomStore, keyValueStore } from './custom-store';
+import { adaptStore, type CustomStore } from './custom-store';
 import type { CustomProtocol } from './legacy-protocol';
+import { type PluginModule, definitionIn } from './plugin-module';
 
 /** Options that run a scenario with your own code. */
 export interface PluginOptions {
@@ -52,13 +52,6 @@ export interface Plugins {
 type PluginInputs = readonly [PluginDefinitions, PluginPaths];
 type PluginDefinitions = ByPlugin<unknown> & { readonly protocols?: readonly unknown[] };
 
-export interface PluginModule {
-  /** The path from the working directory. */
-  readonly path: string;
-  /** Returns the definition in a fresh instance of the module. */
-  readonly definition: () => unknown;
-}
-
 export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
 
 /** The kinds of plug-in. Each is also the name of a command-line flag and of a library option. */
@@ -73,16 +66,6 @@ export type ByPlugin<T> = Readonly<Partial<Record<PluginKind, T | undefined>>>;
 
 /** The paths of the modules that define plug-ins. */
 export type PluginPaths = ByPlugin<string>;
-
-/** What a compiled plug-in module receives when it imports `ringsim`. */
-export const PLUGIN_API = { fields, keyValueStore, membershipProtocol };
-
-/** Returns the definition that a module exports, either directly or through a factory function. */
-export function definitionIn(exports: unknown): unknown {
-  const exported = (exports as { readonly default?: unknown } | null)?.default ?? exports;
-  if (typeof exported !== 'function') return exported;
-  return (exported as (given: object) => unknown)({ fields });
-}
 
 /**
  * Validates plug-ins.

@@ -3,7 +3,8 @@
 import type { AdaptedPlugin, FaultBounds } from '../../node/plugin/adapted-plugin';
 import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
 import { type AnyProtocol, customProtocolOf, protocolOf } from '../../node/membership/protocols';
-import { allNodes, type Scenario } from './scenario';
+import type { Scenario } from './scenario';
+import { allNodes } from '../../node/base/address';
 
 type Cluster = Scenario['cluster'];
 type Selection = Pick<Cluster, 'membership'> & {

@@ -1,5 +1,5 @@
 import type { FaultStep } from './fault-plan';
-import type { Address } from '../../node/base/address';
+import { type Address, allNodes } from '../../node/base/address';
 import type { MembershipOptions } from '../../node/membership/core/parameters';
 import type { RingPlan } from '../../node/ring/observed-ring';
 import { createTokenSpace } from '../../node/ring/placement/token-space';
@@ -127,10 +127,6 @@ export function startingNodes({ nodes, later, recorded }: Scenario['cluster']): 
 /** Returns the addresses of all nodes, in ascending order. */
 export function addressesOf({ nodes, recorded }: Scenario['cluster']): readonly Address[] {
   return recorded?.all ?? allNodes(nodes);
-}
-
-export function allNodes(nodes: number): Address[] {
-  return Array.from({ length: nodes }, (_, i) => i + 1);
 }
 
 /** The options of the clients that generate load, if there are any. */

@@ -129,3 +129,5 @@ export function parseBoolean(text: string): boolean | undefined {
   if (['true', 'True', 'TRUE'].includes(text)) return true;
   return ['false', 'False', 'FALSE'].includes(text) ? false : undefined;
 }
+
+export const TICKS_MAX = 0x7fff_ffff;

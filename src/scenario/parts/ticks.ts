@@ -4,8 +4,6 @@ import { InputError, quoteInput } from '../../common/input-error';
 import { formatDurationLiteral, parseTime } from './quantities';
 import type { Duration } from './value-input-types';
 
-export const TICKS_MAX = 0x7fff_ffff;
-
 /** A number of ticks, or a duration such as `'1s'` that is a multiple of the scenario's tick. */
 export type TicksOrDuration = number | Duration;
 

@@ -7,8 +7,8 @@ import { CLIENTS_MAX, nodeName } from '../../node/base/address';
 import type { Interrupt, StepName } from '../model/fault-plan';
 import { appMachines, type Scenario, workloadClientsOf } from '../model/scenario';
 import { APP_VARIABLES, expandVariables } from '../parts/apps';
-import { requireInteger } from './assertions';
-import { TICKS_MAX } from '../parts/ticks';
+import { requireInteger } from '../../common/validators';
+import { TICKS_MAX } from '../parts/quantities';
 
 /** @throws InputError for the first invalid entry or step */
 export function requireApps(scenario: Scenario): void {

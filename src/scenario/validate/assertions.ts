@@ -3,18 +3,7 @@
 import { type Address, isClient, nodeName } from '../../node/base/address';
 import { type ErrorLocation, fieldAt, withDetail } from '../../common/field-location';
 import { formatChoices, InputError } from '../../common/input-error';
-import type { FieldsOf, Validator } from '../../common/validators';
-
-/** @throws InputError unless the value is an integer from `min` to `max` */
-export function requireInteger(
-  place: ErrorLocation,
-  value: number,
-  min: number,
-  max: number,
-): void {
-  if (Number.isInteger(value) && value >= min && value <= max) return;
-  throw new InputError(place, `cannot be ${value}: expected an integer from ${min} to ${max}`);
-}
+import { type FieldsOf, requireInteger, type Validator } from '../../common/validators';
 
 /** @throws InputError unless every address is from 1 to `last` */
 export function requireNodes(place: ErrorLocation, nodes: readonly Address[], last: number): void {

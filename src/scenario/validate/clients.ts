@@ -1,12 +1,13 @@
 import { type ClientsOptions, COMMAND_KINDS } from '../parts/clients';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { requireBetween, NEEDS_STORE, requireFields, requireInteger } from './assertions';
+import { requireBetween, NEEDS_STORE, requireFields } from './assertions';
+import { requireInteger } from '../../common/validators';
 import { ATOMIC_OPERATIONS } from '../../node/messages/store-messages';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 import { clients as fields } from '../generated/validators';
-import { TICKS_MAX } from '../parts/ticks';
+import { TICKS_MAX } from '../parts/quantities';
 
 /** Rounding tolerance when checking that shares add up to 1. */
 const TOLERANCE = 1e-9;

@@ -22,18 +22,12 @@ import { eventKindsOf } from '../model/event-pattern';
 import { type ErrorLocation, itemAt, withDetail } from '../../common/field-location';
 import { InputError, quoteInput, truncateInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
-import {
-  requireBetween,
-  type Hosts,
-  requireHosts,
-  requireNodes,
-  requireInteger,
-} from './assertions';
+import { requireBetween, type Hosts, requireHosts, requireNodes } from './assertions';
 import { requireDelay } from './network';
-import type { Validator } from '../../common/validators';
+import { requireInteger, type Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
 import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
-import { TICKS_MAX } from '../parts/ticks';
+import { TICKS_MAX } from '../parts/quantities';
 import { hasPluginDisk, pluginEventsOf } from '../model/cluster-plugins';
 
 interface Limits extends Hosts {

@@ -4,9 +4,10 @@ import type { Delay } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { requireBetween, requireFields, requireInteger } from './assertions';
+import { requireBetween, requireFields } from './assertions';
+import { requireInteger } from '../../common/validators';
 import { network as fields } from '../generated/validators';
-import { TICKS_MAX } from '../parts/ticks';
+import { TICKS_MAX } from '../parts/quantities';
 
 /**
  * Validates the network options.

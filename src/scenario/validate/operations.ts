@@ -9,10 +9,11 @@ import { utf8Length } from '../../node/base/utf8';
 import { isWithoutValue, type OperationStep, TTL_NOT_APPLICABLE } from '../parts/workload';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';
-import { NEEDS_STORE, requireNodes, requireInteger } from './assertions';
+import { NEEDS_STORE, requireNodes } from './assertions';
+import { requireInteger } from '../../common/validators';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
-import { TICKS_MAX } from '../parts/ticks';
+import { TICKS_MAX } from '../parts/quantities';
 
 const OPERATIONS = fieldAt('workload', 'operations');
 

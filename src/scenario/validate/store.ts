@@ -1,7 +1,8 @@
 import type { StoreOptions } from '../../node/store/store-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { requireFields, requireInteger } from './assertions';
+import { requireFields } from './assertions';
+import { requireInteger } from '../../common/validators';
 import { store as fields } from '../generated/validators';
 
 /** @throws InputError if the store options are invalid or conflict with each other */

@@ -3,9 +3,9 @@
  */
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
-import { isClient } from '../../node/base/address';
+import { allNodes, isClient } from '../../node/base/address';
 import { InputError } from '../../common/input-error';
-import { allNodes, type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
+import { type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
 import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';

@@ -11,7 +11,7 @@ import type { Contact } from '../../node/base/contact';
 import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host/host';
 import type { Message, RecordedEvent } from '../../node/base/message';
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
-import type { ProcedureInput, TimedProcedureOutput } from '../../node/data/procedure';
+import type { ProcedureInput, TimedProcedureOutput } from '../../node/host/procedure';
 import { evaluateProcedure } from '../../node/redis/sandbox/procedure';
 import type { DirectoryGuard } from './directory-guard';
 import { FileDisk, isCausedByFullDisk } from './file-disk';

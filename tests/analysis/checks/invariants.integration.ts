@@ -14,7 +14,7 @@ import { ExpiryScheduler } from '../../../src/node/replica/expiry';
 import * as quorum from '../../../src/node/requests/quorum';
 import type { Host } from '../../../src/node/host/host';
 import type { LastWriteWins } from '../../../src/node/conflicts/last-write-wins';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { ReplyCache } from '../../../src/node/replica/reply-cache';
 import { Replica } from '../../../src/node/replica/replica';
 import type { StoreOptions } from '../../../src/node/store/store-options';

@@ -4,8 +4,9 @@ import type { Application } from '../../../src/experiment/application';
 import { createApplication } from '../../../src/experiment/create-application';
 import { ReplicaTracker } from '../../../src/analysis/checks/trackers/replica-tracker';
 import { cluster, type ClusterOptions, type FaultStep } from '../../../src/index';
-import type { Version } from '../../../src/node/data/record';
-import { allNodes, ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
+import type { Version } from '../../../src/node/host/stored-record';
+import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
+import { allNodes } from '../../../src/node/base/address';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 

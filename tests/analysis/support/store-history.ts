@@ -3,7 +3,7 @@
  * timestamp, and 0 means no version.
  */
 
-import type { Version } from '../../../src/node/data/record';
+import type { Version } from '../../../src/node/host/stored-record';
 import type { Outcome } from '../../../src/node/messages/store-events';
 import type {
   OperationName,

@@ -13,7 +13,7 @@ import type {
   SocketEvents,
   VirtualProcess,
 } from '../../../src/apps/process-types';
-import { PACKAGE_ROOT } from '../../../src/io/bundled-scenarios';
+import { PACKAGE_ROOT } from '../../../src/io/bundle';
 import { compileProgram } from '../../../src/io/programs/compile-program';
 import { withLeakGuard } from '../../../src/simulation/leak-guard';
 import { RandomRoot } from '../../../src/simulation/random';

@@ -17,12 +17,8 @@ import {
   parseAddress,
 } from '../../../src/node/base/address';
 import type { Message } from '../../../src/node/base/message';
-import {
-  isSameVersion,
-  NO_VERSION,
-  type StoredRecord,
-  type Version,
-} from '../../../src/node/data/record';
+import { isSameVersion, NO_VERSION } from '../../../src/node/data/record';
+import type { StoredRecord, Version } from '../../../src/node/host/stored-record';
 import type {
   Operation,
   OperationResponse,

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 
-import { compareTimes, compareVersions, type HybridTime } from '../../../src/node/data/record';
+import { compareTimes, compareVersions } from '../../../src/node/data/record';
+import type { HybridTime } from '../../../src/node/host/stored-record';
 import { VersionClock } from '../../../src/node/clock/hybrid-clock';
 import { FakeHost } from '../support/fake-host';
 import { scaledTrials } from '../../support/trials';

@@ -3,7 +3,8 @@ import { applyWrite, repeatWrite } from '../../../src/node/conflicts/dotted-writ
 import { mergeRecords } from '../../../src/node/conflicts/make-resolution';
 import { VectorClocks } from '../../../src/node/conflicts/vector-clocks';
 import { ACTORS_KEPT } from '../../../src/node/data/version-vector';
-import { type StoredRecord, versionAt } from '../../../src/node/data/record';
+import { versionAt } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { decodeContext, encodeContext } from '../../../src/node/redis/commands/context-token';
 
 type State = StoredRecord | undefined;

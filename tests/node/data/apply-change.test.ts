@@ -1,4 +1,5 @@
-import { applyChange, type Entry } from '../../../src/node/data/apply-change';
+import { applyChange } from '../../../src/node/data/apply-change';
+import type { Entry } from '../../../src/node/host/procedure';
 import { type Change, changeOf } from '../../../src/node/data/change';
 import { VALUE_BYTES_MAX } from '../../../src/node/data/record';
 

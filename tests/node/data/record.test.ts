@@ -8,8 +8,8 @@ import {
   isExpired,
   newest,
   recordField,
-  type StoredRecord,
 } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { anyVersion, closeVersion, recordOf } from '../../support/protocol-arbitraries';
 import { scaledTrials } from '../../support/trials';
 

@@ -6,7 +6,7 @@ import { type TokenSpace, createTokenSpace } from '../../../src/node/ring/placem
 import { KeyIndex } from '../../../src/node/index/key-index';
 import { TOKEN_COUNT } from '../../../src/node/index/merkle-tree';
 import { type RangeDigest, RangeDigests } from '../../../src/node/index/range-digests';
-import type { Version } from '../../../src/node/data/record';
+import type { Version } from '../../../src/node/host/stored-record';
 import { closeVersion } from '../../support/protocol-arbitraries';
 import { scaledTrials } from '../../support/trials';
 

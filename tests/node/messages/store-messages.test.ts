@@ -2,7 +2,8 @@ import fc from 'fast-check';
 
 import { Digest } from '../../../src/node/base/fields';
 import type { Message } from '../../../src/node/base/message';
-import { KEY_BYTES_MAX, VALUE_BYTES_MAX, type Version } from '../../../src/node/data/record';
+import { KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../../../src/node/data/record';
+import type { Version } from '../../../src/node/host/stored-record';
 import type { RangeDigest } from '../../../src/node/index/range-digests';
 import {
   RANGE_HEADER_BYTES,

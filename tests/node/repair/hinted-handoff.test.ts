@@ -1,11 +1,8 @@
 import { ADDRESS_MAX } from '../../../src/node/base/address';
 import { HintedHandoff } from '../../../src/node/repair/hinted-handoff';
 import { SystemRecords } from '../../../src/node/storage/system-records';
-import {
-  KEY_BYTES_MAX,
-  SYSTEM_KEY_EXTRA_BYTES,
-  type StoredRecord,
-} from '../../../src/node/data/record';
+import { KEY_BYTES_MAX, SYSTEM_KEY_EXTRA_BYTES } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import type {
   OperationName,
   ReplicaRequest,

@@ -1,5 +1,5 @@
 import { ExpiryScheduler } from '../../../src/node/replica/expiry';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { unguardedClock } from '../../../src/node/clock/wall-clock';
 import { fireTimer } from '../../../src/node/host/timer';
 import { FakeHost } from '../support/fake-host';

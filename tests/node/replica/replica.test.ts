@@ -1,12 +1,7 @@
 import fc from 'fast-check';
 
-import {
-  compareVersions,
-  newest,
-  NO_VERSION,
-  type StoredRecord,
-  type Version,
-} from '../../../src/node/data/record';
+import { compareVersions, newest, NO_VERSION } from '../../../src/node/data/record';
+import type { StoredRecord, Version } from '../../../src/node/host/stored-record';
 import {
   Replica,
   type ReplicaOptions,

@@ -6,7 +6,7 @@
 
 import type { StorageToken } from '../../../src/node/storage/storage';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { scaledTrials } from '../../support/trials';
 import { recordOf, type Records, StorageMachine, withRandomStreams } from './machine';
 

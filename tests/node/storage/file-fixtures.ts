@@ -9,7 +9,7 @@ import { WalReader, type WalTail } from '../../../src/node/storage/wal-reader';
 import { type RecoveredState, openFiles, recoverRecords } from '../../../src/node/storage/recovery';
 import type { FileDamage } from '../../../src/node/storage/replay';
 import { encodeTrailer } from '../../../src/node/storage/snapshot-format';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { SimulatedDisk } from '../../../src/simulation/disk';
 
 export function diskWith(files: Readonly<Record<string, Uint8Array | undefined>>): SimulatedDisk {

@@ -8,7 +8,7 @@ import type {
   StorageOptions,
   StorageRuntimeOptions,
 } from '../../../src/node/storage/storage-options';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import type { RandomSource, Unsynced } from '../../../src/simulation/file-system';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { DiskError } from '../../../src/simulation/disk';

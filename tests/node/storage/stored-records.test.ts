@@ -7,7 +7,7 @@ import {
   MARKER_DATA_MISSING,
   MARKER_INTACT,
 } from '../../../src/node/data/loss-marker';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { scaledTrials } from '../../support/trials';
 import { diskWith, logBytes, recover, runTask, snapshotBytes } from './file-fixtures';
 import { recordOf } from './machine';

@@ -17,7 +17,7 @@ import type {
   TimerKind,
 } from '../../../src/node/host/host';
 import type { Message, RecordedEvent } from '../../../src/node/base/message';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { SimulatedDisk } from '../../../src/simulation/disk';
 import { RandomRoot } from '../../../src/simulation/random';
 

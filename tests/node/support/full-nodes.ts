@@ -7,7 +7,7 @@ import type { Address } from '../../../src/node/base/address';
 import { Node, nodeMessages, type NodeOptions } from '../../../src/node/node';
 import { ringOf } from '../../../src/node/ring/placement/initial-ring';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
-import type { Version } from '../../../src/node/data/record';
+import type { Version } from '../../../src/node/host/stored-record';
 import type { StoreOptions } from '../../../src/node/store/store-options';
 import type { OperationResponse, Operation } from '../../../src/node/messages/store-messages';
 import { cluster } from '../../../src/scenario/builder/cluster';

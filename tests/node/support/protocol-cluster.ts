@@ -7,7 +7,7 @@ import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
 import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
 import type { RingSnapshot } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import type { StoreCompletedEvent, StoreEvent } from '../../../src/node/messages/store-events';
 import type { Operation, OperationName } from '../../../src/node/messages/store-messages';
 import { type EventView, eventNamesOf } from '../../../src/node/base/events';

@@ -4,7 +4,7 @@
  */
 
 import type { Address } from '../../../src/node/base/address';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import type { OperationName } from '../../../src/node/messages/store-messages';
 import { RandomRoot, type Stream } from '../../../src/simulation/random';
 import { Cluster, type ClusterOptions } from './protocol-cluster';

@@ -5,7 +5,7 @@ import type { Message } from '../../../src/node/base/message';
 import { COURSE_RING, type RingSettings } from '../../../src/node/ring/placement/ring-settings';
 import type { RingVersion } from '../../../src/node/ring/ring-version';
 import type { StorageOptions } from '../../../src/node/storage/storage-options';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { ReplicatedStore } from '../../../src/node/replicated-store';
 import type { StoreOptions } from '../../../src/node/store/store-options';
 import type { StoreCompletedEvent } from '../../../src/node/messages/store-events';

@@ -6,7 +6,7 @@ import type { Message } from '../../../src/node/base/message';
 import type { TokenSpace } from '../../../src/node/ring/placement/token-space';
 import { type Owner, RingVersion } from '../../../src/node/ring/ring-version';
 import { TokenRing } from '../../../src/node/ring/placement/token-ring';
-import type { StoredRecord } from '../../../src/node/data/record';
+import type { StoredRecord } from '../../../src/node/host/stored-record';
 import { ReplicatedStore } from '../../../src/node/replicated-store';
 import type { StoreOptions } from '../../../src/node/store/store-options';
 import {

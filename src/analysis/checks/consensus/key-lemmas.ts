@@ -4,7 +4,8 @@
  */
 
 import type { Address } from '../../../node/base/address';
-import { covers, laterVersion, NO_VERSION, type Version } from '../../../node/data/record';
+import { covers, laterVersion, NO_VERSION } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import { isBallot } from '../../../node/requests/linearizable/ballot';
 
 export type Lemma = 'Base' | 'Read' | 'Order' | 'Adoption' | 'Once' | 'Witness' | 'Purge';

@@ -5,7 +5,8 @@
 
 import { type Address, nodeName } from '../../../node/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import { covers, isSameVersion, type Version } from '../../../node/data/record';
+import { covers, isSameVersion } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import {
   ownersOf,
   ringOfOwners,

@@ -6,7 +6,8 @@
 
 import { type Address, nodeName } from '../../../node/base/address';
 import type { EventSink, ViewFor } from '../../../node/base/events';
-import { compareVersions, type Version } from '../../../node/data/record';
+import { compareVersions } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';

@@ -13,11 +13,11 @@ import {
   reportPendingProblems,
   reportProblem,
 } from '../../../history/verdict';
-import { type Address, isClient, nodeName } from '../../../node/base/address';
+import { type Address, allNodes, isClient, nodeName } from '../../../node/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { WORK_SAMPLE_TICKS } from '../../../node/cluster/cluster-events';
 import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
-import { allNodes, type Scenario } from '../../../scenario/model/scenario';
+import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth } from '../../state/cluster-health';
 import {
   antiEntropyCycleTicks,

@@ -17,7 +17,8 @@ import {
 } from '../../../node/base/events';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { RawVerdict } from '../../../history/verdict';
-import { compareVersions, type Version } from '../../../node/data/record';
+import { compareVersions } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../trackers/purge-tracker';

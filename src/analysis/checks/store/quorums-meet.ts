@@ -4,7 +4,8 @@
  * newer version.
  */
 
-import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
+import { compareVersions, NO_VERSION } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreCompletedEvent } from '../../../node/messages/store-events';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';

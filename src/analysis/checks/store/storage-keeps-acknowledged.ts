@@ -7,7 +7,8 @@
 
 import { nodeName } from '../../../node/base/address';
 import type { StorageEvent } from '../../../node/storage/storage-events';
-import { compareVersions, type Version } from '../../../node/data/record';
+import { compareVersions } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreEvent } from '../../../node/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';

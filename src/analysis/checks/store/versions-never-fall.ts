@@ -4,7 +4,8 @@
  */
 
 import { nodeName } from '../../../node/base/address';
-import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
+import { compareVersions, NO_VERSION } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';

@@ -5,7 +5,8 @@
  */
 
 import type { Address } from '../../../node/base/address';
-import { compareVersions, type Version } from '../../../node/data/record';
+import { compareVersions } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/messages/store-events';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { Violations } from '../violations';

@@ -3,7 +3,8 @@
 import { type Address, clientNumber, nodeName } from '../../../node/base/address';
 import type { CacheEvent } from '../../../node/client/cache/cache-events';
 import type { EventSink, ViewFor } from '../../../node/base/events';
-import { covers, type Version } from '../../../node/data/record';
+import { covers } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 
 /** A client's latest entry for a key. */
 export interface TrackedEntry {

@@ -3,7 +3,8 @@
  * outlived its grace period, no replica needs to store that version or any older one.
  */
 
-import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
+import { compareVersions, NO_VERSION } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreCompletedEvent, StoreEvent } from '../../../node/messages/store-events';
 import type { EventSink, ViewFor } from '../../../node/base/events';
 import { requestKey, type RequestKey } from '../../../history/request-key';

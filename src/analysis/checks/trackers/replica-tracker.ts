@@ -7,7 +7,8 @@ import type { Address } from '../../../node/base/address';
 import type { RingPlan } from '../../../node/ring/observed-ring';
 import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
 import type { StorageEvent } from '../../../node/storage/storage-events';
-import { compareVersions, NO_VERSION, type Version } from '../../../node/data/record';
+import { compareVersions, NO_VERSION } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,

@@ -16,7 +16,7 @@ import {
 } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import type { Version } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import { decodeChange } from '../../../history/change';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */

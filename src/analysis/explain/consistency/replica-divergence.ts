@@ -4,7 +4,8 @@
  */
 
 import { nodeName } from '../../../node/base/address';
-import { compareTimes, compareVersions, type Version } from '../../../node/data/record';
+import { compareTimes, compareVersions } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { EventView } from '../../../node/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';

@@ -4,7 +4,8 @@
  */
 
 import { nodeName } from '../../../node/base/address';
-import { compareVersions, type Version } from '../../../node/data/record';
+import { compareVersions } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreEvent } from '../../../node/messages/store-events';
 import type { RequestId } from '../../../node/messages/store-messages';
 import type { EventSink, EventView, ViewFor } from '../../../node/base/events';

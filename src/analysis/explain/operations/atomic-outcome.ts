@@ -12,7 +12,7 @@ import {
 import { isClient, parseAddress } from '../../../node/base/address';
 import type { EventView } from '../../../node/base/events';
 import type { Reason } from '../../../node/messages/store-messages';
-import type { Version } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';

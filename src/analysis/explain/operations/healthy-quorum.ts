@@ -1,7 +1,7 @@
 /** Explains why the cluster had to serve the first request that `healthyQuorumServes` reports. */
 
-import { nodeName } from '../../../node/base/address';
-import { allNodes, type Scenario } from '../../../scenario/model/scenario';
+import { allNodes, nodeName } from '../../../node/base/address';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { HealthyQuorumServes } from '../../checks/store/healthy-quorum-serves';
 import { ClusterHealth } from '../../state/cluster-health';
 import type { Impairment } from '../../state/impairments';

@@ -13,7 +13,7 @@ import type {
   ReplicaRequest,
   RequestId,
 } from '../../../node/messages/store-messages';
-import type { Version } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { TrackedHint, HintTracker } from '../hints/hint-tracker';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { RingHistory } from './ring-history';

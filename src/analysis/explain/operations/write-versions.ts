@@ -1,6 +1,6 @@
 /** Maps each version of a key to the write that produced it. */
 
-import type { Version } from '../../../node/data/record';
+import type { Version } from '../../../node/host/stored-record';
 import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/messages/store-events';
 
 /** An event in which a coordinator or a replica reports the result of an operation. */

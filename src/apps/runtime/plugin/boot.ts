@@ -6,7 +6,7 @@
 import type { PluginHost } from '../../../node/plugin/plugin-api';
 import type { AtomicResult, Respond } from '../../../node/plugin/store-api';
 import type { SourceSite } from '../../process-types';
-import type { AsyncDeclarations } from '../../realm';
+import type { AsyncDeclarations } from './loader';
 import type { Changes } from '../built-in-changes';
 import { realm } from '../current-realm';
 import { beginTurn, endTurn } from '../event-loop';

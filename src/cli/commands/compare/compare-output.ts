@@ -3,6 +3,7 @@
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { CompareRow } from './compare-rows';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
+import { formatMetricValue } from '../../charts/scale';
 
 /**
  * Formats the results as a text table. The table omits the traffic breakdown by message type, which
@@ -58,12 +59,6 @@ function formatRange(range: readonly [low: number, high: number] | undefined): s
   if (range === undefined) return '-';
   const [low, high] = range.map(formatMetricValue);
   return low === high ? low! : `${low!} to ${high!}`;
-}
-
-/** Formats a metric to three significant digits, or as an integer if it is 1000 or more. */
-export function formatMetricValue(value: number): string {
-  if (value === Infinity) return 'never';
-  return value >= 1000 ? value.toFixed(0) : String(Number(value.toPrecision(3)));
 }
 
 const CSV_HEADS = ['runs', 'median', 'low', 'high', 'mean', 'predicted low', 'predicted high'];

@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PACKAGE_ROOT } from '../../../io/bundled-scenarios';
+import { PACKAGE_ROOT } from '../../../io/bundle';
 import { SCENARIO } from './starter-scenario';
 
 interface Template {

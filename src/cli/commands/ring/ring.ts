@@ -1,7 +1,7 @@
 /** `ring`: shows a ring's token ranges and load, and how much data a join or a leave would move. */
 
 import type { Argv } from 'yargs';
-import { type Address, parseAddress } from '../../../node/base/address';
+import { type Address, allNodes, parseAddress } from '../../../node/base/address';
 import { ringOf } from '../../../node/ring/placement/initial-ring';
 import {
   ownersOf,
@@ -12,7 +12,7 @@ import {
 } from '../../../analysis/summary/ring-load';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { defaultReplicas } from '../../../scenario/parts/ring-options';
-import { allNodes, ringPlan } from '../../../scenario/model/scenario';
+import { ringPlan } from '../../../scenario/model/scenario';
 import { command, requirePositionals } from '../command';
 import { formatJson } from '../../terminal/json';
 import { SingleOutputFile } from '../../files/single-output-file';

@@ -3,7 +3,8 @@
 import type { Address } from '../../base/address';
 import { address, counter, oneOf } from '../../base/fields';
 import { Catalog } from '../../base/message';
-import { keyField, type Version, versionField } from '../../data/record';
+import { keyField, versionField } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 
 /** @typeParam Node how the event identifies a node */
 export type CacheEvent<Node = Address> =

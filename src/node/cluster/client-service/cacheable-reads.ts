@@ -1,7 +1,8 @@
 /** Builds a node's reply to a read whose result the client wants to cache. */
 
 import type { RequestContext } from '../../requests/request-context';
-import { covers, isSameVersion, NO_VERSION, type Version } from '../../data/record';
+import { covers, isSameVersion, NO_VERSION } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import type { ClientRead, StepResult } from '../../messages/client-messages';
 import type { ClientCacheable } from '../../messages/cache-messages';
 import type { ReaderTable } from './reader-table';

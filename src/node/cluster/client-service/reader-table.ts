@@ -5,7 +5,8 @@
  */
 
 import type { Host } from '../../host/host';
-import { covers, isSameVersion, type Version } from '../../data/record';
+import { covers, isSameVersion } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import {
   type ClientInvalidate,
   type ClientWatch,

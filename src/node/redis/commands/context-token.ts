@@ -6,7 +6,8 @@
 import { ByteReader, ByteWriter } from '../../base/fields';
 import { byteStringOf, bytesOf, toByteString } from '../protocol/byte-string';
 import { crc32 } from '../../storage/crc32';
-import { recordField, type StoredRecord } from '../../data/record';
+import { recordField } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 
 export const INVALID_CONTEXT = 'must be the unchanged context of a read of the same key';
 

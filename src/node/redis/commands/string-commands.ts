@@ -1,6 +1,6 @@
 /** String commands: GET, SET and their variants. */
 
-import type { StoredRecord } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from './context-token';
 import { deleteCommand, putCommand, type Result } from '../../requests/command';
 import {

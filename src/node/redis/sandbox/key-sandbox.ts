@@ -1,6 +1,7 @@
 /** Runs the ordinary command handlers on one key in memory, for scripts and transactions. */
 
-import { applyChange, type Entry } from '../../data/apply-change';
+import { applyChange } from '../../data/apply-change';
+import type { Entry } from '../../host/procedure';
 import { NO_VERSION } from '../../data/record';
 import { type Command, failure, type Result, success } from '../../requests/command';
 import { error, type RespVersion } from '../protocol/reply';

@@ -1,6 +1,6 @@
 /** Evaluates a script or transaction against one key, as a pure function. */
 
-import type { ProcedureInput, ProcedureOutput } from '../../data/procedure';
+import type { ProcedureInput, ProcedureOutput } from '../../host/procedure';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { type LuaEngine, LuaLoadError } from '../../host/lua';
 import { array, error, OK, type RespVersion } from '../protocol/reply';

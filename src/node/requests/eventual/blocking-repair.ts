@@ -1,7 +1,8 @@
 /** Delays a read until a quorum has stored its record, so that no later read returns older data. */
 
 import type { Address } from '../../base/address';
-import { covers, type StoredRecord } from '../../data/record';
+import { covers } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import type { KeyVersion } from '../../messages/store-messages';
 import type { QuorumCall } from '../quorum-call';
 import { isOnQuorum } from '../quorum-replies';

@@ -12,10 +12,9 @@ import {
   newest,
   NO_EXPIRY,
   NO_VERSION,
-  type StoredRecord,
   valuesLength,
-  type Version,
 } from '../../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { recordBytes } from '../../data/record-size';
 import type { Host } from '../../host/host';
 import { siblingFieldsOf } from '../../messages/store-events';

@@ -4,7 +4,8 @@ import { counter, listOf, optional, struct, text } from '../../base/fields';
 import { Catalog } from '../../base/message';
 import type { Ballot, Proposal } from '../../ring/consensus/paxos';
 import { ballot } from '../../ring/consensus/ring-messages';
-import { valueField, type Version, versionField } from '../../data/record';
+import { valueField, versionField } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 
 /** Everything about a write that would otherwise differ between its attempts. */
 export interface WritePlan {

@@ -5,7 +5,8 @@
 
 import type { Address } from '../../base/address';
 import { isTooFarAhead } from '../../clock/hybrid-clock';
-import { NO_EXPIRY, type Version } from '../../data/record';
+import { NO_EXPIRY } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import {
   asRetry,
   blindWriteOptions,

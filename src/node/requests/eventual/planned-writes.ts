@@ -5,13 +5,8 @@
 
 import { Digest } from '../../base/fields';
 import { expiryMode } from '../../data/change';
-import {
-  compareVersions,
-  type HybridTime,
-  laterVersion,
-  NO_VERSION,
-  versionAt,
-} from '../../data/record';
+import { compareVersions, laterVersion, NO_VERSION, versionAt } from '../../data/record';
+import type { HybridTime } from '../../host/stored-record';
 import {
   APPLIED,
   type Command,

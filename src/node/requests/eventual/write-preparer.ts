@@ -21,7 +21,8 @@ import type {
   RequestId,
   SiblingsRequest,
 } from '../../messages/store-messages';
-import { NO_EXPIRY, type StoredRecord, type Version } from '../../data/record';
+import { NO_EXPIRY } from '../../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { ReplyCache } from '../../replica/reply-cache';
 import { RequestMap } from '../../messages/request-map';
 import { isReplica, type Quorum } from '../quorum';

@@ -14,7 +14,7 @@ import {
   NO_VERSION,
   tombstone,
 } from '../../data/record';
-import type { Version } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import { recordBytes } from '../../data/record-size';
 import type { AtomicContext } from './context';
 import { ExpiringTable, REQUEST_WINDOW_TICKS } from '../../replica/expiring-table';

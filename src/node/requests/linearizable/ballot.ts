@@ -1,7 +1,8 @@
 /** Ballots are ordinary versions with a mark that tells them from the versions of plain writes. */
 
 import type { VersionClock } from '../../clock/hybrid-clock';
-import { type Version, versionAt } from '../../data/record';
+import { versionAt } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 
 /** Added to the counter of a ballot. No other version has a counter above this. */
 const BALLOT_MARK = 0x10_0000_0000_0000;

@@ -4,17 +4,10 @@
  * with evidence that it has not taken effect.
  */
 
-import { type AppliedChange, applyChange, type Entry } from '../../data/apply-change';
-import {
-  covers,
-  isAlive,
-  laterVersion,
-  NO_EXPIRY,
-  NO_VERSION,
-  type StoredRecord,
-  tombstone,
-  type Version,
-} from '../../data/record';
+import { type AppliedChange, applyChange } from '../../data/apply-change';
+import type { Entry } from '../../host/procedure';
+import { covers, isAlive, laterVersion, NO_EXPIRY, NO_VERSION, tombstone } from '../../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { isProcedure } from '../../data/procedure';
 import { APPLIED, failure, NOT_FOUND, type Result, success } from '../command';
 import { tokenOf } from './ballot';

@@ -1,6 +1,7 @@
 /** Reads and puts that need one round trip to a quorum, as long as no other write interferes. */
 
-import { isExpired, NO_EXPIRY, NO_VERSION, type Version } from '../../data/record';
+import { isExpired, NO_EXPIRY, NO_VERSION } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import type { Outcome, Reason } from '../../messages/store-messages';
 import { isRead, type QuorumCall, type RequestContents } from '../quorum-call';
 import {

@@ -5,14 +5,8 @@
  */
 
 import type { ChangeResult } from '../../data/change';
-import {
-  covers,
-  isSameVersion,
-  laterVersion,
-  NO_VERSION,
-  type Version,
-  versionAt,
-} from '../../data/record';
+import { covers, isSameVersion, laterVersion, NO_VERSION, versionAt } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import { RequestMap } from '../../messages/request-map';
 import { ExpiringTable } from '../../replica/expiring-table';
 import type { RetryTable } from '../../replica/retry-memory';

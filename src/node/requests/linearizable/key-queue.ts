@@ -12,9 +12,9 @@ import {
   isSameVersion,
   NO_VERSION,
   tombstone,
-  type Version,
   versionAt,
 } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import { isProcedure } from '../../data/procedure';
 import { recordBytes } from '../../data/record-size';
 import { nextBallot } from './ballot';

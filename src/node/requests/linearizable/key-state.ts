@@ -13,9 +13,8 @@ import {
   laterVersion,
   newest,
   NO_VERSION,
-  type StoredRecord,
-  type Version,
 } from '../../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { APPLIED } from '../command';
 import type { Quorum } from '../quorum';
 import { isBallot } from './ballot';

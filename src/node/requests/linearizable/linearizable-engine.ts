@@ -4,10 +4,12 @@
  */
 
 import type { Address } from '../../base/address';
-import { applyChange, type Entry } from '../../data/apply-change';
+import { applyChange } from '../../data/apply-change';
+import type { Entry } from '../../host/procedure';
 import { type Change, digestOfChange } from '../../data/change';
 import { isProcedure } from '../../data/procedure';
-import { covers, isAlive, NO_VERSION, storedExpiry, type Version } from '../../data/record';
+import { covers, isAlive, NO_VERSION, storedExpiry } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import {
   blindWriteOptions,
   operationOptions,

@@ -13,14 +13,8 @@ import {
 } from '../../base/fields';
 import { Catalog } from '../../base/message';
 import { outcomeField, type Reason, reasonField } from '../../messages/store-messages';
-import {
-  keyField,
-  recordField,
-  type StoredRecord,
-  valueField,
-  type Version,
-  versionField,
-} from '../../data/record';
+import { keyField, recordField, valueField, versionField } from '../../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { type Change, changeField, type ChangeResult, changeResultField } from '../../data/change';
 import { deferral, failure, type Result, success } from '../command';
 

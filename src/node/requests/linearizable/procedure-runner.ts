@@ -3,7 +3,8 @@
  * time, and heartbeats and other commands are handled in between.
  */
 
-import type { AppliedChange, Entry } from '../../data/apply-change';
+import type { AppliedChange } from '../../data/apply-change';
+import type { Entry } from '../../host/procedure';
 import type { ChangeResult } from '../../data/change';
 import { VALUE_BYTES_MAX } from '../../data/record';
 import { byteLength } from '../../base/value-encoding';

@@ -6,7 +6,8 @@
 import type { Address } from '../../base/address';
 import type { Quorum } from '../quorum';
 import type { Reason } from '../../messages/store-messages';
-import { NO_VERSION, valuesLength, type Version } from '../../data/record';
+import { NO_VERSION, valuesLength } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import { SMALL_BYTES } from '../../data/record-size';
 import type { AtomicContext } from './context';
 import type { Accept, AcceptorReply, Prepare, Refusal } from './messages';

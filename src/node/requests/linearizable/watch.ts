@@ -3,7 +3,8 @@
  * write that restored the old value.
  */
 
-import { covers, isSameVersion, type Version } from '../../data/record';
+import { covers, isSameVersion } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import { ExpiringTable } from '../../replica/expiring-table';
 import type { Result } from '../command';
 import type { RequestContext } from '../request-context';

@@ -4,7 +4,8 @@
  */
 
 import type { DiskResult, DiskToken, Host } from '../../host/host';
-import { INTERNAL_KEY_PREFIX, type StoredRecord, type Version } from '../../data/record';
+import { INTERNAL_KEY_PREFIX } from '../../data/record';
+import type { StoredRecord, Version } from '../../host/stored-record';
 import { collectionOf } from '../system-records';
 import type {
   Deadline,

@@ -3,7 +3,7 @@
  * full, the older one is discarded, which is cheaper than evicting entries one by one.
  */
 
-import type { StoredRecord } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import { recordBytes } from '../../data/record-size';
 
 /** A cached record, or null if the key is known to have none. */

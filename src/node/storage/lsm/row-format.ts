@@ -13,7 +13,8 @@
  */
 
 import { ByteReader, ByteWriter, counter, type Field, struct } from '../../base/fields';
-import { recordField, type StoredRecord } from '../../data/record';
+import { recordField } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 
 export const ROW = {
   client: 'k',

@@ -1,7 +1,8 @@
 /** Lets offline tools read the records of a stopped node that uses `lsm` storage. */
 
 import { IDENTITY_KEY } from '../../data/loss-marker';
-import { INTERNAL_KEY_PREFIX, type StoredRecord } from '../../data/record';
+import { INTERNAL_KEY_PREFIX } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import type { Table, TableFailure } from '../../host/table';
 import type { DiskTask } from '../disk-task';
 import { openFiles } from '../recovery';

@@ -4,7 +4,7 @@ import type { TokenRange } from '../../ring/placement/token-range';
 import type { HashSums } from '../../index/merkle-tree';
 import { hashOf } from '../../index/range-digests';
 import { type KeySpace, TokenIndex } from '../../index/token-index';
-import type { Version } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 import type { TableRow } from '../../host/table';
 import { addSums, BucketSums, TOKENS_PER_BUCKET } from './bucket-sums';
 import type { BufferedTable } from './buffered-table';

@@ -2,12 +2,8 @@
 
 import { collectionOf } from '../system-records';
 import type { KeySpace } from '../../index/token-index';
-import {
-  compareVersions,
-  INTERNAL_KEY_PREFIX,
-  recordField,
-  type StoredRecord,
-} from '../../data/record';
+import { compareVersions, INTERNAL_KEY_PREFIX, recordField } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import type { Deadline, DeadlineKind } from '../storage';
 import type { Batch, BufferedTable } from './buffered-table';
 import { RecordCache } from './record-cache';

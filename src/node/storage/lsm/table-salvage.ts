@@ -1,7 +1,8 @@
 /** Reads the rows of a damaged table, and skips the parts that fail their checksums. */
 
 import { TOKEN_COUNT } from '../../index/merkle-tree';
-import { recordField, type StoredRecord } from '../../data/record';
+import { recordField } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import type { Table, TableRow } from '../../host/table';
 import {
   after,

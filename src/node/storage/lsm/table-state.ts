@@ -4,7 +4,7 @@
  */
 
 import type { Host } from '../../host/host';
-import type { StoredRecord } from '../../data/record';
+import type { StoredRecord } from '../../host/stored-record';
 import { TABLE, type TableFailure } from '../../host/table';
 import { REMOVE_OLD_WAL } from '../compaction';
 import { type DiskTask, inOrder } from '../disk-task';

@@ -1,7 +1,8 @@
 /** The totals of a table. Every batch stores them, so recovery does not have to read the records. */
 
 import { counter, listOf, struct, text } from '../../base/fields';
-import { NO_VERSION, storageKeyField, type Version, versionField } from '../../data/record';
+import { NO_VERSION, storageKeyField, versionField } from '../../data/record';
+import type { Version } from '../../host/stored-record';
 
 export interface CollectionSize {
   /** The prefix that the names of the collection's records share. */

@@ -5,22 +5,22 @@ import { truncateInput } from '../../../common/input-error';
 import { nearestWord } from '../../../common/nearest-word';
 import type { Leaf, Path } from './tree';
 import {
+  formatDurationLiteral,
+  formatPercentage,
   parseBoolean,
+  parsePercentage,
+  parseRate,
   parseSize,
+  parseTime,
   PATTERNS,
   type Rate,
-  parseRate,
-  parsePercentage,
-  formatPercentage,
+  TICKS_MAX,
   type Time,
-  parseTime,
-  formatDurationLiteral,
 } from '../../parts/quantities';
 import type { BuildContext } from './build-context';
 import type { Located, Ranged } from './value-resolver';
 import type { KeyOptions, TickFormatter, ValueKind, ScalarForm } from './value-kind';
 import { scalarKind } from './scalar';
-import { TICKS_MAX } from '../../parts/ticks';
 
 interface Limits extends KeyOptions {
   readonly min?: number;

@@ -3,7 +3,7 @@
 import * as z from 'zod';
 import type { Parameter } from '../../../node/membership/core/parameters';
 import type { Protocols } from '../../../node/membership/protocols';
-import { fileKeyOf } from '../../builder/membership';
+import { fileKeyOf } from '../../../node/membership/core/parameter-values';
 import { count, decimal, duration, flag, node, word } from '../core/scalar-kinds';
 import { withDescription, list, map } from '../core/zod-containers';
 

@@ -13,7 +13,7 @@ import {
   type Protocols,
   withProtocol,
 } from '../../../node/membership/protocols';
-import { fileKeyOf } from '../../builder/membership';
+import { fileKeyOf } from '../../../node/membership/core/parameter-values';
 import type { Path } from '../core/tree';
 import { withDescription } from '../core/zod-containers';
 import { membershipSchema } from './membership-schema';

@@ -2,7 +2,7 @@
 
 import * as z from 'zod';
 import type { AdaptedStore, StoreReference } from '../../../node/plugin/attached-store';
-import { fileKeyOf } from '../../builder/membership';
+import { fileKeyOf } from '../../../node/membership/core/parameter-values';
 import type { ValueKind } from '../core/value-kind';
 import { map, withDescription } from '../core/zod-containers';
 import { buildParameters, writeParameters } from './membership';

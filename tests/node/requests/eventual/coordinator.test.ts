@@ -1,6 +1,7 @@
 import type { RingVersion } from '../../../../src/node/ring/ring-version';
 import type { CoordinatorOptions } from '../../../../src/node/store/store-options';
-import { NO_VERSION, type StoredRecord, type Version } from '../../../../src/node/data/record';
+import { NO_VERSION } from '../../../../src/node/data/record';
+import type { StoredRecord, Version } from '../../../../src/node/host/stored-record';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,

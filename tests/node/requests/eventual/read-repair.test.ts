@@ -1,5 +1,6 @@
 import type { CoordinatorOptions } from '../../../../src/node/store/store-options';
-import { NO_VERSION, type StoredRecord } from '../../../../src/node/data/record';
+import { NO_VERSION } from '../../../../src/node/data/record';
+import type { StoredRecord } from '../../../../src/node/host/stored-record';
 import type { StoreCompletedEvent } from '../../../../src/node/messages/store-events';
 import type { Operation, Reason, ReplicaReply } from '../../../../src/node/messages/store-messages';
 import { fireTimer } from '../../../../src/node/host/timer';

@@ -1,5 +1,6 @@
 import { changeOf } from '../../../../src/node/data/change';
-import { NO_VERSION, tombstone, type Version, versionAt } from '../../../../src/node/data/record';
+import { NO_VERSION, tombstone, versionAt } from '../../../../src/node/data/record';
+import type { Version } from '../../../../src/node/host/stored-record';
 import { APPLIED } from '../../../../src/node/requests/command';
 import { asBallot } from '../../../../src/node/requests/linearizable/ballot';
 import {

@@ -1,7 +1,6 @@
-/** The entry point of the runtime's bundle. `createProcess` evaluates it once for each boot. */
+/** Installs the globals, and runs the program as a process. Each boot evaluates this module. */
 
 import type { VirtualProcess } from '../process-types';
-import type { PluginLoader } from '../realm';
 import { captureAdvice } from './advice';
 import { program, realm } from './current-realm';
 import { awaitMain, endTurn, raise, turn, wake } from './event-loop';
@@ -36,6 +35,3 @@ export const virtualProcess: VirtualProcess = {
     markStopped({ kind: 'killed' });
   },
 };
-
-export const loadPlugin: PluginLoader = (api) =>
-  (require('./plugin') as typeof import('./plugin')).loadPlugin(api);

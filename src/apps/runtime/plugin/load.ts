@@ -2,7 +2,7 @@
 
 import type { PluginHost } from '../../../node/plugin/plugin-api';
 import { APPS_EPOCH_MS } from '../../process-types';
-import type { PluginLoader } from '../../realm';
+import type { PluginLoader } from './loader';
 import { share } from '../built-in-changes';
 import { host, program, realm } from '../current-realm';
 import { events } from '../events';
