@@ -1,22 +1,25 @@
 /** The layers of src/, lowest first. Each may import only itself and the layers before it. */
 const LAYERS = [
   'common',
-  'check',
-  'node',
-  'lua',
+  'host',
   'simulation',
-  'apps',
-  'scenario',
+  'membership',
+  'hash-table',
+  'node',
+  'check',
+  'lua',
+  'runtime',
   'plugins',
+  'scenario',
   'history',
   'analysis',
   'course',
   'recording',
   'server',
   'client',
-  'experiment',
+  'application',
   'search',
-  'page',
+  'viewer',
   'io',
   'cli',
 ];
@@ -31,66 +34,73 @@ const SCENARIO_LAYERS = [
   'formats',
   'fluent',
 ];
-/** Every folder of src/node, lowest first. A subfolder is a layer of its own, and '' is the root. */
-const NODE_LAYERS = [
-  'base/',
-  'data/',
-  'host/',
-  'clock/',
-  'membership/core/',
-  'membership/heartbeat/',
-  'membership/swim/table/',
-  'membership/swim/',
-  'membership/phi/',
-  'membership/',
-  'ring/placement/',
-  'ring/consensus/',
-  'ring/',
-  'index/',
-  'messages/',
-  'conflicts/',
-  'storage/',
-  'storage/lsm/',
-  'replica/',
-  'repair/',
-  'streaming/',
-  'store/',
-  'requests/',
-  'requests/linearizable/',
-  'requests/eventual/',
-  '',
-  'plugin/',
-  'client/cache/',
-  'client/',
-  'cluster/client-service/',
-  'cluster/',
-  'redis/protocol/',
-  'redis/commands/',
-  'redis/procedures/',
-  'redis/',
-  'redis/sandbox/',
-];
-/** The only parts of src/node that the simulation kernel may use. */
-const HOST =
-  'node/(host/(host|table|procedure|stored-record)|base/(sorted-map|message|address|fields|events|fingerprint))\\.ts$';
+/** Every folder of these directories, lowest first. A subfolder is a layer of its own, and '' is the root. */
+const FOLDER_LAYERS = {
+  membership: ['core/', 'heartbeat/', 'swim/table/', 'swim/', 'phi/', ''],
+  'hash-table': [
+    'data/',
+    'clock/',
+    'ring/placement/',
+    'ring/consensus/',
+    'ring/',
+    'index/',
+    'messages/',
+    'conflicts/',
+    'storage/',
+    'storage/lsm/',
+    'replica/',
+    'repair/',
+    'streaming/',
+    'store/',
+    'requests/',
+    'requests/linearizable/',
+    'requests/eventual/',
+    '',
+  ],
+  node: [
+    '',
+    'client/cache/',
+    'client/',
+    'cluster/client-service/',
+    'cluster/',
+    'redis/protocol/',
+    'redis/commands/',
+    'redis/procedures/',
+    'redis/',
+    'redis/sandbox/',
+  ],
+  plugins: ['running/', 'definition/', 'async/', 'loading/'],
+};
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(apps/runtime/plugin/entry|cli/(course-)?main|index|client/index|jest/(index|vitest)|page/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
+  '^src/(plugins/async/entry|cli/(course-)?main|index|client/index|jest/(index|vitest)|viewer/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {
   return layers.map((layer, index) => ({
     name: `imports-of-${layer}`,
     severity: 'error',
-    // These modules are bundled into users' programs, not into the simulator.
-    from: { path: `^${root}/${layer}/`, pathNot: '^src/apps/modules/' },
+    from: { path: `^${root}/${layer}/` },
     to: { path: `^${root}/`, pathNot: `^${root}/(${layers.slice(0, index + 1).join('|')})/` },
   }));
 }
 
-/** Matches the files that are directly in one of some folders of src/node. */
-function nodeFilesIn(folders) {
-  return `^src/node/(${folders.join('|')})[^/]+$`;
+function layeredFolders([directory, folders]) {
+  const filesIn = (some) => `^src/${directory}/(${some.join('|')})[^/]+$`;
+  return [
+    ...folders.map((folder, index) => ({
+      name: `layers-of-${directory}`,
+      severity: 'error',
+      from: { path: filesIn([folder]) },
+      to: { path: `^src/${directory}/`, pathNot: filesIn(folders.slice(0, index + 1)) },
+    })),
+    {
+      name: 'folder-has-a-layer',
+      severity: 'error',
+      from: { path: `^src/${directory}/`, pathNot: filesIn(folders) },
+      to: {},
+    },
+  ];
 }
 
 /** @type {import('dependency-cruiser').IConfiguration} */
@@ -105,30 +115,25 @@ module.exports = {
     },
     ...layered('src', LAYERS),
     ...layered('src/scenario', SCENARIO_LAYERS),
-    ...NODE_LAYERS.map((layer, index) => ({
-      name: 'layers-of-node',
-      severity: 'error',
-      from: { path: nodeFilesIn([layer]) },
-      to: { path: '^src/node/', pathNot: nodeFilesIn(NODE_LAYERS.slice(0, index + 1)) },
-    })),
+    ...Object.entries(FOLDER_LAYERS).flatMap(layeredFolders),
     {
-      name: 'node-folder-has-a-layer',
+      name: 'core-layers-are-apart',
+      comment: 'Each runs on the Host interface alone, and src/node connects them.',
       severity: 'error',
-      from: { path: '^src/node/', pathNot: nodeFilesIn(NODE_LAYERS) },
-      to: {},
+      from: { path: '^src/(membership|hash-table)/' },
+      to: { path: '^src/', pathNot: '^src/(common|host|$1)/' },
     },
     {
-      name: 'simulation-knows-no-protocol',
-      comment: 'The kernel interacts with nodes only through the Host interface.',
+      name: 'node-knows-no-simulator',
       severity: 'error',
-      from: { path: '^src/simulation/' },
-      to: { path: '^src/node/', pathNot: `^src/${HOST}` },
+      from: { path: '^src/node/' },
+      to: { path: '^src/simulation/' },
     },
     {
-      name: 'experiment-and-server-are-apart',
+      name: 'application-and-server-are-apart',
       comment: 'Simulated and real hosts are independent implementations.',
       severity: 'error',
-      from: { path: '^src/(experiment|search|page|io)/' },
+      from: { path: '^src/(application|search|viewer|io)/' },
       to: { path: '^src/(server|client)/' },
     },
     {
@@ -153,19 +158,21 @@ module.exports = {
     {
       name: 'pure-layers-use-no-packages',
       severity: 'error',
-      from: { path: '^src/(node|simulation|history|analysis|course|recording|experiment|search)/' },
+      from: {
+        path: '^src/(host|simulation|membership|hash-table|node|plugins/running|history|analysis|course|recording|application|search)/',
+      },
       to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?seedrandom/' },
     },
     {
-      name: 'page-draws-with-d3',
+      name: 'viewer-draws-with-d3',
       severity: 'error',
-      from: { path: '^src/page/', pathNot: '^src/page/playground/' },
+      from: { path: '^src/viewer/', pathNot: '^src/viewer/playground/' },
       to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/(@types/)?d3-' },
     },
     {
       name: 'playground-has-an-editor',
       severity: 'error',
-      from: { path: '^src/page/playground/' },
+      from: { path: '^src/viewer/playground/' },
       to: { dependencyTypes: PACKAGES, pathNot: 'node_modules/@(codemirror|lezer)/' },
     },
   ],

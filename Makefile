@@ -4,7 +4,7 @@ BIN := node_modules/.bin
 HANDWRITTEN := $(shell find src \( -name '*.ts' -o -name '*.mts' \) -not -path '*/generated/*')
 GENERATED := src/scenario/generated/validators.ts
 SOURCES := $(HANDWRITTEN) $(GENERATED)
-PAGE := $(wildcard src/page/*.css src/page/*.html src/page/*/*.css src/page/*/*.html)
+PAGE := $(wildcard src/viewer/*.css src/viewer/*.html src/viewer/*/*.css src/viewer/*/*.html)
 DEPENDENCIES := node_modules/.package-lock.json
 VERSION := $(shell node -p "require('./package.json').version")
 
@@ -97,12 +97,12 @@ dist/vitest.mjs: dist/core.js
 PAGE_ENTRIES := page.ts page.css colours.css page.html simulator.ts \
   $(addprefix playground/,playground.ts playground.css playground.html reader.ts)
 dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
-	$(BIN)/esbuild $(addprefix src/page/,$(PAGE_ENTRIES)) --bundle --minify --entry-names=[name] \
+	$(BIN)/esbuild $(addprefix src/viewer/,$(PAGE_ENTRIES)) --bundle --minify --entry-names=[name] \
 	  --platform=browser --target=es2023 --format=iife --log-level=warning $(STRICT) \
 	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(METAFILE) --outdir=$(@D)
 
 # The code that runs inside a simulated application's process.
-dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts src/apps/runtime/node-api.json
+dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts src/runtime/process/node-api.json
 	$(BUNDLE) scripts/build/app-runtime.ts $(LAZY) --outfile=.build/app-runtime.js
 	node .build/app-runtime.js
 
@@ -170,7 +170,7 @@ test: build ## Runs the fast tests
 	$(JEST)
 
 # Packages that only an integration test imports, which would slow down every other installation.
-TEST_PACKAGES := tests/apps/packages
+TEST_PACKAGES := tests/runtime/packages
 $(TEST_PACKAGES)/$(DEPENDENCIES): $(TEST_PACKAGES)/package-lock.json
 	npm ci --prefix $(TEST_PACKAGES) --ignore-scripts --no-audit --no-fund
 	@touch $@
@@ -192,7 +192,7 @@ lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
 lint-types:
 	$(BIN)/tsc --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
-	$(BIN)/tsc -p src/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
+	$(BIN)/tsc -p src/viewer --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
 	$(BIN)/tsc -p bench/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-bench-page.json
 lint-format:
 	$(BIN)/prettier --check --log-level=warn --cache --cache-strategy content .

@@ -111,17 +111,21 @@ export default tseslint.config(
   {
     files: ['src/**'],
     ignores: [
-      'src/apps/built-ins.ts',
-      'src/apps/create-process.ts',
-      'src/apps/modules/**',
-      'src/apps/runtime/**',
+      'src/runtime/built-ins.ts',
+      'src/runtime/create-process.ts',
+      'src/runtime/modules/**',
+      'src/runtime/process/**',
+      'src/runtime/compiler/**',
+      'src/plugins/async/**',
+      'src/plugins/loading/{async-plugin,compile-module,load-plugin}.ts',
+      'src/common/bundle.ts',
       'src/check/**',
       'src/cli/**',
       'src/client/**',
       'src/io/**',
       'src/server/**',
       'src/jest/**',
-      'src/page/**',
+      'src/viewer/**',
       'src/lua/binary.ts',
       'src/simulation/leak-guard.ts',
     ],
@@ -130,9 +134,9 @@ export default tseslint.config(
   {
     // A dispatch table is easier to read with one line for each message.
     files: [
-      'src/node/replicated-store.ts',
+      'src/hash-table/replicated-store.ts',
       'src/node/cluster/active-node.ts',
-      'src/apps/runtime/plugin/node.ts',
+      'src/plugins/async/node.ts',
     ],
     rules: {
       '@typescript-eslint/no-confusing-void-expression': ['error', { ignoreArrowShorthand: true }],
@@ -140,7 +144,7 @@ export default tseslint.config(
   },
   {
     // Every boot of a process evaluates these files, so they load what they can on first use.
-    files: ['src/apps/runtime/**'],
+    files: ['src/runtime/process/**', 'src/plugins/async/**'],
     rules: { '@typescript-eslint/no-require-imports': 'off' },
   },
   {

@@ -3,10 +3,10 @@
  * each period a node exchanges values with one random peer, and both adopt the mean.
  */
 
-import type { Address } from '../src/node/base/address';
-import { address, oneOf, unsigned } from '../src/node/base/fields';
-import type { Host, Reactor, TimerKind } from '../src/node/host/host';
-import { Catalog, type Message } from '../src/node/base/message';
+import type { Address } from '../src/host/base/address';
+import { address, oneOf, unsigned } from '../src/host/base/fields';
+import type { Host, Reactor, TimerKind } from '../src/host/host';
+import { Catalog, type Message } from '../src/host/base/message';
 import { Kernel } from '../src/simulation/kernel';
 import { timed } from './cpu-time';
 import { formatNumber, IS_QUICK } from './report';

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { DbgLog } from '../src/course/dbg-log';
-import { createApplication } from '../src/experiment/create-application';
+import { createApplication } from '../src/application/create-application';
 import { readConf } from '../src/scenario/formats/conf/read';
 import { formatNumber, IS_QUICK, median } from './report';
 

@@ -1,7 +1,7 @@
 /** Measures the linearizability check on simulated histories of about 100,000 operations. */
 
 import { LinearizableCheck } from '../src/analysis/checks/store/linearizable';
-import { createApplication } from '../src/experiment/create-application';
+import { createApplication } from '../src/application/create-application';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { timed } from './cpu-time';
 import { IS_QUICK } from './report';

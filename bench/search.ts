@@ -1,7 +1,7 @@
 /** Measures the speed of a search with generated faults on the production preset. */
 
 import { readFileSync } from 'node:fs';
-import { createApplication } from '../src/experiment/create-application';
+import { createApplication } from '../src/application/create-application';
 import { readYaml } from '../src/scenario/formats/yaml/read';
 import { GeneratedRun } from '../src/search/generated-run';
 import { timed } from './cpu-time';

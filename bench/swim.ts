@@ -1,6 +1,6 @@
 /** Measures a converged SWIM cluster without faults, over one simulated minute. */
 
-import { createApplication } from '../src/experiment/create-application';
+import { createApplication } from '../src/application/create-application';
 import { cluster } from '../src/scenario/builder/cluster';
 import { timed } from './cpu-time';
 import { formatNumber } from './report';

@@ -4,10 +4,10 @@ export type {
   /** @deprecated */ ValidatedProtocol as KnownProtocol,
   /** @deprecated */ CustomProtocolOptions as UsersOptions,
   /** @deprecated */ CustomProtocol as UsersProtocol,
-} from './scenario/builder/legacy-protocol';
+} from './plugins/definition/legacy-protocol';
 export type {
   /** @deprecated */ CustomMessage as UsersMessage,
-} from './scenario/builder/plugin-definition';
+} from './plugins/definition/plugin-definition';
 export type { /** @deprecated */ ExpectationResult as Expected } from './history/verdict';
 export type {
   /** @deprecated */ RingInput as GivenRing,
@@ -16,10 +16,10 @@ export type {
 export type { /** @deprecated */ StorageInput as GivenStorage } from './scenario/builder/storage';
 export type {
   /** @deprecated */ RingRejectionReason as Refusal,
-} from './node/ring/consensus/ring-events';
+} from './hash-table/ring/consensus/ring-events';
 export type {
   /** @deprecated */ FingerprintCheckpoint as CheckPoint,
-} from './node/base/fingerprint';
+} from './host/base/fingerprint';
 export type {
   /** @deprecated */ NodeReplacement as PlaceOfNode,
   /** @deprecated */ LifecycleEvent as LifeEvent,
@@ -29,7 +29,7 @@ export type {
   /** @deprecated */ MembershipInput as GivenOptions,
   /** @deprecated */ CustomMembershipOptions as UsersMembership,
   /** @deprecated */ CustomProtocolName as UsersName,
-} from './node/membership/protocols';
+} from './membership/protocols';
 export type { /** @deprecated */ LogLines as Lines } from './course/grade/line-sample';
 export type {
   /** @deprecated */ DetectionTimes as Noticed,

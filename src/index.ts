@@ -13,22 +13,22 @@ export { InputError } from './common/input-error';
 export { type BuildOptions, cluster, type Without } from './io/cluster';
 export { loadScenario, type LoadOptions } from './io/load-scenario';
 export { loadRecording, type RecordingOptions } from './io/load-recording';
-export type { RecordedRun } from './experiment/recorded-run';
+export type { RecordedRun } from './application/recorded-run';
 export { type Part, readConf, type ReadScenario } from './scenario/formats/conf/read';
-export { simulation } from './experiment/run-scenario';
+export { simulation } from './application/run-scenario';
 export { type RunOptions, runScenario } from './search/run-scenario';
 export type { FaultOptions } from './search/options';
 export { type SearchOptions, searchScenario } from './jest/search';
 export type { Assertion } from './search/assertion';
-export { fields } from './node/plugin/field-types';
-export { membershipProtocol, type ProtocolDefinition } from './scenario/builder/custom-protocol';
+export { fields } from './plugins/running/field-types';
+export { membershipProtocol, type ProtocolDefinition } from './plugins/definition/custom-protocol';
 export type {
   CustomProtocol,
   CustomProtocolOptions,
   ValidatedProtocol,
-} from './scenario/builder/legacy-protocol';
+} from './plugins/definition/legacy-protocol';
 export type { FaultKindName } from './common/fault-kinds';
-export { type CustomStore, keyValueStore } from './scenario/builder/custom-store';
+export { type CustomStore, keyValueStore } from './plugins/definition/custom-store';
 export type {
   Conditions,
   CustomMessage,
@@ -37,7 +37,7 @@ export type {
   MessageOf,
   OptionsOf,
   PluginDefinition,
-} from './scenario/builder/plugin-definition';
+} from './plugins/definition/plugin-definition';
 export type {
   AtomicResult,
   CustomStoreOptions,
@@ -49,7 +49,7 @@ export type {
   StoreOperation,
   OperationResult,
   StoreResult,
-} from './node/plugin/store-api';
+} from './plugins/running/store-api';
 export type {
   Assumption,
   PluginHost,
@@ -59,7 +59,7 @@ export type {
   RingPlace,
   RunContext,
   StoreDisk,
-} from './node/plugin/plugin-api';
+} from './plugins/running/plugin-api';
 export type {
   AsyncDefinition,
   AsyncHost,
@@ -69,12 +69,12 @@ export type {
   RequestDeclarations,
   RequestHandlers,
   RequestOf,
-} from './node/plugin/async-api';
+} from './plugins/running/async-api';
 export type { Measurement } from './analysis/measures/custom-measures';
-export type { WithOptional } from './node/plugin/field-types';
+export type { WithOptional } from './plugins/running/field-types';
 export type { TicksOrDuration } from './scenario/parts/ticks';
-export type { CrashOptions, PartitionHandle } from './experiment/simulation';
-export type { StoreReference } from './node/plugin/attached-store';
+export type { CrashOptions, PartitionHandle } from './application/simulation';
+export type { StoreReference } from './plugins/running/attached-store';
 export type { PluginOptions } from './scenario/builder/plugins';
 export {
   checkLinearizability,
@@ -93,7 +93,7 @@ export {
   registerModel,
 } from './analysis/linearizability/models/register';
 
-export type { Address, MemberName, NodeName } from './node/base/address';
+export type { Address, MemberName, NodeName } from './host/base/address';
 export type {
   Announcement,
   OperationStep,
@@ -108,17 +108,17 @@ export type { AppOptions } from './scenario/parts/apps';
 export type { ClusterOptions } from './scenario/builder/cluster';
 export type { RingInput, NamedRing, RingOptions, RingPreset } from './scenario/parts/ring-options';
 export type { StorageInput } from './scenario/builder/storage';
-export type { LogFile } from './node/storage/file-names';
+export type { LogFile } from './hash-table/storage/file-names';
 export type {
   LogOptions,
   LsmOptions,
   MemoryOptions,
   StorageOptions,
   WalOptions,
-} from './node/storage/storage-options';
-export type { AntiEntropyOptions } from './node/repair/anti-entropy';
-export type { HintOptions } from './node/repair/hinted-handoff';
-export type { OperationOptions } from './node/messages/store-messages';
+} from './hash-table/storage/storage-options';
+export type { AntiEntropyOptions } from './hash-table/repair/anti-entropy';
+export type { HintOptions } from './hash-table/repair/hinted-handoff';
+export type { OperationOptions } from './hash-table/messages/store-messages';
 export type { Unsynced } from './simulation/file-system';
 export type {
   PendingRule,
@@ -126,8 +126,8 @@ export type {
   RingSettings,
   RingTies,
   StreamSource,
-} from './node/ring/placement/ring-settings';
-export type { RingRejectionReason } from './node/ring/consensus/ring-events';
+} from './hash-table/ring/placement/ring-settings';
+export type { RingRejectionReason } from './hash-table/ring/consensus/ring-events';
 export type {
   FluentScenario,
   HealableScenario,
@@ -183,13 +183,13 @@ export type {
   TargetSpec,
   TimeUnit,
 } from './scenario/parts/value-input-types';
-export type { FingerprintCheckpoint } from './node/base/fingerprint';
+export type { FingerprintCheckpoint } from './host/base/fingerprint';
 export type { ClientOperation } from './history/operation';
-export type { IdleReason, IdleStep } from './experiment/faults/idle-steps';
+export type { IdleReason, IdleStep } from './application/faults/idle-steps';
 export type { CourseScenario, RecordedNodes, Rubric, Scenario } from './scenario/model/scenario';
 export type { Delay } from './simulation/network/delay';
 export type { DiskOptions } from './simulation/disk';
-export type { DropReason } from './node/base/events';
+export type { DropReason } from './host/base/events';
 export type {
   AnsweredEvent,
   RetriedEvent,
@@ -309,24 +309,20 @@ export type {
   ParameterSpec,
   CustomMembershipSpec,
 } from './scenario/parts/membership-input-types';
-export type { AccrualOptions } from './node/membership/phi/accrual';
+export type { AccrualOptions } from './membership/phi/accrual';
 export type {
   MembershipInput,
   CustomMembershipOptions,
   CustomProtocolName,
-} from './node/membership/protocols';
-export type {
-  Guarantees,
-  ParameterProblem,
-  Promises,
-} from './node/membership/core/membership-protocol';
+} from './membership/protocols';
+export type { Guarantees, ParameterProblem, Promises } from './membership/core/membership-protocol';
 export type {
   Membership,
   MembershipListener,
   MemberState,
   View,
-} from './node/membership/core/membership';
-export type { Field } from './node/base/fields';
+} from './membership/core/membership';
+export type { Field } from './host/base/fields';
 export type {
   Disk,
   DiskOperation,
@@ -338,20 +334,16 @@ export type {
   Random,
   TimerId,
   TimerKind,
-} from './node/host/host';
-export type { AnyKinded, Kinded, Message, RecordedEvent } from './node/base/message';
+} from './host/host';
+export type { AnyKinded, Kinded, Message, RecordedEvent } from './host/base/message';
 export type { NodeStatus } from './node/node';
-export type { RingChange, RingMovement, RingStatus } from './node/ring/ring-status';
-export type { StoredRecord } from './node/host/stored-record';
-export type { HeartbeatOptions } from './node/membership/heartbeat/heartbeat';
-export type {
-  MembershipOptions,
-  Parameter,
-  ParameterValue,
-} from './node/membership/core/parameters';
-export type { PhiOptions } from './node/membership/phi/phi';
-export type { SwimOptions, SwimParameters } from './node/membership/swim/swim-options';
-export type { Wire } from './node/membership/swim/wire-size';
+export type { RingChange, RingMovement, RingStatus } from './hash-table/ring/ring-status';
+export type { StoredRecord } from './host/stored-record';
+export type { HeartbeatOptions } from './membership/heartbeat/heartbeat';
+export type { MembershipOptions, Parameter, ParameterValue } from './membership/core/parameters';
+export type { PhiOptions } from './membership/phi/phi';
+export type { SwimOptions, SwimParameters } from './membership/swim/swim-options';
+export type { Wire } from './membership/swim/wire-size';
 export type { LogLines, ShownLine } from './course/grade/line-sample';
 export type {
   Damage,
@@ -370,32 +362,32 @@ export type { RefusedMove } from './analysis/measures/refused-moves';
 export type { UnfinishedRingChange } from './analysis/state/ring-progress';
 export type { StoreMeasures } from './analysis/measures/store-measures';
 export type { NetworkCounts, NetworkOptions } from './simulation/network/emulnet';
-export type { Observation, Run } from './experiment/run';
-export type { OperationName, Reason } from './node/messages/store-messages';
+export type { Observation, Run } from './application/run';
+export type { OperationName, Reason } from './hash-table/messages/store-messages';
 export type {
   OperationHandle,
   OperationSettings,
   SimulatedNode,
   Simulation,
   SimulationOptions,
-} from './experiment/simulation';
-export type { Outcome } from './node/messages/store-events';
-export type { QuorumOptions } from './node/store/store-options';
+} from './application/simulation';
+export type { Outcome } from './hash-table/messages/store-events';
+export type { QuorumOptions } from './hash-table/store/store-options';
 export type { RubricRow } from './course/grade/rubric-row';
 export type { RunRecord } from './history/run';
-export type { StabilizerOptions } from './node/repair/stabilizer';
-export type { StoreStatus } from './node/store/store';
-export type { StoreOptions } from './node/store/store-options';
+export type { StabilizerOptions } from './hash-table/repair/stabilizer';
+export type { StoreStatus } from './hash-table/store/store';
+export type { StoreOptions } from './hash-table/store/store-options';
 export type { RedisSettings } from './node/cluster/redis-settings';
 export type { Expectation } from './scenario/model/expectation';
 export type { CheckOptions, Faults } from './scenario/generated/validators';
 export type { Verdict } from './history/verdict';
-export type { CommandEffect } from './node/requests/linearizable/messages';
-export type { Version } from './node/host/stored-record';
-export type { ClockStatus } from './node/clock/clock-guard';
-export type { ClockState } from './node/clock/clock-messages';
-export type { MemoryStatus } from './node/replica/memory-budget';
-export type { TableStatus } from './node/storage/storage';
-export type { Table, TableChange, TableFailure, TableOperation, TableRow } from './node/host/table';
+export type { CommandEffect } from './hash-table/requests/linearizable/messages';
+export type { Version } from './host/stored-record';
+export type { ClockStatus } from './hash-table/clock/clock-guard';
+export type { ClockState } from './hash-table/clock/clock-messages';
+export type { MemoryStatus } from './hash-table/replica/memory-budget';
+export type { TableStatus } from './hash-table/storage/storage';
+export type { Table, TableChange, TableFailure, TableOperation, TableRow } from './host/table';
 
 export * from './deprecated';

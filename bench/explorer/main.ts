@@ -2,7 +2,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { dirname } from 'node:path';
-import { loadModule } from '../../src/io/load-plugin';
+import { loadModule } from '../../src/plugins/loading/load-plugin';
 import { readScenarioFile } from '../../src/io/load-scenario';
 import { NO_PLUGINS, withPlugin } from '../../src/scenario/builder/plugins';
 import { Explorer } from '../../src/search/order/explorer';

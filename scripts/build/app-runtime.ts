@@ -7,7 +7,7 @@ import {
   RUNTIME_BUILD,
   SIMULATED_MODULES,
   simulatedModuleBuild,
-} from '../../src/io/programs/runtime-bundles';
+} from '../../src/runtime/compiler/runtime-bundles';
 
 function build(options: BuildOptions, outfile: string): void {
   const { metafile } = buildSync({ ...options, outfile, metafile: true });

@@ -1,5 +1,5 @@
 // Lists the exports of Node.js's modules for the application runtime. Run it with Node.js 20 on Linux:
-// node --no-warnings scripts/build/node-api.js > src/apps/runtime/node-api.json
+// node --no-warnings scripts/build/node-api.js > src/runtime/process/node-api.json
 
 const { builtinModules } = require('node:module');
 

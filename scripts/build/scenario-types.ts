@@ -4,7 +4,7 @@
  */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { PROTOCOLS } from '../../src/node/membership/protocols';
+import { PROTOCOLS } from '../../src/membership/protocols';
 import { schedule } from '../../src/scenario/schema/keys/schedule';
 import { app } from '../../src/scenario/schema/keys/apps';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';
@@ -148,9 +148,9 @@ function validatorsSource(): string {
   ].join('\n');
   return [
     `/**\n * Validators for the sections of a scenario, and the types of its faults and checks.\n * ${GENERATED_NOTICE}\n */\n`,
-    "import type { Address } from '../../node/base/address';",
-    "import type { LogOptions } from '../../node/storage/storage-options';",
-    "import type { StoreOptions } from '../../node/store/store-options';",
+    "import type { Address } from '../../host/base/address';",
+    "import type { LogOptions } from '../../hash-table/storage/storage-options';",
+    "import type { StoreOptions } from '../../hash-table/store/store-options';",
     "import type { DiskOptions } from '../../simulation/disk';",
     "import type { Delay } from '../../simulation/network/delay';",
     "import type { NetworkOptions } from '../../simulation/network/emulnet';",

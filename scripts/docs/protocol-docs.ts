@@ -1,8 +1,8 @@
 /** Generates the tables of `docs/reference/membership.md` from the parameter declarations. */
 
-import type { Parameter } from '../../src/node/membership/core/parameters';
-import { type AnyProtocol, PROTOCOLS } from '../../src/node/membership/protocols';
-import { fileKeyOf } from '../../src/node/membership/core/parameter-values';
+import type { Parameter } from '../../src/membership/core/parameters';
+import { type AnyProtocol, PROTOCOLS } from '../../src/membership/protocols';
+import { fileKeyOf } from '../../src/membership/core/parameter-values';
 
 /**
  * Matches a generated table, between `<!-- parameters of phi -->` and `<!-- end -->`. Protocols with

@@ -5,12 +5,12 @@
 
 import { renderDiagram } from '../../src/analysis/explain/diagram/text';
 import { messageTypeOf, toSimulationEvent } from '../../src/history/event';
-import { nodeName, parseAddress } from '../../src/node/base/address';
-import { compareVersions, NO_VERSION } from '../../src/node/data/record';
-import type { Version } from '../../src/node/host/stored-record';
-import type { OperationName } from '../../src/node/messages/store-messages';
-import type { Outcome } from '../../src/node/messages/store-events';
-import type { EventSink, EventView, EventName } from '../../src/node/base/events';
+import { nodeName, parseAddress } from '../../src/host/base/address';
+import { compareVersions, NO_VERSION } from '../../src/hash-table/data/record';
+import type { Version } from '../../src/host/stored-record';
+import type { OperationName } from '../../src/hash-table/messages/store-messages';
+import type { Outcome } from '../../src/hash-table/messages/store-events';
+import type { EventSink, EventView, EventName } from '../../src/host/base/events';
 import { type DiagramMark, abbreviate } from '../../src/analysis/explain/diagram/model';
 import { Lifecycles } from '../../src/analysis/state/lifecycles';
 import { labelOf } from '../../src/analysis/explain/diagram/marks';

@@ -108,7 +108,7 @@ const pages = [
 for (const file of ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', ...pages]) {
   write(nameOf(file), pageOf(file, readFileSync(file, 'utf8')));
 }
-const styles = [join('src', 'page', 'colours.css'), join('scripts', 'docs', STYLE)];
+const styles = [join('src', 'viewer', 'colours.css'), join('scripts', 'docs', STYLE)];
 write(STYLE, styles.map((file) => readFileSync(file, 'utf8')).join('\n'));
 cpSync(MERMAID, join(SITE, 'mermaid'), { recursive: true });
 write(PLAYGROUND, renderPlaygroundHtml('index.html'));

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as ts from 'typescript';
 import { EVENT_LEVELS } from '../../src/history/history';
-import { RENAMED_EVENTS } from '../../src/node/base/events';
+import { RENAMED_EVENTS } from '../../src/host/base/events';
 
 interface Field {
   readonly name: string;

@@ -2,8 +2,8 @@
 
 import { InputErrors } from '../common/input-error';
 import { runForExitCode } from './exit-code';
-import { parseArguments } from './flags/parse-arguments';
-import { CLI_NAME } from './process/cli-name';
+import { parseArguments } from './parse-arguments';
+import { CLI_NAME } from './terminal/cli-name';
 
 const GETTING_STARTED = [
   'ringsim simulates the cluster described by a scenario file.',

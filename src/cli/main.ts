@@ -25,7 +25,7 @@ if (isMainThread) {
   });
 } else {
   // This is a worker thread started by `search` or `compare`.
-  void import('./workers/worker-main.js').then(({ runWorker }) => {
+  void import('./worker-main.js').then(({ runWorker }) => {
     runWorker();
   });
 }

@@ -9,10 +9,10 @@ import {
   PREFETCH_MODES,
   PREFETCHES_MAX,
 } from '../node/client/cache/cache-options';
-import { addressOf } from '../node/base/contact';
-import { parseInteger } from '../node/data/numbers';
-import { INTERNAL_KEY_PREFIX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../node/data/record';
-import type { StoredRecord } from '../node/host/stored-record';
+import { addressOf } from '../host/base/contact';
+import { parseInteger } from '../hash-table/data/numbers';
+import { INTERNAL_KEY_PREFIX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from '../hash-table/data/record';
+import type { StoredRecord } from '../host/stored-record';
 import { decodeContext, INVALID_CONTEXT } from '../node/redis/commands/context-token';
 import { ClientError } from './client-error';
 import { checkOptions } from './options';

@@ -2,8 +2,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Change, ChangeResult } from '../node/data/change';
-import { extendLockChange, lockChange, unlockChange } from '../node/data/atomic-changes';
+import type { Change, ChangeResult } from '../hash-table/data/change';
+import { extendLockChange, lockChange, unlockChange } from '../hash-table/data/atomic-changes';
 import { checkWait, requireTtl } from './arguments';
 import { CALL_OPTIONS, checkOptions } from './options';
 import type { CallOptions, Lock, LockOptions } from './types';

@@ -2,8 +2,8 @@
 
 import type { CacheStats } from '../node/client/cache/read-cache';
 import type { CallResult, ClientCall } from '../node/client/cluster-client';
-import { type Change, type ChangeResult, changeOf } from '../node/data/change';
-import { compareAndSetChange, incrementProblem } from '../node/data/atomic-changes';
+import { type Change, type ChangeResult, changeOf } from '../hash-table/data/change';
+import { compareAndSetChange, incrementProblem } from '../hash-table/data/atomic-changes';
 import type { SocketHost } from '../server/client/socket-host';
 import { encodeContext } from '../node/redis/commands/context-token';
 import { lacksAtomic, withAdvice } from '../node/redis/commands/error-replies';
@@ -29,7 +29,12 @@ import type {
   Siblings,
   WriteOptions,
 } from './types';
-import { changeCommand, deleteCommand, putCommand, readCommand } from '../node/requests/command';
+import {
+  changeCommand,
+  deleteCommand,
+  putCommand,
+  readCommand,
+} from '../hash-table/requests/command';
 
 const PAGE_KEYS = 1_000;
 

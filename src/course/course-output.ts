@@ -3,9 +3,9 @@
  * line when a node starts.
  */
 
-import { formatIdAndPort } from '../node/base/address';
+import { formatIdAndPort } from '../host/base/address';
 import type { Scenario } from '../scenario/model/scenario';
-import type { EventSink, EventView, EventName } from '../node/base/events';
+import type { EventSink, EventView, EventName } from '../host/base/events';
 
 /** Maximum number of node starts printed, so that large clusters do not flood the output. */
 const STARTS_PRINTED_MAX = 100;

@@ -1,14 +1,14 @@
 /** Generates the course's dbg.log from a run's events. */
 
-import { type Address, formatDottedAddress } from '../node/base/address';
+import { type Address, formatDottedAddress } from '../host/base/address';
 import type {
   StoreCompletedEvent,
   StoreInvokedEvent,
   StoreServedEvent,
-} from '../node/messages/store-events';
+} from '../hash-table/messages/store-events';
 import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
-import type { EventSink, ViewFor } from '../node/base/events';
+import type { EventSink, ViewFor } from '../host/base/events';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';

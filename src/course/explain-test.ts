@@ -6,7 +6,7 @@ import type { Passes } from '../analysis/explain/passes';
 import { explainWholeRun } from '../analysis/explain/explanation';
 import type { Explanation } from '../analysis/explain/types';
 import type { RunRecord } from '../history/run';
-import type { EventSink, ViewFor } from '../node/base/events';
+import type { EventSink, ViewFor } from '../host/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 
 /** The checks that find the same problems as each membership test, most specific first. */

@@ -1,6 +1,6 @@
 /** Filters dbg.log entries by node, key, time and text. */
 
-import { type Address, parseLoggedAddress } from '../node/base/address';
+import { type Address, parseLoggedAddress } from '../host/base/address';
 import type { LogEntry } from './dbg-log';
 
 /** A filter for dbg.log entries. An entry must match every field that is set. */

@@ -1,6 +1,6 @@
 /** Collapses the joins and removals in a dbg.log into one line per logging node. */
 
-import { type Address, nodeName, parseLoggedAddress } from '../node/base/address';
+import { type Address, nodeName, parseLoggedAddress } from '../host/base/address';
 import type { LogEntry } from './dbg-log';
 
 /**

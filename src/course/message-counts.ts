@@ -1,7 +1,7 @@
 /** The course's msgcount.log: messages sent and received per node and tick. */
 
 import type { Scenario } from '../scenario/model/scenario';
-import { type DropReason, type EventSink, type ViewFor } from '../node/base/events';
+import { type DropReason, type EventSink, type ViewFor } from '../host/base/events';
 
 const PER_LINE = 10;
 const LINE_BREAK = `\n${' '.repeat(9)}`;

@@ -3,7 +3,7 @@
  * removals.
  */
 
-import { type Address, nodeName, parseLoggedAddress } from '../node/base/address';
+import { type Address, nodeName, parseLoggedAddress } from '../host/base/address';
 import { escapeControlCharacters } from '../common/input-error';
 import type { LogEntry } from './dbg-log';
 import { type LogFilter, matchesFilter } from './log-filter';

@@ -1,7 +1,7 @@
 /** The timeline of the course's store scenarios: 100 inserts, then one of four tests. */
 
 import type { FaultStep, ReplicaRank } from '../scenario/model/fault-plan';
-import type { OperationName } from '../node/messages/store-messages';
+import type { OperationName } from '../hash-table/messages/store-messages';
 import type { Stream } from '../simulation/random';
 import type { CourseTest, OperationStep, Script } from '../scenario/parts/workload';
 

@@ -1,6 +1,6 @@
 /** Canonical JSON and digests, which do not depend on the order of object keys. */
 
-import { Digest } from '../node/base/fields';
+import { Digest } from '../host/base/fields';
 
 /** Serializes a value as JSON with sorted object keys. */
 export function canonicalJson(value: unknown): string {

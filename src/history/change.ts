@@ -1,6 +1,6 @@
 /** Decodes `changed` events. Their text is stored and fingerprinted, so its format is fixed. */
 
-import type { EventView } from '../node/base/events';
+import type { EventView } from '../host/base/events';
 
 export type Change =
   | { readonly kind: 'clock'; readonly stepTicks?: number; readonly driftPpm?: number }

@@ -1,6 +1,6 @@
 /** Finds where two runs diverge by comparing checkpoints: event hashes taken during each run. */
 
-import type { FingerprintCheckpoint } from '../node/base/fingerprint';
+import type { FingerprintCheckpoint } from '../host/base/fingerprint';
 
 /** The last checkpoint at which two runs match and the first at which they differ, if any. */
 export interface CheckpointDivergence {

@@ -1,7 +1,7 @@
 /** The fields of each kind of public event, at run time. */
 
-import { DROP_REASONS } from '../node/base/events';
-import { address, counter, type Field, listOf, maybe, oneOf, text } from '../node/base/fields';
+import { DROP_REASONS } from '../host/base/events';
+import { address, counter, type Field, listOf, maybe, oneOf, text } from '../host/base/fields';
 import { clusterNodeEvents } from '../node/cluster/catalogs';
 import { appEvents } from '../scenario/model/app-events';
 

@@ -1,7 +1,7 @@
 /** Compares a run in progress with the event log of an earlier run. */
 
 import { InputError, escapeControlCharacters } from '../common/input-error';
-import type { EventSink, EventView, EventName } from '../node/base/events';
+import type { EventSink, EventView, EventName } from '../host/base/events';
 import { EventLogWriter, type EventsHeader, readEventLine } from './event-log';
 
 /** The first line at which the event logs of two runs differ. */

@@ -2,8 +2,8 @@
 
 import { toSimulationEvent, type NodeReplacement, type SimulationEvent } from './event';
 import { EVENT_LEVELS, type EventLevel } from './history';
-import type { Version } from '../node/host/stored-record';
-import type { OperationOptions } from '../node/messages/store-messages';
+import type { Version } from '../host/stored-record';
+import type { OperationOptions } from '../hash-table/messages/store-messages';
 import { InputError, escapeControlCharacters } from '../common/input-error';
 import {
   type EventSink,
@@ -11,7 +11,7 @@ import {
   RENAMED_EVENTS,
   type EventName,
   withoutMessage,
-} from '../node/base/events';
+} from '../host/base/events';
 import { requireFormat } from './file-format';
 
 /** The format version. Increase it with every change that affects readers. */

@@ -6,9 +6,9 @@
 import { InputError, quoteInput } from '../common/input-error';
 import { nearestWord, suggestName } from '../common/nearest-word';
 import { requireKnownOptions } from '../common/options';
-import { nodeName, parseAddress } from '../node/base/address';
-import { ByteReader, ByteWriter, type Field } from '../node/base/fields';
-import type { Catalog } from '../node/base/message';
+import { nodeName, parseAddress } from '../host/base/address';
+import { ByteReader, ByteWriter, type Field } from '../host/base/fields';
+import type { Catalog } from '../host/base/message';
 import type { Scenario } from '../scenario/model/scenario';
 import { ticksOf } from '../scenario/parts/ticks';
 import { describeMissingHost } from '../scenario/validate/hosts';

@@ -1,17 +1,21 @@
 /** The public event types: plain objects that identify nodes by name. */
 
-import { type Address, type MemberName, nodeName, type NodeName } from '../node/base/address';
+import { type Address, type MemberName, nodeName, type NodeName } from '../host/base/address';
 import { nodeMessages } from '../node/node';
-import type { RingRejectionReason } from '../node/ring/consensus/ring-events';
-import type { TokenAssignment } from '../node/ring/consensus/ring-state';
-import type { DiskOperation } from '../node/host/host';
-import type { LogFile } from '../node/storage/file-names';
-import type { AtomicCommand, Outcome } from '../node/messages/store-events';
-import type { Version } from '../node/host/stored-record';
-import type { CommandEffect } from '../node/requests/linearizable/messages';
-import type { OperationName, OperationOptions, Reason } from '../node/messages/store-messages';
-import type { DropReason, EventView } from '../node/base/events';
-import type { ChangeResult } from '../node/data/change';
+import type { RingRejectionReason } from '../hash-table/ring/consensus/ring-events';
+import type { TokenAssignment } from '../hash-table/ring/consensus/ring-state';
+import type { DiskOperation } from '../host/host';
+import type { LogFile } from '../hash-table/storage/file-names';
+import type { AtomicCommand, Outcome } from '../hash-table/messages/store-events';
+import type { Version } from '../host/stored-record';
+import type { CommandEffect } from '../hash-table/requests/linearizable/messages';
+import type {
+  OperationName,
+  OperationOptions,
+  Reason,
+} from '../hash-table/messages/store-messages';
+import type { DropReason, EventView } from '../host/base/events';
+import type { ChangeResult } from '../hash-table/data/change';
 // Keeps the catalogs' additions to `EventData` in the published declarations.
 import '../node/cluster/catalogs';
 import type * as App from '../scenario/model/app-events';

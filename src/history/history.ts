@@ -10,7 +10,7 @@ import {
   createView,
   type PackedEvent,
   eventNamesOf,
-} from '../node/base/events';
+} from '../host/base/events';
 import {
   type EventField,
   type EventKind,

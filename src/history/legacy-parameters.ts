@@ -4,12 +4,8 @@
  * parameter. Digests omit parameters that have their legacy value, so old digests still match.
  */
 
-import type {
-  MembershipOptions,
-  Parameter,
-  ParameterValue,
-} from '../node/membership/core/parameters';
-import { PROTOCOLS, type Protocols, customProtocolOf } from '../node/membership/protocols';
+import type { MembershipOptions, Parameter, ParameterValue } from '../membership/core/parameters';
+import { PROTOCOLS, type Protocols, customProtocolOf } from '../membership/protocols';
 import type { Scenario } from '../scenario/model/scenario';
 
 /**

@@ -4,9 +4,9 @@
  * never retried, and lasts from `invoked` to `completed`.
  */
 
-import type { EventData } from '../node/base/events';
-import type { StoreCompletedEvent } from '../node/messages/store-events';
-import type { Reason, RequestId } from '../node/messages/store-messages';
+import type { EventData } from '../host/base/events';
+import type { StoreCompletedEvent } from '../hash-table/messages/store-events';
+import type { Reason, RequestId } from '../hash-table/messages/store-messages';
 
 export type OperationStart = EventData['asked' | 'invoked'];
 export type OperationEnd = EventData['answered' | 'completed'];

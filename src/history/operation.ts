@@ -3,10 +3,10 @@
 import type { RunRecord } from './run';
 import { isFinalResult } from './operation-span';
 import { requestKey, type RequestKey } from './request-key';
-import { type Address, nodeName, type NodeName } from '../node/base/address';
-import type { StoreCompletedEvent, Outcome } from '../node/messages/store-events';
-import type { OperationName, Reason } from '../node/messages/store-messages';
-import type { EventSink, ViewFor, EventName, EventView } from '../node/base/events';
+import { type Address, nodeName, type NodeName } from '../host/base/address';
+import type { StoreCompletedEvent, Outcome } from '../hash-table/messages/store-events';
+import type { OperationName, Reason } from '../hash-table/messages/store-messages';
+import type { EventSink, ViewFor, EventName, EventView } from '../host/base/events';
 import type { EventList } from './event-list';
 import type { History } from './history';
 

@@ -1,7 +1,7 @@
 /** Builds a scenario that replays a run, with every time, target node and coordinator fixed. */
 
 import type { RunRecord } from './run';
-import { isClient } from '../node/base/address';
+import { isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';

@@ -1,5 +1,5 @@
-import { CLIENTS_MAX } from '../node/base/address';
-import type { RequestId } from '../node/messages/store-messages';
+import { CLIENTS_MAX } from '../host/base/address';
+import type { RequestId } from '../hash-table/messages/store-messages';
 
 /** A map key that uniquely identifies a request. */
 export type RequestKey = number | string;

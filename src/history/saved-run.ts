@@ -4,7 +4,7 @@ import { type RunRecord, RUN_VERSION } from './run';
 import type { ExpectationResult, Verdict } from './verdict';
 import { actionOf } from '../scenario/model/fault-plan';
 import type { EventLevel } from './history';
-import type { Protocols } from '../node/membership/protocols';
+import type { Protocols } from '../membership/protocols';
 import { validateScenario } from '../scenario/builder/cluster';
 import { InputError } from '../common/input-error';
 import {

@@ -9,7 +9,7 @@ export function programLoader(directory: string): ProgramLoader {
   return (app) => {
     const { compileProgram } =
       // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
-      require('./programs/compile-program') as typeof import('./programs/compile-program');
+      require('../runtime/compiler/compile-program') as typeof import('../runtime/compiler/compile-program');
     const { run, replace } = mapPaths(app, (path) =>
       isAbsolute(path) ? path : join(directory, path),
     );

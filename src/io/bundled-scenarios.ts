@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PACKAGE_ROOT } from './bundle';
+import { PACKAGE_ROOT } from '../common/bundle';
 
 /**
  * Resolves the path of a scenario file. If the path starts with `testcases/` and does not exist in

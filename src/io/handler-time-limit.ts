@@ -1,7 +1,7 @@
 /** Aborts a handler that does not return, which neither a test's timeout nor a signal can do. */
 
 import { createContext, Script } from 'node:vm';
-import { runLimits } from '../experiment/run-limits';
+import { runLimits } from '../application/run-limits';
 import { HangError } from '../simulation/hang-error';
 import { isHeapFull } from './heap-limit';
 

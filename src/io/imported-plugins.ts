@@ -1,7 +1,7 @@
 /** Validates the plug-ins that a program passes to the library. */
 
 import { createPlugins, type PluginOptions, type Plugins } from '../scenario/builder/plugins';
-import { definitionIn } from '../scenario/builder/plugin-module';
+import { definitionIn } from '../plugins/definition/plugin-module';
 
 export function importedPlugins({ protocol, store, protocols = [] }: PluginOptions): Plugins {
   return createPlugins({
@@ -14,6 +14,7 @@ export function importedPlugins({ protocol, store, protocols = [] }: PluginOptio
 function prepare(given: unknown): unknown {
   if (given === undefined) return undefined;
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
-  const loader = require('./load-plugin') as typeof import('./load-plugin');
+  const loader =
+    require('../plugins/loading/load-plugin') as typeof import('../plugins/loading/load-plugin');
   return () => loader.loadImported(definitionIn(given));
 }

@@ -2,7 +2,7 @@
 
 import { InputError } from '../common/input-error';
 import { requireKnownOptions } from '../common/options';
-import { RecordedRun } from '../experiment/recorded-run';
+import { RecordedRun } from '../application/recorded-run';
 import { describeDifference } from '../recording/describe-difference';
 import { ClusterHistory } from '../recording/merge/cluster-history';
 import { Survey } from '../recording/merge/survey';

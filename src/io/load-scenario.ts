@@ -21,7 +21,7 @@ import { requireKnownOptions } from '../common/options';
 import { nearestWord } from '../common/nearest-word';
 import type { CourseScenario, Scenario } from '../scenario/model/scenario';
 import { seedOf, withSeeding } from '../scenario/model/seeding';
-import { describeSystemError } from './system-error';
+import { describeSystemError } from '../common/system-error';
 import { programLoader } from './app-programs';
 import { importedPlugins } from './imported-plugins';
 import type { Override } from '../scenario/formats/yaml/overrides';
@@ -124,7 +124,9 @@ export function parseYamlFile(
   const loadProgram = programLoader(directory);
   const loadModule = (path: string) =>
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
-    (require('./load-plugin') as typeof import('./load-plugin')).loadPlugin(directory, path);
+    (
+      require('../plugins/loading/load-plugin') as typeof import('../plugins/loading/load-plugin')
+    ).loadPlugin(directory, path);
   return loadYamlReader().readYaml(file, bytes, settings, { ...plugins, loadProgram, loadModule });
 }
 

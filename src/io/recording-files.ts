@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { InputError } from '../common/input-error';
 import { RECORDING_EXTENSION } from '../recording/format/blocks';
 import { describeEnding, Recording, type RecordingFile } from '../recording/recording';
-import { describeSystemError } from './system-error';
+import { describeSystemError } from '../common/system-error';
 
 /** `cluster --record` gives each node a subdirectory. */
 const SEARCH_DEPTH = 2;

@@ -4,13 +4,13 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import { escapeControlCharacters } from '../common/input-error';
 import { digestOf } from '../history/canonical-json';
-import { findViewerLimit } from '../page/viewer-limits';
+import { findViewerLimit } from '../viewer/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { ASSERTION } from '../search/failure-identity';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
-import { describeSystemError } from './system-error';
+import { describeSystemError } from '../common/system-error';
 
 const DIRECTORY = 'shrunk';
 /** A scenario with more lines than this is not printed. */

@@ -1,6 +1,6 @@
 /** Quotes printed commands so that they can be pasted into the user's shell. */
 
-import { utf8Bytes } from '../node/base/utf8';
+import { utf8Bytes } from '../host/base/utf8';
 import { escapeControlCharacters } from '../common/input-error';
 
 export type Shell = 'posix' | 'cmd' | 'powershell';

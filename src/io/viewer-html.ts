@@ -4,23 +4,23 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { ViewerRun } from '../page/worker/protocol';
+import type { ViewerRun } from '../viewer/worker/protocol';
 import { InputError } from '../common/input-error';
 import { readBundledScenarios } from './bundled-scenarios';
-import { PACKAGE_ROOT } from './bundle';
+import { PACKAGE_ROOT } from '../common/bundle';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import { workloadClientsOf } from '../scenario/model/scenario';
 import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
-import { compileAsyncPlugin } from './async-plugin';
-import { compileModule } from './compile-module';
-import { resolveModule } from './load-plugin';
+import { compileAsyncPlugin } from '../plugins/loading/async-plugin';
+import { compileModule } from '../plugins/loading/compile-module';
+import { resolveModule } from '../plugins/loading/load-plugin';
 
-export { findViewerLimit as whyNotShown } from '../page/viewer-limits';
+export { findViewerLimit as whyNotShown } from '../viewer/viewer-limits';
 
 /**
- * Reads a file that `make` built from `src/page`.
+ * Reads a file that `make` built from `src/viewer`.
  * @throws InputError if the viewer has not been built
  */
 export function readViewerAsset(name: string): string {

@@ -1,19 +1,19 @@
 /** Evaluates a scenario check against a finished or unfinished run. */
 
-import { RunEvaluator } from '../experiment/run-evaluator';
+import { RunEvaluator } from '../application/run-evaluator';
 import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
-import { type CheckToExplain, replayPasses } from '../experiment/explain-run';
-import { type Address, nodeName, parseAddress } from '../node/base/address';
+import { type CheckToExplain, replayPasses } from '../application/explain-run';
+import { type Address, nodeName, parseAddress } from '../host/base/address';
 import type { Expectation } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/passes';
 import { object } from '../common/validators';
 import { mapDefined, omitUndefined } from '../common/omit-undefined';
-import { type EventSink, RENAMED_EVENTS } from '../node/base/events';
+import { type EventSink, RENAMED_EVENTS } from '../host/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
-import { parsePercentage, parseRate } from '../scenario/parts/quantities';
+import { parsePercentage, parseRate } from '../common/quantities';
 import { ticksOf } from '../scenario/parts/ticks';
 import { pluginEventsOf } from '../scenario/model/cluster-plugins';
 

@@ -1,7 +1,7 @@
 /** The `toMeetExpectations` matcher. */
 
-import type { Run } from '../experiment/run';
-import { describeResult } from '../experiment/run-evaluator';
+import type { Run } from '../application/run';
+import { describeResult } from '../application/run-evaluator';
 import { isExplainable } from '../history/verdict';
 import type { MatcherContext, MatcherResult } from './matcher';
 import { requireRun } from './observation';

@@ -4,17 +4,17 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { createApplication } from '../experiment/create-application';
+import { createApplication } from '../application/create-application';
 import { ReactorError } from '../simulation/execution-context';
 import type { Scenario } from '../scenario/model/scenario';
 import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
-import { type CheckToExplain, explainRun, explanationOf } from '../experiment/explain-run';
+import { type CheckToExplain, explainRun, explanationOf } from '../application/explain-run';
 import { replayScenario } from '../history/replay-scenario';
 import { matcherLogOf } from '../search/assertion';
 import { asRecorded, type ObservedRun } from './observation';
 import { seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
-import { formatExplanation } from '../analysis/explain/format/format-explanation';
+import { formatExplanation } from '../analysis/explain/format-explanation';
 
 /**
  * The environment variable that requests an explanation. Its value is `yes`, an event id, or the

@@ -4,7 +4,7 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import { JoinTracker } from '../analysis/checks/membership/join-tracker';
 import { RemovalTracker } from '../analysis/checks/membership/removal-tracker';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
-import { nodeName } from '../node/base/address';
+import { nodeName } from '../host/base/address';
 import {
   addressOf,
   formatRunDuration,

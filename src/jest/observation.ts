@@ -1,8 +1,8 @@
 /** Argument validation and formatting shared by the matchers. */
 
-import type { RecordedRun } from '../experiment/recorded-run';
-import type { Observation } from '../experiment/run';
-import { type Address, nodeName, parseAddress } from '../node/base/address';
+import type { RecordedRun } from '../application/recorded-run';
+import type { Observation } from '../application/run';
+import { type Address, nodeName, parseAddress } from '../host/base/address';
 import type { Scenario } from '../scenario/model/scenario';
 import { formatTime, formatDuration } from '../common/time-format';
 import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';

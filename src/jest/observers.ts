@@ -1,6 +1,6 @@
 /** Evaluates the `by` option, which selects the observing nodes of a membership matcher. */
 
-import { type Address, nodeName } from '../node/base/address';
+import { type Address, nodeName } from '../host/base/address';
 import { addressOf, formatRunTime, names, type ObservedRun } from './observation';
 
 /** The observers to check: `all` eligible nodes, `any` one of them, or one or more node names. */

@@ -1,11 +1,11 @@
 /** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { wrapLine } from '../analysis/explain/format/wrap-line';
+import { wrapLine } from '../analysis/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
-import { UNEXPECTED_PASS } from '../experiment/run-evaluator';
-import { runAsWritten } from '../experiment/run-scenario';
-import type { SimulationOptions } from '../experiment/simulation';
+import { UNEXPECTED_PASS } from '../application/run-evaluator';
+import { runAsWritten } from '../application/run-scenario';
+import type { SimulationOptions } from '../application/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';

@@ -3,12 +3,12 @@
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { formatHeadline } from '../analysis/explain/format/describe-event';
-import { WIDTH, wrapLine } from '../analysis/explain/format/wrap-line';
+import { WIDTH, wrapLine } from '../analysis/wrap-line';
 import { siteOf, siteOfStack } from '../common/failure-site';
 import { InputError } from '../common/input-error';
-import { runToEnd } from '../experiment/create-application';
-import type { Run } from '../experiment/run';
-import { loadPlugin } from '../io/load-plugin';
+import { runToEnd } from '../application/create-application';
+import type { Run } from '../application/run';
+import { loadPlugin } from '../plugins/loading/load-plugin';
 import { createReproducer, reproducerLines, type ShrunkFailure } from '../io/reproducer';
 import {
   attachPlugins,

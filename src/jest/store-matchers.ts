@@ -1,15 +1,15 @@
 /** Matchers for the key-value store: replication and operation outcomes. */
 
 import { type MatcherContext, type MatcherResult, subsetTesters } from './matcher';
-import { ReplicaTracker } from '../analysis/checks/trackers/replica-tracker';
+import { ReplicaTracker } from '../analysis/trackers/replica-tracker';
 import { type ClientOperation, endEventOf } from '../history/operation';
-import type { OperationHandle } from '../experiment/simulation';
-import type { ViewFor } from '../node/base/events';
-import type { Outcome } from '../node/messages/store-events';
+import type { OperationHandle } from '../application/simulation';
+import type { ViewFor } from '../host/base/events';
+import type { Outcome } from '../hash-table/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';
 import { count, oneOf, text, type Validator } from '../common/validators';
 import { isAsymmetric, type Pattern, resolveNode } from '../history/event-pattern';
-import { ALL_OPERATIONS, REASONS } from '../node/messages/store-messages';
+import { ALL_OPERATIONS, REASONS } from '../hash-table/messages/store-messages';
 import {
   containedFields,
   formatRunDuration,

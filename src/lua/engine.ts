@@ -1,7 +1,7 @@
 /** Runs Redis scripts in Lua 5.1. The engine is loaded by the first script of a thread. */
 
-import { sha1Hex } from '../node/base/sha1';
-import { type LuaEngine, LuaLoadError, type Script, type ScriptCall } from '../node/host/lua';
+import { sha1Hex } from '../host/base/sha1';
+import { type LuaEngine, LuaLoadError, type Script, type ScriptCall } from '../host/lua';
 import { readLuaBinary } from './binary';
 import { GLOBALS, type State, TYPE } from './c-api';
 import { errorReply, ReplyEncoder, untilNul } from './conversions';

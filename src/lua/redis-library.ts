@@ -1,7 +1,7 @@
 /** The globals that Redis 7 gives to scripts: the `redis` table, and its versions of built-ins. */
 
-import { sha1Hex } from '../node/base/sha1';
-import type { ScriptCall } from '../node/host/lua';
+import { sha1Hex } from '../host/base/sha1';
+import type { ScriptCall } from '../host/lua';
 import { GLOBALS, type State, TYPE } from './c-api';
 import { formatNumber, pushError, pushRecord, pushReply, untilNul } from './conversions';
 import { COST } from './limits';

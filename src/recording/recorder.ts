@@ -7,7 +7,7 @@ import type { NodeBoundary, NodeInput } from '../node/cluster/boundary';
 import type { ClusterHost, ClusterNodeOptions } from '../node/cluster/cluster-host';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import type { NodeQueries } from '../node/cluster/queries';
-import type { Message } from '../node/base/message';
+import type { Message } from '../host/base/message';
 import {
   block,
   BLOCK_TYPES,

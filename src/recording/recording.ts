@@ -3,9 +3,9 @@
 import { InputError } from '../common/input-error';
 import type { NodeInput } from '../node/cluster/boundary';
 import type { BootIdentity } from '../node/cluster/queries';
-import type { Message } from '../node/base/message';
-import { crc32 } from '../node/storage/crc32';
-import { decodeLatin1 } from '../node/base/utf8';
+import type { Message } from '../host/base/message';
+import { crc32 } from '../hash-table/storage/crc32';
+import { decodeLatin1 } from '../host/base/utf8';
 import {
   BLOCK_PREFIX_BYTES,
   BLOCK_TYPES,

@@ -1,7 +1,7 @@
 /** Runs a node again on its recorded inputs, and compares each host call with the recorded one. */
 
 import { ClusterNode } from '../node/cluster/cluster-node';
-import type { TimerKind } from '../node/host/host';
+import type { TimerKind } from '../host/host';
 import { withLeakGuard } from '../simulation/leak-guard';
 import type { CallError } from './format/blocks';
 import { buildHost } from './host-members';

@@ -1,9 +1,9 @@
 /** Evaluates the user's own assertion on a run. */
 
 import { InputError } from '../common/input-error';
-import type { Run } from '../experiment/run';
-import type { UnmetExpectation } from '../experiment/run-evaluator';
-import { limitAssertion } from '../experiment/run-limits';
+import type { Run } from '../application/run';
+import type { UnmetExpectation } from '../application/run-evaluator';
+import { limitAssertion } from '../application/run-limits';
 import type { Expectation } from '../scenario/model/expectation';
 import { HangError } from '../simulation/hang-error';
 import { ASSERTION, type Failure, failureOf } from './failure-identity';

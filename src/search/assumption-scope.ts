@@ -1,10 +1,10 @@
 /** Finds out whether a plug-in's assumptions are about crashes alone. */
 
-import type { Assumption } from '../node/plugin/plugin-api';
-import { nodeFault } from '../node/plugin/property-monitor';
+import type { Assumption } from '../plugins/running/plugin-api';
+import { nodeFault } from '../plugins/running/property-monitor';
 import { optionsOf, pluginsIn } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
-import { allNodes } from '../node/base/address';
+import { allNodes } from '../host/base/address';
 
 /**
  * Whether an assumption may object to the link faults, partitions and pauses that a schedule

@@ -1,12 +1,12 @@
 /** Summarizes why a shrunk scenario fails. */
 
 import { explainCheck } from '../analysis/explain/explain-check';
-import { wrapLine } from '../analysis/explain/format/wrap-line';
+import { wrapLine } from '../analysis/wrap-line';
 import { escapeControlCharacters } from '../common/input-error';
-import { createApplication } from '../experiment/create-application';
-import { explanationOf, runPasses } from '../experiment/explain-run';
+import { createApplication } from '../application/create-application';
+import { explanationOf, runPasses } from '../application/explain-run';
 import type { SeededScenario } from '../scenario/model/seeding';
-import { formatExplanation } from '../analysis/explain/format/format-explanation';
+import { formatExplanation } from '../analysis/explain/format-explanation';
 
 /** After this many lines, only the reason is added. */
 const ENOUGH_LINES = 35;

@@ -1,6 +1,6 @@
 /** Describes how a shrunk scenario came to differ from the one that the user wrote. */
 
-import { WIDTH } from '../analysis/explain/format/wrap-line';
+import { WIDTH } from '../analysis/wrap-line';
 import { wrapWords } from '../common/word-wrap';
 import { toFileObject } from '../scenario/formats/yaml/write';
 import type { Scenario } from '../scenario/model/scenario';

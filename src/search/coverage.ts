@@ -1,13 +1,13 @@
 /** Records which generated faults took effect in a run, and which protocol events occurred. */
 
-import { hasWal } from '../node/storage/storage-options';
-import { clockEvents } from '../node/clock/clock-messages';
+import { hasWal } from '../hash-table/storage/storage-options';
+import { clockEvents } from '../hash-table/clock/clock-messages';
 import { clusterEvents } from '../node/cluster/cluster-events';
-import { type EventSink, type EventView, type EventName, eventNamesOf } from '../node/base/events';
-import { membershipEvents } from '../node/membership/core/membership-events';
-import { ringEvents } from '../node/ring/consensus/ring-events';
-import { storageEvents } from '../node/storage/storage-events';
-import { storeEvents } from '../node/messages/store-events';
+import { type EventSink, type EventView, type EventName, eventNamesOf } from '../host/base/events';
+import { membershipEvents } from '../membership/core/membership-events';
+import { ringEvents } from '../hash-table/ring/consensus/ring-events';
+import { storageEvents } from '../hash-table/storage/storage-events';
+import { storeEvents } from '../hash-table/messages/store-events';
 import type { Scenario } from '../scenario/model/scenario';
 import { ownerOf } from '../scenario/model/cluster-plugins';
 import type { Explored } from './order/explored';

@@ -2,9 +2,9 @@
 
 import { siteOfStack } from '../common/failure-site';
 import { InputError } from '../common/input-error';
-import type { UnmetExpectation } from '../experiment/run-evaluator';
+import type { UnmetExpectation } from '../application/run-evaluator';
 import type { Problem } from '../history/verdict';
-import { InvariantError } from '../node/base/invariant';
+import { InvariantError } from '../host/base/invariant';
 import { ReactorError } from '../simulation/execution-context';
 import { HangError } from '../simulation/hang-error';
 

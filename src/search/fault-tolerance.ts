@@ -1,11 +1,11 @@
 /** Derives the faults that a scenario's settings are guaranteed to tolerate. */
 
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
-import { storeBehind } from '../node/plugin/attached-store';
-import { customProtocolOf } from '../node/membership/protocols';
-import { hasWal } from '../node/storage/storage-options';
-import { parameterOf } from '../node/membership/core/parameters';
-import { hasHybridTime } from '../node/clock/hybrid-clock';
+import { storeBehind } from '../plugins/running/attached-store';
+import { customProtocolOf } from '../membership/protocols';
+import { hasWal } from '../hash-table/storage/storage-options';
+import { parameterOf } from '../membership/core/parameters';
+import { hasHybridTime } from '../hash-table/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import type { Expectation } from '../scenario/model/expectation';
 import type { FaultKind } from './generate/fault-kind';

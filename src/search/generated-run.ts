@@ -6,15 +6,15 @@
 
 import { settleTicksOf } from '../analysis/checks/settle-time';
 import { ClusterHealth } from '../analysis/state/cluster-health';
-import type { Application } from '../experiment/application';
+import type { Application } from '../application/application';
 import {
   type RunEvaluation,
   RunEvaluator,
   type UnmetExpectation,
-} from '../experiment/run-evaluator';
-import { isBurstRequest } from '../experiment/workload/burst-runner';
-import { clientAddress } from '../node/base/address';
-import type { EventSink, EventView } from '../node/base/events';
+} from '../application/run-evaluator';
+import { isBurstRequest } from '../application/workload/burst-runner';
+import { clientAddress } from '../host/base/address';
+import type { EventSink, EventView } from '../host/base/events';
 import { CALL_TIMEOUT_TICKS } from '../node/client/cluster-client';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../scenario/model/check-traits';
@@ -26,7 +26,7 @@ import {
   type GeneratedScenario,
   type GenerateOptions,
 } from './generate/generate-scenario';
-import { endingAt } from './shrink/times';
+import { endingAt } from './times';
 import {
   eventualPropertiesOfStore,
   eventualTimesOf,

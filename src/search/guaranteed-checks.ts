@@ -5,7 +5,7 @@
 
 import type { Expectation } from '../scenario/model/expectation';
 import { assumes, type GuaranteeOn } from '../scenario/model/check-traits';
-import { hasWal } from '../node/storage/storage-options';
+import { hasWal } from '../hash-table/storage/storage-options';
 import { type Scenario, startingNodes } from '../scenario/model/scenario';
 import { mayReadStale } from '../scenario/parts/client-cache';
 

@@ -1,6 +1,6 @@
 /** Finds the faults of a scenario file that are never undone, which limit what a search may add. */
 
-import { type Address, isClient } from '../node/base/address';
+import { type Address, isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { healableIds } from '../scenario/model/step-ids';
 import { hasEffect, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';

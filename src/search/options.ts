@@ -3,7 +3,7 @@
 import { type FaultKindName, requireFaultKinds } from '../common/fault-kinds';
 import { InputError } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
-import { parseTime } from '../scenario/parts/quantities';
+import { parseTime } from '../common/quantities';
 import type { FaultMode } from './saved-search';
 
 /** Options that add generated faults, and the checks that the scenario's settings guarantee. */

@@ -1,6 +1,6 @@
 /** Records which `sometimes` properties the runs of one seed reach, and what the others read. */
 
-import type { PropertyMonitor } from '../node/plugin/property-monitor';
+import type { PropertyMonitor } from '../plugins/running/property-monitor';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import { type PropertyReads, ReadSet } from './property-reads';

@@ -4,9 +4,9 @@
  */
 
 import { UNREACHED } from '../analysis/checks/apps-pass';
-import type { RunEvaluation, UnmetExpectation } from '../experiment/run-evaluator';
+import type { RunEvaluation, UnmetExpectation } from '../application/run-evaluator';
 import { NOTHING_TO_CHECK, type Verdict } from '../history/verdict';
-import { nodeName } from '../node/base/address';
+import { nodeName } from '../host/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import { type Bounds, mergeBounds, NO_BOUNDS } from './bounds';
 import { type Caveat, caveatsOf } from './caveats';

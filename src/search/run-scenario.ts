@@ -1,9 +1,9 @@
 /** The library's `runScenario`, which can generate faults. */
 
 import { requireKnownOptions } from '../common/options';
-import type { Run } from '../experiment/run';
-import { runAsWritten, simulation } from '../experiment/run-scenario';
-import { noteUntriggeredSteps, type SimulationOptions } from '../experiment/simulation';
+import type { Run } from '../application/run';
+import { runAsWritten, simulation } from '../application/run-scenario';
+import { noteUntriggeredSteps, type SimulationOptions } from '../application/simulation';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import { isDecidedUnderFaults, withOmittedChecks } from './generate/checks';

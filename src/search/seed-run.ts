@@ -1,9 +1,9 @@
 /** The runs that a search performs for one seed, and the checks of each. */
 
-import { createApplication } from '../experiment/create-application';
+import { createApplication } from '../application/create-application';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
-import { repeatUserCode } from '../experiment/run-limits';
+import { repeatUserCode } from '../application/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';

@@ -3,9 +3,9 @@
  * synchronously, and the CLI asynchronously.
  */
 
-import type { Application, ApplicationOptions } from '../experiment/application';
-import { RunEvaluator } from '../experiment/run-evaluator';
-import type { EventSink } from '../node/base/events';
+import type { Application, ApplicationOptions } from '../application/application';
+import { RunEvaluator } from '../application/run-evaluator';
+import type { EventSink } from '../host/base/events';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';

@@ -1,7 +1,7 @@
 /** Names the code that a search runs, so that a scenario that forgot its plug-in shows. */
 
 import { pluralize } from '../common/pluralize';
-import { customProtocolOf } from '../node/membership/protocols';
+import { customProtocolOf } from '../membership/protocols';
 import { ownerOf } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 

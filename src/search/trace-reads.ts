@@ -3,8 +3,8 @@
  * can change neither the states nor its memory.
  */
 
-import type { NodeName } from '../node/base/address';
-import type { Property, RunContext } from '../node/plugin/plugin-api';
+import type { NodeName } from '../host/base/address';
+import type { Property, RunContext } from '../plugins/running/plugin-api';
 import { AN_OBJECT, type ReadSet } from './property-reads';
 
 /** A property that is traced in a transient state may follow a cycle of pointers forever. */

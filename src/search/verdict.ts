@@ -1,6 +1,6 @@
 /** Decides whether a search passed, failed or is undecided. */
 
-import { describeFailedRuns, type RunEvaluation } from '../experiment/run-evaluator';
+import { describeFailedRuns, type RunEvaluation } from '../application/run-evaluator';
 import { NOTHING_TO_CHECK } from '../history/verdict';
 import { type CaveatKind, caveatLines } from './caveats';
 import { describeInjected, injectedKinds } from './coverage-report';

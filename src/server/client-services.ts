@@ -4,8 +4,8 @@
  */
 
 import type { Socket } from 'node:net';
-import { nodeName } from '../node/base/address';
-import type { RecordedEvent } from '../node/base/message';
+import { nodeName } from '../host/base/address';
+import type { RecordedEvent } from '../host/base/message';
 import { maxClientConnections } from './net/connection-limit';
 import { withNodeIds } from './admin/node-ids';
 import { nodeStore } from './node-store';
@@ -22,7 +22,7 @@ import {
 import type { MetricsSnapshot } from './metrics/metrics';
 import { clusterInfo, findHealthProblem } from './metrics/health';
 import type { ServingNode } from './serving-node';
-import { type ClientRequestMessage, isCancellation } from '../node/messages/client-messages';
+import { type ClientRequestMessage, isCancellation } from '../hash-table/messages/client-messages';
 import { deferredStepBytes } from '../node/cluster/client-service/client-operations';
 import type { LibraryHandler } from '../node/redis/commands/command-store';
 

@@ -1,7 +1,7 @@
 /** Validates the JSON that a node reads from its peers and from `node.json`. Unknown fields are ignored. */
 
 import * as z from 'zod';
-import { ADDRESS_MAX } from '../node/base/address';
+import { ADDRESS_MAX } from '../host/base/address';
 import { MEMBER_STATES } from '../node/cluster/greeting';
 
 const count = z.int().nonnegative();

@@ -2,8 +2,8 @@
 
 import type { KeyValueStore } from '../node/redis/key-value-store';
 import type { Ending } from '../node/redis/commands/error-replies';
-import type { Result } from '../node/requests/command';
-import { parseAddress } from '../node/base/address';
+import type { Result } from '../hash-table/requests/command';
+import { parseAddress } from '../host/base/address';
 import { withNodeIds } from './admin/node-ids';
 import { UNBLOCK_PURGE } from './admin/ring-advice';
 import type { ServingNode } from './serving-node';

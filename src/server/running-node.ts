@@ -20,7 +20,7 @@ import {
 import type { SessionExit } from './host/machine-host';
 import { RocksTable } from './host/rocks-table';
 import { loadRocksDb, type RocksBinding } from './host/rocksdb';
-import { loadPasswordKeys } from './net/password-keys-file';
+import { loadPasswordKeys } from './config/password-keys-file';
 import { NodeServer } from './node-server';
 import type { ServeOptions } from './config/serve-options';
 import { defaultSettings } from './config/settings';

@@ -3,8 +3,8 @@
  * the send.
  */
 
-import type { Address } from '../node/base/address';
-import type { Message } from '../node/base/message';
+import type { Address } from '../host/base/address';
+import type { Message } from '../host/base/message';
 import { unwrap } from './envelope';
 import type { ExecutionContext } from './execution-context';
 import type { MutationDetector } from './mutation-detector';

@@ -4,7 +4,7 @@
  * writes after an fsync. Data survives restarts until the disk is wiped.
  */
 
-import { isTableOperation, TABLE, type TableOperation, type TableRow } from '../node/host/table';
+import { isTableOperation, TABLE, type TableOperation, type TableRow } from '../host/table';
 import { SimulatedTable, type TableOutcome } from './simulated-table';
 import { type ByteRange, type RandomSource, Files, type Unsynced } from './file-system';
 

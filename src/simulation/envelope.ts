@@ -1,4 +1,4 @@
-import type { Message } from '../node/base/message';
+import type { Message } from '../host/base/message';
 
 /**
  * A message with a transport header, such as port numbers. The receiving reactor gets the envelope.

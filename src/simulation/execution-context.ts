@@ -5,8 +5,8 @@
 
 import { InputError } from '../common/input-error';
 import { mapStackOf } from '../common/source-maps';
-import type { Address } from '../node/base/address';
-import type { EventLog } from '../node/base/events';
+import type { Address } from '../host/base/address';
+import type { EventLog } from '../host/base/events';
 import type { MutationDetector } from './mutation-detector';
 
 /** Wraps an exception thrown by a node's reactor or a plug-in, which is available as `cause`. */

@@ -4,17 +4,17 @@
  * protocols that the nodes run.
  */
 
-import { type Address, clientNumber, isClient, nodeName } from '../node/base/address';
-import { Digest } from '../node/base/fields';
-import type { Reactor, TimerKind } from '../node/host/host';
-import type { Message, RecordedEvent } from '../node/base/message';
+import { type Address, clientNumber, isClient, nodeName } from '../host/base/address';
+import { Digest } from '../host/base/fields';
+import type { Reactor, TimerKind } from '../host/host';
+import type { Message, RecordedEvent } from '../host/base/message';
 import { ExecutionContext } from './execution-context';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
 import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
 import type { LinkGuarantees } from './network/link-guarantees';
-import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../node/base/events';
+import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../host/base/events';
 import { HangError } from './hang-error';
 import { withLeakGuard } from './leak-guard';
 import type { Deferred } from './machine';

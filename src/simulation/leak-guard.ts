@@ -8,7 +8,7 @@
  */
 
 import { mapStack } from '../common/source-maps';
-import { ASYNC_ADVICE } from '../node/host/host';
+import { ASYNC_ADVICE } from '../host/host';
 import { CONSOLE_METHODS, labeled, type Print, printAsCaller } from './labeled-console';
 
 /**

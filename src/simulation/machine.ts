@@ -3,7 +3,7 @@
  * never use them.
  */
 
-import type { Disk, DiskOperation, TimerId } from '../node/host/host';
+import type { Disk, DiskOperation, TimerId } from '../host/host';
 import { type DiskOptions, SimulatedDisk } from './disk';
 import type { RandomSource } from './file-system';
 import { NodeClock } from './node-clock';

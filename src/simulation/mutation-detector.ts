@@ -3,8 +3,8 @@
  * option, because typed arrays cannot be frozen.
  */
 
-import { Digest } from '../node/base/fields';
-import type { Catalog, Message } from '../node/base/message';
+import { Digest } from '../host/base/fields';
+import type { Catalog, Message } from '../host/base/message';
 
 export class MutationDetector {
   private readonly digests = new WeakMap<

@@ -3,8 +3,8 @@
  * is sent several times in a row, they are computed only once.
  */
 
-import { Digest } from '../node/base/fields';
-import type { Catalog, Message } from '../node/base/message';
+import { Digest } from '../host/base/fields';
+import type { Catalog, Message } from '../host/base/message';
 import { unwrap } from './envelope';
 import type { Parcel } from './network/emulnet';
 import type { MutationDetector } from './mutation-detector';

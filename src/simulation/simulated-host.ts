@@ -4,8 +4,8 @@
  * boots.
  */
 
-import type { Address } from '../node/base/address';
-import { Digest } from '../node/base/fields';
+import type { Address } from '../host/base/address';
+import { Digest } from '../host/base/fields';
 import type {
   Disk,
   DiskOperation,
@@ -15,13 +15,13 @@ import type {
   Random,
   TimerId,
   TimerKind,
-} from '../node/host/host';
-import type { Catalog, Message, RecordedEvent } from '../node/base/message';
-import { isTableOperation } from '../node/host/table';
+} from '../host/host';
+import type { Catalog, Message, RecordedEvent } from '../host/base/message';
+import { isTableOperation } from '../host/table';
 import { Aborted } from './execution-context';
 import { type DiskOptions, storageIdOf, type StorageOperation } from './disk';
 import type { EmulNet } from './network/emulnet';
-import type { EventLog } from '../node/base/events';
+import type { EventLog } from '../host/base/events';
 import { type Deferred, Machine } from './machine';
 import type { ParcelMaker } from './parcel-maker';
 import { type RandomRoot, Stream } from './random';

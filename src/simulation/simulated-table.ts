@@ -3,14 +3,8 @@
  * flushed. It models what the engine guarantees and how it fails, but not its files or compaction.
  */
 
-import { SortedMap } from '../node/base/sorted-map';
-import type {
-  Table,
-  TableChange,
-  TableFailure,
-  TableOperation,
-  TableRow,
-} from '../node/host/table';
+import { SortedMap } from '../host/base/sorted-map';
+import type { Table, TableChange, TableFailure, TableOperation, TableRow } from '../host/table';
 import type { RandomSource } from './file-system';
 
 export type TableOutcome = 'ok' | 'full' | TableFailure;

@@ -1,6 +1,6 @@
 /** Computes the digests of timer events, caching the digest of each timer name. */
 
-import { Digest } from '../node/base/fields';
+import { Digest } from '../host/base/fields';
 
 export class TimerDigests {
   private readonly ofNames = new Map<string, Digest>();

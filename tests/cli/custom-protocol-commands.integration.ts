@@ -1,5 +1,5 @@
 import { runCli, runCliCommand } from '../support/run-cli';
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import { advance } from '../../src/cli/workers/advance';
 import { loadPlugins } from '../../src/cli/files/plugin-modules';
 import { readYaml } from '../../src/scenario/formats/yaml/read';

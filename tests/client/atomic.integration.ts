@@ -3,12 +3,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { type Client, connect } from '../../src/client';
-import { failure } from '../../src/node/requests/command';
-import { NO_VERSION } from '../../src/node/data/record';
+import { failure } from '../../src/hash-table/requests/command';
+import { NO_VERSION } from '../../src/hash-table/data/record';
 import { ROOT } from '../support/cli-program';
 import { call, until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
-import { Dispatcher } from '../../src/node/requests/dispatcher';
+import { Dispatcher } from '../../src/hash-table/requests/dispatcher';
 
 const nodes = new RealNodes();
 const ttlMs = 100_000;

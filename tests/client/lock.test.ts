@@ -1,7 +1,7 @@
 import { acquireLock } from '../../src/client/lock';
-import { applyChange } from '../../src/node/data/apply-change';
-import type { Entry } from '../../src/node/host/procedure';
-import type { Change } from '../../src/node/data/change';
+import { applyChange } from '../../src/hash-table/data/apply-change';
+import type { Entry } from '../../src/host/procedure';
+import type { Change } from '../../src/hash-table/data/change';
 
 const ttlMs = 100;
 let now = 0;

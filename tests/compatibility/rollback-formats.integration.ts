@@ -5,9 +5,9 @@
 
 import { readFileSync } from 'node:fs';
 import { PROTOCOL, REVISIONS } from '../../src/node/cluster/greeting';
-import { INTERNAL_KEY_PREFIX } from '../../src/node/data/record';
-import { TABLE_FORMAT_VERSION, versionOf } from '../../src/node/storage/file-header';
-import { SystemRecords } from '../../src/node/storage/system-records';
+import { INTERNAL_KEY_PREFIX } from '../../src/hash-table/data/record';
+import { TABLE_FORMAT_VERSION, versionOf } from '../../src/hash-table/storage/file-header';
+import { SystemRecords } from '../../src/hash-table/storage/system-records';
 import { RespClient } from '../../src/server/client/resp-client';
 import { readSettings } from '../../src/server/config/settings';
 import { tempDirectoryPerTest } from '../support/cli-program';

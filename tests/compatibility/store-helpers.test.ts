@@ -1,5 +1,5 @@
 import { cluster, type CustomStore, runScenario } from '../../src';
-import { adaptStore } from '../../src/scenario/builder/custom-store';
+import { adaptStore } from '../../src/plugins/definition/custom-store';
 
 const STORE: CustomStore = {
   name: 'idle',

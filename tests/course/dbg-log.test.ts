@@ -1,6 +1,6 @@
 import { DBG_LOG_HEAD, DbgLog, dbgLogLine, isStatistic } from '../../src/course/dbg-log';
 import type { LogEntry } from '../../src/course/dbg-log';
-import { createView } from '../../src/node/base/events';
+import { createView } from '../../src/host/base/events';
 import { COURSE_SCENARIOS, type CourseScenario, recorded, shipped } from '../support/course-runs';
 import { feed } from '../support/feed-event';
 

@@ -1,4 +1,4 @@
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import type { FaultStep } from '../../src/scenario/model/fault-plan';
 import { DbgLog, dbgLogLine } from '../../src/course/dbg-log';
 import { estimatedLogBytes } from '../../src/course/log-size';

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { formatDottedAddress } from '../../src/node/base/address';
+import { formatDottedAddress } from '../../src/host/base/address';
 import { MembershipSummary } from '../../src/course/membership-summary';
 
 function change(node: number, member: number, time: number, kind = 'joined') {

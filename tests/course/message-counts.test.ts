@@ -1,5 +1,5 @@
 import { MessageCounts } from '../../src/course/message-counts';
-import { DROP_REASONS, type DropReason } from '../../src/node/base/events';
+import { DROP_REASONS, type DropReason } from '../../src/host/base/events';
 import { COURSE_SCENARIOS, quiet, recorded, shipped } from '../support/course-runs';
 import { feed } from '../support/feed-event';
 

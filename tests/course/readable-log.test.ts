@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { formatDottedAddress } from '../../src/node/base/address';
+import { formatDottedAddress } from '../../src/host/base/address';
 import type { LogEntry } from '../../src/course/dbg-log';
 import type { LogFilter } from '../../src/course/log-filter';
 import { ReadableLog } from '../../src/course/readable-log';

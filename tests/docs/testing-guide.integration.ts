@@ -5,9 +5,9 @@ import * as library from '../../src/index';
 import '../../src/jest/index';
 import { searchingTest } from '../../src/jest/search';
 import { type AddTest, seededTest } from '../../src/jest/seeds';
-import { Heartbeat } from '../../src/node/membership/heartbeat/heartbeat';
-import { Stabilizer } from '../../src/node/repair/stabilizer';
-import { Coordinator } from '../../src/node/requests/eventual/coordinator';
+import { Heartbeat } from '../../src/membership/heartbeat/heartbeat';
+import { Stabilizer } from '../../src/hash-table/repair/stabilizer';
+import { Coordinator } from '../../src/hash-table/requests/eventual/coordinator';
 import { codeBlocksOf, readDocument } from '../support/documents';
 import { patchMethod } from '../support/patch-method';
 

@@ -1,7 +1,10 @@
 /** Simulated clients use the network, so network faults affect them too. */
 
 import { runScenario } from '../../src/index';
-import type { StoreAnsweredEvent, StoreServedEvent } from '../../src/node/messages/store-events';
+import type {
+  StoreAnsweredEvent,
+  StoreServedEvent,
+} from '../../src/hash-table/messages/store-events';
 import { scenarioOf } from '../support/yaml-files';
 
 const SECONDS = 20;

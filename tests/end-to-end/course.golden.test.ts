@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/experiment/create-application';
+import { runToEnd } from '../../src/application/create-application';
 import { courseScenario } from './support/cli-course';
 import { SCENARIOS } from '../support/cli-program';
 import { expectGolden } from '../support/golden';

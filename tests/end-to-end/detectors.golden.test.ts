@@ -1,4 +1,4 @@
-import { runToEnd } from '../../src/experiment/create-application';
+import { runToEnd } from '../../src/application/create-application';
 import { cluster } from '../../src/scenario/builder/cluster';
 import { expectGolden } from '../support/golden';
 

@@ -4,7 +4,7 @@
  * the design loss rate.
  */
 
-import { DESIGN_LOSS } from '../../src/node/membership/heartbeat/fan-out';
+import { DESIGN_LOSS } from '../../src/membership/heartbeat/fan-out';
 import { scaledTrials } from '../support/trials';
 import { gapCounts, tailBound, tailShare } from './gap-tails';
 

@@ -3,12 +3,8 @@
  * fan-out is derived.
  */
 
-import { createApplication } from '../../src/experiment/create-application';
-import {
-  fanOutFor,
-  spreadPeriods,
-  reachExponent,
-} from '../../src/node/membership/heartbeat/fan-out';
+import { createApplication } from '../../src/application/create-application';
+import { fanOutFor, spreadPeriods, reachExponent } from '../../src/membership/heartbeat/fan-out';
 import { readConf } from '../../src/scenario/formats/conf/read';
 
 interface MemberRow {

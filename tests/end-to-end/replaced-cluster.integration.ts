@@ -1,6 +1,6 @@
 import { runScenario } from '../../src';
 import { ClusterClient } from '../../src/node/client/cluster-client';
-import { failure } from '../../src/node/requests/command';
+import { failure } from '../../src/hash-table/requests/command';
 import { explained, unwrap } from '../support/explained-runs';
 import { scenarioOf } from '../support/yaml-files';
 

@@ -1,8 +1,8 @@
 /** Fixed runs of the request path under faults. A refactoring must keep their fingerprints. */
 
-import type { Application } from '../../src/experiment/application';
-import { createApplication } from '../../src/experiment/create-application';
-import type { Address } from '../../src/node/base/address';
+import type { Application } from '../../src/application/application';
+import { createApplication } from '../../src/application/create-application';
+import type { Address } from '../../src/host/base/address';
 import {
   type CommandArgument,
   type CommandName,

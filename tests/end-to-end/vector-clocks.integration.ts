@@ -1,6 +1,6 @@
-import { runToEnd } from '../../src/experiment/create-application';
-import type { EventView } from '../../src/node/base/events';
-import type { StoreCompletedEvent } from '../../src/node/messages/store-events';
+import { runToEnd } from '../../src/application/create-application';
+import type { EventView } from '../../src/host/base/events';
+import type { StoreCompletedEvent } from '../../src/hash-table/messages/store-events';
 import { ANOMALIES, verdictsOf } from '../support/anomalies';
 import { explainedCheck } from '../support/explained-runs';
 import { problemsIn, scenarioOf } from '../support/yaml-files';

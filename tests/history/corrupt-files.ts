@@ -1,7 +1,7 @@
 /** Fuzz tests for the readers of saved runs and event logs. */
 
 import fc from 'fast-check';
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import { readEventLine, readHeader } from '../../src/history/event-log';
 import { readSavedRun } from '../../src/history/saved-run';
 import { replayScenario } from '../../src/history/replay-scenario';

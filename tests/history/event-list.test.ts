@@ -3,7 +3,7 @@ import { inspect } from 'node:util';
 import { eventListOf, RETAINED_MAX } from '../../src/history/event-list';
 import { History } from '../../src/history/history';
 import { cluster, type MemberEvent, runScenario, type SimulationEvent } from '../../src/index';
-import { createView } from '../../src/node/base/events';
+import { createView } from '../../src/host/base/events';
 
 const SCENARIO = cluster({
   nodes: 3,

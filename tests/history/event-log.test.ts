@@ -4,7 +4,7 @@ import { EventLogComparer } from '../../src/history/event-log-comparer';
 import { EVENT_LEVELS } from '../../src/history/history';
 import { runScenario } from '../../src/index';
 import { cluster } from '../../src/scenario/builder/cluster';
-import { type EventView, createView, type EventName } from '../../src/node/base/events';
+import { type EventView, createView, type EventName } from '../../src/host/base/events';
 import { ALL_KINDS } from '../support/course-runs';
 import { EVERY_ACTION } from '../support/every-action';
 import { runWith } from '../support/random-plans';

@@ -1,6 +1,6 @@
 import { cluster, runScenario, type SimulationEvent } from '../../src/index';
 import { toSimulationEvent } from '../../src/history/event';
-import { type EventView, createView } from '../../src/node/base/events';
+import { type EventView, createView } from '../../src/host/base/events';
 import { eventsOf } from '../support/course-runs';
 
 /** The network is small and lossy, so that some messages are dropped or lost. */

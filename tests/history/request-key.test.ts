@@ -1,5 +1,5 @@
 import { requestKey } from '../../src/history/request-key';
-import { CLIENTS_MAX } from '../../src/node/base/address';
+import { CLIENTS_MAX } from '../../src/host/base/address';
 
 test('request keys are unique even for the largest client and request numbers', () => {
   const clients = [0, 1, CLIENTS_MAX, CLIENTS_MAX + 1, 0xffff_ffff];

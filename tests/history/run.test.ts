@@ -1,4 +1,4 @@
-import { createApplication, runToEnd } from '../../src/experiment/create-application';
+import { createApplication, runToEnd } from '../../src/application/create-application';
 import { type RunRecord, RUN_VERSION } from '../../src/history/run';
 import { COURSE_SCENARIOS, shipped } from '../support/course-runs';
 

@@ -1,6 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { loadScenario, runScenario, simulation } from '../../src/index';
-import { readDraft } from '../../src/page/playground/parse-draft';
+import { readDraft } from '../../src/viewer/playground/parse-draft';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { GOSSIP, QUORUM } from '../support/examples';
 import { runCli } from '../support/run-cli';

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { readLuaBinary } from '../../src/lua/binary';
 import { luaEngine } from '../../src/lua/engine';
-import { sha1Hex } from '../../src/node/base/sha1';
-import type { ScriptCall } from '../../src/node/host/lua';
+import { sha1Hex } from '../../src/host/base/sha1';
+import type { ScriptCall } from '../../src/host/lua';
 import { withLeakGuard } from '../../src/simulation/leak-guard';
 
 const bulk = (text: string) => `$${text.length}\r\n${text}\r\n`;

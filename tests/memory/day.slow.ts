@@ -1,9 +1,9 @@
 /** Simulates 24 hours to verify that memory use does not grow with the length of a run. */
 
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
-import { RunEvaluator } from '../../src/experiment/run-evaluator';
+import { RunEvaluator } from '../../src/application/run-evaluator';
 import { CourseOutput } from '../../src/course/course-output';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
 import { liveBytes } from '../support/heap';

@@ -1,12 +1,12 @@
 /** The memory use of operation trackers must not grow with the length of a run. */
 
 import { AvailabilityCheck } from '../../src/analysis/checks/store/availability';
-import { ReplicaTracker } from '../../src/analysis/checks/trackers/replica-tracker';
-import { StaleReadDetector } from '../../src/analysis/checks/trackers/stale-read-detector';
+import { ReplicaTracker } from '../../src/analysis/trackers/replica-tracker';
+import { StaleReadDetector } from '../../src/analysis/trackers/stale-read-detector';
 import { OperationCounter } from '../../src/analysis/measures/operation-counts';
-import type { OperationName } from '../../src/node/messages/store-messages';
-import type { Outcome } from '../../src/node/messages/store-events';
-import { type EventSink, type EventName, createView } from '../../src/node/base/events';
+import type { OperationName } from '../../src/hash-table/messages/store-messages';
+import type { Outcome } from '../../src/hash-table/messages/store-events';
+import { type EventSink, type EventName, createView } from '../../src/host/base/events';
 import { liveBytes } from '../support/heap';
 import { COURSE_PLAN } from '../support/course-plan';
 

@@ -1,7 +1,7 @@
 /** Soak tests that run whole clusters under random fault schedules. */
 
 import '../../src/jest';
-import { Fuzz } from './support/protocol-fuzz';
+import { Fuzz } from '../membership/support/protocol-fuzz';
 import { scaledTrials } from '../support/trials';
 
 const LOSS = { probability: 0.1, firstTick: 20, lastTick: 1_000_000 };

@@ -1,17 +1,17 @@
 import '../../src/jest';
-import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
+import { COURSE_RING } from '../../src/hash-table/ring/placement/ring-settings';
 import fc from 'fast-check';
 
-import { clockMessages } from '../../src/node/clock/clock-messages';
-import { phiMessages } from '../../src/node/membership/phi/phi-messages';
-import { swimMessages } from '../../src/node/membership/swim/swim-messages';
-import type { Message } from '../../src/node/base/message';
+import { clockMessages } from '../../src/hash-table/clock/clock-messages';
+import { phiMessages } from '../../src/membership/phi/phi-messages';
+import { swimMessages } from '../../src/membership/swim/swim-messages';
+import type { Message } from '../../src/host/base/message';
 import { Node, nodeEvents, nodeMessages } from '../../src/node/node';
-import { Cluster } from './support/protocol-cluster';
-import { ringMessages } from '../../src/node/ring/consensus/ring-messages';
-import { atomicMessages } from '../../src/node/requests/linearizable/messages';
+import { Cluster } from '../membership/support/protocol-cluster';
+import { ringMessages } from '../../src/hash-table/ring/consensus/ring-messages';
+import { atomicMessages } from '../../src/hash-table/requests/linearizable/messages';
 import { heartbeatMessage, storeMessage } from '../support/protocol-arbitraries';
-import { FakeHost } from './support/fake-host';
+import { FakeHost } from '../host/support/fake-host';
 import { courseRing } from '../support/course-plan';
 
 const RING = { settings: COURSE_RING, initial: courseRing([]) };

@@ -8,7 +8,7 @@ const a = tempDirectoryPerTest();
 const SEARCH = 'search x.yaml --faults --jobs 1 --fail-fast --no-shrink --seeds';
 
 async function run(adapter: string, yaml: string, command: string) {
-  const path = join(__dirname, '../apps/packages/adapters', `${adapter}.js`);
+  const path = join(__dirname, '../runtime/packages/adapters', `${adapter}.js`);
   a.here.write('x.yaml', yaml);
   const { code, stdout, stderr } = await runCli(a.here, ...command.split(' '), '--protocol', path);
   return `exit ${code}: ${stdout}${stderr}`.replace(/\s+/g, ' ');

@@ -1,17 +1,17 @@
 import { rmSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
 import '../../src/jest';
-import type { ClientReply } from '../../src/node/messages/client-messages';
-import * as batch from '../../src/node/requests/linearizable/batch';
-import { type Change, changeOf } from '../../src/node/data/change';
-import { procedureChange, WATCH } from '../../src/node/data/procedure';
+import type { ClientReply } from '../../src/hash-table/messages/client-messages';
+import * as batch from '../../src/hash-table/requests/linearizable/batch';
+import { type Change, changeOf } from '../../src/hash-table/data/change';
+import { procedureChange, WATCH } from '../../src/hash-table/data/procedure';
 import { encodeScript } from '../../src/node/redis/procedures/procedure-encoding';
-import type { KeyState } from '../../src/node/requests/linearizable/key-state';
+import type { KeyState } from '../../src/hash-table/requests/linearizable/key-state';
 import { RandomRoot } from '../../src/simulation/random';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { RecordedCluster, type RecordedClusterOptions } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
-import { changeCommand, deleteCommand } from '../../src/node/requests/command';
+import { changeCommand, deleteCommand } from '../../src/hash-table/requests/command';
 import { commandOf } from '../support/production-cluster';
 
 const INCREMENT = { action: 'increment', operand: '1' } as const;

@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, mkdirSync, rmSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
 import '../../src/jest';
-import type { ClientReply } from '../../src/node/messages/client-messages';
+import type { ClientReply } from '../../src/hash-table/messages/client-messages';
 import { valueBlock } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import {
@@ -11,7 +11,7 @@ import {
   WEAK_QUORUMS,
 } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
-import { deleteCommand } from '../../src/node/requests/command';
+import { deleteCommand } from '../../src/hash-table/requests/command';
 import { put } from '../support/retried-writes';
 
 const MODES = ['{ atomic: true }', '{ atomic: false }'];

@@ -1,15 +1,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadRecording } from '../../src/io/load-recording';
-import { ClockGuard } from '../../src/node/clock/clock-guard';
-import type { Host } from '../../src/node/host/host';
+import { ClockGuard } from '../../src/hash-table/clock/clock-guard';
+import type { Host } from '../../src/host/host';
 import { Node } from '../../src/node/node';
 import { MAGIC } from '../../src/recording/format/blocks';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { patchMethod } from '../support/patch-method';
 import { RecordedCluster } from '../support/recorded-cluster';
 import { runCli } from '../support/run-cli';
-import { Dispatcher } from '../../src/node/requests/dispatcher';
-import { putCommand } from '../../src/node/requests/command';
+import { Dispatcher } from '../../src/hash-table/requests/dispatcher';
+import { putCommand } from '../../src/hash-table/requests/command';
 
 const a = tempDirectoryPerTest();
 const FILE = 'rec/node1.1.rec';

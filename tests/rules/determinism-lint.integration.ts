@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { ROOT } from '../support/cli-program';
 
 const PURE_FILES = [
-  'src/node/base/address.ts',
+  'src/host/base/address.ts',
   'src/simulation/random.ts',
   'src/history/run.ts',
   'src/analysis/summary/run-summary.ts',

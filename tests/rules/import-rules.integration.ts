@@ -29,20 +29,20 @@ const LEAF = 'export const x = 1;\n';
 /** A source tree that follows all the rules. */
 const CLEAN: Tree = {
   'src/common/errors.ts': LEAF,
-  'src/node/host/host.ts': LEAF,
-  'src/node/node.ts': `${USES('./host/host')}import '../common/errors';\n`,
+  'src/host/host.ts': LEAF,
+  'src/node/node.ts': `${USES('../host/host')}import '../common/errors';\n`,
   'src/simulation/random.ts':
     "import seedrandom from 'seedrandom';\nexport const x = seedrandom;\n",
-  'src/simulation/simulated-host.ts': `${USES('../node/host/host')}export * from './random';\n`,
+  'src/simulation/simulated-host.ts': `${USES('../host/host')}export * from './random';\n`,
   'src/scenario/model/scenario.ts': USES('../../simulation/simulated-host'),
   'src/scenario/formats/read.ts': USES('../model/scenario'),
   'src/history/run.ts': "export { y as x } from '../scenario/formats/read';\n",
   'src/analysis/counts.ts': "export { x } from '../history/run';\n",
   'src/course/log.ts': "export { x } from '../analysis/counts';\n",
-  'src/server/serve.ts': `import 'node:net';\n${USES('../node/host/host')}`,
-  'src/experiment/application.ts':
+  'src/server/serve.ts': `import 'node:net';\n${USES('../host/host')}`,
+  'src/application/application.ts':
     "export { x } from '../course/log';\nexport { y } from '../node/node';\n",
-  'src/io/files.ts': `import 'node:fs';\n${USES('../experiment/application')}`,
+  'src/io/files.ts': `import 'node:fs';\n${USES('../application/application')}`,
   'src/cli/main.ts':
     "import 'chalk';\nimport '../server/serve';\nexport { y } from '../io/files';\n",
   'src/index.ts': "export { y } from './io/files';\n",
@@ -51,39 +51,44 @@ const CLEAN: Tree = {
 /** Each case adds files that violate exactly one rule. */
 const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[] = [
   [
-    'common imports node',
-    { 'src/common/a.ts': USES('../node/host/host') },
-    'imports-of-common: src/common/a.ts -> src/node/host/host.ts',
+    'common imports host',
+    { 'src/common/a.ts': USES('../host/host') },
+    'imports-of-common: src/common/a.ts -> src/host/host.ts',
   ],
   [
     'node imports simulation',
     { 'src/node/a.ts': USES('../simulation/random') },
-    'imports-of-node: src/node/a.ts -> src/simulation/random.ts',
+    'node-knows-no-simulator: src/node/a.ts -> src/simulation/random.ts',
   ],
   [
     'node imports only types from simulation',
     { 'src/node/b.ts': "export type { x } from '../simulation/random';\n" },
-    'imports-of-node: src/node/b.ts -> src/simulation/random.ts',
+    'node-knows-no-simulator: src/node/b.ts -> src/simulation/random.ts',
   ],
   [
     'a subdirectory of node imports scenario',
-    { 'src/node/store/c.ts': `${USES('../host/host')}import '../../scenario/formats/read';\n` },
-    'imports-of-node: src/node/store/c.ts -> src/scenario/formats/read.ts',
+    { 'src/node/client/c.ts': `${USES('../../host/host')}import '../../scenario/formats/read';\n` },
+    'imports-of-node: src/node/client/c.ts -> src/scenario/formats/read.ts',
   ],
   [
     'a folder of node imports a higher one',
-    { 'src/node/storage/a.ts': "export { y } from '../node';\n" },
-    'layers-of-node: src/node/storage/a.ts -> src/node/node.ts',
+    { 'src/node/c.ts': USES('./cluster/a'), 'src/node/cluster/a.ts': LEAF },
+    'layers-of-node: src/node/c.ts -> src/node/cluster/a.ts',
   ],
   [
     'a folder of node has no layer',
-    { 'src/node/other/a.ts': USES('../host/host') },
-    'node-folder-has-a-layer: src/node/other/a.ts -> src/node/host/host.ts',
+    { 'src/node/other/a.ts': USES('../../host/host') },
+    'folder-has-a-layer: src/node/other/a.ts -> src/host/host.ts',
   ],
   [
     'simulation imports protocol code',
     { 'src/simulation/d.ts': "export { y } from '../node/node';\n" },
-    'simulation-knows-no-protocol: src/simulation/d.ts -> src/node/node.ts',
+    'imports-of-simulation: src/simulation/d.ts -> src/node/node.ts',
+  ],
+  [
+    'the hash table imports membership',
+    { 'src/hash-table/d.ts': USES('../membership/d'), 'src/membership/d.ts': LEAF },
+    'core-layers-are-apart: src/hash-table/d.ts -> src/membership/d.ts',
   ],
   [
     'simulation imports history',
@@ -106,9 +111,9 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
     'imports-of-history: src/history/g.ts -> src/analysis/counts.ts',
   ],
   [
-    'analysis imports experiment',
-    { 'src/analysis/h.ts': USES('../experiment/application') },
-    'imports-of-analysis: src/analysis/h.ts -> src/experiment/application.ts',
+    'analysis imports application',
+    { 'src/analysis/h.ts': USES('../application/application') },
+    'imports-of-analysis: src/analysis/h.ts -> src/application/application.ts',
   ],
   [
     'course imports cli',
@@ -126,19 +131,19 @@ const BROKEN: readonly (readonly [what: string, tree: Tree, violation: string])[
     'library-does-not-import-cli: src/jest/index.ts -> src/cli/main.ts',
   ],
   [
-    'page imports server',
-    { 'src/page/page.ts': "import '../server/serve';\nexport const x = 1;\n" },
-    'experiment-and-server-are-apart: src/page/page.ts -> src/server/serve.ts',
+    'the viewer imports server',
+    { 'src/viewer/page.ts': "import '../server/serve';\nexport const x = 1;\n" },
+    'application-and-server-are-apart: src/viewer/page.ts -> src/server/serve.ts',
   ],
   [
-    'page imports a package other than D3',
-    { 'src/page/p.ts': "import 'chalk';\n" },
-    'page-draws-with-d3: src/page/p.ts -> node_modules/chalk/index.js',
+    'the viewer imports a package other than D3',
+    { 'src/viewer/p.ts': "import 'chalk';\n" },
+    'viewer-draws-with-d3: src/viewer/p.ts -> node_modules/chalk/index.js',
   ],
   [
     'the playground imports a package other than its editor',
-    { 'src/page/playground/q.ts': "import 'chalk';\n" },
-    'playground-has-an-editor: src/page/playground/q.ts -> node_modules/chalk/index.js',
+    { 'src/viewer/playground/q.ts': "import 'chalk';\n" },
+    'playground-has-an-editor: src/viewer/playground/q.ts -> node_modules/chalk/index.js',
   ],
   [
     'two files import each other',

@@ -1,6 +1,6 @@
 import { Violations } from '../../src/analysis/checks/violations';
 import { siteOfStack } from '../../src/common/failure-site';
-import { invariant } from '../../src/node/base/invariant';
+import { invariant } from '../../src/host/base/invariant';
 import { crashOf, identityKey } from '../../src/search/failure-identity';
 import { ReactorError } from '../../src/simulation/execution-context';
 

@@ -1,5 +1,5 @@
-import type { NodeName } from '../../src/node/base/address';
-import type { Property, RunContext } from '../../src/node/plugin/plugin-api';
+import type { NodeName } from '../../src/host/base/address';
+import type { Property, RunContext } from '../../src/plugins/running/plugin-api';
 import { mergeReads, ReadSet, vacuityWarnings } from '../../src/search/property-reads';
 import { traceReads } from '../../src/search/trace-reads';
 

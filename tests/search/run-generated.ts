@@ -1,4 +1,4 @@
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import type { GenerateOptions } from '../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../src/search/generated-run';

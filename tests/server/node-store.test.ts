@@ -1,5 +1,5 @@
 import { writeError } from '../../src/node/redis/commands/error-replies';
-import { failure, putCommand, type Result } from '../../src/node/requests/command';
+import { failure, putCommand, type Result } from '../../src/hash-table/requests/command';
 import { nodeStore } from '../../src/server/node-store';
 import type { ServingNode } from '../../src/server/serving-node';
 

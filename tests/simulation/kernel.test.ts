@@ -1,5 +1,5 @@
-import type { TimerKind } from '../../src/node/host/host';
-import { DROP_REASONS, type EventView } from '../../src/node/base/events';
+import type { TimerKind } from '../../src/host/host';
+import { DROP_REASONS, type EventView } from '../../src/host/base/events';
 import { ReactorError } from '../../src/simulation/execution-context';
 import type { Kernel } from '../../src/simulation/kernel';
 import {

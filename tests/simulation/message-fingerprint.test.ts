@@ -1,9 +1,9 @@
 /** Changing any single bit of a message must change the fingerprint. */
 
-import { Digest } from '../../src/node/base/fields';
+import { Digest } from '../../src/host/base/fields';
 import { nodeMessages } from '../../src/node/node';
-import type { Message } from '../../src/node/base/message';
-import { Fingerprint } from '../../src/node/base/fingerprint';
+import type { Message } from '../../src/host/base/message';
+import { Fingerprint } from '../../src/host/base/fingerprint';
 
 function fingerprintOf(message: Message): string {
   const digest = new Digest();

@@ -1,5 +1,5 @@
-import { counter, Digest } from '../../src/node/base/fields';
-import { Catalog } from '../../src/node/base/message';
+import { counter, Digest } from '../../src/host/base/fields';
+import { Catalog } from '../../src/host/base/message';
 import { MutationDetector } from '../../src/simulation/mutation-detector';
 
 interface Word {

@@ -1,4 +1,4 @@
-import type { TimerKind } from '../../src/node/host/host';
+import type { TimerKind } from '../../src/host/host';
 import type { Kernel, KernelOptions } from '../../src/simulation/kernel';
 import {
   constant,

@@ -1,4 +1,4 @@
-import type { Host, TimerId } from '../../src/node/host/host';
+import type { Host, TimerId } from '../../src/host/host';
 import {
   PING,
   type Script,

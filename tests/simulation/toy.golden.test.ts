@@ -1,4 +1,4 @@
-import { DROP_REASONS } from '../../src/node/base/events';
+import { DROP_REASONS } from '../../src/host/base/events';
 import { TOY_TICKS, toyRun } from '../support/toy-protocol';
 import { expectGolden } from '../support/golden';
 

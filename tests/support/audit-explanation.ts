@@ -2,12 +2,12 @@
 
 import type { ExplainedVerdict } from '../../src/analysis/explain/explain-check';
 import { explainCheck } from '../../src/analysis/explain/explain-check';
-import { timeOf } from '../../src/analysis/explain/format/times';
-import { runToEnd } from '../../src/experiment/create-application';
+import { timeOf } from '../../src/analysis/explain/times';
+import { runToEnd } from '../../src/application/create-application';
 import type { SimulationEvent } from '../../src/history/event';
 import { History } from '../../src/history/history';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { formatExplanation } from '../../src/analysis/explain/format/format-explanation';
+import { formatExplanation } from '../../src/analysis/explain/format-explanation';
 import { type Diagram, sectionOf } from '../../src/analysis/explain/types';
 
 /** The events that a statement about a node's state needs, as the node's latest lifecycle event. */

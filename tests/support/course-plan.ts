@@ -1,11 +1,11 @@
 /** The course's ring. */
 
-import type { Address } from '../../src/node/base/address';
-import type { RingPlan } from '../../src/node/ring/observed-ring';
-import { COURSE_RING } from '../../src/node/ring/placement/ring-settings';
-import { ringOf } from '../../src/node/ring/placement/initial-ring';
-import { createTokenSpace } from '../../src/node/ring/placement/token-space';
-import type { TokenRing } from '../../src/node/ring/placement/token-ring';
+import type { Address } from '../../src/host/base/address';
+import type { RingPlan } from '../../src/hash-table/ring/observed-ring';
+import { COURSE_RING } from '../../src/hash-table/ring/placement/ring-settings';
+import { ringOf } from '../../src/hash-table/ring/placement/initial-ring';
+import { createTokenSpace } from '../../src/hash-table/ring/placement/token-space';
+import type { TokenRing } from '../../src/hash-table/ring/placement/token-ring';
 
 /** The course's ring plan, in which every live node is an owner. */
 export const COURSE_PLAN: RingPlan = { space: createTokenSpace(COURSE_RING), owners: undefined };

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import type { RunRecord } from '../../src/history/run';
 import { Grader, type Grade } from '../../src/course/grade/grade';
 import { appEvents } from '../../src/scenario/model/app-events';
@@ -10,7 +10,7 @@ import { DbgLog, type LogEntry } from '../../src/course/dbg-log';
 import { MessageCounts } from '../../src/course/message-counts';
 import { type Part, readConf } from '../../src/scenario/formats/conf/read';
 import type { CourseScenario as GradedScenario, Scenario } from '../../src/scenario/model/scenario';
-import { type EventView, KERNEL_EVENTS, type EventName } from '../../src/node/base/events';
+import { type EventView, KERNEL_EVENTS, type EventName } from '../../src/host/base/events';
 
 export const COURSE_SCENARIOS = [
   'singlefailure',

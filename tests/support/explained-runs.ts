@@ -4,7 +4,7 @@ import type { Passes } from '../../src/analysis/explain/passes';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { runWith } from './random-plans';
 import { scenarioOf } from './yaml-files';
-import { formatExplanation } from '../../src/analysis/explain/format/format-explanation';
+import { formatExplanation } from '../../src/analysis/explain/format-explanation';
 
 /** Returns the lines that `explain` prints for an event. */
 export function explained(scenario: Scenario, seed: string, id: number): readonly string[] {

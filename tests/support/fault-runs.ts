@@ -1,11 +1,11 @@
 /** Runs small clusters under a fault plan and records every event. */
 
-import type { Application } from '../../src/experiment/application';
-import { createApplication } from '../../src/experiment/create-application';
+import type { Application } from '../../src/application/application';
+import { createApplication } from '../../src/application/create-application';
 import type { FaultStep, ResolvedFault } from '../../src/scenario/model/fault-plan';
 import { cluster, type ClusterOptions } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { DROP_REASONS, type EventView, type EventName } from '../../src/node/base/events';
+import { DROP_REASONS, type EventView, type EventName } from '../../src/host/base/events';
 import { ALL_KINDS } from './course-runs';
 
 /** Membership timeouts so long that no node is ever suspected, so all nodes keep gossiping. */

@@ -1,10 +1,10 @@
 /** Builds event histories by hand and feeds them to an event sink. */
 
-import { compareVersions, NO_VERSION } from '../../src/node/data/record';
-import type { Version } from '../../src/node/host/stored-record';
-import type { OperationName, Reason } from '../../src/node/messages/store-messages';
-import type { Outcome } from '../../src/node/messages/store-events';
-import { type EventSink, type EventName, createView } from '../../src/node/base/events';
+import { compareVersions, NO_VERSION } from '../../src/hash-table/data/record';
+import type { Version } from '../../src/host/stored-record';
+import type { OperationName, Reason } from '../../src/hash-table/messages/store-messages';
+import type { Outcome } from '../../src/hash-table/messages/store-events';
+import { type EventSink, type EventName, createView } from '../../src/host/base/events';
 
 /** An operation of the history's only client. */
 export interface ScriptedOperation {

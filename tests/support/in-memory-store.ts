@@ -1,16 +1,16 @@
-import { type AppliedChange, applyChange } from '../../src/node/data/apply-change';
-import type { Entry } from '../../src/node/host/procedure';
+import { type AppliedChange, applyChange } from '../../src/hash-table/data/apply-change';
+import type { Entry } from '../../src/host/procedure';
 import { luaEngine } from '../../src/lua/engine';
-import { isProcedure } from '../../src/node/data/procedure';
+import { isProcedure } from '../../src/hash-table/data/procedure';
 import { evaluateProcedure } from '../../src/node/redis/sandbox/procedure';
-import { NO_VERSION } from '../../src/node/data/record';
+import { NO_VERSION } from '../../src/hash-table/data/record';
 import {
   APPLIED,
   type Command,
   type Done,
   readCommand,
   success,
-} from '../../src/node/requests/command';
+} from '../../src/hash-table/requests/command';
 import type { KeyPage, KeyValueStore } from '../../src/node/redis/key-value-store';
 
 /** An in-memory store that responds in a microtask and never fails. */

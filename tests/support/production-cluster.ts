@@ -1,18 +1,18 @@
-import type { Application } from '../../src/experiment/application';
-import { createApplication } from '../../src/experiment/create-application';
+import type { Application } from '../../src/application/application';
+import { createApplication } from '../../src/application/create-application';
 import { cluster } from '../../src/io/cluster';
-import type { Discovery } from '../../src/experiment/production/deployment';
-import type { Address } from '../../src/node/base/address';
+import type { Discovery } from '../../src/application/production/deployment';
+import type { Address } from '../../src/host/base/address';
 import type { ActiveNode } from '../../src/node/cluster/active-node';
 import type { StartupEvent } from '../../src/node/cluster/cluster-events';
-import type { EventSink } from '../../src/node/base/events';
-import type { Message } from '../../src/node/base/message';
-import type { OperationName } from '../../src/node/messages/store-messages';
-import type { StorageOptions } from '../../src/node/storage/storage-options';
+import type { EventSink } from '../../src/host/base/events';
+import type { Message } from '../../src/host/base/message';
+import type { OperationName } from '../../src/hash-table/messages/store-messages';
+import type { StorageOptions } from '../../src/hash-table/storage/storage-options';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import type { ScenarioSpec } from '../../src/scenario/fluent/input-types';
-import { commandOfOperation, endOfOperation } from '../../src/node/requests/operations';
-import type { Command, Done, Result } from '../../src/node/requests/command';
+import { commandOfOperation, endOfOperation } from '../../src/hash-table/requests/operations';
+import type { Command, Done, Result } from '../../src/hash-table/requests/command';
 
 export function commandOf(operation: OperationName, key: string, value = ''): Command {
   const { change } = commandOfOperation({

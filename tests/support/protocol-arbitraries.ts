@@ -2,11 +2,11 @@
 
 import fc from 'fast-check';
 
-import { ADDRESS_MAX } from '../../src/node/base/address';
-import type { HeartbeatMessage } from '../../src/node/membership/heartbeat/heartbeat-messages';
-import type { WideRows } from '../../src/node/membership/heartbeat/rows';
-import { siblingRecord } from '../../src/node/data/record';
-import type { StoredRecord, Version } from '../../src/node/host/stored-record';
+import { ADDRESS_MAX } from '../../src/host/base/address';
+import type { HeartbeatMessage } from '../../src/membership/heartbeat/heartbeat-messages';
+import type { WideRows } from '../../src/membership/heartbeat/rows';
+import { siblingRecord } from '../../src/hash-table/data/record';
+import type { StoredRecord, Version } from '../../src/host/stored-record';
 import {
   type KeyVersion,
   type OperationOptions,
@@ -15,7 +15,7 @@ import {
   type Reason,
   type RequestOptions,
   type StoreMessage,
-} from '../../src/node/messages/store-messages';
+} from '../../src/hash-table/messages/store-messages';
 import { anyCharacter } from './any-character';
 
 const INT31_MAX = 0x7fffffff;

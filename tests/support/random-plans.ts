@@ -1,12 +1,12 @@
 import fc from 'fast-check';
-import { createApplication } from '../../src/experiment/create-application';
+import { createApplication } from '../../src/application/create-application';
 import type { RunRecord } from '../../src/history/run';
 import type { FaultStep, Target } from '../../src/scenario/model/fault-plan';
 import { RunChecks } from '../../src/analysis/checks/run-checks';
 import { type SavedRun, createSavedRun } from '../../src/history/saved-run';
 import { cluster } from '../../src/scenario/builder/cluster';
 import type { Scenario } from '../../src/scenario/model/scenario';
-import type { EventSink, EventView } from '../../src/node/base/events';
+import type { EventSink, EventView } from '../../src/host/base/events';
 import { ALL_KINDS } from './course-runs';
 
 const DURATION = 110;

@@ -5,19 +5,19 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runProgram } from '../../src/experiment/production/run-program';
+import { runProgram } from '../../src/application/production/run-program';
 import { type NodeInput, NodeRequests } from '../../src/node/cluster/boundary';
 import { peerMessages } from '../../src/node/cluster/catalogs';
 import type { ClusterHost } from '../../src/node/cluster/cluster-host';
 import type { CommandArgument, CommandName, CommandReply } from '../../src/node/cluster/commands';
 import type { StoredIdentity } from '../../src/node/cluster/identity';
-import type { DiskResult } from '../../src/node/host/host';
-import type { StoredRecord } from '../../src/node/host/stored-record';
+import type { DiskResult } from '../../src/host/host';
+import type { StoredRecord } from '../../src/host/stored-record';
 import { valueBlock } from '../../src/recording/format/blocks';
 import { Recorder } from '../../src/recording/recorder';
 import { readSettings } from '../../src/server/config/settings';
 import { RandomRoot } from '../../src/simulation/random';
-import { putCommand, readCommand } from '../../src/node/requests/command';
+import { putCommand, readCommand } from '../../src/hash-table/requests/command';
 
 const FIRST_PORT = 7000;
 export const WALL_START_MS = Date.UTC(2025, 2, 1, 12);

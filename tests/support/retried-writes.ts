@@ -1,9 +1,9 @@
-import type { Address } from '../../src/node/base/address';
+import type { Address } from '../../src/host/base/address';
 import type { Action } from '../../src/scenario/model/fault-plan';
 import { RandomRoot } from '../../src/simulation/random';
 import { ProductionCluster } from './production-cluster';
-import { type Command, putCommand, type Result } from '../../src/node/requests/command';
-import { changeOf } from '../../src/node/data/change';
+import { type Command, putCommand, type Result } from '../../src/hash-table/requests/command';
+import { changeOf } from '../../src/hash-table/data/change';
 
 /** A gRPC Put. */
 export function put(id: string | undefined, value: string, key = 'k', ttlTicks = 0): Command {

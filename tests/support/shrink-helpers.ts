@@ -1,7 +1,7 @@
 /** Helpers to shrink failing scenarios and to check that the result is minimal. */
 
 import type { Scenario } from '../../src/scenario/model/scenario';
-import { allNodes } from '../../src/node/base/address';
+import { allNodes } from '../../src/host/base/address';
 import { generateScenario } from '../../src/search/generate/generate-scenario';
 import type { FailureIdentity } from '../../src/search/failure-identity';
 import { shrink } from '../../src/search/shrink/shrink';

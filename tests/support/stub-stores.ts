@@ -1,5 +1,5 @@
 import { EventEmitter, once } from 'node:events';
-import { type Command, type Done, failure } from '../../src/node/requests/command';
+import { type Command, type Done, failure } from '../../src/hash-table/requests/command';
 import { InMemoryStore } from './in-memory-store';
 
 /**

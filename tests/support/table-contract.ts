@@ -1,7 +1,7 @@
 /** The behavior that both the simulated table and RocksDB must have. */
 
 import * as fc from 'fast-check';
-import type { Table, TableChange, TableOperation } from '../../src/node/host/table';
+import type { Table, TableChange, TableOperation } from '../../src/host/table';
 
 export interface TableSubject {
   /** The table of the current boot. */

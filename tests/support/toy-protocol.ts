@@ -1,9 +1,9 @@
-import { counter, oneOf, text, unsigned } from '../../src/node/base/fields';
-import type { DiskResult, Host, Reactor, TimerKind } from '../../src/node/host/host';
-import { Catalog, type Message } from '../../src/node/base/message';
-import type { StoredRecord } from '../../src/node/host/stored-record';
+import { counter, oneOf, text, unsigned } from '../../src/host/base/fields';
+import type { DiskResult, Host, Reactor, TimerKind } from '../../src/host/host';
+import { Catalog, type Message } from '../../src/host/base/message';
+import type { StoredRecord } from '../../src/host/stored-record';
 import type { Delay } from '../../src/simulation/network/delay';
-import type { EventSink, EventView, EventName } from '../../src/node/base/events';
+import type { EventSink, EventView, EventName } from '../../src/host/base/events';
 import type { ReactorEntry } from '../../src/simulation/simulated-host';
 import { Kernel, type KernelOptions } from '../../src/simulation/kernel';
 

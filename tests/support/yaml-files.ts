@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Run } from '../../src/experiment/run';
+import type { Run } from '../../src/application/run';
 import type { Verdict } from '../../src/history/verdict';
 import { InputError } from '../../src/common/input-error';
 import type { Scenario } from '../../src/scenario/model/scenario';

@@ -1,6 +1,6 @@
 /** Checks that no program failed, violated an assertion or was still running when it had to finish. */
 
-import { formatSite } from '../../apps/process-types';
+import { formatSite } from '../../runtime/process-types';
 import { siteOf } from '../../common/failure-site';
 import {
   nothingToCheck,
@@ -10,8 +10,8 @@ import {
   type Problem,
   reportProblem,
 } from '../../history/verdict';
-import { type Address, nodeName } from '../../node/base/address';
-import type { EventSink, ViewFor } from '../../node/base/events';
+import { type Address, nodeName } from '../../host/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
 import { programsOf } from '../../scenario/builder/programs';
 import {
   type AppAsserted,

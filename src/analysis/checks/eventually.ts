@@ -8,8 +8,8 @@ import {
   reportProblem,
   reportProblems,
 } from '../../history/verdict';
-import { type Address, isClient } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
+import { type Address, isClient } from '../../host/base/address';
+import type { EventSink, EventView } from '../../host/base/events';
 import { eventualPropertiesOfStore, propertiesOf } from '../../scenario/model/cluster-plugins';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';

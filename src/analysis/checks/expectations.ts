@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../history/run';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import { SinkRegistry } from './sink-registry';
 import { type CheckEvaluator, createEvaluator } from './evaluators';
 import { finalizeVerdict, type ExpectationResult, type Problem } from '../../history/verdict';

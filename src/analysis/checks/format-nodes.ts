@@ -1,4 +1,4 @@
-import { type Address, nodeName } from '../../node/base/address';
+import { type Address, nodeName } from '../../host/base/address';
 
 /** Formats a list of nodes as `n1, n2, n3 and 7 more`. */
 export function formatNodeList(nodes: readonly Address[]): string {

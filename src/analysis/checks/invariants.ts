@@ -7,8 +7,8 @@ import {
   reportProblems,
   type Problem,
 } from '../../history/verdict';
-import { nodeName } from '../../node/base/address';
-import type { EventSink, ViewFor } from '../../node/base/events';
+import { nodeName } from '../../host/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { propertiesOf } from '../../scenario/model/cluster-plugins';
 import { formatTime } from '../../common/time-format';

@@ -3,7 +3,7 @@
 import type { RunRecord } from '../../history/run';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import { Expectations } from './expectations';
 import {
   type ExpectationResult,

@@ -1,8 +1,8 @@
 /** Time allowances for a cluster to detect a change and recover from it. */
 
-import { parameterOf } from '../../node/membership/core/parameters';
-import { protocolOf } from '../../node/membership/protocols';
-import { BACKOFF_EXPONENT_MAX } from '../../node/ring/consensus/ring-consensus';
+import { parameterOf } from '../../membership/core/parameters';
+import { protocolOf } from '../../membership/protocols';
+import { BACKOFF_EXPONENT_MAX } from '../../hash-table/ring/consensus/ring-consensus';
 import type { Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { eventualTimesOf, noticeTicksOf } from '../../scenario/model/cluster-plugins';

@@ -4,14 +4,14 @@
  */
 
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import { ClusterHealth } from '../state/cluster-health';
-import { ReplicaTracker } from './trackers/replica-tracker';
-import { earlyExpiryTicks } from './store/early-expiry';
-import { PurgeTracker } from './trackers/purge-tracker';
-import { SiblingTracker } from './trackers/sibling-tracker';
-import { StaleReadDetector } from './trackers/stale-read-detector';
-import { withForgottenRequests } from './trackers/forgotten-requests';
+import { ReplicaTracker } from '../trackers/replica-tracker';
+import { earlyExpiryTicks } from '../trackers/early-expiry';
+import { PurgeTracker } from '../trackers/purge-tracker';
+import { SiblingTracker } from '../trackers/sibling-tracker';
+import { StaleReadDetector } from '../trackers/stale-read-detector';
+import { withForgottenRequests } from '../trackers/forgotten-requests';
 
 export class SinkRegistry {
   /** The sinks created so far. The caller must attach them to the run. */

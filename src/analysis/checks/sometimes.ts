@@ -1,6 +1,6 @@
 /** Coverage check: records whether an event that should occur in some runs occurred in this one. */
 
-import type { EventSink, EventView, EventName } from '../../node/base/events';
+import type { EventSink, EventView, EventName } from '../../host/base/events';
 import {
   type EventPattern,
   kindsOfPattern,

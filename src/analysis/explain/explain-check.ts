@@ -1,7 +1,7 @@
 /** Explains the verdict of a check, usually by explaining the first event in its evidence. */
 
 import type { Verdict } from '../../history/verdict';
-import { type Address, allNodes, nodeName } from '../../node/base/address';
+import { type Address, allNodes, nodeName } from '../../host/base/address';
 import type { CheckOptions } from '../../scenario/generated/validators';
 import type { Expectation } from '../../scenario/model/expectation';
 import { traitsOfCheck } from '../../scenario/model/check-traits';

@@ -3,19 +3,19 @@
  * replay, and the caller runs the scenario.
  */
 
-import { earlyExpiryTicks } from '../checks/store/early-expiry';
+import { earlyExpiryTicks } from '../trackers/early-expiry';
 import { SinkRegistry } from '../checks/sink-registry';
 import { type ReadResult, ReadsAreMonotone } from '../checks/store/reads-are-monotone';
-import { SiblingTracker } from '../checks/trackers/sibling-tracker';
-import { StaleReadDetector } from '../checks/trackers/stale-read-detector';
+import { SiblingTracker } from '../trackers/sibling-tracker';
+import { StaleReadDetector } from '../trackers/stale-read-detector';
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
 import type { Scenario } from '../../scenario/model/scenario';
 import { mayReadStale } from '../../scenario/parts/client-cache';
 import { EVENT_LEVELS } from '../../history/history';
-import type { EventSink, EventView } from '../../node/base/events';
-import { customProtocolOf } from '../../node/membership/protocols';
-import type { Version } from '../../node/host/stored-record';
-import { isAppEvent } from './apps/describe-app-event';
+import type { EventSink, EventView } from '../../host/base/events';
+import { customProtocolOf } from '../../membership/protocols';
+import type { Version } from '../../host/stored-record';
+import { isAppEvent } from './format/describe-app-event';
 import { explainAppEvent } from './apps/explain-apps';
 import { KeyHolders } from './consistency/key-holders';
 import { ReadRegressionExplainer } from './consistency/read-regression';

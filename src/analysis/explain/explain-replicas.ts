@@ -2,15 +2,15 @@
 
 import { SinkRegistry } from '../checks/sink-registry';
 import { differingKeys } from '../checks/store/replicas-agree';
-import { nodeName } from '../../node/base/address';
-import { compareVersions } from '../../node/data/record';
+import { nodeName } from '../../host/base/address';
+import { compareVersions } from '../../hash-table/data/record';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Explanation } from './types';
 import { explainWith, firstPass, collectHints } from './explain-event';
 import type { Passes } from './passes';
 import { KeyHolders } from './consistency/key-holders';
 import { type KeyPlacement, ReplicaDivergenceExplainer } from './consistency/replica-divergence';
-import type { RecordedWrite } from './operations/write-versions';
+import type { RecordedWrite } from './trace/write-versions';
 
 /**
  * Explains the first key whose replicas diverge. Returns undefined if there is no such key, or if

@@ -7,9 +7,9 @@ import type { SimulationEvent } from '../../history/event';
 import type { EventLevel } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import { describeCausalChain } from './format/causal-chain';
-import type { TickLength } from './format/times';
+import type { TickLength } from './times';
 import { formatHeadline } from './format/describe-event';
-import { formatLine } from './format/format-explanation';
+import { formatLine } from './format-explanation';
 
 export interface SavedHistory extends TickLength {
   readonly events: Iterable<SimulationEvent>;

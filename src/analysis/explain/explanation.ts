@@ -3,18 +3,18 @@
  */
 
 import type { SimulationEvent } from '../../history/event';
-import { type Address, parseAddress } from '../../node/base/address';
-import type { EventView } from '../../node/base/events';
+import { type Address, parseAddress } from '../../host/base/address';
+import type { EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { chainSteps, describeCausalChain, isSameTimer } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
 import type { EventAnalysis, ExplainContext, Explainer, Explanation } from './types';
-import { lifecycleOf } from './format/node-state';
+import { lifecycleOf } from './node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
 import { formatStepName } from '../state/fault-steps';
-import { idSuffix, timeOf } from './format/times';
+import { idSuffix, timeOf } from './times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
 import type { Passes, PassResult } from './passes';

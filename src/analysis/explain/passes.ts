@@ -1,8 +1,8 @@
 /** How an explanation asks for replays of the run. */
 
 import type { RunRecord } from '../../history/run';
-import type { EventSink } from '../../node/base/events';
-import type { IdStyle } from './format/times';
+import type { EventSink } from '../../host/base/events';
+import type { IdStyle } from './times';
 
 /**
  * A request to replay the scenario with the given event listeners attached. The replay stops when

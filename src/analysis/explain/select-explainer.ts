@@ -1,7 +1,7 @@
 /** Selects the explainer for each kind of event. */
 
 import type { AnsweredEvent, MemberEvent, OutcomeEvent, SuspicionEvent } from '../../history/event';
-import { asHeartbeat } from '../../node/membership/protocols';
+import { asHeartbeat } from '../../membership/protocols';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Ancestry } from './trace/ancestry';
 import { ClientOutcomeExplainer } from './operations/client-outcome';

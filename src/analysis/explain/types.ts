@@ -5,7 +5,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { EventTrace, TraceObserver } from './trace/event-trace';
 import type { ActiveFaults } from './trace/active-faults';
 import type { Outage } from '../state/lifecycles';
-import type { Moment, TimedPlan } from './format/times';
+import type { Moment, TimedPlan } from './times';
 import type { DiagramMark, Drawing } from './diagram/model';
 import type { ConflictTimeline } from '../linearizability/format-conflict';
 

@@ -1,7 +1,7 @@
 /** Lays out a conflict as a timeline, and renders the timeline as text. */
 
 import { escapeControlCharacters } from '../../common/input-error';
-import { WIDTH, wrapLine } from '../explain/format/wrap-line';
+import { WIDTH, wrapLine } from '../wrap-line';
 import type { Conflict } from './conflict';
 import type { HistoryOperation, Model } from './model';
 import { formatValue } from './models/values';

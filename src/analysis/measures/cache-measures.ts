@@ -1,8 +1,8 @@
 /** Measures the read caches of the clients that run the client library. */
 
-import { type EventSink, type EventView, type EventName, hasKind } from '../../node/base/events';
+import { type EventSink, type EventView, type EventName, hasKind } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
-import { type MeasuredRead, StalenessTracker } from '../checks/trackers/staleness-tracker';
+import { type MeasuredRead, StalenessTracker } from '../trackers/staleness-tracker';
 
 /** Totals over the clients that run the client library. */
 export interface CacheMeasures {

@@ -1,6 +1,6 @@
 /** Summarizes the samples that plug-ins pass to `host.measure`. */
 
-import type { EventSink, ViewFor } from '../../node/base/events';
+import type { EventSink, ViewFor } from '../../host/base/events';
 import { percentiles } from './operation-counts';
 
 /** The statistics of one quantity that a plug-in measured, over all nodes. */

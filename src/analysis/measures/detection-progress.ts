@@ -1,6 +1,6 @@
 /** Tracks which nodes have detected a given node failure, and when. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { NodeSet } from './node-set';
 
 /** When observers detected a failure. Times are in ticks after the failure. */

@@ -8,8 +8,8 @@
  * counts as a suspicion.
  */
 
-import type { Address } from '../../node/base/address';
-import type { EventSink, ViewFor } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
 import { NodeSet } from './node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 

@@ -3,10 +3,10 @@
  * is synced to disk produces no event, so it is counted as still stored.
  */
 
-import type { Address } from '../../node/base/address';
-import { compareVersions } from '../../node/data/record';
-import type { Version } from '../../node/host/stored-record';
-import type { EventSink, ViewFor, EventView } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import { compareVersions } from '../../hash-table/data/record';
+import type { Version } from '../../host/stored-record';
+import type { EventSink, ViewFor, EventView } from '../../host/base/events';
 
 /** Hinted handoff totals across all nodes. `stored` is the sum of the other fields. */
 export interface HintCounts {

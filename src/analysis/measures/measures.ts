@@ -1,7 +1,7 @@
 /** Collects all membership and store measurements of a run. */
 
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
 import { type KindCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';

@@ -1,6 +1,6 @@
 /** Measures network traffic per node per second, by message kind. */
 
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, EventView } from '../../host/base/events';
 
 /** Totals for one kind of message. */
 export interface KindCount {

@@ -1,6 +1,6 @@
 /** A set of nodes, stored as a bitmap. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 
 const BITS = 32;
 

@@ -4,10 +4,10 @@
  * is measured at the coordinator.
  */
 
-import type { Address } from '../../node/base/address';
-import type { Outcome } from '../../node/messages/store-events';
-import type { Reason } from '../../node/messages/store-messages';
-import type { EventSink, ViewFor } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { Outcome } from '../../hash-table/messages/store-events';
+import type { Reason } from '../../hash-table/messages/store-messages';
+import type { EventSink, ViewFor } from '../../host/base/events';
 import type { OperationEnd } from '../../history/operation-span';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */

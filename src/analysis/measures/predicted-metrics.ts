@@ -7,12 +7,12 @@ import { exponentialSilence, normalSilence } from '../predictions/phi-accrual';
 import { allToAllLoad, gossipLoad, heartbeatDetection } from '../predictions/gossip';
 import { firstPingQuantile, messagesPerProbe } from '../predictions/swim-probing';
 import { firstDeadQuantile } from '../predictions/suspicion-timeout';
-import { fanOutFor } from '../../node/membership/heartbeat/fan-out';
-import type { HeartbeatOptions } from '../../node/membership/heartbeat/heartbeat';
-import { rowsThatFit } from '../../node/membership/heartbeat/heartbeat-messages';
-import type { PhiOptions } from '../../node/membership/phi/phi';
-import type { BuiltInMembershipOptions } from '../../node/membership/protocols';
-import type { SwimOptions } from '../../node/membership/swim/swim-options';
+import { fanOutFor } from '../../membership/heartbeat/fan-out';
+import type { HeartbeatOptions } from '../../membership/heartbeat/heartbeat';
+import { rowsThatFit } from '../../membership/heartbeat/heartbeat-messages';
+import type { PhiOptions } from '../../membership/phi/phi';
+import type { BuiltInMembershipOptions } from '../../membership/protocols';
+import type { SwimOptions } from '../../membership/swim/swim-options';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RunMetricName } from './run-metrics';
 

@@ -1,8 +1,8 @@
 /** Collects the ring changes that were rejected or abandoned. */
 
-import type { Address } from '../../node/base/address';
-import type { RingRejectionReason } from '../../node/ring/consensus/ring-events';
-import type { EventSink, ViewFor } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { RingRejectionReason } from '../../hash-table/ring/consensus/ring-events';
+import type { EventSink, ViewFor } from '../../host/base/events';
 
 /** An operator's ring change that a node rejected or abandoned. */
 export interface RefusedMove {

@@ -1,9 +1,9 @@
 /** Collects disk errors, storage corruption and replica rebuilds. */
 
-import type { Address } from '../../node/base/address';
-import type { DiskOperation } from '../../node/host/host';
-import type { LogFile } from '../../node/storage/file-names';
-import type { EventSink, ViewFor } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { DiskOperation } from '../../host/host';
+import type { LogFile } from '../../hash-table/storage/file-names';
+import type { EventSink, ViewFor } from '../../host/base/events';
 
 /** A disk error that stopped a node. */
 export interface FailedDisk {

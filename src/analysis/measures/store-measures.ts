@@ -1,5 +1,5 @@
-import type { Address } from '../../node/base/address';
-import type { EventSink } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { EventSink } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { NodeConditions } from '../state/node-conditions';
 import { RingProgress, type UnfinishedRingChange } from '../state/ring-progress';

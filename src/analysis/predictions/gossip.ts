@@ -1,6 +1,6 @@
 /** Analytical model of gossip: rounds to converge, message load and detection time. */
 
-import { ln } from '../../node/membership/heartbeat/fan-out';
+import { ln } from '../../membership/heartbeat/fan-out';
 
 /**
  * Rounds until an update reaches all N nodes if each informed node pushes it to b others per round:

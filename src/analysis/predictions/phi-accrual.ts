@@ -4,7 +4,7 @@
  * as the mean interval.
  */
 
-import { ln } from '../../node/membership/heartbeat/fan-out';
+import { ln } from '../../membership/heartbeat/fan-out';
 
 /**
  * Returns the time without heartbeats after which phi reaches the threshold, for exponentially

@@ -3,7 +3,7 @@
  * Dadgar, Phillips and Currey, Lifeguard, 2017). Times have the same unit as the probe interval.
  */
 
-import { ln } from '../../node/membership/heartbeat/fan-out';
+import { ln } from '../../membership/heartbeat/fan-out';
 import { firstPingQuantile } from './swim-probing';
 
 /** The inputs to the suspicion timeout. */

@@ -4,16 +4,16 @@
  */
 
 import type { RunRecord } from '../../history/run';
-import { type Address, allNodes, isClient } from '../../node/base/address';
-import type { EventSink, EventView, EventName } from '../../node/base/events';
-import { ringOf } from '../../node/ring/placement/initial-ring';
+import { type Address, allNodes, isClient } from '../../host/base/address';
+import type { EventSink, EventView, EventName } from '../../host/base/events';
+import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import {
   changedRanges,
   gainersOf,
   splitRanges,
   type TokenRing,
-} from '../../node/ring/placement/token-ring';
-import { hasWal } from '../../node/storage/storage-options';
+} from '../../hash-table/ring/placement/token-ring';
+import { hasWal } from '../../hash-table/storage/storage-options';
 import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { type Impairment, impairmentsOf } from './impairments';

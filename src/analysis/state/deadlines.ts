@@ -1,7 +1,7 @@
 /** Tracks when a plug-in's eventual properties are due. Faults and actions restart the wait. */
 
-import { isClient } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
+import { isClient } from '../../host/base/address';
+import type { EventSink, EventView } from '../../host/base/events';
 import type { PluginKind } from '../../scenario/builder/plugins';
 import { eventualTimesOf } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';

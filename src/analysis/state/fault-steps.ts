@@ -4,7 +4,7 @@ import type { RunRecord } from '../../history/run';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 import { targetOf, traitsOf } from '../../scenario/model/fault-traits';
 import type { SimulationEvent } from '../../history/event';
-import { parseAddress } from '../../node/base/address';
+import { parseAddress } from '../../host/base/address';
 
 /**
  * Returns the fault step that caused a node lifecycle event, such as a crash. Returns undefined if

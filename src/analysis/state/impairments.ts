@@ -3,8 +3,8 @@
  * hosts that no impairment names can all reach each other.
  */
 
-import { type Address, allNodes, isClient } from '../../node/base/address';
-import { SMALL_BYTES } from '../../node/data/record-size';
+import { type Address, allNodes, isClient } from '../../host/base/address';
+import { SMALL_BYTES } from '../../hash-table/data/record-size';
 import type { ResolvedFault, Target } from '../../scenario/model/fault-plan';
 import { hasEffect, kindOf, targetOf } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -4,8 +4,8 @@
  */
 
 import { type SimulationEvent, toSimulationEvent } from '../../history/event';
-import type { Address } from '../../node/base/address';
-import type { EventView, EventSink } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { EventView, EventSink } from '../../host/base/events';
 import { decodeChange } from '../../history/change';
 
 /** A period in which a node or client was down or paused. */

@@ -1,9 +1,9 @@
 /** Infers from a run's events which nodes are up, and when a running node could not serve requests. */
 
-import { hasWal } from '../../node/storage/storage-options';
-import { type Address, isClient } from '../../node/base/address';
+import { hasWal } from '../../hash-table/storage/storage-options';
+import { type Address, isClient } from '../../host/base/address';
 import type { StartupEvent } from '../../node/cluster/cluster-events';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { EventSink, EventView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { Lifecycles } from './lifecycles';
 import { type Change, decodeChange } from '../../history/change';

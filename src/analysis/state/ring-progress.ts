@@ -1,7 +1,7 @@
 /** Follows the ring changes of a run, to report the one that is unfinished and what blocks it. */
 
-import type { Address } from '../../node/base/address';
-import type { EventSink, EventView } from '../../node/base/events';
+import type { Address } from '../../host/base/address';
+import type { EventSink, EventView } from '../../host/base/events';
 import {
   firstState,
   forcedLeavers,
@@ -12,24 +12,28 @@ import {
   ringOfOwners,
   type RingState,
   stateAfterMovement,
-} from '../../node/ring/consensus/ring-state';
+} from '../../hash-table/ring/consensus/ring-state';
 import {
   diagnose,
   isBlocking,
   type RingFacts,
   type RingProblemCause,
-} from '../../node/ring/diagnosis';
-import { Movement } from '../../node/ring/movement';
-import { ringOf } from '../../node/ring/placement/initial-ring';
-import type { TokenRange } from '../../node/ring/placement/token-range';
-import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
-import type { RingChangedEvent } from '../../node/ring/consensus/ring-events';
+} from '../../hash-table/ring/diagnosis';
+import { Movement } from '../../hash-table/ring/movement';
+import { ringOf } from '../../hash-table/ring/placement/initial-ring';
+import type { TokenRange } from '../../hash-table/ring/placement/token-range';
+import {
+  changedRanges,
+  splitRanges,
+  type TokenRing,
+} from '../../hash-table/ring/placement/token-ring';
+import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
 import type {
   ForceCommand,
   RingCommand,
   RingCondition,
-} from '../../node/ring/consensus/ring-messages';
-import { type Replacement, RingVersion } from '../../node/ring/ring-version';
+} from '../../hash-table/ring/consensus/ring-messages';
+import { type Replacement, RingVersion } from '../../hash-table/ring/ring-version';
 import { ringPlan, type Scenario } from '../../scenario/model/scenario';
 import type { NodeConditions } from './node-conditions';
 

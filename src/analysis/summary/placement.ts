@@ -1,7 +1,7 @@
 /** Reports which nodes of a ring store the given keys. */
 
-import { formatIdAndPort } from '../../node/base/address';
-import type { TokenRing } from '../../node/ring/placement/token-ring';
+import { formatIdAndPort } from '../../host/base/address';
+import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
 
 /**
  * A key, its ring position, and the addresses of its first three replicas, such as `3:0`. If the

@@ -3,9 +3,13 @@
  * ring change moves.
  */
 
-import { type Address, nodeName } from '../../node/base/address';
-import { type TokenRange, countPositions } from '../../node/ring/placement/token-range';
-import { changedRanges, splitRanges, type TokenRing } from '../../node/ring/placement/token-ring';
+import { type Address, nodeName } from '../../host/base/address';
+import { type TokenRange, countPositions } from '../../hash-table/ring/placement/token-range';
+import {
+  changedRanges,
+  splitRanges,
+  type TokenRing,
+} from '../../hash-table/ring/placement/token-ring';
 import {
   copiedByJoin,
   meanPeakOfOneToken,

@@ -1,14 +1,14 @@
 /** Formats the summary that is printed after a run. */
 
 import type { RunRecord } from '../../history/run';
-import { WIDTH, wrapLine } from '../explain/format/wrap-line';
+import { WIDTH, wrapLine } from '../wrap-line';
 import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
-import { DROP_REASONS, type DropReason } from '../../node/base/events';
+import { DROP_REASONS, type DropReason } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
-import { customProtocolOf } from '../../node/membership/protocols';
+import { customProtocolOf } from '../../membership/protocols';
 import { pluralize } from '../../common/pluralize';
 import { ownerOf } from '../../scenario/model/cluster-plugins';
 

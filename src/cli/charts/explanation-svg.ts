@@ -16,8 +16,8 @@ import { element, type Markup } from './markup';
 import { ARROW_ENDS } from './message-arrows';
 import { DIAGRAM_STYLE, messageDiagram } from './message-diagram';
 import { wrapText } from './text-wrap';
-import { type TickLength, timeOf } from '../../analysis/explain/format/times';
-import { formatLine } from '../../analysis/explain/format/format-explanation';
+import { type TickLength, timeOf } from '../../analysis/explain/times';
+import { formatLine } from '../../analysis/explain/format-explanation';
 import { readViewerAsset } from '../../io/viewer-html';
 
 const WIDTH = 800;

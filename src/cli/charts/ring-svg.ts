@@ -1,9 +1,9 @@
 /** Draws a token ring as SVG: each node's tokens and primary token ranges. */
 
 import { arc, line, pointRadial } from 'd3-shape';
-import { type Address, nodeName } from '../../node/base/address';
-import type { TokenRange } from '../../node/ring/placement/token-range';
-import type { TokenRing } from '../../node/ring/placement/token-ring';
+import { type Address, nodeName } from '../../host/base/address';
+import type { TokenRange } from '../../hash-table/ring/placement/token-range';
+import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
 import { element, type Markup } from './markup';
 
 const SIZE = 320;

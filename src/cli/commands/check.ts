@@ -18,10 +18,10 @@ import {
 } from '../../io/history-file/read-history';
 import { readLimited } from '../../io/load-scenario';
 import { parseIntegerFlag } from '../flags/integer-flag';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { formatJson } from '../terminal/json';
 import { loadColors, printLine, printProse, warn, yieldToEventLoop } from '../terminal/terminal';
-import { collectPositionals, command, requirePositionals } from './command';
+import { collectPositionals, command, requirePositionals } from '../flags/command';
 import { areRecordings, rejectFlags } from './recordings/arguments';
 import { checkRecordings } from './recordings/check-recordings';
 import { switchFlag, textFlag } from '../flags/flag-types';

@@ -2,18 +2,18 @@
 
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import type { Verdict } from '../../history/verdict';
-import type { ConformanceCase } from '../../experiment/conformance/case';
-import { CASES } from '../../experiment/conformance/cases';
-import type { CaseResult } from '../../experiment/conformance/conformance';
-import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import type { ConformanceCase } from '../../application/conformance/case';
+import { CASES } from '../../application/conformance/cases';
+import type { CaseResult } from '../../application/conformance/conformance';
+import { PROTOCOLS, type Protocols } from '../../membership/protocols';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import { advance } from '../workers/advance';
 import { startRun } from '../workers/start-run';
-import { command, collectPositionals } from './command';
+import { command, collectPositionals } from '../flags/command';
 import { formatJson } from '../terminal/json';
-import { exitCodeOf } from '../../experiment/run-evaluator';
-import { CLI_NAME } from '../process/cli-name';
+import { exitCodeOf } from '../../application/run-evaluator';
+import { CLI_NAME } from '../terminal/cli-name';
 import { formatFlag, formatPluginFlags } from '../files/scenario-file';
 import { parseSeeds } from '../flags/seeds';
 import { yieldToEventLoop, loadColors, printLine, Progress } from '../terminal/terminal';
@@ -161,7 +161,7 @@ async function runCase(
 ): Promise<CaseResult> {
   // Imported lazily because it loads the YAML parser.
   const { CaseChecker, scenarioOfCase } =
-    await import('../../experiment/conformance/conformance.js');
+    await import('../../application/conformance/conformance.js');
   const scenario = scenarioOfCase(each, name, protocols, seed);
   const evaluator = new CaseChecker(each, scenario);
   const application = await startRun(scenario, seed, evaluator.sinks);

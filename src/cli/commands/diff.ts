@@ -15,16 +15,16 @@ import { seededReplay } from '../../history/replay-scenario';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { formatTime } from '../../common/time-format';
-import { command, requirePositionals, collectPositionals } from './command';
+import { command, requirePositionals, collectPositionals } from '../flags/command';
 import { driveRun, type SeededScenario } from '../workers/drive-run';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { readSavedRunFile } from '../files/saved-run-file';
 import { formatCommand, formatPluginFlags } from '../files/scenario-file';
 import { printLine, printProse } from '../terminal/terminal';
 import { withPluginFlags } from '../flags/plugin-flags';
 import { loadPlugins } from '../files/plugin-modules';
 import { type PluginPaths } from '../../scenario/builder/plugins';
-import { formatLine } from '../../analysis/explain/format/format-explanation';
+import { formatLine } from '../../analysis/explain/format-explanation';
 
 export const diff = command({
   name: 'diff',

@@ -1,11 +1,11 @@
 /** `fork`: turns a backup of a data directory into a node of a separate cluster. */
 
 import { forked, type Identity } from '../../node/cluster/identity';
-import { type DiskTask, inOrder, SYNC_DIRECTORY } from '../../node/storage/disk-task';
+import { type DiskTask, inOrder, SYNC_DIRECTORY } from '../../hash-table/storage/disk-task';
 import { InputError, InputErrors } from '../../common/input-error';
-import { command, requireNoPositionals } from './command';
+import { command, requireNoPositionals } from '../flags/command';
 import { confirm, YES_FLAG } from '../terminal/confirm';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';
 import { printProse } from '../terminal/terminal';

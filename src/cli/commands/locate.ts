@@ -1,20 +1,20 @@
 /** `locate`: shows which nodes store a key. */
 
 import type { Argv } from 'yargs';
-import { ringOf } from '../../node/ring/placement/initial-ring';
-import { COURSE_RING } from '../../node/ring/placement/ring-settings';
-import { createTokenSpace } from '../../node/ring/placement/token-space';
-import type { TokenRing } from '../../node/ring/placement/token-ring';
-import { KEY_BYTES_MAX } from '../../node/data/record';
-import { utf8Length } from '../../node/base/utf8';
+import { ringOf } from '../../hash-table/ring/placement/initial-ring';
+import { COURSE_RING } from '../../hash-table/ring/placement/ring-settings';
+import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
+import type { TokenRing } from '../../hash-table/ring/placement/token-ring';
+import { KEY_BYTES_MAX } from '../../hash-table/data/record';
+import { utf8Length } from '../../host/base/utf8';
 import { type Placement, placements } from '../../analysis/summary/placement';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { defaultReplicas } from '../../scenario/parts/ring-options';
 import { ringPlan } from '../../scenario/model/scenario';
-import { allNodes } from '../../node/base/address';
-import { command, requirePositionals, collectPositionals } from './command';
+import { allNodes } from '../../host/base/address';
+import { command, requirePositionals, collectPositionals } from '../flags/command';
 import { formatJson } from '../terminal/json';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { readRingScenario } from '../files/scenario-file';
 import { type Column, formatTable } from '../terminal/table';
 import { printLine } from '../terminal/terminal';

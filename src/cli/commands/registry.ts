@@ -1,6 +1,6 @@
 /** The list of commands. Each is loaded on demand, so that a command initializes only the code it uses. */
 
-import type { Command, CommandGroup } from './command';
+import type { Command, CommandGroup } from '../flags/command';
 
 type Loaders = Readonly<Record<string, () => Promise<Command>>>;
 

@@ -16,10 +16,10 @@ import type { EventLevel } from '../../history/history';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { formatTime } from '../../common/time-format';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import type { FingerprintCheckpoint } from '../../node/base/fingerprint';
-import { command, requirePositionals, collectPositionals } from './command';
+import type { FingerprintCheckpoint } from '../../host/base/fingerprint';
+import { command, requirePositionals, collectPositionals } from '../flags/command';
 import { driveRun } from '../workers/drive-run';
-import { CLI_NAME, VERSION } from '../process/cli-name';
+import { CLI_NAME, VERSION } from '../terminal/cli-name';
 import {
   EVENTS_FILE,
   type SavedRunFile,

@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Identity } from '../../node/cluster/identity';
-import { TableSalvage } from '../../node/storage/lsm/table-salvage';
+import { TableSalvage } from '../../hash-table/storage/lsm/table-salvage';
 import {
   applySalvage,
   countKeys,
@@ -11,14 +11,17 @@ import {
   type NeededTable,
   type SalvagePlan,
   withoutVote,
-} from '../../node/storage/salvage';
-import type { FileReport } from '../../node/storage/salvage-reader';
-import { readStoredRecords, type StoredRecordsProblem } from '../../node/storage/stored-records';
-import { TABLE } from '../../node/host/table';
+} from '../../hash-table/storage/salvage';
+import type { FileReport } from '../../hash-table/storage/salvage-reader';
+import {
+  readStoredRecords,
+  type StoredRecordsProblem,
+} from '../../hash-table/storage/stored-records';
+import { TABLE } from '../../host/table';
 import { InputError, InputErrors } from '../../common/input-error';
-import { command, requireNoPositionals } from './command';
+import { command, requireNoPositionals } from '../flags/command';
 import { confirm, YES_FLAG } from '../terminal/confirm';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { readTable, withDamagedTable } from '../files/read-table';
 import { runDiskTask } from '../files/run-disk-task';
 import { withStoppedNode } from '../files/stopped-node';

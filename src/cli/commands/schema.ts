@@ -2,7 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { InputError } from '../../common/input-error';
-import { command, collectPositionals } from './command';
+import { command, collectPositionals } from '../flags/command';
 import { formatJson } from '../terminal/json';
 import { printLine } from '../terminal/terminal';
 

@@ -3,7 +3,7 @@
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import { command, requireScenarioFiles } from './command';
+import { command, requireScenarioFiles } from '../flags/command';
 import { formatCommand, readScenarios, formatPluginFlags } from '../files/scenario-file';
 import { loadColors, printLine, warn } from '../terminal/terminal';
 import { settingsWarnings, summarizeSettings } from '../../server/config/describe-settings';

@@ -5,14 +5,14 @@ import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { seededReplay } from '../../history/replay-scenario';
 import { detectEdits, type SavedRun } from '../../history/saved-run';
-import type { ViewerRun } from '../../page/worker/protocol';
+import type { ViewerRun } from '../../viewer/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
-import { command, collectPositionals } from './command';
+import { command, collectPositionals } from '../flags/command';
 import { PRIVATE_FILE } from '../../server/host/file-modes';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
 import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
-import { CLI_NAME, VERSION } from '../process/cli-name';
+import { CLI_NAME, VERSION } from '../terminal/cli-name';
 import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../files/saved-run-file';
 import {
   formatCommand,

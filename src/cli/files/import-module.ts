@@ -2,7 +2,7 @@
 
 import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
-import { PACKAGE_FILE } from '../../io/compile-module';
+import { PACKAGE_FILE } from '../../plugins/loading/compile-module';
 
 /** Counts ES module loads. Node.js caches modules by URL, so each load uses a new URL fragment. */
 let loads = 0;

@@ -22,7 +22,7 @@ import {
 import { basename, dirname, join, normalize, resolve } from 'node:path';
 import { InputError } from '../../common/input-error';
 import { onExit } from '../process/exit-hooks';
-import { describeSystemError, requireUtf8Name } from '../../io/system-error';
+import { describeSystemError, requireUtf8Name } from '../../common/system-error';
 import { removeLeftovers, temporaryPath } from './temporary-files';
 
 /** Number of characters to buffer for each file before writing them to disk. */

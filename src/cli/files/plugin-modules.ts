@@ -2,9 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { InputError } from '../../common/input-error';
-import { inexactBundles, loadAsyncModule, loadModule, resolveModule } from '../../io/load-plugin';
-import { PROTOCOLS } from '../../node/membership/protocols';
-import { isAsync } from '../../scenario/builder/async-definition';
+import {
+  inexactBundles,
+  loadAsyncModule,
+  loadModule,
+  resolveModule,
+} from '../../plugins/loading/load-plugin';
+import { PROTOCOLS } from '../../membership/protocols';
+import { isAsync } from '../../plugins/definition/async-definition';
 import {
   attachPlugins,
   createPlugins,
@@ -15,10 +20,10 @@ import {
   type Plugins,
   pluginSourcesOf,
 } from '../../scenario/builder/plugins';
-import { definitionIn } from '../../scenario/builder/plugin-module';
+import { definitionIn } from '../../plugins/definition/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
-import { flushSignals, withTimeLimit } from '../workers/time-limit';
-import { formatThrown, printWarnings, UserCodeError } from '../workers/user-code-error';
+import { flushSignals, withTimeLimit } from '../process/time-limit';
+import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
 import { importModule } from './import-module';
 import { pluginBehind } from '../../scenario/model/cluster-plugins';
 

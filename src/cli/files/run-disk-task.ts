@@ -1,8 +1,8 @@
 /** Runs a storage task directly on a data directory, without starting a node. */
 
 import { join } from 'node:path';
-import type { DiskResult } from '../../node/host/host';
-import { type DiskTask, RESUME } from '../../node/storage/disk-task';
+import type { DiskResult } from '../../host/host';
+import { type DiskTask, RESUME } from '../../hash-table/storage/disk-task';
 import { InputError } from '../../common/input-error';
 import { type AllocateRead, FileDisk } from '../../server/host/file-disk';
 import { Progress } from '../terminal/terminal';

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
-import { unreadable } from '../../io/system-error';
+import { unreadable } from '../../common/system-error';
 import { NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
 import { mapApps, withProgram } from '../../scenario/builder/programs';
 import { programLoader } from '../../io/app-programs';

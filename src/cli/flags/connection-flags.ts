@@ -7,7 +7,7 @@ import {
   ConnectionError,
   CONNECTION_REFUSED,
 } from '../../server/client/resp-client';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { readPassword } from './credentials';
 import { readPem } from './tls-files';
 import { textFlag } from './flag-types';

@@ -1,7 +1,7 @@
 /** Reads a command's flags, positional arguments and examples from its yargs declarations. */
 
 import type { Argv, Options } from 'yargs';
-import type { Command } from '../commands/command';
+import type { Command } from './command';
 
 /** A flag or a positional argument. */
 export interface DeclaredOption {

@@ -4,10 +4,10 @@
  */
 
 import { wordsOf, wrapWords } from '../../common/word-wrap';
-import type { Command, CommandGroup } from '../commands/command';
+import type { Command, CommandGroup } from './command';
 import { type Declarations, readDeclarations, type DeclaredOption } from './declared-flags';
 import { wrapTerminalLine } from '../terminal/word-wrap';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 import { stdoutColumns } from '../terminal/terminal';
 
 type Row = readonly [term: string, description: string];

@@ -3,7 +3,7 @@
 import { splitHostPort } from '../../common/host-port';
 import { InputError } from '../../common/input-error';
 import { parseIntegerFlag } from './integer-flag';
-import type { Contact } from '../../node/base/contact';
+import type { Contact } from '../../host/base/contact';
 
 /** Parses a port number. Throws an InputError if the text is not a valid port. */
 export function parsePort(flag: string, text: string): number {

@@ -2,7 +2,7 @@
 
 import type { Argv } from 'yargs';
 import { InputError, quoteInput } from '../../common/input-error';
-import { parseSize } from '../../scenario/parts/quantities';
+import { parseSize } from '../../common/quantities';
 import { textFlag } from './flag-types';
 
 const DEFAULT_LIMIT = '1024MiB';

@@ -3,7 +3,7 @@
 import { InputError } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
 import { type Declarations, findFlag, flagNames } from './declared-flags';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from '../terminal/cli-name';
 
 /**
  * Matches yargs' "Unknown argument" error and captures the first name. For `--a-b`, yargs lists

@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { InputError } from '../../common/input-error';
 import { onExit } from './exit-hooks';
-import { describeSystemError } from '../../io/system-error';
+import { describeSystemError } from '../../common/system-error';
 
 export interface ProcessLimits {
   readonly seconds: number;

@@ -3,9 +3,9 @@
  * error.
  */
 
-import { wrapLine } from '../../analysis/explain/format/wrap-line';
+import { wrapLine } from '../../analysis/wrap-line';
 import { wrapTerminalLine } from './word-wrap';
-import { describeSystemError } from '../../io/system-error';
+import { describeSystemError } from '../../common/system-error';
 import { formatRoughDuration, TimeLeft } from './time-left';
 
 /** Colors for success and failure. */

@@ -1,7 +1,7 @@
 /** Wraps lines to the terminal width. */
 
 import { wordsOf, wrapWords } from '../../common/word-wrap';
-import { CLI_NAME } from '../process/cli-name';
+import { CLI_NAME } from './cli-name';
 import { detectShell } from '../../io/detect-shell';
 
 /**

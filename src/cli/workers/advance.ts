@@ -4,17 +4,22 @@
  */
 
 import { promiseHooks } from 'node:v8';
-import type { Application } from '../../experiment/application';
-import type { LastHandled } from '../../experiment/last-handled';
-import { runLimits } from '../../experiment/run-limits';
-import { IS_BUNDLE } from '../../io/bundle';
+import type { Application } from '../../application/application';
+import type { LastHandled } from '../../application/last-handled';
+import { runLimits } from '../../application/run-limits';
+import { IS_BUNDLE } from '../../common/bundle';
 import { isHeapFull } from '../../io/heap-limit';
-import { ASYNC_ADVICE } from '../../node/host/host';
+import { ASYNC_ADVICE } from '../../host/host';
 import { HangError } from '../../simulation/hang-error';
 import { withLeakGuard } from '../../simulation/leak-guard';
 import { ReactorError } from '../../simulation/execution-context';
-import { LIMIT_MS, runSlicesWithTimeLimit, flushSignals, TimeLimitError } from './time-limit';
-import { formatThrown, printWarnings, UserCodeError } from './user-code-error';
+import {
+  LIMIT_MS,
+  runSlicesWithTimeLimit,
+  flushSignals,
+  TimeLimitError,
+} from '../process/time-limit';
+import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
 
 /**
  * Number of events per batch when a plug-in runs. Each batch must finish within the time

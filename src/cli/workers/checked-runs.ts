@@ -1,7 +1,7 @@
 /** Runs and checks scenarios over many seeds in memory, without writing logs. */
 
-import type { ApplicationOptions } from '../../experiment/application';
-import type { IdleStep } from '../../experiment/faults/idle-steps';
+import type { ApplicationOptions } from '../../application/application';
+import type { IdleStep } from '../../application/faults/idle-steps';
 import type { Part } from '../../scenario/formats/conf/read';
 import type { Scenario } from '../../scenario/model/scenario';
 import { advance } from './advance';
@@ -10,7 +10,7 @@ import {
   RunEvaluator,
   type RunEvaluation,
   type UnmetExpectation,
-} from '../../experiment/run-evaluator';
+} from '../../application/run-evaluator';
 import { NO_LOGS } from '../files/run-directory';
 import {
   explainCommand,

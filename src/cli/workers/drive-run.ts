@@ -4,13 +4,13 @@
  */
 
 import type { Passes } from '../../analysis/explain/passes';
-import type { Application } from '../../experiment/application';
+import type { Application } from '../../application/application';
 import type { RunRecord } from '../../history/run';
 import type { SeededScenario } from '../../scenario/model/seeding';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import { ReactorError } from '../../simulation/execution-context';
 import { advance, isHang } from './advance';
-import { UserCodeError } from './user-code-error';
+import { UserCodeError } from '../process/user-code-error';
 import { RunProgress, SLICE_EVENTS } from './run-progress';
 import { startRun } from './start-run';
 import { yieldToEventLoop } from '../terminal/terminal';

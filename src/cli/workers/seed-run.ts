@@ -6,7 +6,7 @@ import type { SeedRun } from '../../search/single-run';
 import { advanceTo, isHang, repeat } from './advance';
 import type { SeededScenario } from './drive-run';
 import { startRun } from './start-run';
-import { SuspendedError } from './time-limit';
+import { SuspendedError } from '../process/time-limit';
 
 export async function runSeed(
   seeded: SeededScenario,

@@ -1,9 +1,9 @@
 /** Starts a run for a command. */
 
-import type { Application, ApplicationOptions } from '../../experiment/application';
-import { createApplication } from '../../experiment/create-application';
+import type { Application, ApplicationOptions } from '../../application/application';
+import { createApplication } from '../../application/create-application';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import { pluginSourcesOf } from '../../scenario/builder/plugins';
 
 /**

@@ -5,15 +5,15 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { escapeControlCharacters } from '../../common/input-error';
 import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
-import { HANDLER_KINDS } from '../../experiment/last-handled';
+import { HANDLER_KINDS } from '../../application/last-handled';
 import { expecting } from '../../io/viewer-html';
-import type { EventView } from '../../node/base/events';
-import type { ViewerRun } from '../../page/worker/protocol';
-import { endingAt } from '../../search/shrink/times';
+import type { EventView } from '../../host/base/events';
+import type { ViewerRun } from '../../viewer/worker/protocol';
+import { endingAt } from '../../search/times';
 import { printProse } from '../terminal/terminal';
 import { isHang } from './advance';
 import { driveRun, type SeededScenario } from './drive-run';
-import { UserCodeError } from './user-code-error';
+import { UserCodeError } from '../process/user-code-error';
 
 /** Runs the scenario here, to find the fingerprint that the page must reproduce. */
 export async function withFingerprint(seeded: SeededScenario): Promise<ViewerRun> {

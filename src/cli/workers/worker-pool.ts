@@ -3,9 +3,9 @@
 import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
-import { IS_BUNDLE } from '../../io/bundle';
+import { IS_BUNDLE } from '../../common/bundle';
 import { yieldToEventLoop } from '../terminal/terminal';
-import { SuspendedError } from './time-limit';
+import { SuspendedError } from '../process/time-limit';
 
 /**
  * Number of tasks at which it pays to start a worker thread even without parallelism. A worker runs

@@ -3,7 +3,7 @@
  * the course's graders match addresses literally.
  */
 
-import { formatDottedAddress } from '../../node/base/address';
+import { formatDottedAddress } from '../../host/base/address';
 
 export class NodeNames {
   /** Maps a host to its logged address, or to undefined if the node has not logged anything yet. */

@@ -3,7 +3,7 @@
  * shedding, a standing queue starts every call just before its deadline, and none succeeds.
  */
 
-import { InFlightMap } from '../base/in-flight-map';
+import { InFlightMap } from '../../host/base/in-flight-map';
 
 /**
  * Limits on the calls in progress. Further calls wait here, because in a socket's buffer their

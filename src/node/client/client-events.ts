@@ -1,13 +1,13 @@
 /** Builds the history events that mark the start and the end of an operation at its client. */
 
-import type { ChangeResult } from '../data/change';
+import type { ChangeResult } from '../../hash-table/data/change';
 import {
   type AtomicCommand,
   siblingFieldsOf,
   type StoreAnsweredEvent,
   type StoreAskedEvent,
-} from '../messages/store-events';
-import type { Operation, OperationResponse } from '../messages/store-messages';
+} from '../../hash-table/messages/store-events';
+import type { Operation, OperationResponse } from '../../hash-table/messages/store-messages';
 
 /**
  * An operation of a simulated client. The additional fields stand for parts of a Redis or gRPC

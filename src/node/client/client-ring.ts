@@ -1,10 +1,10 @@
 /** A client's copy of the ring, which maps keys to the `host:port` addresses of their replicas. */
 
-import type { Address } from '../base/address';
-import { addressOf } from '../base/contact';
-import { type Owner, TokenRing } from '../ring/placement/token-ring';
-import { createTokenSpace } from '../ring/placement/token-space';
-import type { ClientRingMessage } from '../messages/client-messages';
+import type { Address } from '../../host/base/address';
+import { addressOf } from '../../host/base/contact';
+import { type Owner, TokenRing } from '../../hash-table/ring/placement/token-ring';
+import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
+import type { ClientRingMessage } from '../../hash-table/messages/client-messages';
 
 export class ClientRing {
   private readonly tokens: TokenRing;

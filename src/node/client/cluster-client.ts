@@ -10,11 +10,11 @@
  * version acknowledges the commit, because that version belongs to a concurrent or later write.
  */
 
-import { InFlightMap } from '../base/in-flight-map';
-import type { Host, TimerId, TimerKind } from '../host/host';
-import { fireTimer, Timer } from '../host/timer';
-import type { Reason } from '../messages/store-messages';
-import type { ClientCacheable } from '../messages/cache-messages';
+import { InFlightMap } from '../../host/base/in-flight-map';
+import type { Host, TimerId, TimerKind } from '../../host/host';
+import { fireTimer, Timer } from '../../host/timer';
+import type { Reason } from '../../hash-table/messages/store-messages';
+import type { ClientCacheable } from '../../hash-table/messages/cache-messages';
 import type { CacheOptions } from './cache/cache-options';
 import {
   type CacheableResult,
@@ -22,7 +22,7 @@ import {
   ReadCache,
   type CachedRead,
 } from './cache/read-cache';
-import type { KeyPage } from '../requests/cluster-scan';
+import type { KeyPage } from '../../hash-table/requests/cluster-scan';
 import {
   APPLIED,
   type Command,
@@ -32,11 +32,11 @@ import {
   type Result,
   success,
   withUncertainty,
-} from '../requests/command';
-import { isProcedure } from '../data/procedure';
-import { isSameVersion, NO_EXPIRY } from '../data/record';
-import type { Version } from '../host/stored-record';
-import { SMALL_BYTES } from '../data/record-size';
+} from '../../hash-table/requests/command';
+import { isProcedure } from '../../hash-table/data/procedure';
+import { isSameVersion, NO_EXPIRY } from '../../hash-table/data/record';
+import type { Version } from '../../host/stored-record';
+import { SMALL_BYTES } from '../../hash-table/data/record-size';
 import {
   cancellationOf,
   type ClientReply,
@@ -48,7 +48,7 @@ import {
   PROCEDURE_MARK,
   stepResult,
   type StepResult,
-} from '../messages/client-messages';
+} from '../../hash-table/messages/client-messages';
 import { CallQueue, type QueuedCall } from './call-queue';
 import { ClientRing } from './client-ring';
 import { RetryLoop } from './retry-loop';

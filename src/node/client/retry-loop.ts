@@ -3,10 +3,10 @@
  * that node has failed recently. After a timeout or a rejection, it tries another contact.
  */
 
-import { InFlightMap } from '../base/in-flight-map';
-import type { Host, TimerId } from '../host/host';
-import { Timer } from '../host/timer';
-import type { Reason } from '../messages/store-messages';
+import { InFlightMap } from '../../host/base/in-flight-map';
+import type { Host, TimerId } from '../../host/host';
+import { Timer } from '../../host/timer';
+import type { Reason } from '../../hash-table/messages/store-messages';
 
 export interface RetryPolicy<Call, Contact> {
   /** How long a contact is avoided after an attempt on it has failed. */

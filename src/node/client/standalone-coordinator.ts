@@ -5,20 +5,24 @@
  * ring versions, so the client's retry uses the newer ring.
  */
 
-import type { Address } from '../base/address';
-import type { Host, Reactor, TimerKind } from '../host/host';
-import { fireTimer } from '../host/timer';
-import type { Message } from '../base/message';
-import { type OperatorOptions, OperatorRing } from '../ring/operator-ring';
-import type { RingOptions } from '../ring/ring-policy';
-import { Coordinator } from '../requests/eventual/coordinator';
-import type { StoreOptions } from '../store/store-options';
-import type { OperationResponse, Operation, StoreMessage } from '../messages/store-messages';
-import { VersionClock } from '../clock/hybrid-clock';
-import { conflictResolutionOf } from '../conflicts/make-resolution';
-import { QuorumCalls } from '../requests/quorum-call';
-import { WriteBack } from '../requests/write-back';
-import { RetryMemory } from '../replica/retry-memory';
+import type { Address } from '../../host/base/address';
+import type { Host, Reactor, TimerKind } from '../../host/host';
+import { fireTimer } from '../../host/timer';
+import type { Message } from '../../host/base/message';
+import { type OperatorOptions, OperatorRing } from '../../hash-table/ring/operator-ring';
+import type { RingOptions } from '../../hash-table/ring/ring-policy';
+import { Coordinator } from '../../hash-table/requests/eventual/coordinator';
+import type { StoreOptions } from '../../hash-table/store/store-options';
+import type {
+  OperationResponse,
+  Operation,
+  StoreMessage,
+} from '../../hash-table/messages/store-messages';
+import { VersionClock } from '../../hash-table/clock/hybrid-clock';
+import { conflictResolutionOf } from '../../hash-table/conflicts/make-resolution';
+import { QuorumCalls } from '../../hash-table/requests/quorum-call';
+import { WriteBack } from '../../hash-table/requests/write-back';
+import { RetryMemory } from '../../hash-table/replica/retry-memory';
 
 export interface StandaloneCoordinatorOptions {
   readonly store: StoreOptions;

@@ -4,15 +4,15 @@
  * timeout or an inconclusive response, the client retries on another node with the same request id.
  */
 
-import type { Address } from '../base/address';
-import type { Host, Reactor, TimerKind } from '../host/host';
-import { fireTimer } from '../host/timer';
-import type { Message } from '../base/message';
-import { asRetry, operationOptions } from '../messages/operation-options';
-import { compareTimes, NO_VERSION, versionAt } from '../data/record';
-import type { HybridTime, Version } from '../host/stored-record';
-import { isFinal, type Operation } from '../messages/store-messages';
-import { timeAfter } from '../clock/hybrid-clock';
+import type { Address } from '../../host/base/address';
+import type { Host, Reactor, TimerKind } from '../../host/host';
+import { fireTimer } from '../../host/timer';
+import type { Message } from '../../host/base/message';
+import { asRetry, operationOptions } from '../../hash-table/messages/operation-options';
+import { compareTimes, NO_VERSION, versionAt } from '../../hash-table/data/record';
+import type { HybridTime, Version } from '../../host/stored-record';
+import { isFinal, type Operation } from '../../hash-table/messages/store-messages';
+import { timeAfter } from '../../hash-table/clock/hybrid-clock';
 import {
   answeredEvent,
   askedEvent,
@@ -23,8 +23,8 @@ import {
 } from './client-events';
 import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
-import { withUncertainty } from '../requests/command';
-import { recordEvent } from '../base/events';
+import { withUncertainty } from '../../hash-table/requests/command';
+import { recordEvent } from '../../host/base/events';
 
 export interface ClientOptions {
   /**

@@ -3,17 +3,17 @@
  * routes client requests and key scans.
  */
 
-import { InFlightMap } from '../base/in-flight-map';
-import { type Address, nodeName, parseAddress } from '../base/address';
+import { InFlightMap } from '../../host/base/in-flight-map';
+import { type Address, nodeName, parseAddress } from '../../host/base/address';
 import { ReaderTable } from './client-service/reader-table';
 import { ClientService } from './client-service/client-service';
-import type { DiskResult, DiskToken, Host } from '../host/host';
-import { Timer } from '../host/timer';
-import type { Message } from '../base/message';
+import type { DiskResult, DiskToken, Host } from '../../host/host';
+import { Timer } from '../../host/timer';
+import type { Message } from '../../host/base/message';
 import { Node, type NodeStatus } from '../node';
-import { ringOf } from '../ring/placement/initial-ring';
-import { createTokenSpace } from '../ring/placement/token-space';
-import { ClusterScan, type ScanMessage } from '../requests/cluster-scan';
+import { ringOf } from '../../hash-table/ring/placement/initial-ring';
+import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
+import { ClusterScan, type ScanMessage } from '../../hash-table/requests/cluster-scan';
 import { Departures, ownersOf } from './departures';
 import type { IdentityStore } from './identity-store';
 import { Ownership } from './ownership';
@@ -22,14 +22,14 @@ import type { NodeSession } from './session';
 import { BlockedKeys } from './blocked-keys';
 import { RingMonitor } from './ring-monitor';
 import { DiskMonitor } from './disk-monitor';
-import { dispatchTable } from '../base/handlers';
-import type { ReplicatedStore } from '../replicated-store';
-import type { NodeCondition, RingFacts } from '../ring/diagnosis';
-import type { Cancel, Command, Done } from '../requests/command';
-import type { KeyCommand } from '../requests/linearizable/messages';
+import { dispatchTable } from '../../host/base/handlers';
+import type { ReplicatedStore } from '../../hash-table/replicated-store';
+import type { NodeCondition, RingFacts } from '../../hash-table/ring/diagnosis';
+import type { Cancel, Command, Done } from '../../hash-table/requests/command';
+import type { KeyCommand } from '../../hash-table/requests/linearizable/messages';
 import { Drain } from './drain';
-import { recordEvent } from '../base/events';
-import { hasWal } from '../storage/storage-options';
+import { recordEvent } from '../../host/base/events';
+import { hasWal } from '../../hash-table/storage/storage-options';
 
 /**
  * How long a node waits after startup before it checks which peers left the cluster while it was

@@ -6,8 +6,8 @@
  * unreachable.
  */
 
-import type { Address } from '../base/address';
-import type { StoreStatus } from '../store/store';
+import type { Address } from '../../host/base/address';
+import type { StoreStatus } from '../../hash-table/store/store';
 import { claimedMessage, Claims } from './claims';
 import {
   type Greeting,
@@ -19,7 +19,7 @@ import {
   STARTUP_WAIT_TICKS,
 } from './greeting';
 import { type Identity, isForked, type Peer } from './identity';
-import { addressOf, type Contact, contactOf, isSameAddress } from '../base/contact';
+import { addressOf, type Contact, contactOf, isSameAddress } from '../../host/base/contact';
 import type { IdentityStore } from './identity-store';
 import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';

@@ -1,10 +1,10 @@
 /** Detects keys whose commands keep failing although enough of their replicas are connected. */
 
-import type { Host } from '../host/host';
+import type { Host } from '../../host/host';
 import { ROUND_TICKS } from './greeting';
-import type { Reason } from '../messages/store-messages';
-import type { Result } from '../requests/command';
-import { recordEvent } from '../base/events';
+import type { Reason } from '../../hash-table/messages/store-messages';
+import type { Result } from '../../hash-table/requests/command';
+import { recordEvent } from '../../host/base/events';
 
 /** A key is blocked once its commands have failed for this long, with no success in between. */
 const BLOCKED_ROUNDS = 10_000 / ROUND_TICKS;

@@ -21,7 +21,7 @@ import {
   STARTUP_WAIT_TICKS,
 } from './greeting';
 import type { Candidate, Identity, Peer } from './identity';
-import { addressOf, type Contact, isSameAddress } from '../base/contact';
+import { addressOf, type Contact, isSameAddress } from '../../host/base/contact';
 import { numberFor } from './node-numbers';
 import type { Seed } from './seeds';
 import { randomId, type NodeSession } from './session';

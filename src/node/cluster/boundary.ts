@@ -4,16 +4,16 @@
  * and host results therefore does the same things again.
  */
 
-import { InFlightMap } from '../base/in-flight-map';
-import type { Address } from '../base/address';
-import type { DiskResult, DiskToken, TimerKind } from '../host/host';
-import type { Message } from '../base/message';
+import { InFlightMap } from '../../host/base/in-flight-map';
+import type { Address } from '../../host/base/address';
+import type { DiskResult, DiskToken, TimerKind } from '../../host/host';
+import type { Message } from '../../host/base/message';
 import type { CommandArgument, CommandName, CommandReply } from './commands';
 import type { Greeting, GreetingReply } from './greeting';
 import type { StoredIdentity } from './identity';
-import type { Contact } from '../base/contact';
+import type { Contact } from '../../host/base/contact';
 import type { NodeQueries } from './queries';
-import type { Cancel } from '../requests/command';
+import type { Cancel } from '../../hash-table/requests/command';
 
 export type NodeInput =
   /** The first input. `stored` is undefined if the data directory is empty. */

@@ -1,22 +1,25 @@
 /** The messages and events of a `ClusterNode`. */
 
 import { type CacheEvent, cacheEvents } from '../client/cache/cache-events';
-import { clientRequestMessages, nodeReplyMessages } from '../messages/client-messages';
-import { type Field, json } from '../base/fields';
-import { Catalog } from '../base/message';
-import { type CustomStoreEvent, customStoreEvents } from '../plugin/custom-store-events';
+import {
+  clientRequestMessages,
+  nodeReplyMessages,
+} from '../../hash-table/messages/client-messages';
+import { type Field, json } from '../../host/base/fields';
+import { Catalog } from '../../host/base/message';
+import { type CustomStoreEvent, customStoreEvents } from '../custom-store-events';
 import { nodeEvents, nodeMessages } from '../node';
-import { scanMessages } from '../requests/cluster-scan';
-import { dedupeMessages } from '../requests/eventual/dedupe-messages';
-import type { ByKind } from '../base/events';
-import type { ClockEvent } from '../clock/clock-messages';
-import type { MembershipEvent } from '../membership/core/membership-events';
-import type { StoreEvent } from '../messages/store-events';
-import type { Operation } from '../messages/store-messages';
-import type { AtomicEvent } from '../requests/linearizable/messages';
-import type { RingEvent } from '../ring/consensus/ring-events';
-import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
-import type { StorageEvent } from '../storage/storage-events';
+import { scanMessages } from '../../hash-table/requests/cluster-scan';
+import { dedupeMessages } from '../../hash-table/requests/eventual/dedupe-messages';
+import type { ByKind } from '../../host/base/events';
+import type { ClockEvent } from '../../hash-table/clock/clock-messages';
+import type { MembershipEvent } from '../../membership/core/membership-events';
+import type { StoreEvent } from '../../hash-table/messages/store-events';
+import type { Operation } from '../../hash-table/messages/store-messages';
+import type { AtomicEvent } from '../../hash-table/requests/linearizable/messages';
+import type { RingEvent } from '../../hash-table/ring/consensus/ring-events';
+import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/ring-messages';
+import type { StorageEvent } from '../../hash-table/storage/storage-events';
 import { type ClusterEvent, clusterEvents } from './cluster-events';
 import type { Greeting, GreetingReply, Profile } from './greeting';
 import { progressMessages } from './ring-progress';
@@ -65,7 +68,7 @@ export const clusterNodeMessages = Catalog.union(
 
 type NodeEvent = MembershipEvent | RingEvent | StoreEvent | StorageEvent | ClockEvent | AtomicEvent;
 
-declare module '../base/events' {
+declare module '../../host/base/events' {
   interface EventData extends ByKind<NodeEvent | ClusterEvent | CacheEvent | CustomStoreEvent> {
     command: Operation | RingCommand | ForceCommand;
   }

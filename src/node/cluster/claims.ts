@@ -5,7 +5,7 @@
  */
 
 import type { GreetingReply } from './greeting';
-import { addressOf, type Contact } from '../base/contact';
+import { addressOf, type Contact } from '../../host/base/contact';
 import type { NodeSession } from './session';
 
 /**

@@ -1,9 +1,9 @@
 /** Events that a node records about its startup, its peers and its own condition. */
 
-import type { Address } from '../base/address';
-import { address, counter, listOf, oneOf, optional, text } from '../base/fields';
-import { Catalog } from '../base/message';
-import { keyField } from '../data/record';
+import type { Address } from '../../host/base/address';
+import { address, counter, listOf, oneOf, optional, text } from '../../host/base/fields';
+import { Catalog } from '../../host/base/message';
+import { keyField } from '../../hash-table/data/record';
 
 const STEPS = [
   'waiting',

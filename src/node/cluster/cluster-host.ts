@@ -3,12 +3,12 @@
  * and files, and the simulator with an emulated network.
  */
 
-import type { Address } from '../base/address';
-import type { Host } from '../host/host';
-import type { Message } from '../base/message';
+import type { Address } from '../../host/base/address';
+import type { Host } from '../../host/host';
+import type { Message } from '../../host/base/message';
 import type { Greeting } from './greeting';
 import type { Candidate, StoredIdentity } from './identity';
-import type { Contact } from '../base/contact';
+import type { Contact } from '../../host/base/contact';
 import type { NodeSettings } from './shared-settings';
 
 /** A node's network address together with its session id, which changes on every restart. */

@@ -3,7 +3,7 @@
  * startup checks, and then serves requests.
  */
 
-import type { TimerKind } from '../host/host';
+import type { TimerKind } from '../../host/host';
 import { ActiveNode } from './active-node';
 import { Admission } from './admission';
 import { Bootstrap } from './bootstrap';

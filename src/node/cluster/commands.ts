@@ -3,12 +3,19 @@
  * plain data, so that every command in this table can be recorded and replayed.
  */
 
-import type { ClientRequestMessage, NodeReplyMessage } from '../messages/client-messages';
-import type { ForceCommand, RingCommand } from '../ring/consensus/ring-messages';
-import type { KeyPage } from '../requests/cluster-scan';
-import { type ChangesPage, type ChangesRequest, localChanges } from '../requests/local-changes';
+import type {
+  ClientRequestMessage,
+  NodeReplyMessage,
+} from '../../hash-table/messages/client-messages';
+import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/ring-messages';
+import type { KeyPage } from '../../hash-table/requests/cluster-scan';
+import {
+  type ChangesPage,
+  type ChangesRequest,
+  localChanges,
+} from '../../hash-table/requests/local-changes';
 import type { ActiveNode } from './active-node';
-import type { Cancel, Command, Result } from '../requests/command';
+import type { Cancel, Command, Result } from '../../hash-table/requests/command';
 
 /** Executes a command. Calls `reply` exactly once, possibly before it returns. */
 type Handler<A, R> = (

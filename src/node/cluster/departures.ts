@@ -3,10 +3,10 @@
  * membership view nor on the ring.
  */
 
-import { type Address, type NodeName, parseAddress } from '../base/address';
-import type { RecordedEvent } from '../base/message';
+import { type Address, type NodeName, parseAddress } from '../../host/base/address';
+import type { RecordedEvent } from '../../host/base/message';
 import type { NodeStatus } from '../node';
-import type { RingStatus } from '../ring/ring-status';
+import type { RingStatus } from '../../hash-table/ring/ring-status';
 
 /** The kinds of events that can change the membership view or the ring owners. */
 const KINDS: readonly string[] = ['joined', 'removed', 'left', 'ringChanged'];

@@ -1,9 +1,9 @@
 /** Detects a disk that is full, or has stopped completing operations without reporting an error. */
 
-import type { Disk, DiskOperation, DiskResult, DiskToken, Host } from '../host/host';
-import { isTableOperation } from '../host/table';
+import type { Disk, DiskOperation, DiskResult, DiskToken, Host } from '../../host/host';
+import { isTableOperation } from '../../host/table';
 import { ROUND_TICKS } from './greeting';
-import { recordEvent } from '../base/events';
+import { recordEvent } from '../../host/base/events';
 
 /** A disk is stalled once an operation has waited this long. */
 export const STALL_TICKS = 10_000;

@@ -4,8 +4,8 @@
  * this: a command that is left over fails over as after a crash.
  */
 
-import type { Address } from '../base/address';
-import type { RequestContext } from '../requests/request-context';
+import type { Address } from '../../host/base/address';
+import type { RequestContext } from '../../hash-table/requests/request-context';
 import type { GreetingReply } from './greeting';
 
 /** How long a stopping node or proxy waits for the requests of its clients and peers. */

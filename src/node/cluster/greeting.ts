@@ -3,9 +3,9 @@
  * to run startup checks and as a keep-alive.
  */
 
-import type { Address } from '../base/address';
+import type { Address } from '../../host/base/address';
 import type { Boot, Peer } from './identity';
-import type { Contact } from '../base/contact';
+import type { Contact } from '../../host/base/contact';
 import type { SharedSettings } from './shared-settings';
 
 /** Ticks between attempts to connect to a disconnected peer. On a real node, a tick is 1 ms. */

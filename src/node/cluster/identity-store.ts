@@ -1,6 +1,6 @@
 /** Holds a node's identity and peer table, and saves each change. */
 
-import { invariant } from '../base/invariant';
+import { invariant } from '../../host/base/invariant';
 import type { Identity } from './identity';
 import { PeerTable } from './peer-table';
 import type { NodeSession } from './session';

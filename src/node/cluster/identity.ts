@@ -1,8 +1,8 @@
 /** The durable identity of a node: the contents of `node.json`. */
 
-import type { Address } from '../base/address';
+import type { Address } from '../../host/base/address';
 import type { SharedSettings } from './shared-settings';
-import type { Contact } from '../base/contact';
+import type { Contact } from '../../host/base/contact';
 
 /** A record of one start of a node, kept to detect a rollback of its data directory. */
 export interface Boot {

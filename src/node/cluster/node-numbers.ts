@@ -1,7 +1,7 @@
 /** Maps node ids, which are strings, to the node numbers that the protocols use as addresses. */
 
-import type { Address } from '../base/address';
-import { Digest } from '../base/fields';
+import type { Address } from '../../host/base/address';
+import { Digest } from '../../host/base/fields';
 import type { Peer } from './identity';
 
 /**

@@ -3,8 +3,8 @@
  * removed from the ring does not ask again.
  */
 
-import type { Host } from '../host/host';
-import type { RingCommand } from '../ring/consensus/ring-messages';
+import type { Host } from '../../host/host';
+import type { RingCommand } from '../../hash-table/ring/consensus/ring-messages';
 import type { IdentityStore } from './identity-store';
 
 /** Interval between requests to be added to the ring, in units of `ROUND_TICKS`. */

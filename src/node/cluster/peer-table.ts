@@ -2,12 +2,12 @@
  * The other nodes of the cluster: a durable record of each, and the state of the connection to it.
  */
 
-import type { Address } from '../base/address';
+import type { Address } from '../../host/base/address';
 import type { Endpoint } from './cluster-host';
 import { REVISIONS, SILENCE_TICKS } from './greeting';
 import type { Peer } from './identity';
-import { type Contact, contactOf, isSameAddress } from '../base/contact';
-import { NODE_CONDITIONS, type NodeCondition } from '../ring/diagnosis';
+import { type Contact, contactOf, isSameAddress } from '../../host/base/contact';
+import { NODE_CONDITIONS, type NodeCondition } from '../../hash-table/ring/diagnosis';
 
 interface Link extends Endpoint {
   /** When the peer last replied; -Infinity while there is no connection to it. */

@@ -1,8 +1,8 @@
 /** Lists the work that a node has not finished. An idle node of a healthy cluster has none. */
 
-import { isExpired } from '../data/record';
-import type { StoredRecord } from '../host/stored-record';
-import { retentionOf } from '../replica/expiry';
+import { isExpired } from '../../hash-table/data/record';
+import type { StoredRecord } from '../../host/stored-record';
+import { retentionOf } from '../../hash-table/replica/expiry';
 import type { ActiveNode } from './active-node';
 import type { PendingWork } from './cluster-events';
 

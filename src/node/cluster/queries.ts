@@ -3,10 +3,10 @@
  * effects. Anything that changes the node is a command (`commands.ts`).
  */
 
-import type { Address } from '../base/address';
+import type { Address } from '../../host/base/address';
 import type { ReaderStatus } from './client-service/reader-table';
 import type { NodeStatus } from '../node';
-import type { RingFacts } from '../ring/diagnosis';
+import type { RingFacts } from '../../hash-table/ring/diagnosis';
 import type { ActiveNode } from './active-node';
 import type { Identity } from './identity';
 

@@ -1,13 +1,13 @@
 /** Reports a ring change that has stalled, and a joining node that has lost contact with the ring. */
 
-import type { Address } from '../base/address';
-import { addressOf } from '../base/contact';
-import { isMoving, votersOf } from '../ring/consensus/ring-state';
-import { diagnose, isBlocking, type RingFacts } from '../ring/diagnosis';
+import type { Address } from '../../host/base/address';
+import { addressOf } from '../../host/base/contact';
+import { isMoving, votersOf } from '../../hash-table/ring/consensus/ring-state';
+import { diagnose, isBlocking, type RingFacts } from '../../hash-table/ring/diagnosis';
 import { ROUND_TICKS } from './greeting';
 import type { IdentityStore } from './identity-store';
 import type { NodeSession } from './session';
-import { recordEvent } from '../base/events';
+import { recordEvent } from '../../host/base/events';
 
 /** The interval between checks. A problem is reported if three checks in a row find it. */
 const CHECK_ROUNDS = 5_000 / ROUND_TICKS;

@@ -2,10 +2,10 @@
  * Streaming progress of a ring change. The leader collects it and broadcasts it to all other nodes.
  */
 
-import { type Address, nodeName, parseAddress } from '../base/address';
-import { address, counter, listOf } from '../base/fields';
-import { Catalog } from '../base/message';
-import type { RingStatus } from '../ring/ring-status';
+import { type Address, nodeName, parseAddress } from '../../host/base/address';
+import { address, counter, listOf } from '../../host/base/fields';
+import { Catalog } from '../../host/base/message';
+import type { RingStatus } from '../../hash-table/ring/ring-status';
 
 /**
  * Lists the nodes that have finished streaming data for the ring change in progress. `epoch`

@@ -2,7 +2,7 @@
 
 import type { ClusterHost, JoinTarget } from './cluster-host';
 import { ROUND_TICKS } from './greeting';
-import { addressOf, type Contact } from '../base/contact';
+import { addressOf, type Contact } from '../../host/base/contact';
 
 /** Interval between lookups of a name, and between probes of the seeds, in `ROUND_TICKS`. */
 export const DISCOVERY_ROUNDS = 20;

@@ -3,15 +3,15 @@
  * begins each time the node starts.
  */
 
-import type { Random } from '../host/host';
+import type { Random } from '../../host/host';
 import type { StartupEvent } from './cluster-events';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { type Profile, PROTOCOL } from './greeting';
 import type { StoredIdentity } from './identity';
-import { addressOf, type Contact, contactOf, isSameAddress } from '../base/contact';
+import { addressOf, type Contact, contactOf, isSameAddress } from '../../host/base/contact';
 import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
-import { recordEvent } from '../base/events';
+import { recordEvent } from '../../host/base/events';
 
 /**
  * Returns a random 40-bit id. The size is limited because nodes use these ids as writer ids in

@@ -4,7 +4,7 @@
 
 import type { NodeOptions } from '../node';
 import type { RedisSettings } from './redis-settings';
-import type { RingSettings } from '../ring/placement/ring-settings';
+import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
 
 export interface NodeSettings extends Omit<NodeOptions, 'ring'> {
   readonly ring: RingSettings;

@@ -3,8 +3,8 @@
  * asynchronously.
  */
 
-import type { KeyPage } from '../requests/cluster-scan';
-import type { Cancel, Command, Done } from '../requests/command';
+import type { KeyPage } from '../../hash-table/requests/cluster-scan';
+import type { Cancel, Command, Done } from '../../hash-table/requests/command';
 import type { Info } from './commands/info';
 
 export type { KeyPage };

@@ -5,8 +5,8 @@ import {
   stepOperation,
 } from '../cluster/client-service/client-operations';
 import { ConnectionQueue } from '../cluster/client-service/connection-queue';
-import type { ClientStep, NodeReplyMessage } from '../messages/client-messages';
-import type { Command, Result } from '../requests/command';
+import type { ClientStep, NodeReplyMessage } from '../../hash-table/messages/client-messages';
+import type { Command, Result } from '../../hash-table/requests/command';
 import {
   type CommandStore,
   type Done,

@@ -1,4 +1,4 @@
-import { Queue } from '../base/queue';
+import { Queue } from '../../host/base/queue';
 
 interface ReplySlot {
   reply: string | undefined;

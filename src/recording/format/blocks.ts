@@ -5,8 +5,8 @@
 
 import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
 import type { BootIdentity } from '../../node/cluster/queries';
-import { crc32 } from '../../node/storage/crc32';
-import { utf8Bytes } from '../../node/base/utf8';
+import { crc32 } from '../../hash-table/storage/crc32';
+import { utf8Bytes } from '../../host/base/utf8';
 import { ValueEncoder } from './value-encoder';
 
 export const RECORDING_EXTENSION = '.rec';

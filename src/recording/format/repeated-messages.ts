@@ -4,7 +4,7 @@
  * object has the same contents. The recorder and the reader each track the messages in this way.
  */
 
-import type { Message } from '../../node/base/message';
+import type { Message } from '../../host/base/message';
 
 export class RepeatedMessages {
   private lastSent: Message | undefined;

@@ -1,6 +1,6 @@
 /** Decodes the output of `ValueEncoder`. */
 
-import { decodeLatin1 } from '../../node/base/utf8';
+import { decodeLatin1 } from '../../host/base/utf8';
 import * as tags from './value-tags';
 
 type ReadObject = (decoder: ValueDecoder) => object;

@@ -1,10 +1,10 @@
 /** Reads format 2, in which a node had four commands for single keys, each with its own reply. */
 
 import type { NodeInput } from '../../node/cluster/boundary';
-import { type Change, changeOf } from '../../node/data/change';
-import { NO_VERSION } from '../../node/data/record';
-import type { HybridTime, StoredRecord } from '../../node/host/stored-record';
-import type { Outcome, Reason } from '../../node/messages/store-messages';
+import { type Change, changeOf } from '../../hash-table/data/change';
+import { NO_VERSION } from '../../hash-table/data/record';
+import type { HybridTime, StoredRecord } from '../../host/stored-record';
+import type { Outcome, Reason } from '../../hash-table/messages/store-messages';
 import {
   APPLIED,
   changeCommand,
@@ -15,10 +15,10 @@ import {
   readCommand,
   type Result,
   success,
-} from '../../node/requests/command';
-import { withTimestamp } from '../../node/requests/eventual/planned-writes';
-import { resultOfResponse } from '../../node/requests/linearizable/messages';
-import { resultOfAnswer } from '../../node/requests/operations';
+} from '../../hash-table/requests/command';
+import { withTimestamp } from '../../hash-table/requests/eventual/planned-writes';
+import { resultOfResponse } from '../../hash-table/requests/linearizable/messages';
+import { resultOfAnswer } from '../../hash-table/requests/operations';
 
 /** The fields of the arguments of `route`, `change`, `write` and `replicate`. */
 interface Argument {

@@ -1,8 +1,8 @@
 /** Describes atomic changes, such as INCR or EXPIRE, as operations of the history. */
 
-import type { Change, ChangeResult } from '../../node/data/change';
-import { isProcedure } from '../../node/data/procedure';
-import type { OperationName, Reason } from '../../node/messages/store-messages';
+import type { Change, ChangeResult } from '../../hash-table/data/change';
+import { isProcedure } from '../../hash-table/data/procedure';
+import type { OperationName, Reason } from '../../hash-table/messages/store-messages';
 import type { Attempt, AttemptResult } from './attempt';
 import type { Execution } from './consensus-rounds';
 

@@ -1,10 +1,10 @@
 /** One command with which a client tries to read or write a key, and its result. */
 
 import type { RecordedChange } from '../../history/event';
-import type { Change } from '../../node/data/change';
-import type { StoreAnsweredEvent } from '../../node/messages/store-events';
-import type { OperationName, RequestId } from '../../node/messages/store-messages';
-import type { Version } from '../../node/host/stored-record';
+import type { Change } from '../../hash-table/data/change';
+import type { StoreAnsweredEvent } from '../../hash-table/messages/store-events';
+import type { OperationName, RequestId } from '../../hash-table/messages/store-messages';
+import type { Version } from '../../host/stored-record';
 
 export interface Attempt {
   readonly operation: OperationName;

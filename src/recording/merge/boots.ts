@@ -1,7 +1,7 @@
 /** Arranges recordings by node and boot, and determines which of them share a clock. */
 
 import { InputError } from '../../common/input-error';
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { BootIdentity } from '../../node/cluster/queries';
 import type { Recording, Step } from '../recording';
 

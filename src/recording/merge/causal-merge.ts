@@ -5,8 +5,8 @@
 
 import { peerMessages } from '../../node/cluster/catalogs';
 import type { Endpoint } from '../../node/cluster/cluster-host';
-import { Digest } from '../../node/base/fields';
-import type { Message } from '../../node/base/message';
+import { Digest } from '../../host/base/fields';
+import type { Message } from '../../host/base/message';
 import type { Ending, HostCall, Step, StepReader } from '../recording';
 import { type Boot, type BootSeries, type Clock, localMicros } from './boots';
 

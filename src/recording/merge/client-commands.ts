@@ -2,14 +2,22 @@
 
 import type { NodeInput } from '../../node/cluster/boundary';
 import type { CommandArgument, CommandReply } from '../../node/cluster/commands';
-import { type Command, expiryTimeOf, isExternal, type Result } from '../../node/requests/command';
-import { endOfOperation } from '../../node/requests/operations';
-import { changeOf, digestOfChange } from '../../node/data/change';
-import { siblingFieldsOf } from '../../node/messages/store-events';
-import { isAtomicOperation, type OperationResponse } from '../../node/messages/store-messages';
+import {
+  type Command,
+  expiryTimeOf,
+  isExternal,
+  type Result,
+} from '../../hash-table/requests/command';
+import { endOfOperation } from '../../hash-table/requests/operations';
+import { changeOf, digestOfChange } from '../../hash-table/data/change';
+import { siblingFieldsOf } from '../../hash-table/messages/store-events';
+import {
+  isAtomicOperation,
+  type OperationResponse,
+} from '../../hash-table/messages/store-messages';
 import { describeRequest } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';
-import { isCancellation } from '../../node/messages/client-messages';
+import { isCancellation } from '../../hash-table/messages/client-messages';
 
 type CommandInput = Extract<NodeInput, { readonly kind: 'command' }>;
 

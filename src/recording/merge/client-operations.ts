@@ -1,22 +1,22 @@
 /** Groups the recorded commands into client operations, and finds how each one ended. */
 
 import { isInternalClient } from '../../history/internal-client';
-import type { ClientReply } from '../../node/messages/client-messages';
-import { FIRST_ROUTER_ID } from '../../node/messages/request-numbers';
-import { NOT_FOUND, type Result } from '../../node/requests/command';
-import type { Message } from '../../node/base/message';
-import type { ChangeResult } from '../../node/data/change';
-import { isProcedure } from '../../node/data/procedure';
-import type { KeyResponse } from '../../node/requests/linearizable/messages';
-import type { StoreCompletedEvent } from '../../node/messages/store-events';
+import type { ClientReply } from '../../hash-table/messages/client-messages';
+import { FIRST_ROUTER_ID } from '../../hash-table/messages/request-numbers';
+import { NOT_FOUND, type Result } from '../../hash-table/requests/command';
+import type { Message } from '../../host/base/message';
+import type { ChangeResult } from '../../hash-table/data/change';
+import { isProcedure } from '../../hash-table/data/procedure';
+import type { KeyResponse } from '../../hash-table/requests/linearizable/messages';
+import type { StoreCompletedEvent } from '../../hash-table/messages/store-events';
 import type {
   Operation,
   OperationResponse,
   ReplicaReply,
   RequestId,
-} from '../../node/messages/store-messages';
-import { compareVersions, isSameVersion, NO_VERSION } from '../../node/data/record';
-import type { Version } from '../../node/host/stored-record';
+} from '../../hash-table/messages/store-messages';
+import { compareVersions, isSameVersion, NO_VERSION } from '../../hash-table/data/record';
+import type { Version } from '../../host/stored-record';
 import type { HostCall, Step } from '../recording';
 import { describeResult } from './atomic-changes';
 import type { Attempt, AttemptResult } from './attempt';

@@ -1,6 +1,6 @@
 /** One history for a whole cluster, merged from the recordings of its nodes. */
 
-import { nodeName } from '../../node/base/address';
+import { nodeName } from '../../host/base/address';
 import { cluster } from '../../scenario/builder/cluster';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { Clock } from './boots';

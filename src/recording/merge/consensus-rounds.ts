@@ -4,8 +4,8 @@ import type {
   AtomicEvent,
   CommandEffect,
   KeyResponse,
-} from '../../node/requests/linearizable/messages';
-import type { Version } from '../../node/host/stored-record';
+} from '../../hash-table/requests/linearizable/messages';
+import type { Version } from '../../host/stored-record';
 
 /** The write that left a key in some state. */
 export interface Source {

@@ -1,6 +1,6 @@
 /** Determines which nodes took part in the history, and which of their boots were not recorded. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { StoredIdentity } from '../../node/cluster/identity';
 import { describeEnding, type Ending, type Step } from '../recording';
 import type { Boot } from './boots';

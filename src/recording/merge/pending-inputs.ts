@@ -1,7 +1,7 @@
 /** Remembers which event set each of a node's timers and submitted each of its disk operations. */
 
 import type { NodeInput } from '../../node/cluster/boundary';
-import type { TimerKind } from '../../node/host/host';
+import type { TimerKind } from '../../host/host';
 import type { HostCall } from '../recording';
 
 export class PendingInputs {

@@ -3,7 +3,7 @@
 import { EVENT_LEVELS } from '../../history/history';
 import { appEvents } from '../../scenario/model/app-events';
 import type { RunRecord } from '../../history/run';
-import { type Address, clientAddress, CLIENTS_MAX } from '../../node/base/address';
+import { type Address, clientAddress, CLIENTS_MAX } from '../../host/base/address';
 import type { NodeInput } from '../../node/cluster/boundary';
 import { clusterNodeEvents, clusterNodeMessages } from '../../node/cluster/catalogs';
 import {
@@ -12,10 +12,10 @@ import {
   type EventSink,
   KERNEL_EVENTS,
   type EventName,
-} from '../../node/base/events';
-import type { Kinded, Message } from '../../node/base/message';
-import type { RequestId } from '../../node/messages/store-messages';
-import { operationOptions } from '../../node/messages/operation-options';
+} from '../../host/base/events';
+import type { Kinded, Message } from '../../host/base/message';
+import type { RequestId } from '../../hash-table/messages/store-messages';
+import { operationOptions } from '../../hash-table/messages/operation-options';
 import type { Ending, HostCall } from '../recording';
 import type { Position } from '../replayer';
 import { type Boot, localMicros } from './boots';

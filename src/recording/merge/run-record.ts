@@ -6,7 +6,7 @@ import {
   type DropReason,
   type EventSink,
   type ViewFor,
-} from '../../node/base/events';
+} from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export class RunRecordBuilder implements EventSink {

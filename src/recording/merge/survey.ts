@@ -1,7 +1,7 @@
 /** The first pass over a cluster's recordings. It collects the data that the event playback must know in advance. */
 
-import type { AtomicEvent } from '../../node/requests/linearizable/messages';
-import type { StoreEvent } from '../../node/messages/store-events';
+import type { AtomicEvent } from '../../hash-table/requests/linearizable/messages';
+import type { StoreEvent } from '../../hash-table/messages/store-events';
 import type { Ending, Recording } from '../recording';
 import { arrangeBoots, type Boot, type BootSeries, localMicros } from './boots';
 import { CausalMerge, type MergedStep, type MergeVisitor, type SentMessage } from './causal-merge';

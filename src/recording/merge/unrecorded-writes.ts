@@ -3,9 +3,9 @@
  * they preceded the recordings. Versions identify them even if they wrote the same value as another.
  */
 
-import type { StoreEvent } from '../../node/messages/store-events';
-import { compareVersions, NO_VERSION } from '../../node/data/record';
-import type { Version } from '../../node/host/stored-record';
+import type { StoreEvent } from '../../hash-table/messages/store-events';
+import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
+import type { Version } from '../../host/stored-record';
 import type { RecordedOperation } from './client-operations';
 import { type ConsensusRounds, nameOf, type Source } from './consensus-rounds';
 

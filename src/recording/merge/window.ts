@@ -3,7 +3,7 @@
 import type { Passes } from '../../analysis/explain/passes';
 import { EVENT_LEVELS } from '../../history/history';
 import { clusterNodeMessages } from '../../node/cluster/catalogs';
-import { type EventSink, type EventView, createView } from '../../node/base/events';
+import { type EventSink, type EventView, createView } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ValueDecoder } from '../format/value-decoder';
 import { ValueEncoder } from '../format/value-encoder';

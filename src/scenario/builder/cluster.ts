@@ -5,9 +5,9 @@
 
 import type { FaultStep } from '../model/fault-plan';
 import { assumes, CHECK_TRAITS } from '../model/check-traits';
-import type { Address } from '../../node/base/address';
-import { type MembershipInput, protocolOf } from '../../node/membership/protocols';
-import type { StoreOptions } from '../../node/store/store-options';
+import type { Address } from '../../host/base/address';
+import { type MembershipInput, protocolOf } from '../../membership/protocols';
+import type { StoreOptions } from '../../hash-table/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
@@ -45,10 +45,10 @@ import { expectations } from '../validate/saved-scenario';
 import { disk as fields } from '../generated/validators';
 import { type StorageInput, requireStorage, storageOptions } from './storage';
 import { NO_PLUGINS, type Plugins, requirePluginsUsed } from './plugins';
-import { referenceTo, type StoreReference } from '../../node/plugin/attached-store';
+import { referenceTo, type StoreReference } from '../../plugins/running/attached-store';
 import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
-import { TICKS_MAX } from '../parts/quantities';
+import { TICKS_MAX } from '../../common/quantities';
 import { pluginsIn, propertiesOf } from '../model/cluster-plugins';
 
 /** Options for `cluster`, with all times in whole ticks. */

@@ -1,23 +1,23 @@
 /** Defaults and validation for the options of a membership protocol. */
 
-import type { Address } from '../../node/base/address';
-import type { MembershipOptions, Parameter } from '../../node/membership/core/parameters';
+import type { Address } from '../../host/base/address';
+import type { MembershipOptions, Parameter } from '../../membership/core/parameters';
 import {
   type AnyProtocol,
   PROTOCOLS,
   type Protocols,
   customProtocolOf,
   withProtocol,
-} from '../../node/membership/protocols';
+} from '../../membership/protocols';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { formatDuration } from '../../common/time-format';
 import { suggestName } from '../../common/nearest-word';
 import { requireNodes } from '../validate/assertions';
-import { storeBehind } from '../../node/plugin/attached-store';
+import { storeBehind } from '../../plugins/running/attached-store';
 import { optionsOf } from '../model/cluster-plugins';
 import type { Scenario } from '../model/scenario';
-import { parameterDefault, requireParameter } from '../../node/membership/core/parameter-values';
+import { parameterDefault, requireParameter } from '../../membership/core/parameter-values';
 
 const DEFAULT_PROTOCOL = 'heartbeat';
 

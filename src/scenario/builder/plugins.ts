@@ -6,16 +6,16 @@ import {
   PROTOCOLS,
   type Protocols,
   withProtocol,
-} from '../../node/membership/protocols';
+} from '../../membership/protocols';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
-import { adaptProtocol, type ProtocolDefinition } from './custom-protocol';
+import { adaptProtocol, type ProtocolDefinition } from '../../plugins/definition/custom-protocol';
 import { fieldAt } from '../../common/field-location';
-import { type AdaptedStore, referenceTo, storeBehind } from '../../node/plugin/attached-store';
+import { type AdaptedStore, referenceTo, storeBehind } from '../../plugins/running/attached-store';
 import { type ProgramLoader, programOf } from './programs';
-import { adaptStore, type CustomStore } from './custom-store';
-import type { CustomProtocol } from './legacy-protocol';
-import { type PluginModule, definitionIn } from './plugin-module';
+import { adaptStore, type CustomStore } from '../../plugins/definition/custom-store';
+import type { CustomProtocol } from '../../plugins/definition/legacy-protocol';
+import { type PluginModule, definitionIn } from '../../plugins/definition/plugin-module';
 
 /** Options that run a scenario with your own code. */
 export interface PluginOptions {

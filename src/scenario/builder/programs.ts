@@ -1,6 +1,6 @@
 /** Attaches compiled programs to the entries of `apps`, under a symbol key that JSON omits. */
 
-import { type CompiledProgram, mapReplacements } from '../../apps/process-types';
+import { type CompiledProgram, mapReplacements } from '../../runtime/process-types';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../model/scenario';
 import type { AppOptions } from '../parts/apps';

@@ -7,7 +7,7 @@ import {
   type LsmOptions,
   type MemoryOptions,
   type StorageOptions,
-} from '../../node/storage/storage-options';
+} from '../../hash-table/storage/storage-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { NEEDS_STORE, requireOneOf, requireFields } from '../validate/assertions';

@@ -1,6 +1,6 @@
 /** The events of users' programs, as the simulator records them. Their node is the app's machine. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import {
   address,
   counter,
@@ -10,9 +10,9 @@ import {
   oneOf,
   optional,
   text,
-} from '../../node/base/fields';
-import type { ByKind } from '../../node/base/events';
-import { Catalog } from '../../node/base/message';
+} from '../../host/base/fields';
+import type { ByKind } from '../../host/base/events';
+import { Catalog } from '../../host/base/message';
 
 /** A process started to run a program. */
 export interface AppStarted {
@@ -182,7 +182,7 @@ const callers = { ...optional(listOf(string, 2)), digest: () => undefined };
 const call = { call: counter, command: string, key: string };
 const reply = { ...call, reply: string, isError: flag };
 
-declare module '../../node/base/events' {
+declare module '../../host/base/events' {
   // eslint-disable-next-line @typescript-eslint/no-empty-object-type -- merges into the original
   interface EventData extends ByKind<RecordedAppEvent> {}
 }

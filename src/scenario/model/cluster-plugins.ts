@@ -1,10 +1,10 @@
 /** Looks up the custom protocol and the custom store of a cluster. */
 
-import type { AdaptedPlugin, FaultBounds } from '../../node/plugin/adapted-plugin';
-import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
-import { type AnyProtocol, customProtocolOf, protocolOf } from '../../node/membership/protocols';
+import type { AdaptedPlugin, FaultBounds } from '../../plugins/running/adapted-plugin';
+import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
+import { type AnyProtocol, customProtocolOf, protocolOf } from '../../membership/protocols';
 import type { Scenario } from './scenario';
-import { allNodes } from '../../node/base/address';
+import { allNodes } from '../../host/base/address';
 
 type Cluster = Scenario['cluster'];
 type Selection = Pick<Cluster, 'membership'> & {

@@ -1,14 +1,14 @@
 /** How `when`, `sometimes` and `nodeOf` select events. */
 
-import { type Address, nodeName } from '../../node/base/address';
+import { type Address, nodeName } from '../../host/base/address';
 import {
   type EventView,
   KERNEL_EVENTS,
   RENAMED_EVENTS,
   type EventName,
   eventNamesOf,
-} from '../../node/base/events';
-import type { Message } from '../../node/base/message';
+} from '../../host/base/events';
+import type { Message } from '../../host/base/message';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import { APP_EVENT_KINDS } from './app-events';
 

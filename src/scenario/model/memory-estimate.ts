@@ -1,6 +1,6 @@
 /** Estimates the memory that a run needs for membership views and keys. */
 
-import { protocolOf } from '../../node/membership/protocols';
+import { protocolOf } from '../../membership/protocols';
 import { expectedOperationCount } from '../parts/clients';
 import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';

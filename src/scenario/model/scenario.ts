@@ -1,20 +1,20 @@
 import type { FaultStep } from './fault-plan';
-import { type Address, allNodes } from '../../node/base/address';
-import type { MembershipOptions } from '../../node/membership/core/parameters';
-import type { RingPlan } from '../../node/ring/observed-ring';
-import { createTokenSpace } from '../../node/ring/placement/token-space';
-import type { StorageOptions } from '../../node/storage/storage-options';
-import type { StoreOptions } from '../../node/store/store-options';
+import { type Address, allNodes } from '../../host/base/address';
+import type { MembershipOptions } from '../../membership/core/parameters';
+import type { RingPlan } from '../../hash-table/ring/observed-ring';
+import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
+import type { StorageOptions } from '../../hash-table/storage/storage-options';
+import type { StoreOptions } from '../../hash-table/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
 import { type AppMachine, type AppOptions, placeApps } from '../parts/apps';
 import { clientsOf, type ClientsOptions, type CoordinatorRole } from '../parts/clients';
 import type { CourseTest, Script } from '../parts/workload';
 import type { Schedule } from '../parts/schedule';
-import { customProtocolOf } from '../../node/membership/protocols';
+import { customProtocolOf } from '../../membership/protocols';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
-import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
+import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 
 /** Identifies which grading criteria of the course assignment apply to a run. */

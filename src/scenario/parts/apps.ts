@@ -1,6 +1,6 @@
 /** The user's programs that a scenario runs on simulated client machines. */
 
-import { type Address, clientAddress } from '../../node/base/address';
+import { type Address, clientAddress } from '../../host/base/address';
 
 /** One entry of `apps`: a program and the machines that run it. Times are in ticks. */
 export interface AppOptions {

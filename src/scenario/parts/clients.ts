@@ -1,7 +1,7 @@
 /** Options for the simulated clients that generate load. */
 
-import { type Address, clientAddress } from '../../node/base/address';
-import type { ClockOptions } from '../../node/clock/hybrid-clock';
+import { type Address, clientAddress } from '../../host/base/address';
+import type { ClockOptions } from '../../hash-table/clock/hybrid-clock';
 import type { ClientCacheOptions } from './client-cache';
 
 /**

@@ -1,9 +1,9 @@
 /** Input types for membership, derived from each protocol's options. */
 
-import type { HeartbeatOptions } from '../../node/membership/heartbeat/heartbeat';
-import type { PhiOptions } from '../../node/membership/phi/phi';
-import type { CustomProtocolName } from '../../node/membership/protocols';
-import type { SwimOptions } from '../../node/membership/swim/swim-options';
+import type { HeartbeatOptions } from '../../membership/heartbeat/heartbeat';
+import type { PhiOptions } from '../../membership/phi/phi';
+import type { CustomProtocolName } from '../../membership/protocols';
+import type { SwimOptions } from '../../membership/swim/swim-options';
 import type { Count, Duration, NodeSpec } from './value-input-types';
 
 /**

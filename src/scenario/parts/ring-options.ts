@@ -4,7 +4,7 @@ import {
   COURSE_RING,
   type RingSettings,
   DEFAULT_TOKENS,
-} from '../../node/ring/placement/ring-settings';
+} from '../../hash-table/ring/placement/ring-settings';
 import { fieldAt } from '../../common/field-location';
 import { oneOf } from '../../common/validators';
 

@@ -1,7 +1,7 @@
 /** A schedule: an explicit order of a plug-in's messages, timers, syncs, operations and restarts. */
 
-import type { Address } from '../../node/base/address';
-import type { OperationName } from '../../node/messages/store-messages';
+import type { Address } from '../../host/base/address';
+import type { OperationName } from '../../hash-table/messages/store-messages';
 import type { OperationStep } from './workload';
 
 /** A period in which a plug-in's messages wait until a step delivers them. Times are in ticks. */

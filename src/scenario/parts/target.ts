@@ -1,4 +1,4 @@
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 
 export const REPLICA_RANKS = ['primary', 'secondary', 'tertiary'] as const;
 /** A replica's rank, counted clockwise from the key's position on the ring. */

@@ -1,7 +1,7 @@
 /** Converts the times that a test passes to the library. */
 
 import { InputError, quoteInput } from '../../common/input-error';
-import { formatDurationLiteral, parseTime } from './quantities';
+import { formatDurationLiteral, parseTime } from '../../common/quantities';
 import type { Duration } from './value-input-types';
 
 /** A number of ticks, or a duration such as `'1s'` that is a multiple of the scenario's tick. */

@@ -1,6 +1,6 @@
 /** Input types for values in scenario file syntax. */
 
-import type { NodeName } from '../../node/base/address';
+import type { NodeName } from '../../host/base/address';
 import type { ReplicaRank } from './target';
 
 /** A unit of time. A tick is one step of the simulated clock. */

@@ -1,6 +1,6 @@
 /** Validators for addresses, delays and fault targets in saved scenarios. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { Delay } from '../../simulation/network/delay';
 import {
   dynamic,

@@ -3,8 +3,8 @@
  * tests.
  */
 
-import type { Address } from '../../node/base/address';
-import type { OperationName } from '../../node/messages/store-messages';
+import type { Address } from '../../host/base/address';
+import type { OperationName } from '../../hash-table/messages/store-messages';
 import type { ClientsOptions } from './clients';
 
 export const COURSE_TESTS = ['CREATE', 'READ', 'UPDATE', 'DELETE'] as const;

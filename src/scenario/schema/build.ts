@@ -3,7 +3,7 @@
  * `low..high` range.
  */
 
-import type { MembershipInput } from '../../node/membership/protocols';
+import type { MembershipInput } from '../../membership/protocols';
 import { clientsOf } from '../parts/clients';
 import { cluster, type ClusterOptions } from '../builder/cluster';
 import { withProgram } from '../builder/programs';

@@ -1,7 +1,7 @@
 /** The top-level schema of scenario files, and its JSON Schema form. */
 
 import * as z from 'zod';
-import { PROTOCOLS, type Protocols } from '../../node/membership/protocols';
+import { PROTOCOLS, type Protocols } from '../../membership/protocols';
 import { apps } from './keys/apps';
 import { clusterWith } from './keys/cluster';
 import { disk } from './keys/disk';
@@ -13,7 +13,7 @@ import { expectationSchema } from './expectations';
 import { type JsonSchema, withSharedDefinitions } from './json-schema';
 import { stepSchema } from './step-schema';
 import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
-import type { AdaptedStore } from '../../node/plugin/attached-store';
+import type { AdaptedStore } from '../../plugins/running/attached-store';
 import type { Plugins } from '../builder/plugins';
 
 const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>

@@ -1,7 +1,7 @@
 /** Suggestions for unknown keys in a fault step. */
 
 import * as z from 'zod';
-import { parseAddress } from '../../node/base/address';
+import { parseAddress } from '../../host/base/address';
 import { nearestWord } from '../../common/nearest-word';
 import { isLeaf, type Tree } from './core/tree';
 import { quoteInput } from '../../common/input-error';

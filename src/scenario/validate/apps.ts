@@ -3,12 +3,12 @@
 import { fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
-import { CLIENTS_MAX, nodeName } from '../../node/base/address';
+import { CLIENTS_MAX, nodeName } from '../../host/base/address';
 import type { Interrupt, StepName } from '../model/fault-plan';
 import { appMachines, type Scenario, workloadClientsOf } from '../model/scenario';
 import { APP_VARIABLES, expandVariables } from '../parts/apps';
 import { requireInteger } from '../../common/validators';
-import { TICKS_MAX } from '../parts/quantities';
+import { TICKS_MAX } from '../../common/quantities';
 
 /** @throws InputError for the first invalid entry or step */
 export function requireApps(scenario: Scenario): void {

@@ -2,13 +2,13 @@
 
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import type { RingSettings } from '../../node/ring/placement/ring-settings';
-import { defaultGraceTicks, LONG_GRACE_TICKS } from '../../node/replica/default-grace';
-import { missingForAtomic } from '../../node/requests/linearizable/requirements';
-import type { StoreOptions } from '../../node/store/store-options';
+import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
+import { defaultGraceTicks, LONG_GRACE_TICKS } from '../../hash-table/replica/default-grace';
+import { missingForAtomic } from '../../hash-table/requests/linearizable/requirements';
+import type { StoreOptions } from '../../hash-table/store/store-options';
 import { assumes } from '../model/check-traits';
 import type { Scenario } from '../model/scenario';
-import { storeBehind } from '../../node/plugin/attached-store';
+import { storeBehind } from '../../plugins/running/attached-store';
 
 const ATOMIC = fieldAt('store', 'atomic');
 const RETENTION = fieldAt('store', 'retentionTicks');

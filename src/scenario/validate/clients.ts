@@ -3,11 +3,11 @@ import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireBetween, NEEDS_STORE, requireFields } from './assertions';
 import { requireInteger } from '../../common/validators';
-import { ATOMIC_OPERATIONS } from '../../node/messages/store-messages';
+import { ATOMIC_OPERATIONS } from '../../hash-table/messages/store-messages';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 import { clients as fields } from '../generated/validators';
-import { TICKS_MAX } from '../parts/quantities';
+import { TICKS_MAX } from '../../common/quantities';
 
 /** Rounding tolerance when checking that shares add up to 1. */
 const TOLERANCE = 1e-9;

@@ -1,9 +1,9 @@
 /** Rejects settings that a plug-in would ignore. */
 
-import { hasWal } from '../../node/storage/storage-options';
+import { hasWal } from '../../hash-table/storage/storage-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import { storeBehind } from '../../node/plugin/attached-store';
+import { storeBehind } from '../../plugins/running/attached-store';
 import type { Scenario } from '../model/scenario';
 import { ownerOf, serves } from '../model/cluster-plugins';
 

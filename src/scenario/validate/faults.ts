@@ -10,12 +10,12 @@ import {
 import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
 import { hasEffect, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepOf } from '../model/step-ids';
-import { type Address, nodeName } from '../../node/base/address';
-import { RING_SIZE } from '../../node/ring/placement/course-hash';
-import type { RingSettings } from '../../node/ring/placement/ring-settings';
-import { hasWal, type StorageOptions } from '../../node/storage/storage-options';
-import type { MembershipOptions } from '../../node/membership/core/parameters';
-import { customProtocolOf } from '../../node/membership/protocols';
+import { type Address, nodeName } from '../../host/base/address';
+import { RING_SIZE } from '../../hash-table/ring/placement/course-hash';
+import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
+import { hasWal, type StorageOptions } from '../../hash-table/storage/storage-options';
+import type { MembershipOptions } from '../../membership/core/parameters';
+import { customProtocolOf } from '../../membership/protocols';
 import { clusterNodeMessages } from '../../node/cluster/catalogs';
 import { nodeMessages } from '../../node/node';
 import { eventKindsOf } from '../model/event-pattern';
@@ -26,8 +26,8 @@ import { requireBetween, type Hosts, requireHosts, requireNodes } from './assert
 import { requireDelay } from './network';
 import { requireInteger, type Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
-import { storeBehind, type StoreReference } from '../../node/plugin/attached-store';
-import { TICKS_MAX } from '../parts/quantities';
+import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
+import { TICKS_MAX } from '../../common/quantities';
 import { hasPluginDisk, pluginEventsOf } from '../model/cluster-plugins';
 
 interface Limits extends Hosts {

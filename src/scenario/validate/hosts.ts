@@ -1,4 +1,4 @@
-import { type Address, isClient, nodeName } from '../../node/base/address';
+import { type Address, isClient, nodeName } from '../../host/base/address';
 import { clientMachines, type Scenario } from '../model/scenario';
 import { describeUnknownHost } from './assertions';
 

@@ -1,5 +1,5 @@
-import type { MembershipOptions } from '../../node/membership/core/parameters';
-import { protocolOf } from '../../node/membership/protocols';
+import type { MembershipOptions } from '../../membership/core/parameters';
+import { protocolOf } from '../../membership/protocols';
 import type { Delay } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
@@ -7,7 +7,7 @@ import { InputError } from '../../common/input-error';
 import { requireBetween, requireFields } from './assertions';
 import { requireInteger } from '../../common/validators';
 import { network as fields } from '../generated/validators';
-import { TICKS_MAX } from '../parts/quantities';
+import { TICKS_MAX } from '../../common/quantities';
 
 /**
  * Validates the network options.

@@ -1,11 +1,11 @@
 /** Validates scripted operations against the scenario's replication settings. */
 
-import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../node/data/record';
-import { parseInteger } from '../../node/data/numbers';
-import { isAtomicOperation } from '../../node/messages/store-messages';
-import type { StoreOptions } from '../../node/store/store-options';
-import { byteLength } from '../../node/base/value-encoding';
-import { utf8Length } from '../../node/base/utf8';
+import { KEY_BYTES_MAX, INTERNAL_KEY_PREFIX, VALUE_BYTES_MAX } from '../../hash-table/data/record';
+import { parseInteger } from '../../hash-table/data/numbers';
+import { isAtomicOperation } from '../../hash-table/messages/store-messages';
+import type { StoreOptions } from '../../hash-table/store/store-options';
+import { byteLength } from '../../host/base/value-encoding';
+import { utf8Length } from '../../host/base/utf8';
 import { isWithoutValue, type OperationStep, TTL_NOT_APPLICABLE } from '../parts/workload';
 import { type ErrorLocation, fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError, truncateInput } from '../../common/input-error';
@@ -13,7 +13,7 @@ import { NEEDS_STORE, requireNodes } from './assertions';
 import { requireInteger } from '../../common/validators';
 import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
-import { TICKS_MAX } from '../parts/quantities';
+import { TICKS_MAX } from '../../common/quantities';
 
 const OPERATIONS = fieldAt('workload', 'operations');
 

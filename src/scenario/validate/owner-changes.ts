@@ -1,7 +1,7 @@
 /** Finds `addOwner` and `removeOwner` steps that the ring would reject. */
 
 import type { FaultStep } from '../model/fault-plan';
-import { type Address, nodeName } from '../../node/base/address';
+import { type Address, nodeName } from '../../host/base/address';
 import { itemAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { type Scenario, startingNodes } from '../model/scenario';

@@ -1,5 +1,5 @@
-import { customProtocolOf } from '../../node/membership/protocols';
-import { clientNumber, isClient, nodeName } from '../../node/base/address';
+import { customProtocolOf } from '../../membership/protocols';
+import { clientNumber, isClient, nodeName } from '../../host/base/address';
 import { itemAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import type { Faults } from '../generated/validators';

@@ -1,6 +1,6 @@
-import type { Address } from '../../node/base/address';
-import type { RingSettings } from '../../node/ring/placement/ring-settings';
-import type { StoreOptions } from '../../node/store/store-options';
+import type { Address } from '../../host/base/address';
+import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
+import type { StoreOptions } from '../../hash-table/store/store-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireFields } from './assertions';

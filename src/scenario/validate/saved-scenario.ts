@@ -5,10 +5,14 @@
 
 import type { FieldRange } from '../parts/field-ranges';
 import type { ResolvedFault } from '../model/fault-plan';
-import type { Parameter } from '../../node/membership/core/parameters';
+import type { Parameter } from '../../membership/core/parameters';
 import { InputError, quoteInput } from '../../common/input-error';
-import type { Protocols } from '../../node/membership/protocols';
-import type { LogOptions, LsmOptions, MemoryOptions } from '../../node/storage/storage-options';
+import type { Protocols } from '../../membership/protocols';
+import type {
+  LogOptions,
+  LsmOptions,
+  MemoryOptions,
+} from '../../hash-table/storage/storage-options';
 import type { AppOptions } from '../parts/apps';
 import type { ClientsOptions } from '../parts/clients';
 import type { Expectation } from '../model/expectation';

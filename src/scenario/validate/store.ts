@@ -1,4 +1,4 @@
-import type { StoreOptions } from '../../node/store/store-options';
+import type { StoreOptions } from '../../hash-table/store/store-options';
 import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { requireFields } from './assertions';

@@ -4,8 +4,8 @@
  * messages, so they apply to custom stores too.
  */
 
-import type { Address } from '../../node/base/address';
-import { ringMessages } from '../../node/ring/consensus/ring-messages';
+import type { Address } from '../../host/base/address';
+import { ringMessages } from '../../hash-table/ring/consensus/ring-messages';
 import type { EventPattern, FaultStep } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import type { FaultKind, FaultKinds, FaultTargets, Span } from './fault-kind';

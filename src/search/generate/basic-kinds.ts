@@ -1,6 +1,6 @@
 /** Generated network, process, clock and disk faults. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { Action, EventPattern, FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import { DISK_ERRORS } from '../../simulation/disk';

@@ -1,6 +1,6 @@
 /** The faults of an episode run. Most are drawn again for each wave of episodes. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { LinkSettings } from '../../simulation/network/links';
 import type { Stream } from '../../simulation/random';

@@ -4,9 +4,9 @@
  * come in waves, and each wave has its own faults.
  */
 
-import type { Address } from '../../node/base/address';
-import { ATOMIC_OPERATIONS, type OperationName } from '../../node/messages/store-messages';
-import { ringOf } from '../../node/ring/placement/initial-ring';
+import type { Address } from '../../host/base/address';
+import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
+import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import { isWithoutValue, type OperationStep, type Script } from '../../scenario/parts/workload';

@@ -2,8 +2,8 @@
 
 import type { Contention } from '../../analysis/state/cluster-health';
 import type { FaultKindName } from '../../common/fault-kinds';
-import type { Address } from '../../node/base/address';
-import type { FaultBounds } from '../../node/plugin/adapted-plugin';
+import type { Address } from '../../host/base/address';
+import type { FaultBounds } from '../../plugins/running/adapted-plugin';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import type { FaultClass } from '../../scenario/model/fault-traits';

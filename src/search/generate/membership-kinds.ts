@@ -1,6 +1,6 @@
 /** Generated faults that change which nodes belong to the cluster, or disturb failure detection. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import {

@@ -1,6 +1,6 @@
 /** Generated ring changes, and faults that disturb the consensus on them. */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import {

@@ -1,7 +1,7 @@
 /** Generated faults and loads that test whether a production cluster keeps serving. */
 
 import type { FaultKindName } from '../../common/fault-kinds';
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import type { Action, FaultStep } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import {

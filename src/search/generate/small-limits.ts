@@ -1,8 +1,8 @@
 /** Reduces timeouts and limits at random, so that normally rare code paths run often. */
 
-import { hasWal } from '../../node/storage/storage-options';
-import { type MembershipOptions, parameterOf } from '../../node/membership/core/parameters';
-import { protocolOf } from '../../node/membership/protocols';
+import { hasWal } from '../../hash-table/storage/storage-options';
+import { type MembershipOptions, parameterOf } from '../../membership/core/parameters';
+import { protocolOf } from '../../membership/protocols';
 import { numberIn, withNumbers } from '../../scenario/parts/field-ranges';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { RandomRoot } from '../../simulation/random';

@@ -1,6 +1,6 @@
 /** Sizes clock and disk faults by the bounds that a plug-in states, instead of by the latency. */
 
-import type { FaultBounds } from '../../node/plugin/adapted-plugin';
+import type { FaultBounds } from '../../plugins/running/adapted-plugin';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import { type FaultKind, type FaultKinds, oneNode, someNodes } from './fault-kind';

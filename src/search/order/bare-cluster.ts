@@ -3,12 +3,12 @@
  * It checks invariants, exceptions and linearizability.
  */
 
-import { impliedFaults } from '../../experiment/schedule/schedule-target';
-import { type Pending, type SteppedCluster, Stepper } from '../../experiment/schedule/stepper';
-import type { Address } from '../../node/base/address';
-import type { Message } from '../../node/base/message';
-import type { RunContext } from '../../node/plugin/plugin-api';
-import { nodeFault, PropertyMonitor } from '../../node/plugin/property-monitor';
+import { impliedFaults } from '../../application/schedule/schedule-target';
+import { type Pending, type SteppedCluster, Stepper } from '../../application/schedule/stepper';
+import type { Address } from '../../host/base/address';
+import type { Message } from '../../host/base/message';
+import type { RunContext } from '../../plugins/running/plugin-api';
+import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
 import { crashOf, type FailureIdentity } from '../failure-identity';
 import { BareHistory } from './bare-history';

@@ -1,14 +1,14 @@
 /** Starts the operations of a run in the explorer, and checks that they are linearizable. */
 
-import { OperationRecorder } from '../../analysis/checks/trackers/operation-recorder';
+import { OperationRecorder } from '../../analysis/trackers/operation-recorder';
 import { storeModel } from '../../analysis/linearizability/models/store';
 import { Partition } from '../../analysis/linearizability/partition';
-import type { Stepper } from '../../experiment/schedule/stepper';
-import type { ViewFor } from '../../node/base/events';
-import type { Operation } from '../../node/messages/store-messages';
-import type { AdaptedStore } from '../../node/plugin/attached-store';
-import { resultFieldsOf, toStoreOperation } from '../../node/plugin/operation-events';
-import type { AtomicResult, StoreNode } from '../../node/plugin/store-api';
+import type { Stepper } from '../../application/schedule/stepper';
+import type { ViewFor } from '../../host/base/events';
+import type { Operation } from '../../hash-table/messages/store-messages';
+import type { AdaptedStore } from '../../plugins/running/attached-store';
+import { resultFieldsOf, toStoreOperation } from '../../plugins/running/operation-events';
+import type { AtomicResult, StoreNode } from '../../plugins/running/store-api';
 import type { ScheduleStep } from '../../scenario/parts/schedule';
 import type { FailureIdentity } from '../failure-identity';
 import type { BareSetup } from './bare-setup';

@@ -1,12 +1,12 @@
 /** One boot of a plug-in in the explorer, with the host that it sees. */
 
-import type { Pending, Stepper } from '../../experiment/schedule/stepper';
-import type { Address } from '../../node/base/address';
-import type { Host } from '../../node/host/host';
-import type { MembershipListener } from '../../node/membership/core/membership';
-import { PluginView } from '../../node/plugin/plugin-view';
-import type { PropertyMonitor } from '../../node/plugin/property-monitor';
-import type { StoreHost, StoreNode } from '../../node/plugin/store-api';
+import type { Pending, Stepper } from '../../application/schedule/stepper';
+import type { Address } from '../../host/base/address';
+import type { Host } from '../../host/host';
+import type { MembershipListener } from '../../membership/core/membership';
+import { PluginView } from '../../plugins/running/plugin-view';
+import type { PropertyMonitor } from '../../plugins/running/property-monitor';
+import type { StoreHost, StoreNode } from '../../plugins/running/store-api';
 import type { BareSetup, View } from './bare-setup';
 
 const ignore = () => undefined;

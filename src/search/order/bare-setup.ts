@@ -1,13 +1,13 @@
 /** What all of the explorer's runs of one scenario and seed share. */
 
-import { createApplication } from '../../experiment/create-application';
-import { stepperSettingsOf } from '../../experiment/schedule/stepper';
-import type { Address } from '../../node/base/address';
-import type { Message } from '../../node/base/message';
-import type { AdaptedPlugin } from '../../node/plugin/adapted-plugin';
-import { type AdaptedStore, referenceTo } from '../../node/plugin/attached-store';
-import type { MembershipChange } from '../../node/plugin/store-api';
-import { ringOf } from '../../node/ring/placement/initial-ring';
+import { createApplication } from '../../application/create-application';
+import { stepperSettingsOf } from '../../application/schedule/stepper';
+import type { Address } from '../../host/base/address';
+import type { Message } from '../../host/base/message';
+import type { AdaptedPlugin } from '../../plugins/running/adapted-plugin';
+import { type AdaptedStore, referenceTo } from '../../plugins/running/attached-store';
+import type { MembershipChange } from '../../plugins/running/store-api';
+import { ringOf } from '../../hash-table/ring/placement/initial-ring';
 import { withFreshModules } from '../../scenario/builder/plugins';
 import { noticeTicksOf, optionsOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { ringPlan, type Scenario, startingNodes, startTick } from '../../scenario/model/scenario';

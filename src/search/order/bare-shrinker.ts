@@ -1,10 +1,10 @@
 /** Shrinks an untimed schedule in the explorer, where a candidate takes microseconds. */
 
-import type { Stepper } from '../../experiment/schedule/stepper';
+import type { Stepper } from '../../application/schedule/stepper';
 import type { Scenario } from '../../scenario/model/scenario';
 import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
 import { type FailureIdentity, identityKey } from '../failure-identity';
-import { endingAt } from '../shrink/times';
+import { endingAt } from '../times';
 import { BareCluster } from './bare-cluster';
 import { BareSetup } from './bare-setup';
 import { withSteps } from './schedule-source';

@@ -1,8 +1,8 @@
 /** Decides what a generated schedule may do. It stays within the faults of the timed runs. */
 
 import type { FaultKindName } from '../../common/fault-kinds';
-import type { Address } from '../../node/base/address';
-import { ATOMIC_OPERATIONS, type OperationName } from '../../node/messages/store-messages';
+import type { Address } from '../../host/base/address';
+import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
 import { noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
 import {
   pluginMessagesOf,

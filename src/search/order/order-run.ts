@@ -1,14 +1,14 @@
 /** Runs a generated schedule in the simulator, with the checks that the explorer lacks. */
 
 import { settleTicksOf } from '../../analysis/checks/settle-time';
-import type { Application } from '../../experiment/application';
-import { RunEvaluator } from '../../experiment/run-evaluator';
-import type { UntimedRunner } from '../../experiment/schedule/untimed-runner';
-import type { EventSink } from '../../node/base/events';
+import type { Application } from '../../application/application';
+import { RunEvaluator } from '../../application/run-evaluator';
+import type { UntimedRunner } from '../../application/schedule/untimed-runner';
+import type { EventSink } from '../../host/base/events';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { SearchEvaluation } from '../generated-run';
-import { endingAt } from '../shrink/times';
+import { endingAt } from '../times';
 import { type ScheduleSource, withSteps } from './schedule-source';
 
 export class OrderRun {

@@ -1,8 +1,8 @@
 /** Generates the schedules of a seed, for the explorer and for the simulator. */
 
 import { FAULT_KINDS } from '../../common/fault-kinds';
-import type { Stepper } from '../../experiment/schedule/stepper';
-import { customProtocolOf } from '../../node/membership/protocols';
+import type { Stepper } from '../../application/schedule/stepper';
+import { customProtocolOf } from '../../membership/protocols';
 import { CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';

@@ -8,7 +8,7 @@ import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../failure-identity';
 import type { Counts } from '../generated-run';
-import { endingAt } from '../shrink/times';
+import { endingAt } from '../times';
 import {
   type Director,
   plainDirector,

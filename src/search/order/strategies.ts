@@ -1,6 +1,6 @@
 /** The strategies that choose the order of messages. Each finds bugs that the other is slow to find. */
 
-import type { Pending } from '../../experiment/schedule/stepper';
+import type { Pending } from '../../application/schedule/stepper';
 import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
 import { Strategy } from './strategy';
 

@@ -1,7 +1,7 @@
 /** What all strategies for choosing steps share: the steps that are possible within the limits. */
 
-import type { Pending, Stepper, StepSource } from '../../experiment/schedule/stepper';
-import type { Address } from '../../node/base/address';
+import type { Pending, Stepper, StepSource } from '../../application/schedule/stepper';
+import type { Address } from '../../host/base/address';
 import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
 import { isWithoutValue } from '../../scenario/parts/workload';
 import type { Stream } from '../../simulation/random';

@@ -1,6 +1,6 @@
 /** Counts how often the explorer has seen each hash, and keeps a short way back to it. */
 
-import type { Stepper } from '../../experiment/schedule/stepper';
+import type { Stepper } from '../../application/schedule/stepper';
 import type { Schedule, ScheduleStep } from '../../scenario/parts/schedule';
 import type { Stream } from '../../simulation/random';
 import { oneOf } from '../generate/random-choice';

@@ -3,7 +3,7 @@
  * because an audit could then fail for that reason alone.
  */
 
-import type { EventView } from '../../node/base/events';
+import type { EventView } from '../../host/base/events';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { runAndCheck, type ShrinkStep, type Trials } from './trials';
 

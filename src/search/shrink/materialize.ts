@@ -3,8 +3,8 @@
  * one run executed.
  */
 
-import type { EventSink, ViewFor } from '../../node/base/events';
-import { isClient } from '../../node/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
+import { isClient } from '../../host/base/address';
 import type { RunRecord } from '../../history/run';
 import { replayScenario } from '../../history/replay-scenario';
 import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/model/fault-plan';

@@ -1,6 +1,6 @@
 /** Removes nodes from a scenario, and renumbers the rest from n1. */
 
-import { type Address, isClient } from '../../node/base/address';
+import { type Address, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 

@@ -1,14 +1,14 @@
 /** Shrinks the steps of a schedule. */
 
 import { bisect } from '../../common/delta-debugging';
-import { repeatUserCode } from '../../experiment/run-limits';
+import { repeatUserCode } from '../../application/run-limits';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { isUntimed, type ScheduleStep, stepId } from '../../scenario/parts/schedule';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
 import { canRunBare } from '../order/bare-setup';
 import { BareShrinker } from '../order/bare-shrinker';
-import { endingAt } from './times';
+import { endingAt } from '../times';
 import { HANDLER_MS, type ShrinkStep, type Trials } from './trials';
 
 /** A message and its reply, or a stall and its sync, can often go only together. */

@@ -1,6 +1,6 @@
 /** Finds the events that a failed assertion is about, by watching its queries. */
 
-import type { Run } from '../../experiment/run';
+import type { Run } from '../../application/run';
 import type { SimulationEvent } from '../../history/event';
 import { type ClientOperation, endEventOf } from '../../history/operation';
 import { EVIDENCE_MAX } from '../../history/verdict';

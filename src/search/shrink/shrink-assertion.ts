@@ -4,7 +4,7 @@
  */
 
 import { minimize } from '../../common/delta-debugging';
-import type { Run } from '../../experiment/run';
+import type { Run } from '../../application/run';
 import type { Scenario } from '../../scenario/model/scenario';
 import {
   type Assertion,

@@ -3,7 +3,7 @@
  */
 
 import type { ClientsOptions } from '../../scenario/parts/clients';
-import { allNodes, isClient } from '../../node/base/address';
+import { allNodes, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import { type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
 import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
@@ -20,7 +20,7 @@ import {
   unevenTimes,
   withoutLateEnds,
   withRoundTimes,
-} from './times';
+} from '../times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
 import { fewerScheduleSteps, inExplorer, shorterSchedule, withSpareTime } from './schedule';

@@ -1,11 +1,11 @@
 /** Runs shrink candidates, and keeps the smallest one that reproduces the failure. */
 
-import { RunEvaluator } from '../../experiment/run-evaluator';
-import type { Application } from '../../experiment/application';
-import { createApplication } from '../../experiment/create-application';
-import { runLimits, withRunLimits } from '../../experiment/run-limits';
+import { RunEvaluator } from '../../application/run-evaluator';
+import type { Application } from '../../application/application';
+import { createApplication } from '../../application/create-application';
+import { runLimits, withRunLimits } from '../../application/run-limits';
 import { digestOf } from '../../history/canonical-json';
-import type { EventSink } from '../../node/base/events';
+import type { EventSink } from '../../host/base/events';
 import type { RunRecord } from '../../history/run';
 import { PROBLEMS_MAX } from '../../history/verdict';
 import { validateScenario } from '../../scenario/builder/cluster';

@@ -1,6 +1,6 @@
 /** Replaces internal node names (`n3`) with the IDs that operators chose (`node3`). */
 
-import { type NodeName, parseAddress } from '../../node/base/address';
+import { type NodeName, parseAddress } from '../../host/base/address';
 import type { NodeQueries } from '../../node/cluster/queries';
 
 /** The type `T` after its internal node names have been replaced with arbitrary ID strings. */

@@ -3,7 +3,7 @@
  * change.
  */
 
-import type { Address } from '../../node/base/address';
+import type { Address } from '../../host/base/address';
 import {
   diagnose,
   exposureOf,
@@ -11,15 +11,15 @@ import {
   type DiagnosedProblem,
   type RingFacts,
   unavailableFraction,
-} from '../../node/ring/diagnosis';
-import { forcedState } from '../../node/ring/consensus/forced-change';
+} from '../../hash-table/ring/diagnosis';
+import { forcedState } from '../../hash-table/ring/consensus/forced-change';
 import {
   forcedLeavers,
   isMoving,
   participantsOf,
   stateAfterMovement,
   votersOf,
-} from '../../node/ring/consensus/ring-state';
+} from '../../hash-table/ring/consensus/ring-state';
 import type { Info } from '../../node/redis/commands/info';
 
 /** Formats nodes as their IDs, separated by spaces. */

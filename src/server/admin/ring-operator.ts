@@ -1,15 +1,15 @@
 /** Validates operators' ring commands, submits them to the node, and reports their outcomes. */
 
-import { type Address, nodeName, type NodeName, parseAddress } from '../../node/base/address';
-import type { RecordedEvent } from '../../node/base/message';
+import { type Address, nodeName, type NodeName, parseAddress } from '../../host/base/address';
+import type { RecordedEvent } from '../../host/base/message';
 import type { NodeStatus } from '../../node/node';
-import { diagnose, type RingFacts } from '../../node/ring/diagnosis';
-import { validateForcedChange, isForcedSince } from '../../node/ring/consensus/forced-change';
-import type { RejectedChange } from '../../node/ring/consensus/change-queue';
-import type { RingRejectionReason, RingEvent } from '../../node/ring/consensus/ring-events';
-import type { ForceCommand, RingCommand } from '../../node/ring/consensus/ring-messages';
-import { participantsOf } from '../../node/ring/consensus/ring-state';
-import type { RingStatus } from '../../node/ring/ring-status';
+import { diagnose, type RingFacts } from '../../hash-table/ring/diagnosis';
+import { validateForcedChange, isForcedSince } from '../../hash-table/ring/consensus/forced-change';
+import type { RejectedChange } from '../../hash-table/ring/consensus/change-queue';
+import type { RingRejectionReason, RingEvent } from '../../hash-table/ring/consensus/ring-events';
+import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/ring-messages';
+import { participantsOf } from '../../hash-table/ring/consensus/ring-state';
+import type { RingStatus } from '../../hash-table/ring/ring-status';
 import type { Info } from '../../node/redis/commands/info';
 import { describeRingRejection, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
 import type {

@@ -11,7 +11,7 @@ import {
   type ServiceError,
   status,
 } from '@grpc/grpc-js';
-import { addressOf, type Contact } from '../../node/base/contact';
+import { addressOf, type Contact } from '../../host/base/contact';
 import { loadDefinitions } from '../grpc/messages';
 import type { Connector, LoadConnection, LoadOperation, LoadOutcome } from './load-connection';
 import { type ClientCredentials, ConnectionError, REPLY_TIMEOUT_MS } from './resp-client';

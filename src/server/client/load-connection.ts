@@ -1,6 +1,6 @@
 /** The interface between the load generator and a client protocol, and its RESP implementation. */
 
-import type { Contact } from '../../node/base/contact';
+import type { Contact } from '../../host/base/contact';
 import { type ClientCredentials, RespClient } from './resp-client';
 
 export type LoadOperation = 'read' | 'write' | 'delete';

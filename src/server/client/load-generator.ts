@@ -4,7 +4,7 @@ import { createHistogram, type RecordableHistogram } from 'node:perf_hooks';
 import { RandomRoot, type Stream } from '../../simulation/random';
 import type { Connector, LoadConnection, LoadOperation } from './load-connection';
 import { type ClientCredentials, ConnectionError } from './resp-client';
-import type { Contact } from '../../node/base/contact';
+import type { Contact } from '../../host/base/contact';
 
 export interface LoadOptions {
   /**

@@ -6,8 +6,8 @@ import {
   clientRequestMessages,
   type NodeReplyMessage,
   nodeReplyMessages,
-} from '../../node/messages/client-messages';
-import type { Contact } from '../../node/base/contact';
+} from '../../hash-table/messages/client-messages';
+import type { Contact } from '../../host/base/contact';
 import { encodeToByteString, toByteString } from '../../node/redis/protocol/byte-string';
 import { array, bulk } from '../../node/redis/protocol/reply';
 import { ProtocolError, VALUE_BYTES_MAX } from '../../node/redis/protocol/request-parser';

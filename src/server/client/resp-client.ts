@@ -6,7 +6,7 @@
 import type { Socket } from 'node:net';
 import { InputError } from '../../common/input-error';
 import type { Contact } from '../net/tls';
-import { Queue } from '../../node/base/queue';
+import { Queue } from '../../host/base/queue';
 import { toByteString } from '../../node/redis/protocol/byte-string';
 import { OPERATOR_GREETING } from '../../node/redis/protocol/operator-greeting';
 import { array, bulk } from '../../node/redis/protocol/reply';

@@ -1,18 +1,18 @@
 /** Runs a `ClusterClient` with real timers and connections, for the client library and the proxy. */
 
 import { randomInt } from 'node:crypto';
-import { InFlightMap } from '../../node/base/in-flight-map';
-import { CLIENTS_MAX } from '../../node/base/address';
+import { InFlightMap } from '../../host/base/in-flight-map';
+import { CLIENTS_MAX } from '../../host/base/address';
 import type { CacheOptions } from '../../node/client/cache/cache-options';
-import type { ClientRequestMessage } from '../../node/messages/client-messages';
+import type { ClientRequestMessage } from '../../hash-table/messages/client-messages';
 import {
   type CallResult,
   type ClientCall,
   type ClientHost,
   ClusterClient,
 } from '../../node/client/cluster-client';
-import { parseContact } from '../../node/base/contact';
-import type { TimerId, TimerKind } from '../../node/host/host';
+import { parseContact } from '../../host/base/contact';
+import type { TimerId, TimerKind } from '../../host/host';
 import { NodeConnection, type NodeCredentials } from './node-connection';
 
 export interface SocketHostOptions extends NodeCredentials {

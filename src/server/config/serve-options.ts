@@ -1,7 +1,7 @@
 import type { LookupFunction } from 'node:net';
 import type { JoinTarget } from '../../node/cluster/cluster-host';
-import type { Contact } from '../../node/base/contact';
-import type { RecordedEvent } from '../../node/base/message';
+import type { Contact } from '../../host/base/contact';
+import type { RecordedEvent } from '../../host/base/message';
 import type { Certificates, CertificateStatus } from '../net/tls';
 import type { WithIds } from '../admin/node-ids';
 import type { ClusterSettings } from './settings';

@@ -14,7 +14,7 @@ import type { Problem } from '../../scenario/schema/core/tree';
 import { formatKeyPath } from '../../scenario/schema/core/value-resolver';
 import { defaultMaxMemory } from './memory-limit';
 import { findSimulationOnlySettings } from './simulation-only';
-import type { ReplicaRuntimeOptions } from '../../node/replica/replica';
+import type { ReplicaRuntimeOptions } from '../../hash-table/replica/replica';
 
 export type { ClusterSettings };
 

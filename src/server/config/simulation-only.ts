@@ -2,7 +2,7 @@
 
 import { isLeaf, type Path, type Problem, type Tree } from '../../scenario/formats/yaml/document';
 import { isMap } from '../../scenario/formats/yaml/preset';
-import { parseBoolean } from '../../scenario/parts/quantities';
+import { parseBoolean } from '../../common/quantities';
 
 const FIXED_NODE_LIST =
   'this setting applies only to simulations; start each real node with `serve`';

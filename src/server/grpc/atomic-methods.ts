@@ -1,17 +1,17 @@
 /** The atomic methods of the `KVStore` service: compare-and-set, increment and locks. */
 
-import { type Change, changeOf, type ChangeResult } from '../../node/data/change';
+import { type Change, changeOf, type ChangeResult } from '../../hash-table/data/change';
 import {
   compareAndSetChange,
   extendLockChange,
   incrementProblem,
   lockChange,
   unlockChange,
-} from '../../node/data/atomic-changes';
+} from '../../hash-table/data/atomic-changes';
 import { type KeyRequest, keyOf, requestIdOf, ttlOf, type ValueFields, valueOf } from './messages';
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, writeError } from './status';
-import { changeCommand } from '../../node/requests/command';
+import { changeCommand } from '../../hash-table/requests/command';
 
 interface CompareAndSetRequest extends KeyRequest, ValueFields {
   readonly expected: string;

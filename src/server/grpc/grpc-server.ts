@@ -5,7 +5,7 @@ import { createServer, type Server as TcpServer } from 'node:net';
 import { type ConnectionInjector, Server, ServerCredentials } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/proto-loader';
 import { HealthImplementation, protoPath as HEALTH_PROTO } from 'grpc-health-check';
-import { VALUE_BYTES_MAX } from '../../node/data/record';
+import { VALUE_BYTES_MAX } from '../../hash-table/data/record';
 import type { ClientServices } from '../client-services';
 import type { GrpcOptions, ServeOptions } from '../config/serve-options';
 import { maxClientConnections } from '../net/connection-limit';

@@ -1,7 +1,12 @@
 /** The `KVStore` service. */
 
-import { changeOf } from '../../node/data/change';
-import { type Command, putCommand, readCommand, type Result } from '../../node/requests/command';
+import { changeOf } from '../../hash-table/data/change';
+import {
+  type Command,
+  putCommand,
+  readCommand,
+  type Result,
+} from '../../hash-table/requests/command';
 import {
   decodeContext,
   encodeContext,

@@ -2,8 +2,8 @@
 
 import { isUtf8 } from 'node:buffer';
 import { loadSync, type PackageDefinition } from '@grpc/proto-loader';
-import { VALUE_BYTES_MAX } from '../../node/data/record';
-import type { HybridTime, StoredRecord } from '../../node/host/stored-record';
+import { VALUE_BYTES_MAX } from '../../hash-table/data/record';
+import type { HybridTime, StoredRecord } from '../../host/stored-record';
 import { CommandError, parseKey } from '../../node/redis/commands/command';
 import { invalidArgument } from './status';
 import { toByteString } from '../../node/redis/protocol/byte-string';

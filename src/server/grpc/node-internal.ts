@@ -1,7 +1,7 @@
 /** The `NodeInternal` service. */
 
-import { parseAddress } from '../../node/base/address';
-import type { TokenRange } from '../../node/ring/placement/token-range';
+import { parseAddress } from '../../host/base/address';
+import type { TokenRange } from '../../hash-table/ring/placement/token-range';
 import { changesOperation } from '../../node/cluster/client-service/client-operations';
 import { withNodeIds } from '../admin/node-ids';
 import { CURSOR_MAX } from '../../node/redis/commands/command-store';
@@ -16,8 +16,8 @@ import {
 import type { CallContext, Method } from './service';
 import { failedPrecondition, invalidArgument, readError, writeError } from './status';
 import { collectChanges } from './sync-pages';
-import { deleteCommand, putCommand } from '../../node/requests/command';
-import { withTimestamp } from '../../node/requests/eventual/planned-writes';
+import { deleteCommand, putCommand } from '../../hash-table/requests/command';
+import { withTimestamp } from '../../hash-table/requests/eventual/planned-writes';
 
 interface ReplicateRequest extends ValueFields {
   readonly key: string;

@@ -2,7 +2,7 @@
 
 import type { handleUnaryCall, Server } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/proto-loader';
-import type { Command, Result } from '../../node/requests/command';
+import type { Command, Result } from '../../hash-table/requests/command';
 import type { ClientServices } from '../client-services';
 import { commandOperation } from '../../node/cluster/client-service/client-operations';
 import {

@@ -4,7 +4,7 @@
  */
 
 import { status } from '@grpc/grpc-js';
-import type { Outcome } from '../../node/messages/store-messages';
+import type { Outcome } from '../../hash-table/messages/store-messages';
 import { isPreconditionFailure, withAdvice } from '../../node/redis/commands/error-replies';
 
 export class CallError extends Error {

@@ -3,7 +3,7 @@
  * `remaining_ranges` stops when nothing is missing, so such a response must cover all its ranges.
  */
 
-import type { ChangesPage, ChangesRequest } from '../../node/requests/local-changes';
+import type { ChangesPage, ChangesRequest } from '../../hash-table/requests/local-changes';
 
 /**
  * The limit on deletions of keys that the caller did not list. Together with one request (which

@@ -7,7 +7,12 @@ import type { BigIntStats } from 'node:fs';
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InputError } from '../../common/input-error';
-import { NEW_SNAPSHOT, NEW_WAL, STORAGE_FILES, WATERMARK } from '../../node/storage/file-names';
+import {
+  NEW_SNAPSHOT,
+  NEW_WAL,
+  STORAGE_FILES,
+  WATERMARK,
+} from '../../hash-table/storage/file-names';
 import { type DirectoryLock, isSameFile } from './directory-lock';
 import { PRIVATE_FILE } from './file-modes';
 import { IDENTITY_FILE } from './identity-file';

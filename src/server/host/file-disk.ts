@@ -18,14 +18,8 @@ import {
 import { open as openHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { callbackify, promisify } from 'node:util';
-import type {
-  Disk,
-  DiskOperation,
-  DiskResult,
-  DiskToken,
-  FileOperation,
-} from '../../node/host/host';
-import { isTableOperation } from '../../node/host/table';
+import type { Disk, DiskOperation, DiskResult, DiskToken, FileOperation } from '../../host/host';
+import { isTableOperation } from '../../host/table';
 import type { DirectoryGuard } from './directory-guard';
 import { PRIVATE_FILE } from './file-modes';
 import type { RocksTable } from './rocks-table';

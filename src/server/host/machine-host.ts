@@ -2,16 +2,16 @@
 
 import { randomInt } from 'node:crypto';
 import type { LookupFunction } from 'node:net';
-import { InFlightMap } from '../../node/base/in-flight-map';
+import { InFlightMap } from '../../host/base/in-flight-map';
 import { type NodeBoundary, type NodeInput, NodeRequests } from '../../node/cluster/boundary';
 import type { ClusterHost, Endpoint } from '../../node/cluster/cluster-host';
 import type { Greeting } from '../../node/cluster/greeting';
 import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
-import type { Contact } from '../../node/base/contact';
-import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../node/host/host';
-import type { Message, RecordedEvent } from '../../node/base/message';
+import type { Contact } from '../../host/base/contact';
+import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../host/host';
+import type { Message, RecordedEvent } from '../../host/base/message';
 import { loadLuaEngine, luaEngine } from '../../lua/engine';
-import type { ProcedureInput, TimedProcedureOutput } from '../../node/host/procedure';
+import type { ProcedureInput, TimedProcedureOutput } from '../../host/procedure';
 import { evaluateProcedure } from '../../node/redis/sandbox/procedure';
 import type { DirectoryGuard } from './directory-guard';
 import { FileDisk, isCausedByFullDisk } from './file-disk';

@@ -1,6 +1,6 @@
 /** Classifies the errors of the RocksDB binding, which reports most of them only as text. */
 
-import type { TableFailure } from '../../node/host/table';
+import type { TableFailure } from '../../host/table';
 
 const DISK_FULL: readonly (readonly [RegExp, code: string])[] = [
   // After the disk has been full once, RocksDB declines compactions that might not fit.

@@ -5,8 +5,8 @@
 
 import { existsSync, readdirSync, renameSync, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { DiskResult } from '../../node/host/host';
-import { DAMAGED } from '../../node/storage/file-names';
+import type { DiskResult } from '../../host/host';
+import { DAMAGED } from '../../hash-table/storage/file-names';
 import {
   type Table,
   TABLE,
@@ -14,7 +14,7 @@ import {
   type TableFailure,
   type TableOperation,
   type TableRow,
-} from '../../node/host/table';
+} from '../../host/table';
 import { DamagedTable, diskFullCode, failureOf } from './rocks-errors';
 import {
   contradictsMetadata,

@@ -1,8 +1,8 @@
 /** Derives the health check result and the cluster section of INFO from a node's status. */
 
-import type { ClockStatus } from '../../node/clock/clock-guard';
+import type { ClockStatus } from '../../hash-table/clock/clock-guard';
 import type { NodeStatus } from '../../node/node';
-import type { RingChange } from '../../node/ring/ring-status';
+import type { RingChange } from '../../hash-table/ring/ring-status';
 import type { Info } from '../../node/redis/commands/info';
 import type { WithIds } from '../admin/node-ids';
 

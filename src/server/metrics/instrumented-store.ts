@@ -6,7 +6,7 @@ import {
   type Done,
   isDeferred,
   type Result,
-} from '../../node/requests/command';
+} from '../../hash-table/requests/command';
 import { type Info, mergeInfo } from '../../node/redis/commands/info';
 import type { KeyPage, KeyValueStore } from '../../node/redis/key-value-store';
 

@@ -4,7 +4,7 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 import type { CacheStats } from '../../node/client/cache/read-cache';
 import type { ReaderStatus } from '../../node/cluster/client-service/reader-table';
 import type { NodeStatus } from '../../node/node';
-import type { TableStatus } from '../../node/storage/storage';
+import type { TableStatus } from '../../hash-table/storage/storage';
 import type { EngineStatus } from '../host/rocks-table';
 import type { CertificateStatus } from '../net/tls';
 import type { TrafficCounter } from '../net/traffic-counter';

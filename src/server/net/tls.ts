@@ -9,7 +9,7 @@ import {
   type Server,
   TLSSocket,
 } from 'node:tls';
-import type { Contact } from '../../node/base/contact';
+import type { Contact } from '../../host/base/contact';
 
 /**
  * The node's PEM-encoded TLS credentials. A renewal replaces every field with a new array, so read

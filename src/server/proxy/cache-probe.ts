@@ -3,7 +3,7 @@
 import { CACHE_DEFAULTS } from '../../node/client/cache/cache-options';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
 import { SocketHost, type SocketHostOptions } from '../client/socket-host';
-import { readCommand } from '../../node/requests/command';
+import { readCommand } from '../../hash-table/requests/command';
 
 export class CacheProbe {
   /** Whether a node has answered the probe without rejecting the cache. */

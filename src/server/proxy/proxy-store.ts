@@ -2,7 +2,7 @@
 
 import type { CacheStats } from '../../node/client/cache/read-cache';
 import { CALL_TIMEOUT_TICKS } from '../../node/client/cluster-client';
-import type { Cancel, Command, Done } from '../../node/requests/command';
+import type { Cancel, Command, Done } from '../../hash-table/requests/command';
 import type { SocketHost } from '../client/socket-host';
 import type { Info } from '../../node/redis/commands/info';
 import type { KeyPage, KeyValueStore } from '../../node/redis/key-value-store';

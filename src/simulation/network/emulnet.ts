@@ -14,7 +14,7 @@ import {
   type DropReason,
   type EventLog,
   KERNEL_EVENTS,
-} from '../../node/base/events';
+} from '../../host/base/events';
 import type { LinkGuarantees } from './link-guarantees';
 import { LinkLoad } from './link-load';
 import { LinkRules } from './link-rules';

@@ -2,9 +2,9 @@
 
 import '../../../src/jest';
 import { Expectations } from '../../../src/analysis/checks/expectations';
-import { runAsWritten } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/application/run-scenario';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { clientAddress } from '../../../src/node/base/address';
+import { clientAddress } from '../../../src/host/base/address';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { NetworkOptions } from '../../../src/simulation/network/emulnet';

@@ -5,26 +5,26 @@
  */
 
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
-import { runAsWritten } from '../../../src/experiment/run-scenario';
-import type { RingVersion } from '../../../src/node/ring/ring-version';
-import type { FileOperation } from '../../../src/node/host/host';
-import { WalStorage } from '../../../src/node/storage/wal-storage';
-import { Coordinator } from '../../../src/node/requests/eventual/coordinator';
-import { ExpiryScheduler } from '../../../src/node/replica/expiry';
-import * as quorum from '../../../src/node/requests/quorum';
-import type { Host } from '../../../src/node/host/host';
-import type { LastWriteWins } from '../../../src/node/conflicts/last-write-wins';
-import type { StoredRecord } from '../../../src/node/host/stored-record';
-import { ReplyCache } from '../../../src/node/replica/reply-cache';
-import { Replica } from '../../../src/node/replica/replica';
-import type { StoreOptions } from '../../../src/node/store/store-options';
-import type { ReplicaRequest } from '../../../src/node/messages/store-messages';
-import { RangeStreamer } from '../../../src/node/streaming/range-streamer';
+import { runAsWritten } from '../../../src/application/run-scenario';
+import type { RingVersion } from '../../../src/hash-table/ring/ring-version';
+import type { FileOperation } from '../../../src/host/host';
+import { WalStorage } from '../../../src/hash-table/storage/wal-storage';
+import { Coordinator } from '../../../src/hash-table/requests/eventual/coordinator';
+import { ExpiryScheduler } from '../../../src/hash-table/replica/expiry';
+import * as quorum from '../../../src/hash-table/requests/quorum';
+import type { Host } from '../../../src/host/host';
+import type { LastWriteWins } from '../../../src/hash-table/conflicts/last-write-wins';
+import type { StoredRecord } from '../../../src/host/stored-record';
+import { ReplyCache } from '../../../src/hash-table/replica/reply-cache';
+import { Replica } from '../../../src/hash-table/replica/replica';
+import type { StoreOptions } from '../../../src/hash-table/store/store-options';
+import type { ReplicaRequest } from '../../../src/hash-table/messages/store-messages';
+import { RangeStreamer } from '../../../src/hash-table/streaming/range-streamer';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 import { patchMethod } from '../../support/patch-method';
-import { BlockingRepairs } from '../../../src/node/requests/eventual/blocking-repair';
+import { BlockingRepairs } from '../../../src/hash-table/requests/eventual/blocking-repair';
 
 const INVARIANTS = [
   'readsWereWritten',

@@ -1,6 +1,6 @@
 /** A check is undecided if nothing in the run could have failed it. */
 
-import { runAsWritten } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/application/run-scenario';
 import type { Expectation } from '../../../src/scenario/model/expectation';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { scenarioOf } from '../../support/yaml-files';
@@ -39,7 +39,7 @@ function verdictOf(file: string, check: string): string {
 
 /**
  * `outcome` always has an operation to check, a single run cannot decide `sometimes`, and only a
- * plug-in has `invariants` and `eventually`. tests/apps covers `appsPass`.
+ * plug-in has `invariants` and `eventually`. tests/application/apps covers `appsPass`.
  */
 type Check = Exclude<
   Expectation['check'],

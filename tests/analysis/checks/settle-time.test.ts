@@ -1,5 +1,5 @@
 import { mergeTicksOf, settleTicksOf } from '../../../src/analysis/checks/settle-time';
-import { runAsWritten } from '../../../src/experiment/run-scenario';
+import { runAsWritten } from '../../../src/application/run-scenario';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 
 function settleTicks(changes: Partial<ClusterOptions> = {}): number {

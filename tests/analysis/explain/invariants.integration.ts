@@ -1,10 +1,10 @@
 /** Explanations of violated store invariants. */
 
 import { cluster, type Scenario } from '../../../src/index';
-import type { FileOperation } from '../../../src/node/host/host';
-import { WalStorage } from '../../../src/node/storage/wal-storage';
-import { LastWriteWins } from '../../../src/node/conflicts/last-write-wins';
-import { Replica } from '../../../src/node/replica/replica';
+import type { FileOperation } from '../../../src/host/host';
+import { WalStorage } from '../../../src/hash-table/storage/wal-storage';
+import { LastWriteWins } from '../../../src/hash-table/conflicts/last-write-wins';
+import { Replica } from '../../../src/hash-table/replica/replica';
 import { patchMethod } from '../../support/patch-method';
 import { ANOMALIES } from '../../support/anomalies';
 import { explainedCheck } from '../../support/explained-runs';

@@ -1,6 +1,6 @@
 import { compute } from '../../../src/analysis/linearizability/models/arithmetic';
-import { applyChange } from '../../../src/node/data/apply-change';
-import { ACTIONS, changeOf } from '../../../src/node/data/change';
+import { applyChange } from '../../../src/hash-table/data/apply-change';
+import { ACTIONS, changeOf } from '../../../src/hash-table/data/change';
 
 const LIMITS = ['9223372036854775807', '9223372036854775808', '-9223372036854775808'];
 const FLOATS = ['0.5', '-0.5', '99999999999999.5', '0.1', '1e3', 'inf'];

@@ -6,7 +6,7 @@ import {
   type WatchedInput,
   withWatches,
 } from '../../../src/analysis/linearizability/models/watched';
-import { type Change, changeOf } from '../../../src/node/data/change';
+import { type Change, changeOf } from '../../../src/hash-table/data/change';
 
 test('a set of a missing key needs no round of consensus only if its expiry time has passed', () => {
   const model = expiringModel(() => false);

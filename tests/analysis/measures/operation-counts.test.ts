@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { OperationCounter } from '../../../src/analysis/measures/operation-counts';
-import type { Outcome } from '../../../src/node/messages/store-events';
+import type { Outcome } from '../../../src/hash-table/messages/store-events';
 import { feed } from '../../support/feed-event';
 
 const OF = { client: 0, operation: 'read', key: 'k', value: '' } as const;

@@ -1,5 +1,5 @@
 import { NodeConditions } from '../../../src/analysis/state/node-conditions';
-import type { EventView } from '../../../src/node/base/events';
+import type { EventView } from '../../../src/host/base/events';
 import { runWith } from '../../support/random-plans';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -1,9 +1,12 @@
 /** Builds histories of client operations and feeds them to an event sink. */
 
-import type { Outcome } from '../../../src/node/messages/store-events';
-import { NO_VERSION } from '../../../src/node/data/record';
-import type { OperationName, OperationOptions } from '../../../src/node/messages/store-messages';
-import { type EventSink, type EventName, createView } from '../../../src/node/base/events';
+import type { Outcome } from '../../../src/hash-table/messages/store-events';
+import { NO_VERSION } from '../../../src/hash-table/data/record';
+import type {
+  OperationName,
+  OperationOptions,
+} from '../../../src/hash-table/messages/store-messages';
+import { type EventSink, type EventName, createView } from '../../../src/host/base/events';
 
 /** An operation that has been invoked. */
 export interface InvokedOperation {

@@ -1,7 +1,7 @@
 /** Builds histories of atomic commands, with the proposals that an atomic store would record. */
 
-import type { EventSink } from '../../../src/node/base/events';
-import { type Change, changeOf, type ChangeResult } from '../../../src/node/data/change';
+import type { EventSink } from '../../../src/host/base/events';
+import { type Change, changeOf, type ChangeResult } from '../../../src/hash-table/data/change';
 import { ClientHistoryBuilder } from './client-histories';
 
 export class CommandHistoryBuilder<S extends EventSink> extends ClientHistoryBuilder<S> {

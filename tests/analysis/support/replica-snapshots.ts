@@ -1,12 +1,12 @@
 /** Compares `ReplicaTracker`'s view of a run with what the nodes actually store. */
 
-import type { Application } from '../../../src/experiment/application';
-import { createApplication } from '../../../src/experiment/create-application';
-import { ReplicaTracker } from '../../../src/analysis/checks/trackers/replica-tracker';
+import type { Application } from '../../../src/application/application';
+import { createApplication } from '../../../src/application/create-application';
+import { ReplicaTracker } from '../../../src/analysis/trackers/replica-tracker';
 import { cluster, type ClusterOptions, type FaultStep } from '../../../src/index';
-import type { Version } from '../../../src/node/host/stored-record';
+import type { Version } from '../../../src/host/stored-record';
 import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
-import { allNodes } from '../../../src/node/base/address';
+import { allNodes } from '../../../src/host/base/address';
 import { RandomRoot } from '../../../src/simulation/random';
 import type { ClientsOptions } from '../../../src/scenario/parts/clients';
 

@@ -3,14 +3,14 @@
  * timestamp, and 0 means no version.
  */
 
-import type { Version } from '../../../src/node/host/stored-record';
-import type { Outcome } from '../../../src/node/messages/store-events';
+import type { Version } from '../../../src/host/stored-record';
+import type { Outcome } from '../../../src/hash-table/messages/store-events';
 import type {
   OperationName,
   OperationOptions,
   Reason,
-} from '../../../src/node/messages/store-messages';
-import { type EventSink, type EventName, createView } from '../../../src/node/base/events';
+} from '../../../src/hash-table/messages/store-messages';
+import { type EventSink, type EventName, createView } from '../../../src/host/base/events';
 
 export interface Request {
   readonly client: number;

@@ -1,5 +1,5 @@
 import yargs from 'yargs';
-import type { Command } from '../../../src/cli/commands/command';
+import type { Command } from '../../../src/cli/flags/command';
 import { load } from '../../../src/cli/commands/load/load';
 import { serve } from '../../../src/cli/commands/serve/serve';
 

@@ -4,9 +4,9 @@
  * acknowledged a write survives, and the others can be rebuilt from the N - W + 1 intact replicas.
  */
 
-import { ReplicaPlacement } from '../../../src/analysis/checks/trackers/replica-placement';
+import { ReplicaPlacement } from '../../../src/analysis/trackers/replica-placement';
 import { ringPlan, type Scenario } from '../../../src/scenario/model/scenario';
-import type { EventSink, EventView } from '../../../src/node/base/events';
+import type { EventSink, EventView } from '../../../src/host/base/events';
 
 /** The plans use five ring owners, and a majority of them must be able to vote. */
 const OWNERS_LOST_MAX = 2;

@@ -4,12 +4,12 @@
  */
 
 import fc from 'fast-check';
-import { runToEnd } from '../../../src/experiment/create-application';
+import { runToEnd } from '../../../src/application/create-application';
 import { createEvaluator } from '../../../src/analysis/checks/evaluators';
 import { SinkRegistry } from '../../../src/analysis/checks/sink-registry';
 import { finalizeDefaultVerdict } from '../../../src/history/verdict';
 import type { FaultStep, Target } from '../../../src/scenario/model/fault-plan';
-import type { StoreOptions } from '../../../src/node/store/store-options';
+import type { StoreOptions } from '../../../src/hash-table/store/store-options';
 import { DISK_ERRORS, type DiskError } from '../../../src/simulation/disk';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';

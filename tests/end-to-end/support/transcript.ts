@@ -15,18 +15,21 @@ import {
   clientAddress,
   nodeName,
   parseAddress,
-} from '../../../src/node/base/address';
-import type { Message } from '../../../src/node/base/message';
-import { isSameVersion, NO_VERSION } from '../../../src/node/data/record';
-import type { StoredRecord, Version } from '../../../src/node/host/stored-record';
+} from '../../../src/host/base/address';
+import type { Message } from '../../../src/host/base/message';
+import { isSameVersion, NO_VERSION } from '../../../src/hash-table/data/record';
+import type { StoredRecord, Version } from '../../../src/host/stored-record';
 import type {
   Operation,
   OperationResponse,
   ReplicaReply,
   ReplicaRequest,
-} from '../../../src/node/messages/store-messages';
-import { isBallot } from '../../../src/node/requests/linearizable/ballot';
-import type { AtomicMessage, Lineage } from '../../../src/node/requests/linearizable/messages';
+} from '../../../src/hash-table/messages/store-messages';
+import { isBallot } from '../../../src/hash-table/requests/linearizable/ballot';
+import type {
+  AtomicMessage,
+  Lineage,
+} from '../../../src/hash-table/requests/linearizable/messages';
 import { unwrap } from '../../../src/simulation/envelope';
 import { ProductionCluster } from '../../support/production-cluster';
 

@@ -1,7 +1,7 @@
 /** Hand-built runs for testing the matchers and their messages. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { createApplication } from '../../../src/experiment/create-application';
+import { createApplication } from '../../../src/application/create-application';
 import { eventListOf } from '../../../src/history/event-list';
 import { History } from '../../../src/history/history';
 import type { ClientOperation } from '../../../src/history/operation';

@@ -1,6 +1,6 @@
 /** Generates Lua scripts on one key, whose replies do not depend on the platform or the time. */
 
-import type { Random } from '../../../src/node/host/host';
+import type { Random } from '../../../src/host/host';
 
 const NUMBERS = '0 1 2 -1 7 2.5 -3.9 0.1 1e15 1e17 2^53 2^63 -2^63 1/3 1e-7 1/0 1700000000123456';
 const STRINGS = [

@@ -6,23 +6,23 @@ import {
   PROCEDURE_MARK,
   stepResult,
   type StepResult,
-} from '../../../src/node/messages/client-messages';
+} from '../../../src/hash-table/messages/client-messages';
 import {
   type CallResult,
   type ClientCall,
   ClusterClient,
 } from '../../../src/node/client/cluster-client';
-import { ringOf } from '../../../src/node/ring/placement/initial-ring';
-import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
-import { NO_VERSION } from '../../../src/node/data/record';
-import { FakeHost } from '../support/fake-host';
-import { procedureChange } from '../../../src/node/data/procedure';
+import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
+import { NO_VERSION } from '../../../src/hash-table/data/record';
+import { FakeHost } from '../../host/support/fake-host';
+import { procedureChange } from '../../../src/hash-table/data/procedure';
 import {
   changeCommand,
   deleteCommand,
   putCommand,
   readCommand,
-} from '../../../src/node/requests/command';
+} from '../../../src/hash-table/requests/command';
 
 const SEED = 'seed:1';
 const SPACE = { hash: 'murmur3', tokens: 64, ties: 'address' } as const;

@@ -1,6 +1,6 @@
 import { cluster, runScenario } from '../../../src';
 import { forked } from '../../../src/node/cluster/identity';
-import { allNodes } from '../../../src/node/base/address';
+import { allNodes } from '../../../src/host/base/address';
 import { ProductionCluster } from '../../support/production-cluster';
 
 const THIRD = { nodes: [3] };

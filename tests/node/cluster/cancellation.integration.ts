@@ -1,5 +1,5 @@
-import { changeOf } from '../../../src/node/data/change';
-import { changeCommand, type Command, type Result } from '../../../src/node/requests/command';
+import { changeOf } from '../../../src/hash-table/data/change';
+import { changeCommand, type Command, type Result } from '../../../src/hash-table/requests/command';
 import { ProductionCluster } from '../../support/production-cluster';
 
 /** Enough keys that every node coordinates some. */

@@ -1,6 +1,6 @@
 import { queriesOf } from '../../../src/node/cluster/queries';
-import { diagnose } from '../../../src/node/ring/diagnosis';
-import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
+import { diagnose } from '../../../src/hash-table/ring/diagnosis';
+import { LOG_DEFAULTS } from '../../../src/hash-table/storage/storage-options';
 import type { Action } from '../../../src/scenario/model/fault-plan';
 import { findHealthProblem } from '../../../src/server/metrics/health';
 import { ProductionCluster } from '../../support/production-cluster';

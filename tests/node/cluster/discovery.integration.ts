@@ -1,9 +1,9 @@
 /** `--join` with DNS names and port ranges, in the simulator. */
 
-import type { Discovery } from '../../../src/experiment/production/deployment';
-import type { Address } from '../../../src/node/base/address';
+import type { Discovery } from '../../../src/application/production/deployment';
+import type { Address } from '../../../src/host/base/address';
 import type { JoinTarget } from '../../../src/node/cluster/cluster-host';
-import { addressOf } from '../../../src/node/base/contact';
+import { addressOf } from '../../../src/host/base/contact';
 import { SeedList, seedsOf } from '../../../src/node/cluster/seeds';
 import { RandomRoot } from '../../../src/simulation/random';
 import { ProductionCluster } from '../../support/production-cluster';

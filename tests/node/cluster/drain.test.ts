@@ -1,5 +1,5 @@
 import { DRAIN_TICKS } from '../../../src/node/cluster/drain';
-import { putCommand } from '../../../src/node/requests/command';
+import { putCommand } from '../../../src/hash-table/requests/command';
 import { ProductionCluster } from '../../support/production-cluster';
 
 /** Returns how long node 1 takes to drain, and whether it was coordinating at that moment. */

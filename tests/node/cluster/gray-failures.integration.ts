@@ -1,5 +1,5 @@
 import { queriesOf } from '../../../src/node/cluster/queries';
-import { diagnose } from '../../../src/node/ring/diagnosis';
+import { diagnose } from '../../../src/hash-table/ring/diagnosis';
 import { ProductionCluster } from '../../support/production-cluster';
 
 function observe(cluster: ProductionCluster) {

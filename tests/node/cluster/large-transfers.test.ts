@@ -1,15 +1,15 @@
 import { AdmissionControl } from '../../../src/node/cluster/client-service/admission-control';
 import { commandOperation } from '../../../src/node/cluster/client-service/client-operations';
 import { ConnectionQueue } from '../../../src/node/cluster/client-service/connection-queue';
-import { changeOf } from '../../../src/node/data/change';
+import { changeOf } from '../../../src/hash-table/data/change';
 import {
   changeCommand,
   deferral,
   deleteCommand,
   putCommand,
   readCommand,
-} from '../../../src/node/requests/command';
-import { Acceptor } from '../../../src/node/requests/linearizable/acceptor';
+} from '../../../src/hash-table/requests/command';
+import { Acceptor } from '../../../src/hash-table/requests/linearizable/acceptor';
 import { ProductionCluster } from '../../support/production-cluster';
 
 afterEach(() => jest.restoreAllMocks());

@@ -8,10 +8,10 @@ import { CALL_TIMEOUT_TICKS, ClusterClient } from '../../../src/node/client/clus
 import type {
   ClientRequestMessage,
   NodeReplyMessage,
-} from '../../../src/node/messages/client-messages';
-import { FakeHost } from '../support/fake-host';
+} from '../../../src/hash-table/messages/client-messages';
+import { FakeHost } from '../../host/support/fake-host';
 import { PeerTable } from '../../../src/node/cluster/peer-table';
-import { changeOf } from '../../../src/node/data/change';
+import { changeOf } from '../../../src/hash-table/data/change';
 import {
   changeCommand,
   type Command,
@@ -19,7 +19,7 @@ import {
   putCommand,
   readCommand,
   type Result,
-} from '../../../src/node/requests/command';
+} from '../../../src/hash-table/requests/command';
 import { ProductionCluster } from '../../support/production-cluster';
 
 const NODES = [1, 2, 3, 4, 5];

@@ -1,6 +1,6 @@
-import { createApplication } from '../../../src/experiment/create-application';
-import type { EventView, EventName } from '../../../src/node/base/events';
-import { diagnose } from '../../../src/node/ring/diagnosis';
+import { createApplication } from '../../../src/application/create-application';
+import type { EventView, EventName } from '../../../src/host/base/events';
+import { diagnose } from '../../../src/hash-table/ring/diagnosis';
 import { scenarioOf } from '../../support/yaml-files';
 
 function simulate(text: string, kind: EventName) {

@@ -1,13 +1,13 @@
 /** Scripts and transactions where ringsim differs from Redis, or where order and failures matter. */
 
 import { readFileSync } from 'node:fs';
-import { sha1Hex } from '../../../src/node/base/sha1';
-import { NO_VERSION } from '../../../src/node/data/record';
+import { sha1Hex } from '../../../src/host/base/sha1';
+import { NO_VERSION } from '../../../src/hash-table/data/record';
 import { evaluateProcedure } from '../../../src/node/redis/sandbox/procedure';
 import { encodeList, encodeScript } from '../../../src/node/redis/procedures/procedure-encoding';
 import { ScriptCache } from '../../../src/node/redis/commands/script-cache';
 import { bulk } from '../../../src/node/redis/protocol/reply';
-import { APPLIED, failure, type Result, success } from '../../../src/node/requests/command';
+import { APPLIED, failure, type Result, success } from '../../../src/hash-table/requests/command';
 import type { RespOptions } from '../../../src/server/resp/resp-server';
 import { exchange, request, withServer } from '../../support/resp-servers';
 import { FailingStore } from '../../support/stub-stores';

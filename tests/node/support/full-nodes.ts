@@ -3,17 +3,17 @@
  * does.
  */
 
-import type { Address } from '../../../src/node/base/address';
+import type { Address } from '../../../src/host/base/address';
 import { Node, nodeMessages, type NodeOptions } from '../../../src/node/node';
-import { ringOf } from '../../../src/node/ring/placement/initial-ring';
-import { createTokenSpace } from '../../../src/node/ring/placement/token-space';
-import type { Version } from '../../../src/node/host/stored-record';
-import type { StoreOptions } from '../../../src/node/store/store-options';
-import type { OperationResponse, Operation } from '../../../src/node/messages/store-messages';
+import { ringOf } from '../../../src/hash-table/ring/placement/initial-ring';
+import { createTokenSpace } from '../../../src/hash-table/ring/placement/token-space';
+import type { Version } from '../../../src/host/stored-record';
+import type { StoreOptions } from '../../../src/hash-table/store/store-options';
+import type { OperationResponse, Operation } from '../../../src/hash-table/messages/store-messages';
 import { cluster } from '../../../src/scenario/builder/cluster';
-import { FakeWorld } from './fake-world';
-import { stampFor } from '../../../src/node/requests/request-context';
-import { stampedWriteOptions } from '../../../src/node/messages/operation-options';
+import { FakeWorld } from '../../hash-table/support/fake-world';
+import { stampFor } from '../../../src/hash-table/requests/request-context';
+import { stampedWriteOptions } from '../../../src/hash-table/messages/operation-options';
 
 const CLIENT = 1000;
 /** The wall clock at tick 0, large enough for the clock to step backward. */

@@ -3,8 +3,8 @@
 import { RunChecks } from '../../../src/analysis/checks/run-checks';
 import type { OperationStep } from '../../../src/scenario/parts/workload';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
-import { runToEnd } from '../../../src/experiment/create-application';
-import { runAsWritten as runInLibrary } from '../../../src/experiment/run-scenario';
+import { runToEnd } from '../../../src/application/create-application';
+import { runAsWritten as runInLibrary } from '../../../src/application/run-scenario';
 import { DetectionTracker } from '../../../src/analysis/measures/detection';
 
 const options: ClusterOptions = {

@@ -1,12 +1,12 @@
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { cluster } from '../../../src/io/cluster';
-import { LOG_DEFAULTS } from '../../../src/node/storage/storage-options';
+import { LOG_DEFAULTS } from '../../../src/hash-table/storage/storage-options';
 import { InputError } from '../../../src/common/input-error';
 import { scenarioValidatorWith } from '../../../src/scenario/validate/saved-scenario';
 import type { StorageInput } from '../../../src/scenario/builder/storage';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { scenarioOf } from '../../support/yaml-files';
-import { PROTOCOLS } from '../../../src/node/membership/protocols';
+import { PROTOCOLS } from '../../../src/membership/protocols';
 
 const FILE = 'duration: 60s\ncluster: { nodes: 5, replication: {}, storage: STORAGE }\n';
 const file = (storage: string, rest = '') => scenarioOf(FILE.replace('STORAGE', storage) + rest);

@@ -1,10 +1,10 @@
-import { COURSE_RING } from '../../../src/node/ring/placement/ring-settings';
+import { COURSE_RING } from '../../../src/hash-table/ring/placement/ring-settings';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 import { ringPlan } from '../../../src/scenario/model/scenario';
 import { scenarioValidatorWith } from '../../../src/scenario/validate/saved-scenario';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { problemsIn, scenarioOf } from '../../support/yaml-files';
-import { PROTOCOLS } from '../../../src/node/membership/protocols';
+import { PROTOCOLS } from '../../../src/membership/protocols';
 
 const inFile = (ring: string, more = '') =>
   `duration: 60s\ncluster: { nodes: 5, ring: ${ring}, replication: {} }\n${more}`;

@@ -5,7 +5,7 @@ import { COURSE_SCENARIOS, quiet, shipped } from '../../support/course-runs';
 import { EVERY_ACTION } from '../../support/every-action';
 import { EVERY_STORE_SETTING } from '../../support/every-store-setting';
 import { throughJson } from '../../support/random-plans';
-import { PROTOCOLS } from '../../../src/node/membership/protocols';
+import { PROTOCOLS } from '../../../src/membership/protocols';
 
 const all = [
   ...COURSE_SCENARIOS.map((name) => [name, shipped(name)] as const),

@@ -71,7 +71,7 @@ async function main(): Promise<void> {
   );
   const filesIn = (folder: string) =>
     [...files]
-      .filter(([path]) => path.startsWith(`../src/node/${folder}/`))
+      .filter(([path]) => path.startsWith(`../src/hash-table/${folder}/`))
       .sort(([a], [b]) => (a < b ? -1 : 1));
   console.log('  line  count  branch');
   for (const [path, file] of FOLDERS.flatMap(filesIn)) printBranches(path, file);

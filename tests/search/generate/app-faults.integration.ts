@@ -3,7 +3,7 @@ import { loadScenario } from '../../../src';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { type FaultStep, targetsOf } from '../../../src/scenario/model/fault-plan';
 import type { Scenario } from '../../../src/scenario/model/scenario';
-import { clientAddress } from '../../../src/node/base/address';
+import { clientAddress } from '../../../src/host/base/address';
 import { generate, type GenerateOptions } from '../../../src/search/generate/generate-scenario';
 import { ROOT } from '../../support/cli-program';
 

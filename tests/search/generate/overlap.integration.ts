@@ -1,5 +1,5 @@
-import { createApplication, runToEnd } from '../../../src/experiment/create-application';
-import type { EventView } from '../../../src/node/base/events';
+import { createApplication, runToEnd } from '../../../src/application/create-application';
+import type { EventView } from '../../../src/host/base/events';
 import { toYaml } from '../../../src/scenario/formats/yaml/write';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { GeneratedRun } from '../../../src/search/generated-run';

@@ -69,7 +69,7 @@ async function compile(mutants: readonly Mutant[]) {
 }
 
 function print({ file, line, change, code }: Mutant, result: string): void {
-  console.log(`${relative('src/node', file)}:${line}: ${result}`);
+  console.log(`${relative('src', file)}:${line}: ${result}`);
   console.log(`  ${change} ${code.replace(/\s+/g, ' ')}`.slice(0, COLUMNS));
 }
 

@@ -43,11 +43,13 @@ export function mutantsOf(file: string, text: string): Mutant[] {
 export function sampleMutants(seed: string): Mutant[] {
   return FOLDERS.flatMap((folder) => {
     const ranked = new Map<string, Mutant>();
-    for (const name of readdirSync(`src/node/${folder}`, { recursive: true, encoding: 'utf8' })) {
+    const directory = folder === 'membership' ? 'src/membership' : `src/hash-table/${folder}`;
+    for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' })) {
       if (!name.endsWith('.ts') || OTHER_MODES.test(name)) continue;
-      const file = `src/node/${folder}/${name}`;
+      const file = `${directory}/${name}`;
       for (const mutant of mutantsOf(file, readFileSync(file, 'utf8'))) {
-        let rank = `${seed} ${file} ${mutant.code}`;
+        // The published samples were ranked with this prefix.
+        let rank = `${seed} src/node/${folder}/${name} ${mutant.code}`;
         do rank = createHash('sha256').update(rank).digest('hex');
         while (ranked.has(rank));
         ranked.set(rank, mutant);

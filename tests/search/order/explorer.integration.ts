@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { loadScenario, runScenario } from 'ringsim';
-import { withRunLimits } from '../../../src/experiment/run-limits';
+import { withRunLimits } from '../../../src/application/run-limits';
 import { reproducerYaml } from '../../../src/io/reproducer';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { causeOf } from '../../../src/search/cause';

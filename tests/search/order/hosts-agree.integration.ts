@@ -3,8 +3,8 @@
 import { cluster, type FaultKindName, loadScenario } from 'ringsim';
 import quorum from '../../../examples/quorum-store';
 import raft from '../../../examples/raft-store';
-import { runToEnd } from '../../../src/experiment/create-application';
-import { PropertyMonitor } from '../../../src/node/plugin/property-monitor';
+import { runToEnd } from '../../../src/application/create-application';
+import { PropertyMonitor } from '../../../src/plugins/running/property-monitor';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { Explorer } from '../../../src/search/order/explorer';
 import { scheduleSourceOf, withSteps } from '../../../src/search/order/schedule-source';

@@ -8,7 +8,7 @@ import {
   runScenario,
 } from 'ringsim';
 import raft from '../../../examples/raft-store';
-import { createApplication } from '../../../src/experiment/create-application';
+import { createApplication } from '../../../src/application/create-application';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { OrderRun } from '../../../src/search/order/order-run';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';

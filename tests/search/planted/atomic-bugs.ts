@@ -1,7 +1,7 @@
 /**
  * Bugs in per-key consensus, each of which makes some history not linearizable. A promise that is
  * lost in a restart or a stream, or a round with an outdated ring, needs too rare a schedule for a
- * search. `tests/node/requests/linearizable` tests those cases directly.
+ * search. `tests/hash-table/requests/linearizable` tests those cases directly.
  */
 
 import type { PlantedBug } from './planted-bug';
@@ -13,7 +13,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'put ignores promise',
     effect: 'A plain write lands between the read and the write of an atomic operation.',
     scenario: scenarioOf('contention'),
-    file: 'store/store.ts',
+    file: 'hash-table/store/store.ts',
     right: 'conflictOf: (write) => this.promises?.conflictOf(write, this.isAtomic),',
     wrong: '',
   },
@@ -21,7 +21,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'read ignores promise',
     effect: 'A read returns a record that a round of consensus in progress has not seen.',
     scenario: scenarioOf('fast-path'),
-    file: 'store/store.ts',
+    file: 'hash-table/store/store.ts',
     right: 'isPromised: (key) => this.promises?.openOf(key) !== undefined,',
     wrong: '',
   },
@@ -29,7 +29,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'retry without evidence',
     effect: 'A retried command is applied again after its receipt was lost.',
     scenario: scenarioOf('contention'),
-    file: 'requests/linearizable/key-state.ts',
+    file: 'hash-table/requests/linearizable/key-state.ts',
     right: "if (covers(this.since, stamp)) return 'missing';",
     wrong: "if (covers(this.since, stamp)) return 'new';",
   },
@@ -37,7 +37,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'failure not proposed',
     effect: 'A failed condition is reported before a quorum has stored the value that it saw.',
     scenario: scenarioOf('contention'),
-    file: 'requests/linearizable/key-queue.ts',
+    file: 'hash-table/requests/linearizable/key-queue.ts',
     right: 'const { base, changes, effects, responses, record, receipts } = output;',
     wrong: `const { base, changes, effects, responses, record, receipts } = output;
       responses.forEach((each, i) => each?.status === 'unmet' && batch[i]!.done(each));`,
@@ -46,7 +46,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'expiry not stored',
     effect: 'A key that one node has reported as expired reappears on a node with a slower clock.',
     scenario: scenarioOf('expiry'),
-    file: 'requests/linearizable/fast-path.ts',
+    file: 'hash-table/requests/linearizable/fast-path.ts',
     right: 'isExpired(found, wall.now())',
     wrong: 'false',
   },
@@ -54,7 +54,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'receipt ignored',
     effect: 'A command that a competing coordinator has adopted is applied again.',
     scenario: scenarioOf('contention'),
-    file: 'requests/linearizable/key-state.ts',
+    file: 'hash-table/requests/linearizable/key-state.ts',
     right: "if (receipt !== undefined) return receipt.result ?? 'result lost';",
     wrong: '',
   },
@@ -62,7 +62,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'read of a minority',
     effect: 'A read returns a record that only one replica has, and a later round discards it.',
     scenario: scenarioOf('fast-path'),
-    file: 'requests/linearizable/fast-path.ts',
+    file: 'hash-table/requests/linearizable/fast-path.ts',
     right: '!isOnQuorum(conflicts, call, found)',
     wrong: 'false',
   },
@@ -70,7 +70,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'prepare skipped',
     effect: 'A coordinator proposes before a quorum has promised, and misses the latest write.',
     scenario: scenarioOf('contention'),
-    file: 'requests/linearizable/round.ts',
+    file: 'hash-table/requests/linearizable/round.ts',
     right: 'if (!this.quorum.isMetBy(agreed)) return;',
     wrong: "if (request.kind === 'keyAccept' && !this.quorum.isMetBy(agreed)) return;",
   },
@@ -78,7 +78,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'open promise removed',
     effect: 'Cleanup removes a promise before its round has stored a record.',
     scenario: scenarioOf('fast-path'),
-    file: 'replica/promises.ts',
+    file: 'hash-table/replica/promises.ts',
     right: 'this.openOf(key) === undefined || (isOld && !isOwned(key))',
     wrong: 'true',
   },
@@ -86,7 +86,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'promise during rebuild',
     effect: 'A replica that has lost its disk takes part in rounds before it has its data again.',
     scenario: scenarioOf('lost-disk'),
-    file: 'requests/linearizable/acceptor.ts',
+    file: 'hash-table/requests/linearizable/acceptor.ts',
     right: 'if (!context.store.recovery.isIntact(key)) return false;',
     wrong: 'if (replica.recovering) return false;',
   },
@@ -94,7 +94,7 @@ export const ATOMIC_BUGS: readonly PlantedBug[] = [
     name: 'round without joint quorum',
     effect: 'During a ring change, two rounds succeed with quorums that do not intersect.',
     scenario: scenarioOf('ring'),
-    file: 'requests/linearizable/round.ts',
+    file: 'hash-table/requests/linearizable/round.ts',
     right: 'if (!this.quorum.isMetBy(agreed)) return;',
     wrong: 'if (agreed.length < this.quorum.required) return;',
   },

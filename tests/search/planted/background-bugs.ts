@@ -6,7 +6,7 @@ const scenario = 'testcases/production.yaml';
 
 /** The second pass of a purge also guards against two of these bugs, which are older than it. */
 const ONE_PASS: Patch = {
-  file: 'repair/tombstone-gc.ts',
+  file: 'hash-table/repair/tombstone-gc.ts',
   right: "if (kind !== 'confirm') this.replicatedAt",
   wrong: "if (kind === 'forget') this.replicatedAt",
 };
@@ -16,7 +16,7 @@ export const BACKGROUND_BUGS: readonly PlantedBug[] = [
     name: 'background: old ring',
     effect: 'A primary that has missed a ring change purges a tombstone only on the old replicas.',
     scenario,
-    file: 'store/repairs.ts',
+    file: 'hash-table/store/repairs.ts',
     right: "(policy === 'operator' ? ring().epoch : 0)",
     wrong: '0',
   },
@@ -24,7 +24,7 @@ export const BACKGROUND_BUGS: readonly PlantedBug[] = [
     name: 'background: unexpired value',
     effect: 'An acknowledgment of a value counts as one of the tombstone that its expiry leaves.',
     scenario,
-    file: 'repair/tombstone-gc.ts',
+    file: 'hash-table/repair/tombstone-gc.ts',
     right: 'else if (this.view.lacksScope(from))',
     wrong: 'else if (scope === undefined)',
     also: ONE_PASS,
@@ -33,7 +33,7 @@ export const BACKGROUND_BUGS: readonly PlantedBug[] = [
     name: 'background: ring change',
     effect: 'A purge does not start again when its key gains a replica.',
     scenario,
-    file: 'store/store.ts',
+    file: 'hash-table/store/store.ts',
     right: 'repairs.tombstones.onRing();',
     wrong: '',
     also: ONE_PASS,
@@ -42,7 +42,7 @@ export const BACKGROUND_BUGS: readonly PlantedBug[] = [
     name: 'background: missing keys',
     effect: 'A stalled stream forgets the keys whose records have not arrived.',
     scenario,
-    file: 'streaming/sessions.ts',
+    file: 'hash-table/streaming/sessions.ts',
     right: '...points.map((at) => ({ first: at, last: at })),',
     wrong: '',
   },

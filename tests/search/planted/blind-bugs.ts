@@ -6,7 +6,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
     name: 'new history claims the past',
     effect:
       'A restarted replica denies having forgotten earlier commands, so a retry is applied twice.',
-    file: 'requests/linearizable/key-histories.ts',
+    file: 'hash-table/requests/linearizable/key-histories.ts',
     right: 'forgotten: version,',
     wrong: 'forgotten: NO_VERSION,',
     scenario: 'testcases/production.yaml',
@@ -15,7 +15,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
     name: 'minority round marked chosen',
     effect:
       'The receipts of a round that only a minority accepted confirm commands that never take effect.',
-    file: 'requests/linearizable/key-state.ts',
+    file: 'hash-table/requests/linearizable/key-state.ts',
     right: 'lastChosen) || quorum.isMetBy(holders.map(',
     wrong: 'lastChosen) || quorum.isMetBy(members.map(',
     scenario: 'testcases/production.yaml',
@@ -23,7 +23,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
   {
     name: 'recovered promise inactive',
     effect: 'A restarted replica accepts ballots that it had promised to reject.',
-    file: 'replica/promises.ts',
+    file: 'hash-table/replica/promises.ts',
     right: '{ ballot, stored: ballot }',
     wrong: '{ stored: ballot }',
     scenario: 'testcases/production.yaml',
@@ -31,7 +31,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
   {
     name: 'failed write served',
     effect: 'A replica serves a record that its full disk rejected, and loses it when it restarts.',
-    file: 'replica/replica.ts',
+    file: 'hash-table/replica/replica.ts',
     right: 'if (stored) this.store(key,',
     wrong: 'this.store(key,',
     scenario: 'testcases/production.yaml',
@@ -40,7 +40,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
     name: 'partial append kept',
     effect:
       'A full disk leaves a partial entry in the WAL, which makes later commits unrecoverable.',
-    file: 'storage/wal-storage.ts',
+    file: 'hash-table/storage/wal-storage.ts',
     right: '[this.truncateTo(this.logBytes), SYNC_WAL]',
     wrong: '[SYNC_WAL]',
     scenario: 'testcases/production.yaml',
@@ -48,7 +48,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
   {
     name: 'torn tail taken for damage',
     effect: 'A node discards all of its data after a power failure tears its last write.',
-    file: 'storage/replay.ts',
+    file: 'hash-table/storage/replay.ts',
     right: 'this.replay(reader, true)',
     wrong: 'this.replay(reader, false)',
     scenario: 'testcases/production.yaml',
@@ -56,7 +56,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
   {
     name: 'equal counts end comparison',
     effect: 'Anti-entropy never repairs a stale record in a range with the right number of keys.',
-    file: 'repair/anti-entropy.ts',
+    file: 'hash-table/repair/anti-entropy.ts',
     right: 'a.count === b.count && a.low === b.low && a.high === b.high',
     wrong: 'a.count === b.count || (a.low === b.low && a.high === b.high)',
     scenario: 'testcases/production.yaml',
@@ -64,7 +64,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
   {
     name: 'rebuild not resumed',
     effect: 'A node that restarts during a rebuild serves its incomplete data.',
-    file: 'store/recovery.ts',
+    file: 'hash-table/store/recovery.ts',
     right: 'if (!isFound || isLossRecorded)',
     wrong: 'if (!isFound)',
     scenario: 'testcases/production.yaml',
@@ -73,7 +73,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
     name: 'one fallback source',
     effect:
       'The successor of a dead replica streams from only one other, which may lack acknowledged writes.',
-    file: 'streaming/range-streamer.ts',
+    file: 'hash-table/streaming/range-streamer.ts',
     right: '{ sources: others, needed }',
     wrong: '{ sources: others, needed: 1 }',
     scenario: 'testcases/production.yaml',
@@ -82,7 +82,7 @@ export const BLIND_BUGS: readonly PlantedBug[] = [
     name: 'move ends at half',
     effect:
       'A ring change completes when only half of the new replicas have streamed their ranges.',
-    file: 'ring/movement.ts',
+    file: 'hash-table/ring/movement.ts',
     right: 'this.awaited.length === 0',
     wrong: 'this.streamed.size >= this.awaited.length',
     scenario: 'testcases/production.yaml',

@@ -8,7 +8,7 @@ const BUGS = [...PLANTED_BUGS, ...BLIND_BUGS];
 
 test.each(BUGS)('the planted bug "$name" matches the source exactly once', (bug) => {
   for (const { file, right, wrong } of [bug, bug.also ?? []].flat()) {
-    const text = readFileSync(join(ROOT, 'src/node', file), 'utf8');
+    const text = readFileSync(join(ROOT, 'src', file), 'utf8');
     expect(text.split(right)).toHaveLength(2);
     expect(wrong).not.toBe(right);
   }

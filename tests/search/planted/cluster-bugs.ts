@@ -9,7 +9,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     name: 'second cluster',
     effect: 'The first node loses its disk and creates a new cluster instead of rejoining.',
     scenario,
-    file: 'cluster/bootstrap.ts',
+    file: 'node/cluster/bootstrap.ts',
     right: '    if (this.offers.size > 0) {',
     wrong: `if (this.offers.size > 0 && this.candidate.id === 'n1') {
       this.create([this.profile]);
@@ -21,7 +21,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     name: 'old backup served',
     effect: 'A node starts from an old backup and serves it.',
     scenario,
-    file: 'cluster/admission.ts',
+    file: 'node/cluster/admission.ts',
     right: "import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';",
     wrong: `import { type PeerCondition, recoveryFor } from './rollback';
       const isRolledBack = (..._: unknown[]) => false;`,
@@ -31,7 +31,7 @@ export const CLUSTER_BUGS: readonly PlantedBug[] = [
     effect: 'Replicas whose files are all damaged rebuild from each other, and serve no keys.',
     scenario: 'tests/search/planted/damaged-replicas.yaml',
     check: 'damageIsNotHidden',
-    file: 'store/recovery.ts',
+    file: 'hash-table/store/recovery.ts',
     right: 'this.dependencies.expectsData === true || this.parts.storage.hasSetAside === true',
     wrong: 'false',
   },

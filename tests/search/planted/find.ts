@@ -10,7 +10,7 @@ import { seedResultOf } from '../../../src/search/results';
 import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { auditCheck } from '../../support/audit-explanation';
 import { runGenerated } from '../run-generated';
-import { loadModule } from '../../../src/io/load-plugin';
+import { loadModule } from '../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../src/scenario/builder/plugins';
 
 const SEARCHES = Number(process.env['SEARCHES'] ?? 1);

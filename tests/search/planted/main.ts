@@ -23,10 +23,10 @@ const GENERAL = ['store.yaml', 'vector-store.yaml', 'membership.yaml'];
 
 type Row = SearchResult & { readonly isTuned: boolean; readonly bug: PlantedBug };
 
-function patchedSource(bug: PlantedBug, path = resolve('src/node', bug.file)): string {
+function patchedSource(bug: PlantedBug, path = resolve('src', bug.file)): string {
   return [bug, bug.also ?? []]
     .flat()
-    .filter(({ file }) => resolve('src/node', file) === path)
+    .filter(({ file }) => resolve('src', file) === path)
     .reduce(
       (text, { right, wrong }) => text.replace(right, () => wrong),
       readFileSync(path, 'utf8'),

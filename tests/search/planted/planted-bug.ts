@@ -1,5 +1,5 @@
 export interface Patch {
-  /** The file to patch, relative to `src/node`. */
+  /** The file to patch, relative to `src`. */
   readonly file: string;
   /** The source text that `wrong` replaces. It must occur exactly once. */
   readonly right: string;

@@ -3,7 +3,7 @@
 import type { PlantedBug } from './planted-bug';
 
 const IN_EXAMPLE = {
-  file: '../../examples/raft-store.ts',
+  file: '../examples/raft-store.ts',
   scenario: 'examples/raft.yaml',
   isStore: true,
 } as const;

@@ -9,7 +9,7 @@ export const VECTOR_BUGS: readonly PlantedBug[] = [
     name: 'quorum read ignored',
     effect: 'An outdated replica applies a write, which then fails to replace the newer siblings.',
     scenario,
-    file: 'requests/eventual/write-preparer.ts',
+    file: 'hash-table/requests/eventual/write-preparer.ts',
     right: 'found: found === undefined ? [] : [found],',
     wrong: 'found: [],',
   },

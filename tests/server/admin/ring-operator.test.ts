@@ -1,6 +1,9 @@
-import type { RecordedEvent } from '../../../src/node/base/message';
-import type { ForceCommand, RingCommand } from '../../../src/node/ring/consensus/ring-messages';
-import type { RingStatus } from '../../../src/node/ring/ring-status';
+import type { RecordedEvent } from '../../../src/host/base/message';
+import type {
+  ForceCommand,
+  RingCommand,
+} from '../../../src/hash-table/ring/consensus/ring-messages';
+import type { RingStatus } from '../../../src/hash-table/ring/ring-status';
 import { Departures } from '../../../src/node/cluster/departures';
 import type { OwnerChange, RingOutcome } from '../../../src/node/redis/commands/ring-control';
 import { RingOperator } from '../../../src/server/admin/ring-operator';

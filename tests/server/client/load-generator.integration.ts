@@ -5,7 +5,7 @@ import { RespServer } from '../../../src/server/resp/resp-server';
 import { freePort } from '../../support/free-port';
 import { InMemoryStore } from '../../support/in-memory-store';
 import { withServer } from '../../support/resp-servers';
-import type { Command, Done } from '../../../src/node/requests/command';
+import type { Command, Done } from '../../../src/hash-table/requests/command';
 
 const host = '127.0.0.1';
 const OPTIONS: Omit<LoadOptions, 'servers'> = {

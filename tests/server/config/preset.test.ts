@@ -1,4 +1,4 @@
-import { createApplication } from '../../../src/experiment/create-application';
+import { createApplication } from '../../../src/application/create-application';
 import { defaultSettings, runtimeOptions } from '../../../src/server/config/settings';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -1,5 +1,5 @@
-import type { ChangesPage, ChangesRequest } from '../../../src/node/requests/local-changes';
-import { NO_VERSION, tombstone } from '../../../src/node/data/record';
+import type { ChangesPage, ChangesRequest } from '../../../src/hash-table/requests/local-changes';
+import { NO_VERSION, tombstone } from '../../../src/hash-table/data/record';
 import { collectChanges } from '../../../src/server/grpc/sync-pages';
 
 const TOKENS = 3000;

@@ -1,5 +1,5 @@
 import { appendFileSync, mkdirSync, renameSync, rmSync } from 'node:fs';
-import type { DiskResult, FileOperation } from '../../../src/node/host/host';
+import type { DiskResult, FileOperation } from '../../../src/host/host';
 import type { DirectoryGuard } from '../../../src/server/host/directory-guard';
 import { FileDisk } from '../../../src/server/host/file-disk';
 import { writeIdentity } from '../../../src/server/host/identity-file';

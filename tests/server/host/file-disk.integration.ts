@@ -1,5 +1,5 @@
 import fs, { mkdirSync, readFileSync } from 'node:fs';
-import type { DiskResult, FileOperation } from '../../../src/node/host/host';
+import type { DiskResult, FileOperation } from '../../../src/host/host';
 import { FileDisk } from '../../../src/server/host/file-disk';
 import { SimulatedDisk } from '../../../src/simulation/disk';
 import { RandomRoot } from '../../../src/simulation/random';

@@ -3,7 +3,7 @@ import { InstrumentedStore } from '../../../src/server/metrics/instrumented-stor
 import { Metrics } from '../../../src/server/metrics/metrics';
 import { InMemoryStore } from '../../support/in-memory-store';
 import { LOOPBACK, RealNodes } from '../../support/real-nodes';
-import { readCommand } from '../../../src/node/requests/command';
+import { readCommand } from '../../../src/hash-table/requests/command';
 
 let nodes: RealNodes;
 

@@ -10,7 +10,7 @@ import {
   withServer,
 } from '../../support/resp-servers';
 import { BlockingStore } from '../../support/stub-stores';
-import { putCommand, type Done } from '../../../src/node/requests/command';
+import { putCommand, type Done } from '../../../src/hash-table/requests/command';
 
 function nextTurn(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));

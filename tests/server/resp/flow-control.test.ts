@@ -7,7 +7,7 @@ import { type RespOptions, RespServer } from '../../../src/server/resp/resp-serv
 import { InMemoryStore } from '../../support/in-memory-store';
 import { request } from '../../support/resp-servers';
 import { BlockingStore } from '../../support/stub-stores';
-import { putCommand } from '../../../src/node/requests/command';
+import { putCommand } from '../../../src/hash-table/requests/command';
 
 const MIB = 1_048_576;
 const LARGE = 'x'.repeat(MIB);

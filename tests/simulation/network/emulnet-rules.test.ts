@@ -1,6 +1,6 @@
 /** Link rules, holds, capacity limits and targeted losses, tested without a kernel. */
 
-import { DROP_REASONS } from '../../../src/node/base/events';
+import { DROP_REASONS } from '../../../src/host/base/events';
 import { bytesOf, network, NODES, parcel, TYPE } from '../support/emulated-network';
 import { constant } from '../../support/toy-protocol';
 

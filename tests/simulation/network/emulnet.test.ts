@@ -1,4 +1,4 @@
-import { DROP_REASONS } from '../../../src/node/base/events';
+import { DROP_REASONS } from '../../../src/host/base/events';
 import { RandomRoot } from '../../../src/simulation/random';
 import { bytesOf, network, NODES, parcel, SEED, TYPE } from '../support/emulated-network';
 

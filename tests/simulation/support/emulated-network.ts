@@ -1,5 +1,5 @@
 import { EmulNet, type NetworkOptions, type Parcel } from '../../../src/simulation/network/emulnet';
-import { EventLog, type EventView } from '../../../src/node/base/events';
+import { EventLog, type EventView } from '../../../src/host/base/events';
 import { RandomRoot } from '../../../src/simulation/random';
 import { constant } from '../../support/toy-protocol';
 

@@ -1,7 +1,7 @@
 /** Tracks what each program did, because one program's assertion does not show that another ran. */
 
 import { pluralize } from '../../../common/pluralize';
-import { type Address, nodeName } from '../../../node/base/address';
+import { type Address, nodeName } from '../../../host/base/address';
 import { matchesGlob } from '../../../node/redis/commands/glob';
 import { ARGS_MAX, type RecordedAppEvent } from '../../../scenario/model/app-events';
 import { appMachines, type Scenario } from '../../../scenario/model/scenario';

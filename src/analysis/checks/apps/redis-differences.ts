@@ -1,6 +1,6 @@
 /** Notices when a program meets behavior that Redis does not have, so that a failure can say so. */
 
-import type { Address } from '../../../node/base/address';
+import type { Address } from '../../../host/base/address';
 import { matchesGlob } from '../../../node/redis/commands/glob';
 import type { AppCalled, RecordedAppEvent } from '../../../scenario/model/app-events';
 import { type Access, accessOf, isRedisCommand } from './call-access';

@@ -3,10 +3,10 @@
  * checked at both, because a late reply can make either of them the last.
  */
 
-import type { Address } from '../../../node/base/address';
-import { covers, laterVersion, NO_VERSION } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import { isBallot } from '../../../node/requests/linearizable/ballot';
+import type { Address } from '../../../host/base/address';
+import { covers, laterVersion, NO_VERSION } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import { isBallot } from '../../../hash-table/requests/linearizable/ballot';
 
 export type Lemma = 'Base' | 'Read' | 'Order' | 'Adoption' | 'Once' | 'Witness' | 'Purge';
 

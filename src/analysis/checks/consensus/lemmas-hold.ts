@@ -6,20 +6,24 @@
 import { isInternalClient } from '../../../history/internal-client';
 import type { RunRecord } from '../../../history/run';
 import { type RawVerdict, reportProblem } from '../../../history/verdict';
-import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import { covers, isSameVersion, laterVersion } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import { RequestMap } from '../../../node/messages/request-map';
-import type { StoreEvent, StoreServedEvent } from '../../../node/messages/store-events';
-import type { Reason, ReplicaRequest, StoreMessage } from '../../../node/messages/store-messages';
-import { requestIdOf } from '../../../node/requests/attempts';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { covers, isSameVersion, laterVersion } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import { RequestMap } from '../../../hash-table/messages/request-map';
+import type { StoreEvent, StoreServedEvent } from '../../../hash-table/messages/store-events';
+import type {
+  Reason,
+  ReplicaRequest,
+  StoreMessage,
+} from '../../../hash-table/messages/store-messages';
+import { requestIdOf } from '../../../hash-table/requests/attempts';
 import type {
   Accept,
   AtomicEvent,
   AtomicMessage,
   KeyPromise,
-} from '../../../node/requests/linearizable/messages';
+} from '../../../hash-table/requests/linearizable/messages';
 import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { Violations } from '../violations';
 import { KeyLemmas, type Write } from './key-lemmas';

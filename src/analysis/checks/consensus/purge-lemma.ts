@@ -3,18 +3,18 @@
  * tombstone, no current or pending replica has a value that the tombstone supersedes.
  */
 
-import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import { covers, isSameVersion } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { covers, isSameVersion } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
 import {
   ownersOf,
   ringOfOwners,
   stateAfterMovement,
-} from '../../../node/ring/consensus/ring-state';
-import type { RingPlan } from '../../../node/ring/observed-ring';
-import { ringOf } from '../../../node/ring/placement/initial-ring';
-import type { TokenRing } from '../../../node/ring/placement/token-ring';
+} from '../../../hash-table/ring/consensus/ring-state';
+import type { RingPlan } from '../../../hash-table/ring/observed-ring';
+import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
+import type { TokenRing } from '../../../hash-table/ring/placement/token-ring';
 
 interface Held {
   readonly version: Version;

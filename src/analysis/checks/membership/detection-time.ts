@@ -2,7 +2,7 @@
 
 import type { DetectionTracker, MeasuredFailure } from '../../measures/detection';
 import { disseminationTicks } from '../../measures/run-metrics';
-import { nodeName } from '../../../node/base/address';
+import { nodeName } from '../../../host/base/address';
 import type { Expectation } from '../../../scenario/model/expectation';
 import {
   reportProblems,

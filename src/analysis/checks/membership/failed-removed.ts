@@ -3,7 +3,7 @@
  * within the settle time.
  */
 
-import { nodeName } from '../../../node/base/address';
+import { nodeName } from '../../../host/base/address';
 import {
   reportPendingProblems,
   type RawVerdict,

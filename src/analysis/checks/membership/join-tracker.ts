@@ -1,7 +1,7 @@
 /** Tracks which nodes added a given node (the subject) to their views, and when. */
 
-import type { Address } from '../../../node/base/address';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import type { Address } from '../../../host/base/address';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { InitialViews } from './initial-views';
 
 export class JoinTracker implements EventSink {

@@ -1,8 +1,8 @@
 /** Checks that a node adds a member again only with a higher incarnation. */
 
 import type { RawVerdict } from '../../../history/verdict';
-import { nodeName } from '../../../node/base/address';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 
 export class NewerIncarnations implements EventSink {

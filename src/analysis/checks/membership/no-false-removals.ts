@@ -1,6 +1,6 @@
 /** Accuracy check (Chandra and Toueg, 1996): no node removes a live node from its view. */
 
-import { type Address, nodeName } from '../../../node/base/address';
+import { type Address, nodeName } from '../../../host/base/address';
 import { formatNodeList } from '../format-nodes';
 import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
 import type { ViewTracker } from './view-tracker';

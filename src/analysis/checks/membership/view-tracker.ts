@@ -1,8 +1,8 @@
 /** Tracks which nodes are up and what each node's membership view contains. */
 
 import { EVIDENCE_MAX } from '../../../history/verdict';
-import { isClient } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { isClient } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { InitialViews } from './initial-views';
 
 /** The state of a node since its most recent start. */

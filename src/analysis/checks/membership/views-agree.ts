@@ -1,6 +1,6 @@
 /** Convergence check: every live node's view eventually contains exactly the live nodes. */
 
-import { nodeName } from '../../../node/base/address';
+import { nodeName } from '../../../host/base/address';
 import { formatNodeList } from '../format-nodes';
 import {
   reportPendingProblems,

@@ -1,6 +1,6 @@
 /** Compares the ring states that nodes report in `ringChanged` events. */
 
-import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
+import type { RingChangedEvent } from '../../../hash-table/ring/consensus/ring-events';
 
 /** The owners and queued changes of a ring state, as a difference from the initial ring. */
 export type AdoptedRing = Omit<RingChangedEvent, 'kind' | 'checksum' | 'coordinator' | 'boot'>;

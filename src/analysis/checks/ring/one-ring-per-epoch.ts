@@ -1,9 +1,9 @@
 /** Agreement check for ring consensus: all nodes that adopt an epoch adopt the same ring state. */
 
 import type { RawVerdict } from '../../../history/verdict';
-import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, ViewFor } from '../../../node/base/events';
-import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventSink, ViewFor } from '../../../host/base/events';
+import type { RingChangedEvent } from '../../../hash-table/ring/consensus/ring-events';
 import { Violations } from '../violations';
 import { hasSameContent } from './adopted-ring';
 import { formatTime } from '../../../common/time-format';

@@ -10,9 +10,9 @@ import {
   type RawVerdict,
   reportPendingProblems,
 } from '../../../history/verdict';
-import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import type { RingCommand } from '../../../node/ring/consensus/ring-messages';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import type { RingCommand } from '../../../hash-table/ring/consensus/ring-messages';
 import type { RunRecord } from '../../../history/run';
 import type { ClusterHealth } from '../../state/cluster-health';
 import { formatNodeList } from '../format-nodes';

@@ -8,8 +8,8 @@
  * check has a time window, it counts the operations that started in that window.
  */
 
-import type { Address } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import type { Address } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { isAnswered } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';

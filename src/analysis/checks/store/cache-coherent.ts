@@ -1,14 +1,14 @@
 /** Checks each read against the guarantee of its client's cache policy. */
 
 import type { RawVerdict } from '../../../history/verdict';
-import { clientAddress, clientNumber, nodeName } from '../../../node/base/address';
+import { clientAddress, clientNumber, nodeName } from '../../../host/base/address';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import { type EventSink, type EventView, type EventName, hasKind } from '../../../node/base/events';
+import { type EventSink, type EventView, type EventName, hasKind } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
-import { InvalidationTracker } from '../trackers/invalidation-tracker';
-import { type MeasuredRead, StalenessTracker } from '../trackers/staleness-tracker';
+import { InvalidationTracker } from '../../trackers/invalidation-tracker';
+import { type MeasuredRead, StalenessTracker } from '../../trackers/staleness-tracker';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';
 

@@ -4,14 +4,14 @@
  * to every coordinator, whether or not that node reports itself as healthy.
  */
 
-import { type Address, nodeName } from '../../../node/base/address';
-import type { EventSink, ViewFor } from '../../../node/base/events';
-import { compareVersions } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventSink, ViewFor } from '../../../host/base/events';
+import { compareVersions } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
-import type { ReplicaTracker } from '../trackers/replica-tracker';
+import type { ReplicaTracker } from '../../trackers/replica-tracker';
 import { Violations } from '../violations';
 
 /** An acknowledged write in the files that a node has set aside. */

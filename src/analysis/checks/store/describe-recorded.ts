@@ -1,9 +1,9 @@
 /** Describes the operations of a linearizability conflict. */
 
-import type { Change, ChangeResult } from '../../../node/data/change';
+import type { Change, ChangeResult } from '../../../hash-table/data/change';
 import { storeModel } from '../../linearizability/models/store';
 import { formatValue } from '../../linearizability/models/values';
-import type { RecordedOperation } from '../trackers/operation-recorder';
+import type { RecordedOperation } from '../../trackers/operation-recorder';
 import { formatDuration, formatTime } from '../../../common/time-format';
 
 export function describeRecorded(operation: RecordedOperation, tickMicros?: number): string {

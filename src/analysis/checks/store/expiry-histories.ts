@@ -1,13 +1,13 @@
 /** Adds to the recorded operations of a run what its clocks imply about the expiry of keys. */
 
-import { type Change, changeOf } from '../../../node/data/change';
-import { isAtomicOperation, type OperationName } from '../../../node/messages/store-messages';
-import { EFFECTS } from '../../../node/requests/operations';
+import { type Change, changeOf } from '../../../hash-table/data/change';
+import { isAtomicOperation, type OperationName } from '../../../hash-table/messages/store-messages';
+import { EFFECTS } from '../../../hash-table/requests/operations';
 import type { HistoryOperation } from '../../linearizability/model';
 import { type ExpiringOutput, NEVER, type TimeRange } from '../../linearizability/models/expiring';
 import type { WatchedInput } from '../../linearizability/models/watched';
-import type { ClockBounds } from '../trackers/clock-bounds';
-import type { RecordedOperation } from '../trackers/operation-recorder';
+import type { ClockBounds } from '../../trackers/clock-bounds';
+import type { RecordedOperation } from '../../trackers/operation-recorder';
 
 export interface ExpiryRules {
   readonly clocks: ClockBounds;

@@ -13,8 +13,8 @@ import {
   reportPendingProblems,
   reportProblem,
 } from '../../../history/verdict';
-import { type Address, allNodes, isClient, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { type Address, allNodes, isClient, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { WORK_SAMPLE_TICKS } from '../../../node/cluster/cluster-events';
 import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';

@@ -14,11 +14,14 @@ import {
   type Problem,
   reportProblem,
 } from '../../../history/verdict';
-import { type Address, clientAddress, isClient, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { type Address, clientAddress, isClient, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
 import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
-import type { StoreAnsweredEvent, StoreAskedEvent } from '../../../node/messages/store-events';
+import type {
+  StoreAnsweredEvent,
+  StoreAskedEvent,
+} from '../../../hash-table/messages/store-events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
 import { isAnswered } from '../../../history/operation-span';
@@ -26,7 +29,7 @@ import type {
   Operation,
   OperationResponse,
   RequestId,
-} from '../../../node/messages/store-messages';
+} from '../../../hash-table/messages/store-messages';
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'healthyQuorumServes';

@@ -11,7 +11,7 @@ import {
 } from '../../../history/verdict';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { EventSink } from '../../../node/base/events';
+import type { EventSink } from '../../../host/base/events';
 import { checkLinearizability, type LinearizabilityResult } from '../../linearizability/check';
 import type { Conflict } from '../../linearizability/conflict';
 import { type ConflictTimeline, layOutConflict } from '../../linearizability/format-conflict';
@@ -22,12 +22,12 @@ import {
   OperationRecorder,
   OPERATIONS_MAX,
   type RecordedOperation,
-} from '../trackers/operation-recorder';
-import { storeBehind } from '../../../node/plugin/attached-store';
-import { ClockBounds } from '../trackers/clock-bounds';
-import { withForgottenRequests } from '../trackers/forgotten-requests';
-import { Proposals } from '../trackers/proposals';
-import { mergeUnobservedWrites } from '../trackers/unobserved-writes';
+} from '../../trackers/operation-recorder';
+import { storeBehind } from '../../../plugins/running/attached-store';
+import { ClockBounds } from '../../trackers/clock-bounds';
+import { withForgottenRequests } from '../../trackers/forgotten-requests';
+import { Proposals } from '../../trackers/proposals';
+import { mergeUnobservedWrites } from '../../trackers/unobserved-writes';
 import { describeRecorded } from './describe-recorded';
 import { expiringHistory, type ExpiryRules, plainHistory } from './expiry-histories';
 

@@ -2,9 +2,9 @@
 
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { ClockBounds } from '../trackers/clock-bounds';
+import { ClockBounds } from '../../trackers/clock-bounds';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';
 

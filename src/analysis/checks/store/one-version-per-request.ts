@@ -5,11 +5,11 @@
  * because operations that the scenario submits directly to a node are never retried.
  */
 
-import { compareVersions } from '../../../node/data/record';
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import { compareVersions } from '../../../hash-table/data/record';
+import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
-import { UncontendedWrites } from '../trackers/uncontended-writes';
+import { UncontendedWrites } from '../../trackers/uncontended-writes';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict, Problem } from '../../../history/verdict';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';

@@ -1,9 +1,9 @@
 /** Checks that a scripted operation had the expected outcome. */
 
 import type { RunRecord } from '../../../history/run';
-import type { Outcome } from '../../../node/messages/store-events';
+import type { Outcome } from '../../../hash-table/messages/store-events';
 import type { Expectation } from '../../../scenario/model/expectation';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { type RawVerdict, nothingToCheck, pass, reportProblem } from '../../../history/verdict';
 
 interface ScriptedResult {

@@ -7,21 +7,21 @@
  * that lost its storage, because that replica serves no reads until it is rebuilt.
  */
 
-import type { Address } from '../../../node/base/address';
+import type { Address } from '../../../host/base/address';
 import {
   type EventSink,
   type EventView,
   type EventName,
   eventKey,
   hasKind,
-} from '../../../node/base/events';
-import type { RingChangedEvent } from '../../../node/ring/consensus/ring-events';
+} from '../../../host/base/events';
+import type { RingChangedEvent } from '../../../hash-table/ring/consensus/ring-events';
 import type { RawVerdict } from '../../../history/verdict';
-import { compareVersions } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
+import { compareVersions } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { ReplicaTracker, KeyReplication } from '../../trackers/replica-tracker';
 import { Violations } from '../violations';
-import type { PurgeTracker } from '../trackers/purge-tracker';
+import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { formatNodeList } from '../format-nodes';
 import { formatTime } from '../../../common/time-format';
 

@@ -5,12 +5,12 @@
  * that both find no value count as equal.
  */
 
-import { compareVersions, NO_VERSION } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { StoreCompletedEvent } from '../../../node/messages/store-events';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
-import type { PurgeTracker } from '../trackers/purge-tracker';
+import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { startEventKind, endEventKind, isAnswered } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';

@@ -3,11 +3,11 @@
  * read returns.
  */
 
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import { endEventKind, isAnswered } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';
-import { WrittenValues } from '../trackers/bloom-filter';
+import { WrittenValues } from '../../trackers/bloom-filter';
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'readsWereWritten';

@@ -3,10 +3,10 @@
  * the same version, including tombstones, and no other node stores the key.
  */
 
-import type { Address } from '../../../node/base/address';
-import { compareVersions, isSameVersion, NO_VERSION } from '../../../node/data/record';
-import type { ReplicaTracker, KeyReplication } from '../trackers/replica-tracker';
-import type { PurgeTracker } from '../trackers/purge-tracker';
+import type { Address } from '../../../host/base/address';
+import { compareVersions, isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
+import type { ReplicaTracker, KeyReplication } from '../../trackers/replica-tracker';
+import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { formatNodeList } from '../format-nodes';
 import {
   reportPendingProblems,

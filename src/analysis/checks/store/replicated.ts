@@ -3,7 +3,7 @@
  * list.
  */
 
-import type { ReplicaTracker } from '../trackers/replica-tracker';
+import type { ReplicaTracker } from '../../trackers/replica-tracker';
 import { formatNodeList } from '../format-nodes';
 import {
   reportPendingProblems,

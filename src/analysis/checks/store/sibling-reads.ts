@@ -7,7 +7,7 @@ import {
   reportProblems,
   type Problem,
 } from '../../../history/verdict';
-import type { SiblingTracker, WrongRead } from '../trackers/sibling-tracker';
+import type { SiblingTracker, WrongRead } from '../../trackers/sibling-tracker';
 import { formatTime } from '../../../common/time-format';
 
 const CHECKS = {

@@ -2,7 +2,7 @@ import {
   type StaleReadDetector,
   type StaleRead,
   UNKNOWN_MAX,
-} from '../trackers/stale-read-detector';
+} from '../../trackers/stale-read-detector';
 import {
   reportProblems,
   type RawVerdict,

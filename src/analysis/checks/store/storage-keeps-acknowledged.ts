@@ -5,12 +5,12 @@
  * acknowledged.
  */
 
-import { nodeName } from '../../../node/base/address';
-import type { StorageEvent } from '../../../node/storage/storage-events';
-import { compareVersions } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { StorageEvent } from '../../../hash-table/storage/storage-events';
+import { compareVersions } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { StoreEvent } from '../../../hash-table/messages/store-events';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 import { type Change, decodeChange } from '../../../history/change';

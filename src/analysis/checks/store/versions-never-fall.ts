@@ -3,10 +3,10 @@
  * the key or restarts.
  */
 
-import { nodeName } from '../../../node/base/address';
-import { compareVersions, NO_VERSION } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';

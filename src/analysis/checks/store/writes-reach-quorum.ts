@@ -4,11 +4,14 @@
  * consult them.
  */
 
-import type { Address } from '../../../node/base/address';
-import { compareVersions } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { StoreCompletedEvent, StoreServedEvent } from '../../../node/messages/store-events';
-import type { EventSink, ViewFor } from '../../../node/base/events';
+import type { Address } from '../../../host/base/address';
+import { compareVersions } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type {
+  StoreCompletedEvent,
+  StoreServedEvent,
+} from '../../../hash-table/messages/store-events';
+import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import { startEventKind, endEventKind, type OperationStart } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';

@@ -1,10 +1,10 @@
 /** Explains an event of a user's program by its calls and the faults, without the cluster's messages. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { nodeName, parseAddress } from '../../../node/base/address';
+import { nodeName, parseAddress } from '../../../host/base/address';
 import { appMachines, type Scenario } from '../../../scenario/model/scenario';
 import { formatHeadline } from '../format/describe-event';
-import { type TimedPlan, timeOf } from '../format/times';
+import { type TimedPlan, timeOf } from '../times';
 import type { Passes } from '../passes';
 import type { Explanation, StoryStep } from '../types';
 import { relevanceTo } from './relevance';

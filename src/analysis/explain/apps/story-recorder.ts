@@ -6,10 +6,10 @@ import {
   type SimulationEvent,
   toSimulationEvent,
 } from '../../../history/event';
-import type { EventSink, EventView, EventName } from '../../../node/base/events';
+import type { EventSink, EventView, EventName } from '../../../host/base/events';
 import { APP_EVENT_KINDS } from '../../../scenario/model/app-events';
 import { Lifecycles } from '../../state/lifecycles';
-import { isAppEvent } from './describe-app-event';
+import { isAppEvent } from '../format/describe-app-event';
 
 /** One step of the report: a call and its reply, or any other event. */
 export interface RecordedStep {

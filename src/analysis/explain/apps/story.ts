@@ -5,10 +5,10 @@ import { loggedBug } from '../../../scenario/model/app-events';
 import { hasEffect } from '../../../scenario/model/fault-traits';
 import { describeAction } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
-import type { TimedPlan } from '../format/times';
+import type { TimedPlan } from '../times';
 import { faultTimeline } from '../../state/fault-timeline';
 import type { StoryStep } from '../types';
-import { describeAppEvent, formatCall, isAppEvent, shorten } from './describe-app-event';
+import { describeAppEvent, formatCall, isAppEvent, shorten } from '../format/describe-app-event';
 import type { Relevance } from './relevance';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
 

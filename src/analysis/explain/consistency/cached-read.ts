@@ -1,14 +1,14 @@
 /** Explains a read that a client served from its cache: where the entry came from, and its age. */
 
-import { clientNumber, nodeName } from '../../../node/base/address';
+import { clientNumber, nodeName } from '../../../host/base/address';
 import type { CacheOptions } from '../../../node/client/cache/cache-options';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
-import { type EventSink, type EventView, type ViewFor, hasKind } from '../../../node/base/events';
+import { type EventSink, type EventView, type ViewFor, hasKind } from '../../../host/base/events';
 import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
-import { InvalidationTracker, type TrackedEntry } from '../../checks/trackers/invalidation-tracker';
+import { InvalidationTracker, type TrackedEntry } from '../../trackers/invalidation-tracker';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import { durationOf, eventTimeOf, type Moment, timeOf } from '../format/times';
+import { durationOf, eventTimeOf, type Moment, timeOf } from '../times';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { OperationEndEvent } from './stale-read';
 import type { DiagramMark } from '../diagram/model';

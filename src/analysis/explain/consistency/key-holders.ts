@@ -1,13 +1,13 @@
 /** Tracks which version of a key each node holds at the end of a run, and since when. */
 
-import { nodeName } from '../../../node/base/address';
-import type { StorageEvent } from '../../../node/storage/storage-events';
-import type { Version } from '../../../node/host/stored-record';
-import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { StorageEvent } from '../../../hash-table/storage/storage-events';
+import type { Version } from '../../../host/stored-record';
+import type { StoreEvent } from '../../../hash-table/messages/store-events';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { isRestore } from '../../state/lifecycles';
-import type { Moment } from '../format/times';
-import { WriteVersions } from '../operations/write-versions';
+import type { Moment } from '../times';
+import { WriteVersions } from '../trace/write-versions';
 
 /** A node's current version of the key, with the event that last changed it. */
 export interface Holding extends Moment {

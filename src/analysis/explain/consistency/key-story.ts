@@ -5,13 +5,13 @@
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
-import { nodeName } from '../../../node/base/address';
-import { type EventView, eventKey, type ViewFor, hasKind } from '../../../node/base/events';
-import { compareVersions } from '../../../node/data/record';
+import { nodeName } from '../../../host/base/address';
+import { type EventView, eventKey, type ViewFor, hasKind } from '../../../host/base/events';
+import { compareVersions } from '../../../hash-table/data/record';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
-import { eventTimeOf } from '../format/times';
+import { eventTimeOf } from '../times';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { describeStuckRingChange } from '../operations/cluster-state';
 import { type Holding, KeyHolders } from './key-holders';

@@ -1,8 +1,8 @@
 /** Explains a lost update: last-write-wins kept one of two writes that had not seen each other. */
 
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import { eventTimeOf } from '../format/times';
+import { eventTimeOf } from '../times';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { OperationTrace } from '../operations/operation-trace';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';

@@ -1,14 +1,14 @@
 /** Traces a write to explain why some replicas did not have it. */
 
-import { nodeName } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
 import { describeReplicaExchange, describeRejection } from '../operations/describe-attempt';
 import type { Section, ExplainContext } from '../types';
 import { describeFate } from '../network/message-fates';
 import type { HintTracker } from '../hints/hint-tracker';
 import { joinWithAnd } from '../format/join-with-and';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
-import { eventTimeOf, timeOf } from '../format/times';
+import { eventTimeOf, timeOf } from '../times';
 
 /** A transfer of the key's record from one node to another. */
 interface Copy {

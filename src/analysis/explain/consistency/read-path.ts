@@ -1,7 +1,7 @@
 /** Describes which replicas a read used, and what each of them returned. */
 
-import type { Outcome } from '../../../node/messages/store-events';
-import { timeOf } from '../format/times';
+import type { Outcome } from '../../../hash-table/messages/store-events';
+import { timeOf } from '../times';
 import { describeReplicaExchange } from '../operations/describe-attempt';
 import { type Attempt, hasAnswered, type OperationTrace } from '../operations/operation-trace';
 import type { ExplainContext, Section } from '../types';

@@ -3,10 +3,10 @@
  * newer version to the earlier read, and why the replicas that answered the later read lacked it.
  */
 
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { describeOperation, describeResult } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
-import { eventTimeOf } from '../format/times';
+import { eventTimeOf } from '../times';
 import type { HintTracker } from '../hints/hint-tracker';
 import { marksOfOperation } from '../operations/describe-attempt';
 import { OperationTrace } from '../operations/operation-trace';

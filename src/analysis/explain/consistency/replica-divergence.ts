@@ -3,10 +3,10 @@
  * why the stale ones lack the newest write.
  */
 
-import { nodeName } from '../../../node/base/address';
-import { compareTimes, compareVersions } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { EventView } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import { compareTimes, compareVersions } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { EventView } from '../../../host/base/events';
 import { marksOfOperation } from '../operations/describe-attempt';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
@@ -14,9 +14,9 @@ import type { HintTracker } from '../hints/hint-tracker';
 import type { Holding, KeyHolders } from './key-holders';
 import { joinWithAnd } from '../format/join-with-and';
 import { MissedWrite } from './missed-write';
-import { eventTimeOf, timeOf } from '../format/times';
+import { eventTimeOf, timeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import type { RecordedWrite } from '../operations/write-versions';
+import type { RecordedWrite } from '../trace/write-versions';
 import type { DiagramMark } from '../diagram/model';
 
 /** Where a key should be stored, and where else it is stored. */

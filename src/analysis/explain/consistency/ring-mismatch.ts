@@ -1,12 +1,12 @@
 /** Explains a write and a later read whose coordinators chose replicas from different rings. */
 
 import type { RingChangedEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import type { Section, ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { Attempt } from '../operations/operation-trace';
 import { RingHistory } from '../operations/ring-history';
-import { eventTimeOf, timeOf } from '../format/times';
+import { eventTimeOf, timeOf } from '../times';
 import type { DiagramMark } from '../diagram/model';
 
 /** An operation name, such as `read`, and one of its attempts. */

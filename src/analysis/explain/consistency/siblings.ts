@@ -1,13 +1,13 @@
 /** Explains which writes, and which retries of them, produced the siblings of a key. */
 
 import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
-import { nodeName } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import type { StoreInvokedEvent } from '../../../node/messages/store-events';
+import { nodeName } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import type { StoreInvokedEvent } from '../../../hash-table/messages/store-events';
 import { abridge } from '../format/abridge';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
-import { eventTimeOf, type Moment, timeOf } from '../format/times';
+import { eventTimeOf, type Moment, timeOf } from '../times';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { DiagramMark } from '../diagram/model';
 

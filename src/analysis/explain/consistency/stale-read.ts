@@ -4,7 +4,7 @@
  */
 
 import type { AnsweredEvent, OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { marksOfOperation, describeSupersedingWrite } from '../operations/describe-attempt';
 import { type NamedAttempt, RingMismatch } from './ring-mismatch';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
@@ -13,9 +13,9 @@ import type { HintTracker } from '../hints/hint-tracker';
 import { MissedWrite } from './missed-write';
 import { readPathSection, repliesUsedBy, usedAttempt } from './read-path';
 import { joinWithAnd } from '../format/join-with-and';
-import { lifecycleOf, describeNodeState } from '../format/node-state';
+import { lifecycleOf, describeNodeState } from '../node-state';
 import { type Attempt, OperationTrace } from '../operations/operation-trace';
-import { eventTimeOf, timeOf } from '../format/times';
+import { eventTimeOf, timeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
 import { resultMark } from '../diagram/marks';

@@ -3,11 +3,11 @@
  * reads of values that no client wrote.
  */
 
-import { nodeName } from '../../../node/base/address';
-import type { StoreEvent } from '../../../node/messages/store-events';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { StoreEvent } from '../../../hash-table/messages/store-events';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import type { OperationEndEvent } from './stale-read';
-import { eventTimeOf, type Moment, type TickLength } from '../format/times';
+import { eventTimeOf, type Moment, type TickLength } from '../times';
 
 type KeyEvent = StoreEvent | EventView<'recalled'>['data'];
 

@@ -1,7 +1,7 @@
 /** Arranges the most relevant marks in a grid of hosts and ticks, for text and SVG diagrams. */
 
 import type { DiagramMark, Drawing } from './model';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 
 /**
  * A diagram with fewer rows than this is padded with rows of routine events, such as normal

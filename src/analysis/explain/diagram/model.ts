@@ -3,7 +3,7 @@
  * `text.ts`, `cli/charts/message-diagram.ts` (SVG) and `page/worker/sequence.ts` (HTML).
  */
 
-import type { TickLength } from '../format/times';
+import type { TickLength } from '../times';
 import type { TrackedMessage } from '../trace/message-tracker';
 import type { HostState } from '../../state/lifecycles';
 

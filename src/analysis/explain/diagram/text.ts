@@ -1,7 +1,7 @@
 /** Renders a space-time diagram as plain text, with one column per node and one row per tick. */
 
 import { gridOf } from './grid';
-import { WIDTH } from '../format/wrap-line';
+import { WIDTH } from '../../wrap-line';
 import { type DiagramMark, type Drawing, abbreviate, SIGNS } from './model';
 import { pluralize } from '../../../common/pluralize';
 

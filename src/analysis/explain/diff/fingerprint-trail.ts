@@ -1,8 +1,8 @@
 /** Finds the first event at which two runs differ, within an interval between two checkpoints. */
 
 import { EVENT_LEVELS } from '../../../history/history';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { Fingerprint } from '../../../node/base/fingerprint';
+import type { EventSink, EventView } from '../../../host/base/events';
+import type { Fingerprint } from '../../../host/base/fingerprint';
 
 /** Maximum number of events compared. Checkpoints are never further apart than this. */
 const COMPARED_MAX = 20_000_000;

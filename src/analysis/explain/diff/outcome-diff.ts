@@ -2,7 +2,7 @@
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView } from '../../../host/base/events';
 import { canonicalJson } from '../../../history/canonical-json';
 
 /** Maximum number of distinct events to compare. Further events are only counted by kind. */

@@ -3,9 +3,9 @@
 import type { SimulationEvent } from '../../../history/event';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { OutcomeDiff, Side } from './outcome-diff';
-import { type TimedPlan, timeOf } from '../format/times';
+import { type TimedPlan, timeOf } from '../times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
-import { truncateLine, wrapLine } from '../format/wrap-line';
+import { truncateLine, wrapLine } from '../../wrap-line';
 
 /**
  * Maximum height of the report: a 24-line terminal, minus one line for the replay command that is

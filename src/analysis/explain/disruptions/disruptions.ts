@@ -4,13 +4,13 @@
  */
 
 import type { SimulationEvent } from '../../../history/event';
-import { type Address, parseAddress } from '../../../node/base/address';
+import { type Address, parseAddress } from '../../../host/base/address';
 import type { Passes } from '../passes';
 import { abridge } from '../format/abridge';
 import { describeEventWithTime, formatStepSuffix } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatNodes } from '../format/describe-ring-change';
-import { idSuffix, timeOf } from '../format/times';
+import { idSuffix, timeOf } from '../times';
 import { formatStepName, stepOf } from '../../state/fault-steps';
 import type { Disruptions, ExplainContext } from '../types';
 import type { Outage } from '../../state/lifecycles';

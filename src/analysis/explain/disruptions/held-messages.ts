@@ -1,12 +1,12 @@
 /** Counts the messages between some nodes that a fault step held or delayed during an interval. */
 
 import { messageTypeOf } from '../../../history/event';
-import type { Address } from '../../../node/base/address';
-import { type EventSink, type EventView, type ViewFor, eventKey } from '../../../node/base/events';
-import { protocolOf } from '../../../node/membership/protocols';
+import type { Address } from '../../../host/base/address';
+import { type EventSink, type EventView, type ViewFor, eventKey } from '../../../host/base/events';
+import { protocolOf } from '../../../membership/protocols';
 import type { ResolvedFault } from '../../../scenario/model/fault-plan';
 import { joinWithAnd } from '../format/join-with-and';
-import { durationOf } from '../format/times';
+import { durationOf } from '../times';
 import { formatStepName } from '../../state/fault-steps';
 import type { ExplainContext } from '../types';
 import { pluralize } from '../../../common/pluralize';

@@ -1,7 +1,7 @@
 /** Describes a causal chain, merging related and repeated events into single lines. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { type TimedPlan, timeOf } from './times';
+import { type TimedPlan, timeOf } from '../times';
 import { formatStepSuffix, describeEvent } from './describe-event';
 import type { EventLine, Line } from '../types';
 

@@ -3,13 +3,13 @@
 import { describeWork } from '../../checks/store/goes-quiet';
 import type { AnsweredEvent, OutcomeEvent, SimulationEvent } from '../../../history/event';
 import { isInternalClient } from '../../../history/internal-client';
-import type { DropReason } from '../../../node/base/events';
-import type { DiskOperation } from '../../../node/host/host';
-import { describeAppEvent, isAppEvent } from '../apps/describe-app-event';
+import type { DropReason } from '../../../host/base/events';
+import type { DiskOperation } from '../../../host/host';
+import { describeAppEvent, isAppEvent } from './describe-app-event';
 import { describeFault } from './describe-fault';
 import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../../state/fault-steps';
-import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from './times';
+import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from '../times';
 import { pluralize } from '../../../common/pluralize';
 import { describeRejection } from './describe-ring-change';
 

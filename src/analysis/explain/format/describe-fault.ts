@@ -2,7 +2,7 @@
 
 import type { ResolvedFault, Target } from '../../../scenario/model/fault-plan';
 import { hasEffect, kindOf } from '../../../scenario/model/fault-traits';
-import { nodeName } from '../../../node/base/address';
+import { nodeName } from '../../../host/base/address';
 import type { Delay } from '../../../simulation/network/delay';
 import type { LinkSettings } from '../../../simulation/network/links';
 import { formatDuration } from '../../../common/time-format';

@@ -1,6 +1,6 @@
 /** Describes rejected and unfinished ring changes, for summaries and explanations. */
 
-import { type Address, nodeName } from '../../../node/base/address';
+import { type Address, nodeName } from '../../../host/base/address';
 import { formatTime } from '../../../common/time-format';
 import { joinWithAnd } from './join-with-and';
 import type { ActiveFaults } from '../trace/active-faults';

@@ -1,6 +1,6 @@
 /** Formats a message of any protocol on one line: `vote {term: 2}`. */
 
-import type { StoreOperation } from '../../../node/plugin/store-api';
+import type { StoreOperation } from '../../../plugins/running/store-api';
 import { quoteValue } from './describe-event';
 
 const FIELDS_WIDTH_MAX = 200;

@@ -1,9 +1,9 @@
 /** Describes why a running node could not serve requests. */
 
-import { parseAddress } from '../../../node/base/address';
+import { parseAddress } from '../../../host/base/address';
 import type { Condition } from '../../state/node-conditions';
 import type { ExplainContext } from '../types';
-import { eventTimeOf } from './times';
+import { eventTimeOf } from '../times';
 
 const DATA_LOSSES = {
   wiped: 'was wiped and restarted',

@@ -2,7 +2,7 @@
 
 import type { Section, ExplainContext } from '../types';
 import type { HintEnd, TrackedHint } from './hint-tracker';
-import { eventTimeOf } from '../format/times';
+import { eventTimeOf } from '../times';
 import type { DiagramMark } from '../diagram/model';
 
 /**

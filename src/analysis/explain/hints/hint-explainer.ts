@@ -4,17 +4,17 @@
  */
 
 import { type HintedEvent, type HintEndedEvent, messageTypeOf } from '../../../history/event';
-import { parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { parseAddress } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { describeHintEnd } from './describe-hints';
 import type { TrackedHint } from './hint-tracker';
 import { MessageTracker } from '../trace/message-tracker';
-import { describeNodeState } from '../format/node-state';
-import { durationOf, eventTimeOf, timeOf } from '../format/times';
+import { describeNodeState } from '../node-state';
+import { durationOf, eventTimeOf, timeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import type { OperationResultEvent } from '../operations/write-versions';
+import type { OperationResultEvent } from '../trace/write-versions';
 
 export class HintExplainer implements Explainer {
   private readonly copies = new MessageTracker();

@@ -3,13 +3,13 @@
  * operation that created it.
  */
 
-import { nodeName } from '../../../node/base/address';
-import { compareVersions } from '../../../node/data/record';
-import type { Version } from '../../../node/host/stored-record';
-import type { StoreEvent } from '../../../node/messages/store-events';
-import type { RequestId } from '../../../node/messages/store-messages';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import { type OperationResultEvent, WriteVersions } from '../operations/write-versions';
+import { nodeName } from '../../../host/base/address';
+import { compareVersions } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { StoreEvent } from '../../../hash-table/messages/store-events';
+import type { RequestId } from '../../../hash-table/messages/store-messages';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { type OperationResultEvent, WriteVersions } from '../trace/write-versions';
 
 /**
  * What finally happened to a hint. `lost` means that the node storing it restarted with an empty

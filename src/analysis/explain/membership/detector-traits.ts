@@ -1,13 +1,13 @@
 /** Describes how each membership protocol learns that a member is alive. */
 
-import type { MembershipOptions } from '../../../node/membership/core/parameters';
+import type { MembershipOptions } from '../../../membership/core/parameters';
 import {
   asHeartbeat,
   type BuiltInMembershipOptions,
   protocolOf,
-} from '../../../node/membership/protocols';
+} from '../../../membership/protocols';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { durationOf } from '../format/times';
+import { durationOf } from '../times';
 
 export interface DetectorTraits {
   /** Whether the protocol gossips heartbeats or refutations in a known format. */

@@ -1,9 +1,9 @@
 /** Tracks the running nodes that dropped one member from their views and have not readmitted it. */
 
 import { type MemberEvent, toSimulationEvent } from '../../../history/event';
-import { type NodeName, nodeName } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
-import { eventTimeOf, type TickLength } from '../format/times';
+import { type NodeName, nodeName } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import { eventTimeOf, type TickLength } from '../times';
 
 export class Exclusions {
   /** Each such node's `removed` or `left` event. */

@@ -7,8 +7,8 @@ import {
   toSimulationEvent,
 } from '../../../history/event';
 import type { Verdict } from '../../../history/verdict';
-import { type Address, nodeName, parseAddress } from '../../../node/base/address';
-import type { EventView, EventName, ViewFor } from '../../../node/base/events';
+import { type Address, nodeName, parseAddress } from '../../../host/base/address';
+import type { EventView, EventName, ViewFor } from '../../../host/base/events';
 import { type Expectation, PAIRS_NODES_MAX } from '../../../scenario/model/expectation';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';

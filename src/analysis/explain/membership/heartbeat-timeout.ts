@@ -10,8 +10,8 @@ import {
   type SuspicionEvent,
   messageTypeOf,
 } from '../../../history/event';
-import { parseAddress } from '../../../node/base/address';
-import { type EventView, hasKind } from '../../../node/base/events';
+import { parseAddress } from '../../../host/base/address';
+import { type EventView, hasKind } from '../../../host/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
@@ -19,8 +19,8 @@ import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { SignsOfLife } from './signs-of-life';
 import { StaleRestart } from './stale-restart';
-import { lastLifecycleMark, describeNodeState } from '../format/node-state';
-import { timeOf } from '../format/times';
+import { lastLifecycleMark, describeNodeState } from '../node-state';
+import { timeOf } from '../times';
 import { describeEventWithTime } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
 import { markOf } from '../diagram/marks';

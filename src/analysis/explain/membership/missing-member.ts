@@ -4,18 +4,18 @@
  */
 
 import type { LifecycleEvent, MemberEvent } from '../../../history/event';
-import { type Address, type NodeName, nodeName, parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
-import { PROTOCOLS } from '../../../node/membership/protocols';
+import { type Address, type NodeName, nodeName, parseAddress } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import { PROTOCOLS } from '../../../membership/protocols';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
-import { lastLifecycleMark } from '../format/node-state';
+import { lastLifecycleMark } from '../node-state';
 import { formatStepName } from '../../state/fault-steps';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
 import { StaleRestart } from './stale-restart';
-import { idSuffix, timeOf } from '../format/times';
+import { idSuffix, timeOf } from '../times';
 import { joinWithAnd } from '../format/join-with-and';
 import type { DiagramMark } from '../diagram/model';
 

@@ -4,13 +4,13 @@
  */
 
 import { messageTypeOf } from '../../../history/event';
-import { type Address, nodeName } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { type Address, nodeName } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
 import type { ExplainContext } from '../types';
 import { describeFate } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
-import { idSuffix, timeOf } from '../format/times';
+import { idSuffix, timeOf } from '../times';
 
 /** A sequence of messages, each sent in response to the previous one. */
 type Trail = TrackedMessage[];

@@ -1,14 +1,14 @@
 /** Traces a rumor about one member back through the nodes that passed it on, to its source. */
 
 import { type MemberEvent, type SuspicionEvent, toSimulationEvent } from '../../../history/event';
-import { type Address, type NodeName, nodeName, parseAddress } from '../../../node/base/address';
-import { type EventView, hasKind } from '../../../node/base/events';
-import { ALIVE } from '../../../node/membership/swim/table/members';
-import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/swim/table/updates';
+import { type Address, type NodeName, nodeName, parseAddress } from '../../../host/base/address';
+import { type EventView, hasKind } from '../../../host/base/events';
+import { ALIVE } from '../../../membership/swim/table/members';
+import { UPDATE_WORDS, updateAt, type Updates } from '../../../membership/swim/table/updates';
 import { describeEventWithTime } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
-import { idSuffix, eventTimeOf, type Moment } from '../format/times';
+import { idSuffix, eventTimeOf, type Moment } from '../times';
 import { formatStepName } from '../../state/fault-steps';
 import type { Line, EventAnalysis, ExplainContext, Explainer } from '../types';
 

@@ -3,11 +3,11 @@
  * It understands the built-in heartbeat and SWIM messages.
  */
 
-import type { Address } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
-import { ROW_WORDS, type Rows, widen } from '../../../node/membership/heartbeat/rows';
-import { ALIVE } from '../../../node/membership/swim/table/members';
-import { UPDATE_WORDS, updateAt, type Updates } from '../../../node/membership/swim/table/updates';
+import type { Address } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import { ROW_WORDS, type Rows, widen } from '../../../membership/heartbeat/rows';
+import { ALIVE } from '../../../membership/swim/table/members';
+import { UPDATE_WORDS, updateAt, type Updates } from '../../../membership/swim/table/updates';
 
 interface Claim {
   readonly incarnation: number;

@@ -3,11 +3,11 @@
  * keep the highest incarnation and heartbeat counter of each member, so they ignore such a node.
  */
 
-import { type NodeName, parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
-import type { HeartbeatMessage } from '../../../node/membership/heartbeat/heartbeat-messages';
-import { widen } from '../../../node/membership/heartbeat/rows';
-import { eventTimeOf, type Moment, type TickLength, timeOf } from '../format/times';
+import { type NodeName, parseAddress } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import type { HeartbeatMessage } from '../../../membership/heartbeat/heartbeat-messages';
+import { widen } from '../../../membership/heartbeat/rows';
+import { eventTimeOf, type Moment, type TickLength, timeOf } from '../times';
 
 interface Heartbeat {
   readonly incarnation: number;

@@ -8,8 +8,8 @@ import {
   type SimulationEvent,
   type SuspicionEvent,
 } from '../../../history/event';
-import { type Address, type NodeName, nodeName } from '../../../node/base/address';
-import { type EventView, hasKind } from '../../../node/base/events';
+import { type Address, type NodeName, nodeName } from '../../../host/base/address';
+import { type EventView, hasKind } from '../../../host/base/events';
 import { ProbeTrace } from './probe-trace';
 
 /** One node's suspicion of the member, and its source. */

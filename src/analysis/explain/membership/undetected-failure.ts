@@ -1,15 +1,15 @@
 /** Explains why an observer detected a failure late, or had not detected it when the run ended. */
 
 import { type LifecycleEvent, messageTypeOf, type SimulationEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
-import { parseAddress } from '../../../node/base/address';
-import { protocolOf } from '../../../node/membership/protocols';
+import type { EventView } from '../../../host/base/events';
+import { parseAddress } from '../../../host/base/address';
+import { protocolOf } from '../../../membership/protocols';
 import { LivenessTracker } from './heartbeat-timeout';
 import { probeSections } from './swim-suspicion';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import type { DetectorTraits } from './detector-traits';
 import { SuspicionTracker } from './suspicion-tracker';
-import { durationOf, timeOf } from '../format/times';
+import { durationOf, timeOf } from '../times';
 import { describeEventWithTime } from '../format/describe-event';
 import { describeDelay, marksOf } from '../network/message-fates';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';

@@ -1,13 +1,13 @@
 /** Describes what happened to messages and which fault step, network setting or limit caused it. */
 
-import { parseAddress } from '../../../node/base/address';
+import { parseAddress } from '../../../host/base/address';
 import { formatPercent } from '../format/describe-fault';
 import type { ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
-import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../format/node-state';
+import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../node-state';
 import { formatStepName } from '../../state/fault-steps';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
 import { pluralize } from '../../../common/pluralize';

@@ -1,8 +1,8 @@
 /** Counts sent messages by type and by sender, to explain a failed `messageLoad` check. */
 
 import { messageTypeOf } from '../../../history/event';
-import { nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { EventSink, EventView } from '../../../host/base/events';
 import { formatPercent } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
 

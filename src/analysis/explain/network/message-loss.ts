@@ -1,11 +1,11 @@
 /** Explains why a message was lost or dropped. */
 
 import type { DroppedEvent, LostEvent } from '../../../history/event';
-import { type EventView, hasKind } from '../../../node/base/events';
+import { type EventView, hasKind } from '../../../host/base/events';
 import type { EventAnalysis, Explainer, ExplainContext } from '../types';
 import { faultMarksOf, marksOf, describeFateCause } from './message-fates';
 import { MessageTracker } from '../trace/message-tracker';
-import { describeNodeState } from '../format/node-state';
+import { describeNodeState } from '../node-state';
 
 export class MessageLossExplainer implements Explainer {
   private readonly messages = new MessageTracker();

@@ -9,10 +9,10 @@ import {
   type SimulationEvent,
   toSimulationEvent,
 } from '../../../history/event';
-import { isClient, parseAddress } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
-import type { Reason } from '../../../node/messages/store-messages';
-import type { Version } from '../../../node/host/stored-record';
+import { isClient, parseAddress } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import type { Reason } from '../../../hash-table/messages/store-messages';
+import type { Version } from '../../../host/stored-record';
 import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';

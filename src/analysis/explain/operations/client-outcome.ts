@@ -1,7 +1,7 @@
 /** Explains the result that a client received, attempt by attempt. */
 
 import type { AnsweredEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import {
   summarizeAttempt,
   marksOfOperation,
@@ -15,8 +15,8 @@ import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
 import { type ClientExchange, type Attempt, OperationTrace } from './operation-trace';
 import { describeConditions } from '../format/node-condition';
-import { describeNodeState, lifecycleOf } from '../format/node-state';
-import { eventTimeOf, timeOf } from '../format/times';
+import { describeNodeState, lifecycleOf } from '../node-state';
+import { eventTimeOf, timeOf } from '../times';
 import { describeOperation } from '../format/describe-event';
 import { resultMark } from '../diagram/marks';
 import { pluralize } from '../../../common/pluralize';

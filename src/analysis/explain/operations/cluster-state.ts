@@ -1,9 +1,9 @@
 /** Describes the state of the ring and of the replicas at the end of the replay. */
 
-import { parseAddress } from '../../../node/base/address';
+import { parseAddress } from '../../../host/base/address';
 import { describeBlockers, describeRingChange, formatNodes } from '../format/describe-ring-change';
 import { describeConditions } from '../format/node-condition';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import type { ExplainContext, Section } from '../types';
 
 /** Returns a sentence about the unfinished ring change, if there is one, and what blocks it. */

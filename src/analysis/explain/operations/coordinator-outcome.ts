@@ -4,7 +4,7 @@
  */
 
 import type { OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import {
   summarizeAttempt,
   marksOfOperation,

@@ -6,12 +6,12 @@
 
 import { type AnsweredEvent, type OutcomeEvent, toSimulationEvent } from '../../../history/event';
 import { endEventKind } from '../../../history/operation-span';
-import { parseAddress } from '../../../node/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../node/base/events';
-import type { StaleRead } from '../../checks/trackers/stale-read-detector';
+import { parseAddress } from '../../../host/base/address';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import type { StaleRead } from '../../trackers/stale-read-detector';
 import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
 import { formatNodes } from '../format/describe-ring-change';
-import { eventTimeOf } from '../format/times';
+import { eventTimeOf } from '../times';
 import { isSameOperation } from '../slice/threads';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { StoreEventLog } from './store-events';

@@ -1,6 +1,6 @@
 /** Describes one attempt at an operation: its outcome, and each replica's request and reply. */
 
-import type { Outcome } from '../../../node/messages/store-events';
+import type { Outcome } from '../../../hash-table/messages/store-events';
 import type { ExplainContext } from '../types';
 import { faultMarksOf, describeFate, summarizeFates, marksOf } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
@@ -8,7 +8,7 @@ import { marksOfHints } from '../hints/describe-hints';
 import { describeUnpairedReplies, requiredQuorumOf } from './required-quorum';
 import { describeConditions } from '../format/node-condition';
 import { describeStuckRingChange } from './cluster-state';
-import { describeNodeState, lifecycleOf } from '../format/node-state';
+import { describeNodeState, lifecycleOf } from '../node-state';
 import {
   type Attempt,
   hasAnswered,
@@ -16,9 +16,9 @@ import {
   type ReplicaExchange,
   type ReplicaResult,
 } from './operation-trace';
-import { eventTimeOf, timeOf } from '../format/times';
+import { eventTimeOf, timeOf } from '../times';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
-import type { OperationResultEvent } from './write-versions';
+import type { OperationResultEvent } from '../trace/write-versions';
 import type { DiagramMark } from '../diagram/model';
 
 /**

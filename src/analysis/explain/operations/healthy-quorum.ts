@@ -1,6 +1,6 @@
 /** Explains why the cluster had to serve the first request that `healthyQuorumServes` reports. */
 
-import { allNodes, nodeName } from '../../../node/base/address';
+import { allNodes, nodeName } from '../../../host/base/address';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { HealthyQuorumServes } from '../../checks/store/healthy-quorum-serves';
 import { ClusterHealth } from '../../state/cluster-health';
@@ -8,7 +8,7 @@ import type { Impairment } from '../../state/impairments';
 import type { Passes } from '../passes';
 import { describeFault } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import { faultTimeline } from '../../state/fault-timeline';
 import type { Explanation } from '../types';
 

@@ -2,22 +2,22 @@
  * Traces one client operation: its attempts, the replica requests, their results and the replies.
  */
 
-import { type EventView } from '../../../node/base/events';
+import { type EventView } from '../../../host/base/events';
 import { messageTypeOf } from '../../../history/event';
-import { nodeName } from '../../../node/base/address';
+import { nodeName } from '../../../host/base/address';
 import { CLIENT_RETRY } from '../../../node/client/retry-loop';
-import type { Outcome } from '../../../node/messages/store-events';
+import type { Outcome } from '../../../hash-table/messages/store-events';
 import type {
   OperationName,
   Reason,
   ReplicaRequest,
   RequestId,
-} from '../../../node/messages/store-messages';
-import type { Version } from '../../../node/host/stored-record';
+} from '../../../hash-table/messages/store-messages';
+import type { Version } from '../../../host/stored-record';
 import type { TrackedHint, HintTracker } from '../hints/hint-tracker';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { RingHistory } from './ring-history';
-import { type OperationResultEvent, WriteVersions } from './write-versions';
+import { type OperationResultEvent, WriteVersions } from '../trace/write-versions';
 
 /** Identifies the operation to trace. */
 export interface OperationId extends RequestId {

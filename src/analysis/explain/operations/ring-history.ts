@@ -1,9 +1,9 @@
 /** Tracks which version of the operator-managed ring each node used over time. */
 
 import { toSimulationEvent, type RingChangedEvent } from '../../../history/event';
-import { nodeName } from '../../../node/base/address';
-import type { Replacement } from '../../../node/ring/ring-version';
-import type { EventView } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { Replacement } from '../../../hash-table/ring/ring-version';
+import type { EventView } from '../../../host/base/events';
 import type { ExplainContext } from '../types';
 
 /** A pending replica and the current replica that it replaces. */

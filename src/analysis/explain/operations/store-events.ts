@@ -1,7 +1,7 @@
 /** Reports the events that a plug-in recorded, such as elections. */
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { describeEvent, describeEventWithTime } from '../format/describe-event';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { DiagramMark } from '../diagram/model';

@@ -1,11 +1,11 @@
 /** Collects the unanswered operations behind a failed `availability` check. */
 
 import { type AnsweredEvent, toSimulationEvent, type OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import { AvailabilityCheck } from '../../checks/store/availability';
 import { joinWithAnd } from '../format/join-with-and';
-import { type TickLength, timeOf } from '../format/times';
+import { type TickLength, timeOf } from '../times';
 import { describeOperation } from '../format/describe-event';
 import type { Line } from '../types';
 

@@ -7,9 +7,9 @@ import {
   type OutcomeEvent,
   toSimulationEvent,
 } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { describeOperation, quoteValue } from '../format/describe-event';
-import { eventTimeOf, type TickLength } from '../format/times';
+import { eventTimeOf, type TickLength } from '../times';
 
 type End = AnsweredEvent | OutcomeEvent;
 

@@ -1,7 +1,7 @@
 /** Records the handler calls near some events, and the messages that connect the calls. */
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
-import { type EventView, withoutMessage } from '../../../node/base/events';
+import { type EventView, withoutMessage } from '../../../host/base/events';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 
 /** A call of a handler, together with the callbacks of the disk operations that it started. */

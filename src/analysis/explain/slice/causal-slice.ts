@@ -4,7 +4,7 @@
  */
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { faultMarksOf, marksOf, summarizeFates } from '../network/message-fates';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { CallGraph } from './call-graph';

@@ -1,7 +1,7 @@
 /** Describes a thread with one line per handler call: its input, then its effects in order. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { parseAddress } from '../../../node/base/address';
+import { parseAddress } from '../../../host/base/address';
 import { abridge } from '../format/abridge';
 import {
   describeAction,
@@ -11,7 +11,7 @@ import {
   quoteValue,
 } from '../format/describe-event';
 import { formatMessage } from '../format/message-fields';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import { describeDelay, describeFateCause } from '../network/message-fates';
 import { formatStepName, nodesIn } from '../../state/fault-steps';
 import type { ExplainContext, Section } from '../types';

@@ -3,7 +3,7 @@
 import type { SimulationEvent } from '../../../history/event';
 import { describeOperation } from '../format/describe-event';
 import { formatMessage } from '../format/message-fields';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import type { ExplainContext } from '../types';
 import type { Call, CallGraph, Message } from './call-graph';
 import { isSameOperation, type Thread } from './threads';

@@ -2,8 +2,8 @@
 
 import { toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import { nodeName } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { nodeName } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
 import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
 import {
   isUntimed,
@@ -16,7 +16,7 @@ import {
 import { abridge } from '../format/abridge';
 import { describeOperation, describeResult, quoteValue } from '../format/describe-event';
 import { formatMessage } from '../format/message-fields';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import type { Passes } from '../passes';
 import type { Explanation } from '../types';
 

@@ -2,9 +2,9 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import { type Address, isClient, nodeName } from '../../../node/base/address';
-import type { EventSink, EventView } from '../../../node/base/events';
-import type { Reactor } from '../../../node/host/host';
+import { type Address, isClient, nodeName } from '../../../host/base/address';
+import type { EventSink, EventView } from '../../../host/base/events';
+import type { Reactor } from '../../../host/host';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { abridge } from '../format/abridge';
 import { diffStates, snapshotOf } from '../format/state-diff';

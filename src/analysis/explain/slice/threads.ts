@@ -1,7 +1,7 @@
 /** Selects the handler calls behind an operation or an event, without knowing the protocol. */
 
 import type { SimulationEvent } from '../../../history/event';
-import type { RequestId } from '../../../node/messages/store-messages';
+import type { RequestId } from '../../../hash-table/messages/store-messages';
 import type { Call, CallGraph } from './call-graph';
 
 export interface Thread {

@@ -4,7 +4,7 @@ import { pluralize } from '../../../common/pluralize';
 import type { SimulationEvent } from '../../../history/event';
 import { pluginMessagesOf } from '../../../scenario/model/scenario';
 import { formatMessage } from '../format/message-fields';
-import { timeOf } from '../format/times';
+import { timeOf } from '../times';
 import { describeFateCause } from '../network/message-fates';
 import type { ExplainContext, Section } from '../types';
 import type { CallGraph, Message } from './call-graph';

@@ -11,7 +11,7 @@ import {
 } from '../../../simulation/network/message-filter';
 import { machinesOf, nodesIn } from '../../state/fault-steps';
 import { faultTimeline } from '../../state/fault-timeline';
-import type { Moment } from '../format/times';
+import type { Moment } from '../times';
 
 interface StepSpan {
   readonly step: ResolvedFault;

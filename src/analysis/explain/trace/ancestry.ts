@@ -5,7 +5,7 @@
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView } from '../../../host/base/events';
 
 /**
  * Highest event ID that can be explained. The limit bounds memory use, since four bytes are stored

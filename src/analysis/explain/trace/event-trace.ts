@@ -5,13 +5,13 @@
 
 import { toSimulationEvent, type SimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
-import type { EventSink, EventView } from '../../../node/base/events';
+import type { EventSink, EventView } from '../../../host/base/events';
 import { SendOrder } from '../../../simulation/network/send-order';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
 import type { Lifecycles } from '../../state/lifecycles';
-import type { Moment } from '../format/times';
+import type { Moment } from '../times';
 
 /** Receives every event of the final replay of the run. */
 export interface TraceObserver {

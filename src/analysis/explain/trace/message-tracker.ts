@@ -1,8 +1,8 @@
 /** Tracks selected messages from sending to delivery, loss or drop. */
 
 import { messageTypeOf } from '../../../history/event';
-import { nodeName, type NodeName } from '../../../node/base/address';
-import type { DropReason, EventView } from '../../../node/base/events';
+import { nodeName, type NodeName } from '../../../host/base/address';
+import type { DropReason, EventView } from '../../../host/base/events';
 
 /** A tracked message and its state at the current point of the replay. */
 export interface TrackedMessage {

@@ -3,10 +3,10 @@
  * because a checker that shared the node's arithmetic would agree with its bugs.
  */
 
-import { byteLength } from '../../../node/base/value-encoding';
-import type { Change, ChangeResult } from '../../../node/data/change';
-import { addFloats } from '../../../node/data/numbers';
-import { VALUE_BYTES_MAX } from '../../../node/data/record';
+import { byteLength } from '../../../host/base/value-encoding';
+import type { Change, ChangeResult } from '../../../hash-table/data/change';
+import { addFloats } from '../../../hash-table/data/numbers';
+import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
 
 export interface Computed extends Pick<ChangeResult, 'status' | 'number'> {
   /** The value after an applied change; undefined if the key has none. */

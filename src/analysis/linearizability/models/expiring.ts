@@ -6,7 +6,7 @@
  * before its expiry time, and no operation may find the key after that time.
  */
 
-import type { Change, ChangeResult } from '../../../node/data/change';
+import type { Change, ChangeResult } from '../../../hash-table/data/change';
 import type { Model } from '../model';
 import { compute } from './arithmetic';
 

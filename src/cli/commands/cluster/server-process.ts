@@ -6,8 +6,8 @@ import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ConnectionError, RespClient } from '../../../server/client/resp-client';
 import { HOST } from './cluster-plan';
-import { describeSystemError } from '../../../io/system-error';
-import { CLI_NAME } from '../../process/cli-name';
+import { describeSystemError } from '../../../common/system-error';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { detectShell } from '../../../io/detect-shell';
 

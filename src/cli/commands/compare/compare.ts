@@ -5,7 +5,7 @@ import { InputError, InputErrors, escapeControlCharacters } from '../../../commo
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { parsePath } from '../../../scenario/formats/yaml/parse-path';
 import type { ParsedScenarioFile } from '../../../scenario/formats/yaml/read';
-import { command, requirePositionals, collectPositionals } from '../command';
+import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import type { ComparedRun } from './compared-run';
 import { type ComparedRuns, compareRows } from './compare-rows';
 import { type Combination, executeComparison, loadComparedPlugins } from './comparison-runs';
@@ -17,12 +17,12 @@ import {
   exitCodeOf,
   type RunEvaluation,
   describeFailedRuns,
-} from '../../../experiment/run-evaluator';
+} from '../../../application/run-evaluator';
 import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
-import { renderComparisonReport } from '../../charts/comparison-report';
-import { CLI_NAME } from '../../process/cli-name';
+import { renderComparisonReport } from './comparison-report';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { loadColors, printLine, warn } from '../../terminal/terminal';

@@ -9,7 +9,7 @@ import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { advance } from '../../workers/advance';
 import { startRun } from '../../workers/start-run';
-import type { RunEvaluation } from '../../../experiment/run-evaluator';
+import type { RunEvaluation } from '../../../application/run-evaluator';
 import { ownerOf } from '../../../scenario/model/cluster-plugins';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */

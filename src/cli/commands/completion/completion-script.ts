@@ -1,7 +1,7 @@
 /** Generates bash and zsh completion scripts from the commands' declarations. */
 
 import { quoteShellArg } from '../../../io/shell-quote';
-import type { Command } from '../command';
+import type { Command } from '../../flags/command';
 import { readDeclarations, type DeclaredOption, flagNames } from '../../flags/declared-flags';
 
 export const COMPLETION_SHELLS = ['bash', 'zsh'] as const;

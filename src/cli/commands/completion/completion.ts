@@ -7,10 +7,10 @@ import {
   command,
   requirePositionals,
   collectPositionals,
-} from '../command';
+} from '../../flags/command';
 import { COMPLETION_SHELLS, completionScript } from './completion-script';
 import { InputError } from '../../../common/input-error';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 
 /**
  * Creates the `completion` command.

@@ -2,15 +2,15 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { InputError } from '../../../common/input-error';
-import { NO_VERSION, siblingRecord } from '../../../node/data/record';
+import { NO_VERSION, siblingRecord } from '../../../hash-table/data/record';
 import type { RespReply } from '../../../server/client/reply-parser';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
 import { encodeContext } from '../../../node/redis/commands/context-token';
 import { toByteString } from '../../../node/redis/protocol/byte-string';
 import { withConnectionHint } from '../../flags/connection-flags';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { type DumpEntry, type DumpValue, entryOf } from './dump-format';
-import type { Contact } from '../../../node/base/contact';
+import type { Contact } from '../../../host/base/contact';
 
 const PAGE_KEYS = '1000';
 const RETRIES_MAX = 7;

@@ -13,7 +13,7 @@ import {
   INTERNAL_KEY_PREFIX,
   RECORD_BYTES_MAX,
   VALUE_BYTES_MAX,
-} from '../../../node/data/record';
+} from '../../../hash-table/data/record';
 
 const FORMAT = 'ringsim-dump';
 const VERSION = 1;

@@ -4,9 +4,12 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
 import type { Identity } from '../../../node/cluster/identity';
-import { readStoredRecords, type StoredRecordsProblem } from '../../../node/storage/stored-records';
-import { isAlive, isExpired, visibleSiblings } from '../../../node/data/record';
-import type { StoredRecord } from '../../../node/host/stored-record';
+import {
+  readStoredRecords,
+  type StoredRecordsProblem,
+} from '../../../hash-table/storage/stored-records';
+import { isAlive, isExpired, visibleSiblings } from '../../../hash-table/data/record';
+import type { StoredRecord } from '../../../host/stored-record';
 import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { oneBufferPerFile, runDiskTask } from '../../files/run-disk-task';
 import { SingleOutputFile } from '../../files/single-output-file';
@@ -17,9 +20,9 @@ import {
   withHostFlag,
 } from '../../flags/connection-flags';
 import { parsePort } from '../../flags/host-port';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
-import { command, requireNoPositionals } from '../command';
+import { command, requireNoPositionals } from '../../flags/command';
 import { ClusterConnection } from './cluster-connection';
 import { type DumpEntry, entryOf, formatEntry, formatHeader, formatTrailer } from './dump-format';
 import { readTable } from '../../files/read-table';

@@ -2,16 +2,16 @@
 
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { InputError } from '../../../common/input-error';
-import { unreadable } from '../../../io/system-error';
+import { unreadable } from '../../../common/system-error';
 import {
   readClientCredentials,
   withCredentialFlags,
   withHostFlag,
 } from '../../flags/connection-flags';
 import { parsePort } from '../../flags/host-port';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { printLine, printProse, Progress } from '../../terminal/terminal';
-import { collectPositionals, command, requirePositionals } from '../command';
+import { collectPositionals, command, requirePositionals } from '../../flags/command';
 import { ClusterConnection } from './cluster-connection';
 import { type DumpEntry, entryOf } from './dump-format';
 import { reportFailure } from './report';

@@ -5,7 +5,7 @@ import { openRecordings } from '../../../io/recording-files';
 import { formatCommand } from '../../files/scenario-file';
 import { PRIVATE_FILE } from '../../../server/host/file-modes';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { printProse } from '../../terminal/terminal';
 import { loadHistory, printHistory, runHistoryPasses } from '../recordings/load-history';
 import { parseMoment } from '../recordings/moments';

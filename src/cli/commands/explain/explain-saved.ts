@@ -15,7 +15,7 @@ import { detectEdits, type SavedRun } from '../../../history/saved-run';
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { driveRun } from '../../workers/drive-run';
-import { VERSION } from '../../process/cli-name';
+import { VERSION } from '../../terminal/cli-name';
 import { EVENTS_FILE, type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 

@@ -5,9 +5,9 @@ import type { Argv } from 'yargs';
 import { seededReplay } from '../../../history/replay-scenario';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import { command, requirePositionals, collectPositionals } from '../command';
+import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
-import { CLI_NAME, VERSION } from '../../process/cli-name';
+import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
 import {

@@ -9,13 +9,13 @@ import { escapeControlCharacters, InputError } from '../../../common/input-error
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
 import type { RubricRow } from '../../../course/grade/rubric-row';
-import { HANDLER_KINDS } from '../../../experiment/last-handled';
+import { HANDLER_KINDS } from '../../../application/last-handled';
 import {
   pickCheckToExplain,
   type RunEvaluation,
   RunEvaluator,
-} from '../../../experiment/run-evaluator';
-import type { EventSink, EventView } from '../../../node/base/events';
+} from '../../../application/run-evaluator';
+import type { EventSink, EventView } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { renderExplanationSvg } from '../../charts/explanation-svg';
 import { formatFlag } from '../../files/scenario-file';
@@ -23,7 +23,7 @@ import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
-import { formatExplanation } from '../../../analysis/explain/format/format-explanation';
+import { formatExplanation } from '../../../analysis/explain/format-explanation';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;

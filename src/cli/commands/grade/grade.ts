@@ -7,7 +7,12 @@ import type { Argv } from 'yargs';
 import type { LogLines } from '../../../course/grade/line-sample';
 import type { Part } from '../../../scenario/formats/conf/read';
 import { InputError } from '../../../common/input-error';
-import { command, requireScenarioFiles, withScenarioFlags, collectPositionals } from '../command';
+import {
+  command,
+  requireScenarioFiles,
+  withScenarioFlags,
+  collectPositionals,
+} from '../../flags/command';
 import { gradeLogCommand } from './grade-log';
 import { gradeProgramCommand } from './grade-program';
 import { formatJson } from '../../terminal/json';

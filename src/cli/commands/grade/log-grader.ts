@@ -13,7 +13,7 @@ import {
 import type { LogEntry } from '../../../course/dbg-log';
 import { DbgLogReader, type LineCount } from '../../../course/dbg-log-reader';
 import { InputError } from '../../../common/input-error';
-import { unreadable } from '../../../io/system-error';
+import { unreadable } from '../../../common/system-error';
 import type { NamedScenario } from '../../files/scenario-file';
 
 const LOG_BYTES_MAX = 2 ** 32;

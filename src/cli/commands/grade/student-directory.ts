@@ -4,7 +4,7 @@ import { type Dirent, opendirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { scenarioInFileName } from '../../../course/grade/detect-scenario';
 import { InputError } from '../../../common/input-error';
-import { describeSystemError } from '../../../io/system-error';
+import { describeSystemError } from '../../../common/system-error';
 
 /** Maximum number of students in a class, and of directory entries per student. */
 const ENTRIES_MAX = 10_000;

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { InputError, InputErrors } from '../../../common/input-error';
 import { copyDirectory } from '../../files/copy-directory';
 import { onExit } from '../../process/exit-hooks';
-import { describeSystemError } from '../../../io/system-error';
+import { describeSystemError } from '../../../common/system-error';
 import {
   type ProcessExit,
   type ProcessLimits,

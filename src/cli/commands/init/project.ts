@@ -2,7 +2,7 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { PACKAGE_ROOT } from '../../../io/bundle';
+import { PACKAGE_ROOT } from '../../../common/bundle';
 import { SCENARIO } from './starter-scenario';
 
 interface Template {

@@ -8,7 +8,7 @@ import {
   RespClient,
 } from '../../../server/client/resp-client';
 import type { RespReply } from '../../../server/client/reply-parser';
-import type { Contact } from '../../../node/base/contact';
+import type { Contact } from '../../../host/base/contact';
 
 export interface KvResult {
   readonly text: string;

@@ -3,7 +3,7 @@
 import { createInterface } from 'node:readline';
 import type { Argv } from 'yargs';
 import { InputError } from '../../../common/input-error';
-import { command, requireNoPositionals } from '../command';
+import { command, requireNoPositionals } from '../../flags/command';
 import { KvSession } from './kv-session';
 import {
   readClientCredentials,

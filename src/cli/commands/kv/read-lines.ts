@@ -1,5 +1,5 @@
 import { InputError } from '../../../common/input-error';
-import { utf8Text } from '../../../node/base/utf8';
+import { utf8Text } from '../../../host/base/utf8';
 import { InputBuffer } from '../../../node/redis/protocol/input-buffer';
 
 /** Maximum length of an input line. It fits any command with a maximum-size key and value. */

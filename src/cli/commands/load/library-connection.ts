@@ -1,7 +1,7 @@
 /** Runs the load generator through the client library. */
 
 import { type Client, ClientError, connect } from '../../../client';
-import { addressOf } from '../../../node/base/contact';
+import { addressOf } from '../../../host/base/contact';
 import type { Connector, LoadOperation } from '../../../server/client/load-connection';
 import { ConnectionError } from '../../../server/client/resp-client';
 

@@ -11,7 +11,7 @@ import {
 import { type Connector, connectResp } from '../../../server/client/load-connection';
 import { PROTO_FILE } from '../../../io/bundled-proto';
 import { GRPC_PORT_OFFSET } from '../cluster/cluster-plan';
-import { command, requireNoPositionals } from '../command';
+import { command, requireNoPositionals } from '../../flags/command';
 import {
   readClientCredentials,
   withConnectionHint,

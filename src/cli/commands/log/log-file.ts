@@ -3,7 +3,7 @@
 import { createReadStream, type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InputError } from '../../../common/input-error';
-import { unreadable } from '../../../io/system-error';
+import { unreadable } from '../../../common/system-error';
 
 const CHUNK_BYTES = 1 << 16;
 

@@ -1,15 +1,15 @@
 /** `log`: pretty-prints and filters a dbg.log. */
 
 import type { Argv } from 'yargs';
-import { nodeName, parseLoggedAddress } from '../../../node/base/address';
+import { nodeName, parseLoggedAddress } from '../../../host/base/address';
 import type { LogFilter } from '../../../course/log-filter';
 import { DbgLogReader } from '../../../course/dbg-log-reader';
 import { ReadableLog } from '../../../course/readable-log';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
-import { command, requirePositionals, collectPositionals } from '../command';
+import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { readChunks, resolveLogPath } from './log-file';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 import {
   yieldToEventLoop,
   wrapToTerminal,

@@ -4,7 +4,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Argv } from 'yargs';
 import { InputError, quoteInput } from '../../../common/input-error';
 import { ConnectionError } from '../../../server/client/resp-client';
-import { command, collectPositionals } from '../command';
+import { command, collectPositionals } from '../../flags/command';
 import { confirm, YES_FLAG } from '../../terminal/confirm';
 import {
   readClientCredentials,
@@ -13,7 +13,7 @@ import {
   withHostFlag,
 } from '../../flags/connection-flags';
 import { isChanging, type OwnersStatus, describeProgress } from './owners-status';
-import { CLI_NAME } from '../../process/cli-name';
+import { CLI_NAME } from '../../terminal/cli-name';
 import { RingClient, UndecidedError } from './ring-client';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { type Column, formatTable } from '../../terminal/table';

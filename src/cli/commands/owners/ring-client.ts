@@ -3,7 +3,7 @@
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { toByteString } from '../../../node/redis/protocol/byte-string';
 import { type ClientCredentials, RespClient } from '../../../server/client/resp-client';
-import type { Contact } from '../../../node/base/contact';
+import type { Contact } from '../../../host/base/contact';
 import { type OwnersStatus, parseOwnersStatus } from './owners-status';
 
 /** Thrown when it is not yet known whether a requested ring change was accepted. */

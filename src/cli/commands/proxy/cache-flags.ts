@@ -12,7 +12,7 @@ import {
   PREFETCHES_MAX,
   type PrefetchMode,
 } from '../../../node/client/cache/cache-options';
-import { parseSize, parseTime } from '../../../scenario/parts/quantities';
+import { parseSize, parseTime } from '../../../common/quantities';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 
 interface CacheFlags {

@@ -1,6 +1,6 @@
 /** Logs the status of the nodes that a proxy contacts, and selects its seeds. */
 
-import { addressOf } from '../../../node/base/contact';
+import { addressOf } from '../../../host/base/contact';
 import type { Seed } from '../../../node/cluster/seeds';
 import { CONNECTION_REFUSED } from '../../../server/client/client-socket';
 import type { ServeLog } from '../serve/serve-log';

@@ -9,14 +9,14 @@ import type { ProxyServer } from '../../../server/proxy/proxy-server';
 import { readProxyCredentials } from '../../flags/credentials';
 import { parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
-import { VERSION } from '../../process/cli-name';
+import { VERSION } from '../../terminal/cli-name';
 import { onStopSignal } from '../../process/stop-signals';
-import { command, requireNoPositionals } from '../command';
+import { command, requireNoPositionals } from '../../flags/command';
 import { redisCliCommand, ServeLog } from '../serve/serve-log';
 import { cacheFlags, parseCacheFlags } from './cache-flags';
 import { NodeWatcher } from './node-watcher';
 import type { Server } from 'node:http';
-import type { Contact } from '../../../node/base/contact';
+import type { Contact } from '../../../host/base/contact';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 
 const NO_CACHE =

@@ -2,7 +2,7 @@
 
 import { InputError, quoteInput } from '../../../common/input-error';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
-import { parseTime } from '../../../scenario/parts/quantities';
+import { parseTime } from '../../../common/quantities';
 import { notRecordedError } from './arguments';
 
 const TIME_OF_DAY = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d(?:\.\d+)?))?$/;

@@ -8,7 +8,7 @@ import { Coverage } from '../../../recording/merge/coverage';
 import { describeEnding, type Recording } from '../../../recording/recording';
 import { type Difference, Replayer } from '../../../recording/replayer';
 import { formatCommand } from '../../files/scenario-file';
-import { VERSION } from '../../process/cli-name';
+import { VERSION } from '../../terminal/cli-name';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
 import { readWithProgress } from './load-history';
 import { findEventAt } from './replay-until';

@@ -5,7 +5,7 @@ import { escapeControlCharacters, InputError } from '../../../common/input-error
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
 import { openRecordings } from '../../../io/recording-files';
-import type { EventView } from '../../../node/base/events';
+import type { EventView } from '../../../host/base/events';
 import { describeDifference } from '../../../recording/describe-difference';
 import { type Origin, Playback } from '../../../recording/merge/playback';
 import type { Recording } from '../../../recording/recording';

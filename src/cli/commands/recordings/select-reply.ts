@@ -2,8 +2,8 @@
 
 import type { Passes } from '../../../analysis/explain/passes';
 import { quoteInput } from '../../../common/input-error';
-import { isClient } from '../../../node/base/address';
-import type { EventView } from '../../../node/base/events';
+import { isClient } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
 import type { ClusterHistory } from '../../../recording/merge/cluster-history';
 import { notRecordedError } from './arguments';
 

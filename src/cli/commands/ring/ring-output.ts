@@ -8,7 +8,7 @@ import {
   type RingLoad,
   type RingMove,
 } from '../../../analysis/summary/ring-load';
-import type { TokenRing } from '../../../node/ring/placement/token-ring';
+import type { TokenRing } from '../../../hash-table/ring/placement/token-ring';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { formatTable } from '../../terminal/table';
 import { pluralize } from '../../../common/pluralize';

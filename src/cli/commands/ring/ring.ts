@@ -1,8 +1,8 @@
 /** `ring`: shows a ring's token ranges and load, and how much data a join or a leave would move. */
 
 import type { Argv } from 'yargs';
-import { type Address, allNodes, parseAddress } from '../../../node/base/address';
-import { ringOf } from '../../../node/ring/placement/initial-ring';
+import { type Address, allNodes, parseAddress } from '../../../host/base/address';
+import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
 import {
   ownersOf,
   tokenRangeShares,
@@ -13,12 +13,12 @@ import {
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { defaultReplicas } from '../../../scenario/parts/ring-options';
 import { ringPlan } from '../../../scenario/model/scenario';
-import { command, requirePositionals } from '../command';
+import { command, requirePositionals } from '../../flags/command';
 import { formatJson } from '../../terminal/json';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
-import { renderRingReport } from '../../charts/ring-report';
-import { CLI_NAME } from '../../process/cli-name';
+import { renderRingReport } from './ring-report';
+import { CLI_NAME } from '../../terminal/cli-name';
 import {
   type ScenarioRing,
   LISTED_REPLICAS_MAX,

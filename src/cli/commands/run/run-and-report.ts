@@ -15,8 +15,8 @@ import {
 import type { Part } from '../../../scenario/formats/conf/read';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
-import type { Application } from '../../../experiment/application';
-import type { EventSink } from '../../../node/base/events';
+import type { Application } from '../../../application/application';
+import type { EventSink } from '../../../host/base/events';
 import type { SeededScenario } from '../../workers/drive-run';
 import { RunProgress, SLICE_EVENTS } from '../../workers/run-progress';
 import { formatJson } from '../../terminal/json';
@@ -24,12 +24,12 @@ import {
   exitCodeOf,
   type RunEvaluation,
   pickCheckToExplain,
-} from '../../../experiment/run-evaluation';
-import type { RunEvaluator } from '../../../experiment/run-evaluator';
+} from '../../../application/run-evaluation';
+import type { RunEvaluator } from '../../../application/run-evaluator';
 import type { OutputFiles } from '../../files/output-files';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';
 import type { RunDocument } from './run-document';
-import { findViewerLimit } from '../../../page/viewer-limits';
+import { findViewerLimit } from '../../../viewer/viewer-limits';
 import type { SaveOptions, RunSaver } from './run-saver';
 import {
   explainCommand,

@@ -2,7 +2,7 @@
 
 import type { RunRecord } from '../../../history/run';
 import type { ExpectationResult } from '../../../history/verdict';
-import type { IdleStep } from '../../../experiment/faults/idle-steps';
+import type { IdleStep } from '../../../application/faults/idle-steps';
 import type { Grade } from '../../../course/grade/grade';
 import type { Measures } from '../../../analysis/measures/measures';
 import type { OperationCounts } from '../../../analysis/measures/operation-counts';

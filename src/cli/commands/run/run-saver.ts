@@ -7,12 +7,12 @@ import { EventLogWriter } from '../../../history/event-log';
 import { RUN_BYTES_MAX, createSavedRun } from '../../../history/saved-run';
 import type { EventLevel } from '../../../history/history';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
-import type { EventSink } from '../../../node/base/events';
+import type { EventSink } from '../../../host/base/events';
 import type { SeededScenario } from '../../workers/drive-run';
 import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
-import { VERSION } from '../../process/cli-name';
+import { VERSION } from '../../terminal/cli-name';
 import { EVENTS_FILE, RUN_FILE } from '../../files/saved-run-file';
 
 export interface SaveOptions {

@@ -1,9 +1,9 @@
 /** Summarizes the runs of many seeds by counting how often each check failed or was undecided. */
 
 import { describeIdleReason, ineffectiveStepLines } from '../../../analysis/summary/run-summary';
-import type { IdleStep } from '../../../experiment/faults/idle-steps';
+import type { IdleStep } from '../../../application/faults/idle-steps';
 import { escapeControlCharacters } from '../../../common/input-error';
-import type { UnmetExpectation } from '../../../experiment/run-evaluator';
+import type { UnmetExpectation } from '../../../application/run-evaluator';
 import type { CheckedRun } from '../../workers/checked-runs';
 
 /** Maximum number of checks to print; the rest are only counted. */

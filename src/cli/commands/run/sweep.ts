@@ -6,7 +6,7 @@ import {
   exitCodeOf,
   type RunEvaluation,
   describeFailedRuns,
-} from '../../../experiment/run-evaluator';
+} from '../../../application/run-evaluator';
 import { runAndCheckAll } from '../../workers/checked-runs';
 import {
   formatSeedRangeCommand,

@@ -7,9 +7,9 @@ import { InputError } from '../../../common/input-error';
 import { decodeText } from '../../../common/text-encoding';
 import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
 import { readLimited, readYamlBytes } from '../../../io/load-scenario';
-import { replacementsOf } from '../../../io/async-plugin';
-import { localFilesOf } from '../../../io/compile-module';
-import { resolveModule } from '../../../io/load-plugin';
+import { replacementsOf } from '../../../plugins/loading/async-plugin';
+import { localFilesOf } from '../../../plugins/loading/compile-module';
+import { resolveModule } from '../../../plugins/loading/load-plugin';
 import { pluginSourcesOf } from '../../../scenario/builder/plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 

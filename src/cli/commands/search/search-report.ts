@@ -1,7 +1,7 @@
 /** Prints the results of a search. */
 
 import { join } from 'node:path';
-import { exitCodeOf } from '../../../experiment/run-evaluator';
+import { exitCodeOf } from '../../../application/run-evaluator';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { boundsLines } from '../../../search/bounds';

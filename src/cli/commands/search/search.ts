@@ -27,13 +27,13 @@ import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
 import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
-import { command, requirePositionals, collectPositionals } from '../command';
+import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { interceptNextSignal } from '../../process/exit-hooks';
 import { maxConcurrentRuns } from '../../process/memory-check';
 import { formatJson } from '../../terminal/json';
 import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
-import { CLI_NAME, VERSION } from '../../process/cli-name';
+import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { formatCommand, formatFlag } from '../../files/scenario-file';
 import {
   digestOfFile,

@@ -1,11 +1,11 @@
 /** The log of `serve`: one line of text or JSON per event. */
 
-import { TABLE_FORMAT_VERSION } from '../../../node/storage/file-header';
+import { TABLE_FORMAT_VERSION } from '../../../hash-table/storage/file-header';
 import type { StartupEvent } from '../../../node/cluster/cluster-events';
-import type { RecordedEvent } from '../../../node/base/message';
+import type { RecordedEvent } from '../../../host/base/message';
 import { clusterNodeEvents } from '../../../node/cluster/catalogs';
 import { STALL_TICKS } from '../../../node/cluster/disk-monitor';
-import type { RingStatus } from '../../../node/ring/ring-status';
+import type { RingStatus } from '../../../hash-table/ring/ring-status';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { WithIds } from '../../../server/admin/node-ids';
 import { describeRingRejection, UNBLOCK_PURGE } from '../../../server/admin/ring-advice';

@@ -1,17 +1,17 @@
 /** `serve`: runs one node of a real cluster. */
 
-import type { Contact } from '../../../node/base/contact';
+import type { Contact } from '../../../host/base/contact';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import type { RunningNode as Running, ServeOptions } from '../../../server/running-node';
 import { settingsWarnings } from '../../../server/config/describe-settings';
-import { command } from '../command';
+import { command } from '../../flags/command';
 import { loadSettings } from '../../flags/config-file';
 import { parseHostPort, parseMetricsAddress, parsePort } from '../../flags/host-port';
 import { parseJoinList } from '../../flags/join-list';
 import { parseRecordFlags } from '../../flags/record-flags';
 import { keepHeapCompact } from '../../process/compact-heap';
-import { CLI_NAME, VERSION } from '../../process/cli-name';
+import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { onStopSignal } from '../../process/stop-signals';
 import { isolatedLookup } from '../../process/isolated-lookup';
 import { readServerCredentials } from '../../flags/credentials';

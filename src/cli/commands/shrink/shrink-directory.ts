@@ -4,7 +4,7 @@
 
 import { join } from 'node:path';
 import { explainCheck } from '../../../analysis/explain/explain-check';
-import { wrapLine } from '../../../analysis/explain/format/wrap-line';
+import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../search/failure-identity';
@@ -17,7 +17,7 @@ import { NO_LOGS } from '../../files/run-directory';
 import { formatCommand } from '../../files/scenario-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { warn } from '../../terminal/terminal';
-import { formatExplanation } from '../../../analysis/explain/format/format-explanation';
+import { formatExplanation } from '../../../analysis/explain/format-explanation';
 
 const SCENARIO = 'shrunk.yaml';
 const EXPLANATION = 'shrunk.txt';

@@ -1,10 +1,10 @@
 /** Events that a client's read cache records in a run's history. */
 
-import type { Address } from '../../base/address';
-import { address, counter, oneOf } from '../../base/fields';
-import { Catalog } from '../../base/message';
-import { keyField, versionField } from '../../data/record';
-import type { Version } from '../../host/stored-record';
+import type { Address } from '../../../host/base/address';
+import { address, counter, oneOf } from '../../../host/base/fields';
+import { Catalog } from '../../../host/base/message';
+import { keyField, versionField } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
 
 /** @typeParam Node how the event identifies a node */
 export type CacheEvent<Node = Address> =

@@ -1,7 +1,7 @@
 /** Predicts the keys that a client will read next, so that its cache can prefetch them. */
 
-import { KEY_BYTES_MAX } from '../../data/record';
-import { utf8Length } from '../../base/utf8';
+import { KEY_BYTES_MAX } from '../../../hash-table/data/record';
+import { utf8Length } from '../../../host/base/utf8';
 import type { CacheOptions } from './cache-options';
 import { Lru } from './lru';
 

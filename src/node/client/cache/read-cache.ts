@@ -4,10 +4,10 @@
  * a read too, which is why prefetching cannot weaken a policy.
  */
 
-import { isSameVersion, NO_EXPIRY, NO_VERSION } from '../../data/record';
-import type { StepResult } from '../../messages/client-messages';
+import { isSameVersion, NO_EXPIRY, NO_VERSION } from '../../../hash-table/data/record';
+import type { StepResult } from '../../../hash-table/messages/client-messages';
 import type { CacheEvent } from './cache-events';
-import type { CacheQuery, CacheTerms } from '../../messages/cache-messages';
+import type { CacheQuery, CacheTerms } from '../../../hash-table/messages/cache-messages';
 import { type CacheOptions, PREFETCHES_MAX } from './cache-options';
 import { Lru } from './lru';
 import { type Predictor, predictorOf } from './predictors';
@@ -17,7 +17,7 @@ import {
   type SubscriptionHost,
   Subscriptions,
 } from './subscriptions';
-import { type Command, READ } from '../../requests/command';
+import { type Command, READ } from '../../../hash-table/requests/command';
 
 /** The counters of a read cache since it was created, and its current size. */
 export interface CacheStats {

@@ -1,6 +1,6 @@
 /** The client's side of the `invalidate` policy: polls the nodes that track its cached keys. */
 
-import type { ClientInvalidate, ClientWatch } from '../../messages/cache-messages';
+import type { ClientInvalidate, ClientWatch } from '../../../hash-table/messages/cache-messages';
 
 /**
  * How long an entry may be used after its node last confirmed that there were no further

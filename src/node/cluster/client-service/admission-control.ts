@@ -3,8 +3,8 @@
  * limits, so that a small one never waits for a large one.
  */
 
-import { Queue } from '../../base/queue';
-import { SMALL_BYTES } from '../../data/record-size';
+import { Queue } from '../../../host/base/queue';
+import { SMALL_BYTES } from '../../../hash-table/data/record-size';
 
 const SMALL_OPERATIONS_MAX = 1_024;
 /**

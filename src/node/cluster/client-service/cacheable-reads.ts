@@ -1,10 +1,10 @@
 /** Builds a node's reply to a read whose result the client wants to cache. */
 
-import type { RequestContext } from '../../requests/request-context';
-import { covers, isSameVersion, NO_VERSION } from '../../data/record';
-import type { Version } from '../../host/stored-record';
-import type { ClientRead, StepResult } from '../../messages/client-messages';
-import type { ClientCacheable } from '../../messages/cache-messages';
+import type { RequestContext } from '../../../hash-table/requests/request-context';
+import { covers, isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { ClientRead, StepResult } from '../../../hash-table/messages/client-messages';
+import type { ClientCacheable } from '../../../hash-table/messages/cache-messages';
 import type { ReaderTable } from './reader-table';
 
 export class CacheableReads {

@@ -1,13 +1,13 @@
 /** Describes commands and the client library's requests as operations of a `ConnectionQueue`. */
 
-import { KEY_BYTES_MAX } from '../../data/record';
+import { KEY_BYTES_MAX } from '../../../hash-table/data/record';
 import {
   type Admitted,
   type ClientStep,
   type NodeReplyMessage,
   stepResult,
-} from '../../messages/client-messages';
-import { PAGE_KEYS_MAX } from '../../requests/cluster-scan';
+} from '../../../hash-table/messages/client-messages';
+import { PAGE_KEYS_MAX } from '../../../hash-table/requests/cluster-scan';
 import {
   type Cancel,
   type Command,
@@ -15,8 +15,8 @@ import {
   failure,
   isDeferred,
   type Result,
-} from '../../requests/command';
-import { type ChangesPage, PAGE_BYTES_MAX } from '../../requests/local-changes';
+} from '../../../hash-table/requests/command';
+import { type ChangesPage, PAGE_BYTES_MAX } from '../../../hash-table/requests/local-changes';
 import type { ClientOperation, Rejection } from './connection-queue';
 
 export function commandOperation(

@@ -1,12 +1,12 @@
 /** The node's side of the protocol of `ClusterClient`: executes its steps and describes the ring. */
 
-import type { Address } from '../../base/address';
-import type { Contact } from '../../base/contact';
-import { murmur3 } from '../../base/murmur3';
-import { changeOf } from '../../data/change';
-import { laterVersion, NO_EXPIRY, storableTime } from '../../data/record';
-import { operationOptions } from '../../messages/operation-options';
-import type { ClusterScan } from '../../requests/cluster-scan';
+import type { Address } from '../../../host/base/address';
+import type { Contact } from '../../../host/base/contact';
+import { murmur3 } from '../../../host/base/murmur3';
+import { changeOf } from '../../../hash-table/data/change';
+import { laterVersion, NO_EXPIRY, storableTime } from '../../../hash-table/data/record';
+import { operationOptions } from '../../../hash-table/messages/operation-options';
+import type { ClusterScan } from '../../../hash-table/requests/cluster-scan';
 import {
   type Cancel,
   changeCommand,
@@ -15,10 +15,10 @@ import {
   putCommand,
   readCommand,
   type Result,
-} from '../../requests/command';
-import { RequestMap } from '../../messages/request-map';
-import { type RequestContext, stampFor } from '../../requests/request-context';
-import type { RingSettings } from '../../ring/placement/ring-settings';
+} from '../../../hash-table/requests/command';
+import { RequestMap } from '../../../hash-table/messages/request-map';
+import { type RequestContext, stampFor } from '../../../hash-table/requests/request-context';
+import type { RingSettings } from '../../../hash-table/ring/placement/ring-settings';
 import { CacheableReads } from './cacheable-reads';
 import type { ReaderTable } from './reader-table';
 import {
@@ -35,7 +35,7 @@ import {
   PROCEDURE_MARK,
   stepResult,
   type StepResult,
-} from '../../messages/client-messages';
+} from '../../../hash-table/messages/client-messages';
 
 export interface ClientServiceOptions {
   readonly cluster: string;

@@ -9,11 +9,11 @@
  * deadlines.
  */
 
-import { InFlightMap, InFlightSet } from '../../base/in-flight-map';
-import { Queue } from '../../base/queue';
-import { SMALL_BYTES } from '../../data/record-size';
-import type { Reason } from '../../messages/store-messages';
-import type { Cancel } from '../../requests/command';
+import { InFlightMap, InFlightSet } from '../../../host/base/in-flight-map';
+import { Queue } from '../../../host/base/queue';
+import { SMALL_BYTES } from '../../../hash-table/data/record-size';
+import type { Reason } from '../../../hash-table/messages/store-messages';
+import type { Cancel } from '../../../hash-table/requests/command';
 import { type AdmissionControl, type Applicant, Share } from './admission-control';
 
 /** Maximum number of unfinished operations per connection. */

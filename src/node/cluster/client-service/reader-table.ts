@@ -4,15 +4,15 @@
  * memory: ending a session is always safe, because its client then drops all of the session's keys.
  */
 
-import type { Host } from '../../host/host';
-import { covers, isSameVersion } from '../../data/record';
-import type { Version } from '../../host/stored-record';
+import type { Host } from '../../../host/host';
+import { covers, isSameVersion } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
 import {
   type ClientInvalidate,
   type ClientWatch,
   INVALIDATIONS_MAX,
   SESSION_MAX,
-} from '../../messages/cache-messages';
+} from '../../../hash-table/messages/cache-messages';
 
 export interface ReaderStatus {
   readonly sessions: number;

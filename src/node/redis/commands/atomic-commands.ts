@@ -1,7 +1,7 @@
 /** The string commands that read and modify a key in one atomic step. */
 
-import type { Change } from '../../data/change';
-import { VALUE_BYTES_MAX } from '../../data/record';
+import type { Change } from '../../../hash-table/data/change';
+import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
 import { bulk, error, integer, nullReply } from '../protocol/reply';
 import {
   type DataCall,

@@ -4,15 +4,15 @@ import type {
   ClientRequestMessage,
   ClientStep,
   NodeReplyMessage,
-} from '../../messages/client-messages';
-import type { KeyPage } from '../../requests/cluster-scan';
+} from '../../../hash-table/messages/client-messages';
+import type { KeyPage } from '../../../hash-table/requests/cluster-scan';
 import {
   type Cancel,
   type Command,
   deleteCommand,
   readCommand,
   type Result,
-} from '../../requests/command';
+} from '../../../hash-table/requests/command';
 
 /** The largest scan cursor. A cursor is a 32-bit ring token. */
 export const CURSOR_MAX = 0xffff_ffff;

@@ -1,6 +1,6 @@
 /** The command interface, and helpers for parsing arguments. */
 
-import { parseInteger as parseDecimal } from '../../data/numbers';
+import { parseInteger as parseDecimal } from '../../../hash-table/data/numbers';
 import type { CommandStore, KeyAccess } from './command-store';
 import { strictTextOf, textOf } from '../protocol/byte-string';
 import { unsupportedCommandError } from './unsupported-commands';

@@ -3,11 +3,11 @@
  * also covers the key, because the context of another key could replace values that no client has read.
  */
 
-import { ByteReader, ByteWriter } from '../../base/fields';
+import { ByteReader, ByteWriter } from '../../../host/base/fields';
 import { byteStringOf, bytesOf, toByteString } from '../protocol/byte-string';
-import { crc32 } from '../../storage/crc32';
-import { recordField } from '../../data/record';
-import type { StoredRecord } from '../../host/stored-record';
+import { crc32 } from '../../../hash-table/storage/crc32';
+import { recordField } from '../../../hash-table/data/record';
+import type { StoredRecord } from '../../../host/stored-record';
 
 export const INVALID_CONTEXT = 'must be the unchanged context of a read of the same key';
 

@@ -2,8 +2,8 @@
  * Error replies for store operations. They distinguish a definite failure from an unknown outcome.
  */
 
-import type { Outcome } from '../../messages/store-messages';
-import { VALUE_BYTES_MAX } from '../../data/record';
+import type { Outcome } from '../../../hash-table/messages/store-messages';
+import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
 import { error } from '../protocol/reply';
 
 /** The part of a `Result` that errors report. The Redis layer has further reasons of its own. */

@@ -1,6 +1,6 @@
 /** The commands that set or remove the expiry time of a key. */
 
-import type { Change } from '../../data/change';
+import type { Change } from '../../../hash-table/data/change';
 import { CommandError, excerptOf, INT64_MIN, parseKeyword, type DataCommand } from './command';
 import { type ExpiryOption, parseExpiry } from './expiry-options';
 import { changeCommand, oneIfApplied } from './run-change';

@@ -1,6 +1,6 @@
 /** Parses the expiry times of SET, GETEX, EXPIRE and their variants. */
 
-import type { Change } from '../../data/change';
+import type { Change } from '../../../hash-table/data/change';
 import { CommandError, parseInt64 } from './command';
 
 /** EX and PX are relative (seconds and milliseconds); EXAT and PXAT are Unix timestamps. */

@@ -1,7 +1,7 @@
 /** Generic key commands: deletion, existence, expiry and scanning. */
 
 import { CURSOR_MAX } from './command-store';
-import { NO_EXPIRY } from '../../data/record';
+import { NO_EXPIRY } from '../../../hash-table/data/record';
 import {
   type CommandCall,
   type RespCommand,
@@ -18,7 +18,7 @@ import { affordableKeys, matchesGlob } from './glob';
 import { KEYS_UNKNOWN, readError, multiWriteError } from './error-replies';
 import { toByteString } from '../protocol/byte-string';
 import { array, bulk, integer, simple } from '../protocol/reply';
-import type { Result } from '../../requests/command';
+import type { Result } from '../../../hash-table/requests/command';
 
 const COUNT_DEFAULT = 10;
 /** Upper limit for the COUNT hint of SCAN, because a larger page would delay other clients. */

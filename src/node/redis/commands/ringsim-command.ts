@@ -9,8 +9,8 @@ import {
   clientRequestMessages,
   type NodeReplyMessage,
   nodeReplyMessages,
-} from '../../messages/client-messages';
-import { INTERNAL_KEY_PREFIX } from '../../data/record';
+} from '../../../hash-table/messages/client-messages';
+import { INTERNAL_KEY_PREFIX } from '../../../hash-table/data/record';
 import { bytesOf, encodeToByteString } from '../protocol/byte-string';
 import { bulk } from '../protocol/reply';
 import { type CommandCall, CommandError, type RespCommand } from './command';

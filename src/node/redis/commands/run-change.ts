@@ -1,6 +1,6 @@
 /** Runs an atomic change of a command's key, and encodes its result. */
 
-import { type Change, changeOf, type ChangeResult } from '../../data/change';
+import { type Change, changeOf, type ChangeResult } from '../../../hash-table/data/change';
 import { bulk, error, integer, nullReply, type RespVersion } from '../protocol/reply';
 import { type DataCall, NOT_AN_INTEGER, parseKey, type DataCommand } from './command';
 import { writeError } from './error-replies';

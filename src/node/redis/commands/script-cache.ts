@@ -1,4 +1,4 @@
-import { sha1Hex } from '../../base/sha1';
+import { sha1Hex } from '../../../host/base/sha1';
 
 const SCRIPTS_MAX = 10_000;
 const BYTES_MAX = 16_777_216;

@@ -1,6 +1,6 @@
 /** Parses the options of SET and GETEX. */
 
-import type { Change } from '../../data/change';
+import type { Change } from '../../../hash-table/data/change';
 import { CommandError, parseKeyword, SYNTAX_ERROR } from './command';
 import { type Expiry, type ExpiryOption, parseExpiry } from './expiry-options';
 import { unsupportedOptionError } from './unsupported-commands';

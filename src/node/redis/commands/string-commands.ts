@@ -1,8 +1,8 @@
 /** String commands: GET, SET and their variants. */
 
-import type { StoredRecord } from '../../host/stored-record';
+import type { StoredRecord } from '../../../host/stored-record';
 import { decodeContext, encodeContext, INVALID_CONTEXT } from './context-token';
-import { deleteCommand, putCommand, type Result } from '../../requests/command';
+import { deleteCommand, putCommand, type Result } from '../../../hash-table/requests/command';
 import {
   type DataCall,
   type DataCommand,

@@ -1,8 +1,8 @@
 /** Sends a script or transaction to the store. */
 
-import { procedureChange } from '../../data/procedure';
-import { VALUE_BYTES_MAX } from '../../data/record';
-import { changeCommand, type Command, type Result } from '../../requests/command';
+import { procedureChange } from '../../../hash-table/data/procedure';
+import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
+import { changeCommand, type Command, type Result } from '../../../hash-table/requests/command';
 import { CommandError } from '../commands/command';
 import { mayWrite } from './command-keys';
 import { procedureError, REPLY_TOO_LARGE } from '../commands/error-replies';

@@ -1,7 +1,7 @@
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH. */
 
-import { WATCH } from '../../data/procedure';
-import { changeCommand } from '../../requests/command';
+import { WATCH } from '../../../hash-table/data/procedure';
+import { changeCommand } from '../../../hash-table/requests/command';
 import { array, nullArray, OK, simple } from '../protocol/reply';
 import { requestBytes } from '../protocol/request-parser';
 import type { Transaction, Watch } from '../commands/client-session';

@@ -3,8 +3,8 @@
  * Where Buffer exists, it gives the same results as the portable code, several times faster.
  */
 
-import type { Catalog, Message } from '../../base/message';
-import { decodeLatin1, utf8Text } from '../../base/utf8';
+import type { Catalog, Message } from '../../../host/base/message';
+import { decodeLatin1, utf8Text } from '../../../host/base/utf8';
 
 const NativeBuffer = typeof Buffer === 'undefined' ? undefined : Buffer;
 const NON_ASCII = /[\u0080-\uffff]/;

@@ -1,9 +1,9 @@
 /** Runs the ordinary command handlers on one key in memory, for scripts and transactions. */
 
-import { applyChange } from '../../data/apply-change';
-import type { Entry } from '../../host/procedure';
-import { NO_VERSION } from '../../data/record';
-import { type Command, failure, type Result, success } from '../../requests/command';
+import { applyChange } from '../../../hash-table/data/apply-change';
+import type { Entry } from '../../../host/procedure';
+import { NO_VERSION } from '../../../hash-table/data/record';
+import { type Command, failure, type Result, success } from '../../../hash-table/requests/command';
 import { error, type RespVersion } from '../protocol/reply';
 import { errorReplyOf, hasArity, parseKeyword } from '../commands/command';
 import { type Done, KeyAccess } from '../commands/command-store';

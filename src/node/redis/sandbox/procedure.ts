@@ -1,8 +1,8 @@
 /** Evaluates a script or transaction against one key, as a pure function. */
 
-import type { ProcedureInput, ProcedureOutput } from '../../host/procedure';
-import { VALUE_BYTES_MAX } from '../../data/record';
-import { type LuaEngine, LuaLoadError } from '../../host/lua';
+import type { ProcedureInput, ProcedureOutput } from '../../../host/procedure';
+import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
+import { type LuaEngine, LuaLoadError } from '../../../host/lua';
 import { array, error, OK, type RespVersion } from '../protocol/reply';
 import { errorReplyOf, parseKeyword } from '../commands/command';
 import { keysOf } from '../procedures/command-keys';

@@ -1,5 +1,5 @@
 import type { InputError } from '../../../common/input-error';
-import { fileKeyOf } from '../../../node/membership/core/parameter-values';
+import { fileKeyOf } from '../../../membership/core/parameter-values';
 import type { Path, Problem } from '../../schema/core/tree';
 
 /**

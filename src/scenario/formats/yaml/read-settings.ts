@@ -3,8 +3,8 @@
  * `production` preset.
  */
 
-import { type MembershipInput, PROTOCOLS } from '../../../node/membership/protocols';
-import type { StoreOptions } from '../../../node/store/store-options';
+import { type MembershipInput, PROTOCOLS } from '../../../membership/protocols';
+import type { StoreOptions } from '../../../hash-table/store/store-options';
 import type { ClusterOptions } from '../../builder/cluster';
 import { InputError } from '../../../common/input-error';
 import { word } from '../../schema/core/scalar-kinds';

@@ -3,7 +3,7 @@
 import { Document, visit } from 'yaml';
 import { withNumbers } from '../../parts/field-ranges';
 import type { FaultStep } from '../../model/fault-plan';
-import { nodeName } from '../../../node/base/address';
+import { nodeName } from '../../../host/base/address';
 import { apps as appKeys } from '../../schema/keys/apps';
 import { cluster as clusterKeys } from '../../schema/keys/cluster';
 import { disk as diskKeys } from '../../schema/keys/disk';
@@ -17,9 +17,9 @@ import type { Scenario } from '../../model/scenario';
 import { writeAction } from '../../schema/actions';
 import { writeExpectation } from '../../schema/expectations';
 import { omitUndefined } from '../../../common/omit-undefined';
-import { formatDurationLiteral } from '../../parts/quantities';
+import { formatDurationLiteral } from '../../../common/quantities';
 import { storeParameters } from '../../schema/keys/store-parameters';
-import { storeBehind } from '../../../node/plugin/attached-store';
+import { storeBehind } from '../../../plugins/running/attached-store';
 
 /** Maps and lists up to this length are written on one line. */
 const LINE_MAX = 96;

@@ -1,4 +1,4 @@
-import type { Address } from '../../../node/base/address';
+import type { Address } from '../../../host/base/address';
 import type { Hosts } from '../../validate/assertions';
 import type { RingPreset } from '../../parts/ring-options';
 import type { Path } from './tree';

@@ -1,6 +1,6 @@
 /** The scalar value kinds of scenario files: durations, rates, sizes, nodes and so on. */
 
-import { type Address, nodeName, parseAddress } from '../../../node/base/address';
+import { type Address, nodeName, parseAddress } from '../../../host/base/address';
 import { truncateInput } from '../../../common/input-error';
 import { nearestWord } from '../../../common/nearest-word';
 import type { Leaf, Path } from './tree';
@@ -16,7 +16,7 @@ import {
   type Rate,
   TICKS_MAX,
   type Time,
-} from '../../parts/quantities';
+} from '../../../common/quantities';
 import type { BuildContext } from './build-context';
 import type { Located, Ranged } from './value-resolver';
 import type { KeyOptions, TickFormatter, ValueKind, ScalarForm } from './value-kind';

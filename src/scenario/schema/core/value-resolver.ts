@@ -2,7 +2,7 @@
  * Resolves parsed quantities to numbers: converts times to ticks, checks limits and samples ranges.
  */
 
-import type { Address } from '../../../node/base/address';
+import type { Address } from '../../../host/base/address';
 import { RandomRoot } from '../../../simulation/random';
 import { quoteInput } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
@@ -10,7 +10,7 @@ import { formatDuration } from '../../../common/time-format';
 import { type Hosts, describeUnknownHost } from '../../validate/assertions';
 import type { Path, Problem } from './tree';
 import { omitUndefined } from '../../../common/omit-undefined';
-import { type Rate, type Time, parseTime, formatDurationLiteral } from '../../parts/quantities';
+import { type Rate, type Time, parseTime, formatDurationLiteral } from '../../../common/quantities';
 
 /** A range to sample from. For a single value, `low` equals `high`. */
 export interface Ranged<T> {

@@ -1,6 +1,6 @@
 /** The keys of an entry of `apps`. */
 
-import { CLIENTS_MAX } from '../../../node/base/address';
+import { CLIENTS_MAX } from '../../../host/base/address';
 import { dictionary, list, map } from '../core/container-kinds';
 import { count, duration, flag, moment, text } from '../core/scalar-kinds';
 

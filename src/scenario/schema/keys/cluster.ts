@@ -1,6 +1,6 @@
 /** The `cluster` section of a scenario file. */
 
-import type { Protocols } from '../../../node/membership/protocols';
+import type { Protocols } from '../../../membership/protocols';
 import { NODES_MAX } from '../../parts/cluster-limits';
 import { count, duration, node, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
@@ -10,7 +10,7 @@ import { replication } from './replication';
 import { ring } from './ring';
 import { storage } from './storage';
 import { storeParameters } from './store-parameters';
-import type { AdaptedStore } from '../../../node/plugin/attached-store';
+import type { AdaptedStore } from '../../../plugins/running/attached-store';
 
 const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: NODES_MAX });
 

@@ -1,7 +1,7 @@
 /** The actions that a fault step can perform, with their parameters. */
 
-import { VALUE_BYTES_MAX } from '../../../node/data/record';
-import { FILES } from '../../../node/storage/file-names';
+import { VALUE_BYTES_MAX } from '../../../hash-table/data/record';
+import { FILES } from '../../../hash-table/storage/file-names';
 import { DISK_ERRORS } from '../../../simulation/disk';
 import {
   type FaultSyntax,

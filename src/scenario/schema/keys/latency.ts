@@ -5,7 +5,7 @@ import type { Delay } from '../../../simulation/network/delay';
 import type { Path } from '../core/tree';
 import { withDescription, map } from '../core/zod-containers';
 import { omitUndefined, mapDefined } from '../../../common/omit-undefined';
-import { formatPercentage, type Time } from '../../parts/quantities';
+import { formatPercentage, type Time } from '../../../common/quantities';
 import type { Ranged, ValueResolver } from '../core/value-resolver';
 import {
   type KeyOptions,

@@ -1,9 +1,9 @@
 /** The schema of `cluster.membership`, derived from the parameters that the protocols declare. */
 
 import * as z from 'zod';
-import type { Parameter } from '../../../node/membership/core/parameters';
-import type { Protocols } from '../../../node/membership/protocols';
-import { fileKeyOf } from '../../../node/membership/core/parameter-values';
+import type { Parameter } from '../../../membership/core/parameters';
+import type { Protocols } from '../../../membership/protocols';
+import { fileKeyOf } from '../../../membership/core/parameter-values';
 import { count, decimal, duration, flag, node, word } from '../core/scalar-kinds';
 import { withDescription, list, map } from '../core/zod-containers';
 

@@ -1,27 +1,27 @@
 /** The `membership` key. Each protocol declares its own parameters. */
 
 import type * as z from 'zod';
-import { type Address, nodeName } from '../../../node/base/address';
+import { type Address, nodeName } from '../../../host/base/address';
 import {
   type MembershipOptions,
   type Parameter,
   type ParameterValue,
-} from '../../../node/membership/core/parameters';
+} from '../../../membership/core/parameters';
 import {
   type AnyProtocol,
   protocolOf,
   type Protocols,
   withProtocol,
-} from '../../../node/membership/protocols';
-import { fileKeyOf } from '../../../node/membership/core/parameter-values';
+} from '../../../membership/protocols';
+import { fileKeyOf } from '../../../membership/core/parameter-values';
 import type { Path } from '../core/tree';
 import { withDescription } from '../core/zod-containers';
 import { membershipSchema } from './membership-schema';
-import type { Time } from '../../parts/quantities';
+import type { Time } from '../../../common/quantities';
 import type { Located, Ranged, ValueResolver } from '../core/value-resolver';
 import type { TickFormatter, ValueKind } from '../core/value-kind';
 import type { Plugins } from '../../builder/plugins';
-import type { ParameterDeclarations } from '../../builder/plugin-definition';
+import type { ParameterDeclarations } from '../../../plugins/definition/plugin-definition';
 
 const PATH: Path = ['cluster', 'membership'];
 /** Keys that are not protocol parameters. */

@@ -1,7 +1,7 @@
 /** The scripted parts of a workload: `workload.operations` and `workload.announcements`. */
 
-import { KEY_BYTES_MAX } from '../../../node/data/record';
-import { ALL_OPERATIONS } from '../../../node/messages/store-messages';
+import { KEY_BYTES_MAX } from '../../../hash-table/data/record';
+import { ALL_OPERATIONS } from '../../../hash-table/messages/store-messages';
 import { quoteInput } from '../../../common/input-error';
 import { isWithoutValue, TTL_NOT_APPLICABLE } from '../../parts/workload';
 import { REPLICAS_MAX } from '../../parts/cluster-limits';

@@ -1,6 +1,6 @@
 /** The `ring` key, which configures key placement. */
 
-import { TOKENS_MAX } from '../../../node/ring/placement/ring-settings';
+import { TOKENS_MAX } from '../../../hash-table/ring/placement/ring-settings';
 import { RING_PRESETS } from '../../parts/ring-options';
 import type { BuildContext } from '../core/build-context';
 import { count, onOff, word } from '../core/scalar-kinds';

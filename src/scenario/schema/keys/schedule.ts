@@ -1,6 +1,6 @@
 /** The keys of `schedule`. */
 
-import { ALL_OPERATIONS } from '../../../node/messages/store-messages';
+import { ALL_OPERATIONS } from '../../../hash-table/messages/store-messages';
 import { list, map } from '../core/container-kinds';
 import { count, duration, flag, moment, node, text, word } from '../core/scalar-kinds';
 

@@ -1,6 +1,6 @@
 /** The `storage` section, which selects the storage engine. */
 
-import { LOG_DEFAULTS } from '../../../node/storage/storage-options';
+import { LOG_DEFAULTS } from '../../../hash-table/storage/storage-options';
 import type { Path } from '../core/tree';
 import { omitUndefined } from '../../../common/omit-undefined';
 import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';

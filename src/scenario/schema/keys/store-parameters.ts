@@ -1,8 +1,8 @@
 /** The `parameters` key, whose own keys a custom store declares. */
 
 import * as z from 'zod';
-import type { AdaptedStore, StoreReference } from '../../../node/plugin/attached-store';
-import { fileKeyOf } from '../../../node/membership/core/parameter-values';
+import type { AdaptedStore, StoreReference } from '../../../plugins/running/attached-store';
+import { fileKeyOf } from '../../../membership/core/parameter-values';
 import type { ValueKind } from '../core/value-kind';
 import { map, withDescription } from '../core/zod-containers';
 import { buildParameters, writeParameters } from './membership';

@@ -1,8 +1,8 @@
 /** The file syntax for selecting the nodes that a fault affects. */
 
 import * as z from 'zod';
-import { type Address, nodeName } from '../../../node/base/address';
-import { RING_SIZE } from '../../../node/ring/placement/course-hash';
+import { type Address, nodeName } from '../../../host/base/address';
+import { RING_SIZE } from '../../../hash-table/ring/placement/course-hash';
 import { NODES_MAX, REPLICAS_MAX } from '../../parts/cluster-limits';
 import { REPLICA_RANKS, type Target } from '../../parts/target';
 import type { Path } from '../core/tree';

@@ -11,7 +11,7 @@ import { count, duration, end, interval, mean, moment, share, word } from '../co
 import { withShorthand, map } from '../core/container-kinds';
 import { cache } from './cache';
 import { announcements, operations } from './operations';
-import { CLIENTS_MAX } from '../../../node/base/address';
+import { CLIENTS_MAX } from '../../../host/base/address';
 
 const KEYS = 20;
 const KEYS_MAX = 1_000_000;

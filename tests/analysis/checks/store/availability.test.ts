@@ -1,7 +1,7 @@
 import { AvailabilityCheck } from '../../../../src/analysis/checks/store/availability';
-import { runAsWritten } from '../../../../src/experiment/run-scenario';
-import type { Outcome } from '../../../../src/node/messages/store-events';
-import type { OperationName, Reason } from '../../../../src/node/messages/store-messages';
+import { runAsWritten } from '../../../../src/application/run-scenario';
+import type { Outcome } from '../../../../src/hash-table/messages/store-events';
+import type { OperationName, Reason } from '../../../../src/hash-table/messages/store-messages';
 import { cluster, type ClusterOptions } from '../../../../src/scenario/builder/cluster';
 import { feed } from '../../../support/feed-event';
 

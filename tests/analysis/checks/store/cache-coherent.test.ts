@@ -1,8 +1,8 @@
 import { CacheCoherent } from '../../../../src/analysis/checks/store/cache-coherent';
 import { CacheMeasureCollector } from '../../../../src/analysis/measures/cache-measures';
-import { clientAddress } from '../../../../src/node/base/address';
-import { type EventSink, type EventName, createView } from '../../../../src/node/base/events';
-import { NO_VERSION } from '../../../../src/node/data/record';
+import { clientAddress } from '../../../../src/host/base/address';
+import { type EventSink, type EventName, createView } from '../../../../src/host/base/events';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { problemsIn, scenarioOf } from '../../../support/yaml-files';
 
 const [TTL, INVALIDATE, VALIDATE, WRITER] = [1, 2, 3, 4];

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runAsWritten } from '../../../../src/experiment/run-scenario';
-import { IdentityRecord } from '../../../../src/node/store/identity-record';
+import { runAsWritten } from '../../../../src/application/run-scenario';
+import { IdentityRecord } from '../../../../src/hash-table/store/identity-record';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
 import type { SearchEvaluation } from '../../../../src/search/generated-run';
 import { runGenerated } from '../../../search/run-generated';

@@ -1,7 +1,7 @@
 /** `linearizable` with TTLs, atomic commands and gRPC retries. */
 
 import { LinearizableCheck } from '../../../../src/analysis/checks/store/linearizable';
-import type { EventSink } from '../../../../src/node/base/events';
+import type { EventSink } from '../../../../src/host/base/events';
 import { CommandHistoryBuilder } from '../../support/command-histories';
 import { scenarioOf } from '../../../support/yaml-files';
 

@@ -1,11 +1,11 @@
 import { loadScenario, runScenario } from '../../../../src';
-import { Prober } from '../../../../src/node/membership/swim/prober';
-import { HintedHandoff } from '../../../../src/node/repair/hinted-handoff';
-import { TombstoneGc } from '../../../../src/node/repair/tombstone-gc';
-import { ExpiryScheduler } from '../../../../src/node/replica/expiry';
-import { RingConsensus } from '../../../../src/node/ring/consensus/ring-consensus';
-import { Recovery } from '../../../../src/node/store/recovery';
-import { StreamSessions } from '../../../../src/node/streaming/sessions';
+import { Prober } from '../../../../src/membership/swim/prober';
+import { HintedHandoff } from '../../../../src/hash-table/repair/hinted-handoff';
+import { TombstoneGc } from '../../../../src/hash-table/repair/tombstone-gc';
+import { ExpiryScheduler } from '../../../../src/hash-table/replica/expiry';
+import { RingConsensus } from '../../../../src/hash-table/ring/consensus/ring-consensus';
+import { Recovery } from '../../../../src/hash-table/store/recovery';
+import { StreamSessions } from '../../../../src/hash-table/streaming/sessions';
 import { EventCoverage } from '../../../../src/search/coverage';
 import { generateScenario } from '../../../../src/search/generate/generate-scenario';
 import { auditCheck } from '../../../support/audit-explanation';

@@ -1,6 +1,6 @@
 import { runScenario } from '../../../../src';
 import { ClusterClient } from '../../../../src/node/client/cluster-client';
-import { failure } from '../../../../src/node/requests/command';
+import { failure } from '../../../../src/hash-table/requests/command';
 import { scenarioOf } from '../../../support/yaml-files';
 
 /** The only requests are two of c1, at 15 s. Nodes count as recovered 10 s after a fault. */

@@ -3,7 +3,7 @@ import {
   extendLockChange,
   lockChange,
   unlockChange,
-} from '../../../../src/node/data/atomic-changes';
+} from '../../../../src/hash-table/data/atomic-changes';
 import { CommandHistoryBuilder } from '../../support/command-histories';
 import { scenarioOf } from '../../../support/yaml-files';
 

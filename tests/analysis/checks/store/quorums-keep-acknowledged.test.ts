@@ -1,7 +1,7 @@
-import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
-import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
+import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
+import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { QuorumsKeepAcknowledged } from '../../../../src/analysis/checks/store/quorums-keep-acknowledged';
-import type { RingChangedEvent } from '../../../../src/node/ring/consensus/ring-events';
+import type { RingChangedEvent } from '../../../../src/hash-table/ring/consensus/ring-events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 import { StoreHistory } from '../../support/store-history';
 

@@ -1,6 +1,6 @@
-import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
+import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { QuorumsMeet } from '../../../../src/analysis/checks/store/quorums-meet';
-import { NO_VERSION } from '../../../../src/node/data/record';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';
 

@@ -1,4 +1,4 @@
-import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
+import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { ReadsAreMonotone } from '../../../../src/analysis/checks/store/reads-are-monotone';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
 import { StoreHistory } from '../../support/store-history';

@@ -1,5 +1,5 @@
 import { ReadsWereWritten } from '../../../../src/analysis/checks/store/reads-were-written';
-import { WrittenValues } from '../../../../src/analysis/checks/trackers/bloom-filter';
+import { WrittenValues } from '../../../../src/analysis/trackers/bloom-filter';
 import { StoreHistory } from '../../support/store-history';
 
 function story(): StoreHistory<ReadsWereWritten> {

@@ -1,8 +1,8 @@
-import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
-import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
+import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
+import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { replicasAgree } from '../../../../src/analysis/checks/store/replicas-agree';
 import type { Verdict } from '../../../../src/history/verdict';
-import type { EventSink, EventView } from '../../../../src/node/base/events';
+import type { EventSink, EventView } from '../../../../src/host/base/events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 import { HistoryBuilder } from '../../../support/history-builder';
 import { feed } from '../../../support/feed-event';

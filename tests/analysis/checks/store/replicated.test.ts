@@ -1,7 +1,7 @@
-import { ReplicaTracker } from '../../../../src/analysis/checks/trackers/replica-tracker';
+import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
 import { replicated } from '../../../../src/analysis/checks/store/replicated';
 import type { Verdict } from '../../../../src/history/verdict';
-import { type EventView, createView } from '../../../../src/node/base/events';
+import { type EventView, createView } from '../../../../src/host/base/events';
 import { HistoryBuilder } from '../../../support/history-builder';
 import { COURSE_PLAN } from '../../../support/course-plan';
 import { feed } from '../../../support/feed-event';

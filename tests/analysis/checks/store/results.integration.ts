@@ -3,12 +3,12 @@
 import { cluster, keyValueStore, runScenario } from 'ringsim';
 import { QuorumsMeet } from '../../../../src/analysis/checks/store/quorums-meet';
 import { ReadsAreMonotone } from '../../../../src/analysis/checks/store/reads-are-monotone';
-import { PurgeTracker } from '../../../../src/analysis/checks/trackers/purge-tracker';
-import { SiblingTracker } from '../../../../src/analysis/checks/trackers/sibling-tracker';
-import { StalenessTracker } from '../../../../src/analysis/checks/trackers/staleness-tracker';
-import type { EventSink } from '../../../../src/node/base/events';
-import { REASONS } from '../../../../src/node/messages/store-messages';
-import type { OperationResult, StoreOperation } from '../../../../src/node/plugin/store-api';
+import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
+import { SiblingTracker } from '../../../../src/analysis/trackers/sibling-tracker';
+import { StalenessTracker } from '../../../../src/analysis/trackers/staleness-tracker';
+import type { EventSink } from '../../../../src/host/base/events';
+import { REASONS } from '../../../../src/hash-table/messages/store-messages';
+import type { OperationResult, StoreOperation } from '../../../../src/plugins/running/store-api';
 import { StoreHistory } from '../../support/store-history';
 
 type Type = StoreOperation['type'];

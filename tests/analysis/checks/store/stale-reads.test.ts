@@ -2,7 +2,7 @@ import {
   acknowledgedWritesSurvive,
   deletesStayDeleted,
 } from '../../../../src/analysis/checks/store/stale-reads';
-import { StaleReadDetector } from '../../../../src/analysis/checks/trackers/stale-read-detector';
+import { StaleReadDetector } from '../../../../src/analysis/trackers/stale-read-detector';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
 import { ClientHistoryBuilder } from '../../support/client-histories';
 

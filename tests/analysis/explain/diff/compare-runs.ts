@@ -1,4 +1,4 @@
-import { createApplication } from '../../../../src/experiment/create-application';
+import { createApplication } from '../../../../src/application/create-application';
 import { RunChecks } from '../../../../src/analysis/checks/run-checks';
 import { Ancestry } from '../../../../src/analysis/explain/trace/ancestry';
 import {

@@ -5,7 +5,7 @@ import { canonicalJson, digestOf } from '../../../../src/history/canonical-json'
 import { OutcomeDiff } from '../../../../src/analysis/explain/diff/outcome-diff';
 import { differingVerdicts } from '../../../../src/analysis/explain/diff/verdict-diff';
 import { differingSteps } from '../../../../src/history/saved-run';
-import { wrapLine } from '../../../../src/analysis/explain/format/wrap-line';
+import { wrapLine } from '../../../../src/analysis/wrap-line';
 import { cluster, type Scenario } from '../../../../src/index';
 import { savedRun, runWith } from '../../../support/random-plans';
 import { compared } from './compare-runs';

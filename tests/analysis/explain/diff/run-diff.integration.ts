@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { type EventView, withoutMessage } from '../../../../src/node/base/events';
+import { type EventView, withoutMessage } from '../../../../src/host/base/events';
 import { eventsOf } from '../../../support/course-runs';
 import { randomScenario, seeds } from '../../../support/random-plans';
 import { compared, trailOf } from './compare-runs';

@@ -4,10 +4,10 @@ import { EventLogWriter, readEventLine } from '../../../../src/history/event-log
 import { describeEvent } from '../../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../../src/history/event';
 import { cluster, runScenario } from '../../../../src/index';
-import { NO_VERSION } from '../../../../src/node/data/record';
-import type { StoreEvent } from '../../../../src/node/messages/store-events';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import type { StoreEvent } from '../../../../src/hash-table/messages/store-events';
 import { runWith } from '../../../support/random-plans';
-import { createView } from '../../../../src/node/base/events';
+import { createView } from '../../../../src/host/base/events';
 
 const version = { timestamp: 3, storageId: 1, counter: 1 };
 const OPTIONS = { quorum: 1, ttlTicks: 30, seen: 0, version: NO_VERSION };

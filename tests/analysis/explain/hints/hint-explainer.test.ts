@@ -2,7 +2,7 @@
 
 import { cluster, type EventKind, runScenario, type Scenario } from '../../../../src/index';
 import { HintTracker } from '../../../../src/analysis/explain/hints/hint-tracker';
-import type { StoreEvent } from '../../../../src/node/messages/store-events';
+import type { StoreEvent } from '../../../../src/hash-table/messages/store-events';
 import { ANOMALIES } from '../../../support/anomalies';
 import { explained, explainedCheck } from '../../../support/explained-runs';
 import { scenarioOf } from '../../../support/yaml-files';

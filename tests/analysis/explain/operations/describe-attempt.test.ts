@@ -11,9 +11,9 @@ import {
 import { NO_EXPLAINER } from '../../../../src/analysis/explain/select-explainer';
 import { EventTrace } from '../../../../src/analysis/explain/trace/event-trace';
 import { cluster } from '../../../../src/index';
-import { NO_VERSION } from '../../../../src/node/data/record';
-import type { Outcome } from '../../../../src/node/messages/store-events';
-import type { OperationName, Reason } from '../../../../src/node/messages/store-messages';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import type { Outcome } from '../../../../src/hash-table/messages/store-events';
+import type { OperationName, Reason } from '../../../../src/hash-table/messages/store-messages';
 
 const version = NO_VERSION;
 const scenario = cluster({ nodes: 5, store: true });

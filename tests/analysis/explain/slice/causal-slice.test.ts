@@ -3,7 +3,7 @@ import gossip from '../../../../examples/gossip-membership';
 import { formatMessage } from '../../../../src/analysis/explain/format/message-fields';
 import { History } from '../../../../src/history/history';
 import { fields, keyValueStore, membershipProtocol } from '../../../../src/index';
-import { loadImported } from '../../../../src/io/load-plugin';
+import { loadImported } from '../../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
 import { explained, explainedCheck, unwrap } from '../../../support/explained-runs';

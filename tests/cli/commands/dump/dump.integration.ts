@@ -13,7 +13,7 @@ import {
   type Done,
   failure,
   putCommand,
-} from '../../../../src/node/requests/command';
+} from '../../../../src/hash-table/requests/command';
 
 // Retry without the backoff.
 jest.mock('node:timers/promises', () => ({ setTimeout: () => Promise.resolve() }));

@@ -1,4 +1,4 @@
-import type { UnmetExpectation } from '../../../../src/experiment/run-evaluator';
+import type { UnmetExpectation } from '../../../../src/application/run-evaluator';
 import type { CheckedRun } from '../../../../src/cli/workers/checked-runs';
 import { SeedTally } from '../../../../src/cli/commands/run/seed-tally';
 

@@ -1,5 +1,5 @@
 import { ServeLog } from '../../../../src/cli/commands/serve/serve-log';
-import type { StorageEvent } from '../../../../src/node/storage/storage-events';
+import type { StorageEvent } from '../../../../src/hash-table/storage/storage-events';
 
 test('disk errors are logged with their code, and a full disk once a minute', () => {
   jest.useFakeTimers();

@@ -1,9 +1,9 @@
 import { CacheableReads } from '../../../../src/node/cluster/client-service/cacheable-reads';
 import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-table';
-import { stepResult } from '../../../../src/node/messages/client-messages';
-import { NO_VERSION, tombstone } from '../../../../src/node/data/record';
-import { FakeHost } from '../../support/fake-host';
-import type { RequestContext } from '../../../../src/node/requests/request-context';
+import { stepResult } from '../../../../src/hash-table/messages/client-messages';
+import { NO_VERSION, tombstone } from '../../../../src/hash-table/data/record';
+import { FakeHost } from '../../../host/support/fake-host';
+import type { RequestContext } from '../../../../src/hash-table/requests/request-context';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });
 

@@ -1,4 +1,4 @@
-import type { ClientWatch } from '../../../../src/node/messages/cache-messages';
+import type { ClientWatch } from '../../../../src/hash-table/messages/cache-messages';
 import {
   CACHE_DEFAULTS,
   type CacheOptions,
@@ -6,10 +6,10 @@ import {
 } from '../../../../src/node/client/cache/cache-options';
 import { type CacheableResult, ReadCache } from '../../../../src/node/client/cache/read-cache';
 import { LEASE_TICKS } from '../../../../src/node/client/cache/subscriptions';
-import { stepResult } from '../../../../src/node/messages/client-messages';
+import { stepResult } from '../../../../src/hash-table/messages/client-messages';
 import type { ClientCall } from '../../../../src/node/client/cluster-client';
-import { NO_VERSION } from '../../../../src/node/data/record';
-import { putCommand } from '../../../../src/node/requests/command';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import { putCommand } from '../../../../src/hash-table/requests/command';
 
 const NODE = 'n1:1';
 const SESSION = 7;

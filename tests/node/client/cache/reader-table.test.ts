@@ -1,10 +1,10 @@
 import {
   type ClientInvalidate,
   INVALIDATIONS_MAX,
-} from '../../../../src/node/messages/cache-messages';
+} from '../../../../src/hash-table/messages/cache-messages';
 import { ReaderTable } from '../../../../src/node/cluster/client-service/reader-table';
-import { NO_VERSION } from '../../../../src/node/data/record';
-import { FakeHost } from '../../support/fake-host';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
+import { FakeHost } from '../../../host/support/fake-host';
 
 const at = (timestamp: number) => ({ ...NO_VERSION, timestamp });
 

@@ -4,8 +4,8 @@ import {
   clientRequestMessages,
   nodeReplyMessages,
   stepResult,
-} from '../../../../src/node/messages/client-messages';
-import { NO_VERSION } from '../../../../src/node/data/record';
+} from '../../../../src/hash-table/messages/client-messages';
+import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { ReplyParser, type RespReply } from '../../../../src/server/client/reply-parser';
 import type { LibraryHandler } from '../../../../src/node/redis/commands/command-store';
 import { InMemoryStore } from '../../../support/in-memory-store';

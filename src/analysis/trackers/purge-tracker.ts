@@ -1,0 +1,91 @@
+/**
+ * Tracks which versions replicas are allowed to have purged. Once a delete or an expired value has
+ * outlived its grace period, no replica needs to store that version or any older one.
+ */
+
+import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
+import type { Version } from '../../host/stored-record';
+import type { StoreCompletedEvent, StoreEvent } from '../../hash-table/messages/store-events';
+import type { EventSink, ViewFor } from '../../host/base/events';
+import { requestKey, type RequestKey } from '../../history/request-key';
+
+type Purged = Extract<StoreEvent, { kind: 'purged' }>;
+
+/** The time from which replicas may purge a tombstone or a value with a TTL. */
+interface PurgeDeadline {
+  readonly version: Version;
+  /** The first tick at which replicas may purge the version. */
+  readonly from: number;
+}
+
+/** Purge deadlines of one key. */
+interface KeyDeadlines {
+  /** The newest version whose grace period has ended, so that replicas may purge it. */
+  purgeable: Version;
+  /** Versions whose grace period has not ended yet, earliest deadline first. */
+  readonly upcoming: PurgeDeadline[];
+}
+
+export class PurgeTracker implements EventSink {
+  readonly kinds = ['purged', 'invoked', 'completed'] as const;
+  /** For each key, the newest version that some replica has purged. */
+  private readonly purged = new Map<string, Version>();
+  private readonly deadlines = new Map<string, KeyDeadlines>();
+  /** TTLs of in-flight writes. */
+  private readonly ttls = new Map<RequestKey, number>();
+
+  /** @param graceTicks how long tombstones are kept; Infinity if they are never purged */
+  constructor(private readonly graceTicks: number) {}
+
+  on({ data }: ViewFor<PurgeTracker>): void {
+    if (data.kind === 'purged') this.onPurged(data);
+    else if (data.kind === 'completed') this.onCompleted(data);
+    else if ((data.options?.ttlTicks ?? 0) > 0)
+      this.ttls.set(requestKey(data), data.options!.ttlTicks);
+  }
+
+  /** The newest version of the key that some replica has purged, or NO_VERSION. */
+  newestPurged(key: string): Version {
+    return this.purged.get(key) ?? NO_VERSION;
+  }
+
+  /** Whether this version of the key, or a newer one, may have been purged by `time`. */
+  mayBePurged(key: string, version: Version, time: number): boolean {
+    // Also count versions whose grace period has ended, because a replica may be purging one
+    // without having reported it yet.
+    const purgeable = newestPurgeable(this.deadlines.get(key), time);
+    return (
+      compareVersions(this.newestPurged(key), version) >= 0 ||
+      compareVersions(purgeable, version) >= 0
+    );
+  }
+
+  private onPurged({ key, version }: Purged): void {
+    if (compareVersions(version, this.newestPurged(key)) > 0) this.purged.set(key, version);
+  }
+
+  private onCompleted(payload: StoreCompletedEvent): void {
+    const { key, operation, version } = payload;
+    const request = requestKey(payload);
+    const ttlTicks = operation === 'delete' ? 0 : this.ttls.get(request);
+    this.ttls.delete(request);
+    if (ttlTicks === undefined) return;
+    const from = version.timestamp + Math.max(ttlTicks, this.graceTicks);
+    if (from === Infinity) return;
+    const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
+    this.deadlines.set(key, deadlines);
+    const { upcoming } = deadlines;
+    const after = upcoming.findLastIndex((other) => other.from <= from) + 1;
+    upcoming.splice(after, 0, { version, from });
+  }
+}
+
+function newestPurgeable(deadlines: KeyDeadlines | undefined, time: number): Version {
+  if (deadlines === undefined) return NO_VERSION;
+  const { upcoming } = deadlines;
+  while (upcoming.length > 0 && upcoming[0]!.from <= time) {
+    const { version } = upcoming.shift()!;
+    if (compareVersions(version, deadlines.purgeable) > 0) deadlines.purgeable = version;
+  }
+  return deadlines.purgeable;
+}

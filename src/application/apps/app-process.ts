@@ -1,0 +1,303 @@
+/** One boot of a user's program on a simulated client machine. */
+
+import { createProcess, watchBuiltIns } from '../../runtime/create-process';
+import {
+  formatSite,
+  type ProcessEnd,
+  type ProcessHost,
+  type SocketEvents,
+  type SourceSite,
+  type VirtualProcess,
+} from '../../runtime/process-types';
+import type { CallDescription, Services } from '../../runtime/services';
+import { type Address, clientNumber, nodeName } from '../../host/base/address';
+import type { Message } from '../../host/base/message';
+import type { Host, Reactor, TimerId, TimerKind } from '../../host/host';
+import { programOf } from '../../scenario/builder/programs';
+import { type RecordedAppEvent, SIGTERM_EXIT_CODE } from '../../scenario/model/app-events';
+import { type AppMachine, type AppOptions, expandVariables } from '../../scenario/parts/apps';
+import { UnsupportedError } from '../../simulation/execution-context';
+import type { Kernel } from '../../simulation/kernel';
+import { type ActionTimer, runOn } from '../production/action-timer';
+import { AppSocket, type SocketOwner, type UnansweredCall } from './app-socket';
+import type { Assertions } from './assertions';
+import type { Call, Hit, Interrupts } from './interrupts';
+import type { ClusterAddresses } from './cluster-addresses';
+import type { Segment } from '../production/tcp';
+
+const FIRST_PID = 1000;
+const OUTPUT_MAX = 4000;
+
+/** What the processes of a run share. */
+export interface ProcessContext {
+  readonly kernel: Kernel;
+  readonly cluster: ClusterAddresses;
+  readonly interrupts: Interrupts;
+  readonly assertions: Assertions;
+  calls: number;
+  /** The process whose turn is in progress. */
+  running?: AppProcess | undefined;
+  /** See `watchBuiltIns`. It is set by the first turn of each `Apps.withGuards`. */
+  restoreBuiltIns?: (() => string[]) | undefined;
+}
+
+export class AppProcess implements Reactor, AppMachine, SocketOwner {
+  readonly address: Address;
+  private readonly sources = new WeakMap<Call, string>();
+  readonly libraryCalls = new Map<number, Call>();
+  /** The delay before the next boot, if this one crashes or fails. */
+  restartAfter: number | undefined;
+  /** Whether the process was sent SIGTERM. */
+  isTerminating = false;
+  /** Whether the supervisor replaces the process, and so starts it again even after a clean exit. */
+  private isReplaced = false;
+  private readonly process: VirtualProcess;
+  private readonly sockets = new Set<AppSocket>();
+  private timer: TimerId | undefined;
+  private isOver = false;
+  /** The crash or pause that takes effect when the current turn ends. */
+  private stopping: Hit | undefined;
+  /** Input and output that an `interrupt` holds up, in order; undefined if there is no hold. */
+  private backlog: (() => void)[] | undefined;
+  /** Commands whose connection was lost. The client may send them again. */
+  private lost: readonly UnansweredCall[] = [];
+
+  constructor(
+    private readonly host: Host,
+    readonly app: AppOptions,
+    private readonly context: ProcessContext,
+  ) {
+    this.address = host.self;
+    this.restartAfter = app.restartAfter;
+    this.process = createProcess(programOf(app), this.processHost());
+  }
+
+  start(): void {
+    this.record({ kind: 'appStarted', run: this.app.run });
+    this.turn(this.process.start.bind(this.process));
+  }
+
+  /** Sends SIGTERM. The process decides when to exit. */
+  leave(): void {
+    this.isTerminating = true;
+    this.later(this.process.signal.bind(this.process, 'SIGTERM'));
+  }
+
+  onMessage(_from: Address, message: Message): boolean {
+    (message as Segment).receive();
+    return true;
+  }
+
+  onTimer(kind: TimerKind): void {
+    (kind as ActionTimer).fire();
+  }
+
+  onDisk(): void {
+    return;
+  }
+
+  onCommand(): void {
+    return;
+  }
+
+  inspect(): unknown {
+    return { run: this.app.run };
+  }
+
+  kill(): void {
+    this.isOver = true;
+    this.process.kill();
+  }
+
+  /** Cleans up after a time limit has aborted a handler. */
+  endTurn(): void {
+    this.process.endTurn();
+  }
+
+  timeoutError(timeout: string): UnsupportedError {
+    const { process, app } = this;
+    const problem = `the program ${timeout}; look for a slow loop or regular expression`;
+    return new UnsupportedError(formatSite(process.site()) || app.run, process.withAdvice(problem));
+  }
+
+  recordWaits(): void {
+    if (this.isOver) return;
+    for (const [site, ms] of this.process.longWaits())
+      this.record({ kind: 'appWaiting', ms, source: formatSite(site) });
+  }
+
+  record(event: RecordedAppEvent): void {
+    this.context.kernel.record(this.address, event);
+  }
+
+  whenRunning(action: () => void): void {
+    if (this.backlog === undefined) action();
+    else this.backlog.push(action);
+  }
+
+  turn(action: () => void): void {
+    this.whenRunning(() => {
+      this.context.restoreBuiltIns ??= watchBuiltIns();
+      this.context.running = this;
+      if (!this.isOver) action();
+      this.context.running = undefined;
+      this.applyStop();
+    });
+  }
+
+  later(action: () => void, delay = 0): TimerId {
+    return runOn(this.host, delay, 'app', this.turn.bind(this, action));
+  }
+
+  onCall(description: CallDescription, site: SourceSite | undefined, bytes = ''): Call {
+    const [first, ...others] = this.lost;
+    const earlier = first?.bytes === bytes ? first : undefined;
+    this.lost = earlier === undefined ? [] : others;
+    const call = { call: ++this.context.calls, command: description.command, key: description.key };
+    const { args } = description;
+    const resends = earlier?.call.call ?? 0;
+    const source = formatSite(site);
+    this.sources.set(call, source);
+    this.record({ kind: 'appCalled', ...call, args, source, resends });
+    return call;
+  }
+
+  onDisconnected(socket: AppSocket, unanswered: readonly UnansweredCall[]): void {
+    this.sockets.delete(socket);
+    if (unanswered.length > 0) this.lost = unanswered;
+  }
+
+  unsupported(message: string, site: SourceSite | undefined): never {
+    throw new UnsupportedError(formatSite(site) || this.app.run, message);
+  }
+
+  takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
+    // A step keeps waiting if another one has already stopped the process.
+    if (this.backlog) return undefined;
+    return this.context.interrupts.take(this, call, this.sources.get(call)!, before);
+  }
+
+  interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {
+    const { id, step, call } = hit;
+    const { interrupt: fault, before } = step;
+    const ticks = step.for ?? step.stepTicks ?? 0;
+    hit.onHit();
+    this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
+    if (fault === 'reset') for (const socket of sockets) socket.reset();
+    else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
+    else if (fault === 'terminate') {
+      this.isReplaced = true;
+      this.leave();
+    } else [this.stopping, this.backlog] = [hit, []];
+  }
+
+  private applyStop(): void {
+    const hit = this.stopping;
+    if (hit === undefined) return;
+    this.stopping = undefined;
+    if (hit.step.interrupt === 'crash') {
+      this.restartAfter = hit.step.restartAfter ?? this.restartAfter;
+      this.context.kernel.crash(this.address);
+      return;
+    }
+    // The timer waits until the machine resumes.
+    runOn(this.host, 0, 'resume', () => {
+      const backlog = this.backlog!;
+      this.backlog = undefined;
+      for (const action of backlog) this.turn(action);
+    });
+    hit.pause(this.address);
+  }
+
+  private processHost(): ProcessHost {
+    const { host, app, context } = this;
+    const name = nodeName(host.self);
+    const random = context.kernel.random.stream(`app ${name}, boot ${host.boot}`);
+    const variables: Readonly<Record<string, string>> = {
+      NAME: name,
+      ...context.cluster.variables(),
+    };
+    const expand = (text: string) => expandVariables(text, (variable) => variables[variable]!);
+    const { args = [], env = {} } = app;
+    return {
+      args: args.map(expand),
+      env: Object.fromEntries(Object.entries(env).map(([key, value]) => [key, expand(value)])),
+      hostname: name,
+      pid: FIRST_PID * clientNumber(host.self) + host.boot,
+      services: this.services(),
+      wallMs: () => host.wallNow(),
+      monotonicMs: () => host.monotonicNow(),
+      random: () => random.between(0, 1),
+      wakeAfter: (delayMs) => {
+        if (this.timer !== undefined) host.cancel(this.timer);
+        this.timer = this.later(() => {
+          this.process.wake();
+        }, delayMs);
+      },
+      connect: this.connect.bind(this),
+      expectsInput: () => [...this.sockets].some((socket) => socket.expectsInput()),
+      print: (stream, text, site) => {
+        this.record({
+          kind: 'appLogged',
+          stream,
+          text: text.replace(/\n$/, '').slice(0, OUTPUT_MAX),
+          ...sourceFields(site),
+        });
+      },
+      ended: this.onEnded.bind(this),
+    };
+  }
+
+  private services(): Services {
+    const { kernel, assertions } = this.context;
+    return {
+      assert: (asserted, site) => {
+        const { assertion, name } = asserted;
+        const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
+        this.record({ kind: 'appAsserted', assertion, name, ...outcome, ...sourceFields(site) });
+      },
+      called: (request, description, site) => {
+        const call = this.onCall(description, site);
+        this.libraryCalls.set(request, call);
+        const hit = this.takeInterrupt(call, 'send');
+        if (hit !== undefined) this.interrupt(hit, this.sockets);
+      },
+      dropped: (command, site) => {
+        this.record({ kind: 'appDropped', command, source: formatSite(site) });
+      },
+      replied: (request, reply, isError) => {
+        this.record({ kind: 'appReplied', ...this.libraryCalls.get(request)!, reply, isError });
+        this.libraryCalls.delete(request);
+      },
+    };
+  }
+
+  private connect(name: string, port: number, events: SocketEvents): AppSocket | undefined {
+    const endpoint = this.context.cluster.connect(this.address, name, port, (bytes) => {
+      socket.onServed(bytes);
+    });
+    if (endpoint === undefined) return undefined;
+    const socket: AppSocket = new AppSocket(this, endpoint, events);
+    this.sockets.add(socket);
+    return socket;
+  }
+
+  private onEnded(end: ProcessEnd): void {
+    if (end.kind === 'unsupported') this.unsupported(end.message, end.site);
+    const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
+    const isClean = code === 0 || (code === SIGTERM_EXIT_CODE && this.isTerminating);
+    const isAllowed = end.kind === 'exit' && this.app.allowedExitCodes?.includes(code) === true;
+    const isFailure = !isClean && !isAllowed;
+    const error = end.kind === 'uncaught' ? end.message : '';
+    this.whenRunning(() => {
+      if (isClean && !this.isReplaced) this.restartAfter = undefined;
+      this.record({ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) });
+      this.context.kernel.exit(this.address);
+    });
+  }
+}
+
+function sourceFields(site: SourceSite | undefined) {
+  const callers = site?.callers?.map(formatSite) ?? [];
+  return { source: formatSite(site), ...(callers.length > 0 && { callers }) };
+}

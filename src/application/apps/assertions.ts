@@ -1,0 +1,58 @@
+/** Evaluates the assertions of `ringsim/check`, which span all processes of a run. */
+
+import type { Assertion } from '../../runtime/services';
+import { type Address, nodeName } from '../../host/base/address';
+import type { AppAsserted } from '../../scenario/model/app-events';
+
+type Outcome = Pick<AppAsserted, 'holds' | 'detail' | 'conflict'>;
+
+/** An earlier assertion, which a later one may conflict with. */
+interface Earlier {
+  readonly machine: Address;
+  readonly event: number;
+}
+
+const HOLDS: Outcome = { holds: true, detail: '', conflict: 0 };
+
+export class Assertions {
+  private readonly highest = new Map<string, Earlier & { readonly value: number | bigint }>();
+  /** The calls of `exclusively` that are in progress. */
+  private sections: (Earlier & { readonly name: string })[] = [];
+
+  /** @param event the ID of the event that will record the assertion */
+  evaluate(asserted: Assertion, machine: Address, event: number): Outcome {
+    const { name } = asserted;
+    switch (asserted.assertion) {
+      case 'always':
+      case 'sometimes':
+        return { ...HOLDS, holds: asserted.holds };
+      case 'increasing': {
+        const { value } = asserted;
+        const highest = this.highest.get(name);
+        if (highest === undefined || value > highest.value) {
+          this.highest.set(name, { machine, event, value });
+          return { ...HOLDS, detail: String(value) };
+        }
+        const detail = `${String(value)} is not above ${String(highest.value)}, from ${nodeName(highest.machine)}`;
+        return { holds: false, detail, conflict: highest.event };
+      }
+      case 'exclusively': {
+        const inside = this.sections.find((section) => section.name === name);
+        this.sections.push({ name, machine, event });
+        if (inside === undefined) return HOLDS;
+        const detail = `${nodeName(inside.machine)} is still inside`;
+        return { holds: false, detail, conflict: inside.event };
+      }
+      case 'release': {
+        const own = this.sections.find((each) => each.name === name && each.machine === machine);
+        this.sections = this.sections.filter((section) => section !== own);
+        return HOLDS;
+      }
+    }
+  }
+
+  /** Releases the sections of a process that has ended. */
+  onEnded(machine: Address): void {
+    this.sections = this.sections.filter((section) => section.machine !== machine);
+  }
+}

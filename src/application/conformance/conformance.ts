@@ -1,0 +1,151 @@
+/** Builds and checks the conformance cases for a protocol. */
+
+import type { RunRecord } from '../../history/run';
+import { Expectations } from '../../analysis/checks/expectations';
+import { mergeTicksOf, settleTicksOf } from '../../analysis/checks/settle-time';
+import type { Verdict } from '../../history/verdict';
+import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
+import { protocolOf, type Protocols } from '../../membership/protocols';
+import type { Expectation } from '../../scenario/model/expectation';
+import { hasEffect } from '../../scenario/model/fault-traits';
+import type { Scenario } from '../../scenario/model/scenario';
+import { timedScenario } from '../../scenario/fluent/timed-scenario';
+import type { EventSink } from '../../host/base/events';
+import { type ConformanceCase, ms, type ProtocolTiming } from './case';
+import { NewerIncarnations } from '../../analysis/checks/membership/newer-incarnations';
+import { checkRestartsKnown, checkSelfJoined, Unsuspected } from './incarnation-checks';
+import { ownerOf } from '../../scenario/model/cluster-plugins';
+import { InputError } from '../../common/input-error';
+
+const NODES = 5;
+/** The fraction of messages dropped in the conformance case that tests message loss. */
+const LOSS = 0.1;
+/**
+ * If a protocol does not declare how long an outage it tolerates, a brief outage lasts its failure
+ * detection time divided by this number.
+ */
+const BLINKS_TO_NOTICE = 30;
+/** How long a case keeps running after the deadline for membership views to converge. */
+const MARGIN_MS = 1000;
+/** How to fix a protocol that fails one of the suite's own checks. */
+const FIXES: Readonly<Record<string, string>> = {
+  selfJoined: "In start(), call host.record({ kind: 'joined', member: host.self, incarnation })",
+  newerIncarnations: 'Remember removed members, and readmit one only with a higher incarnation',
+  presentLives: 'Raise the incarnation in each boot, and pass a higher one to host.updateView',
+  unsuspected: "Notify the peers in onLeave(), so that they pass 'left' to host.updateView",
+};
+
+export interface CaseResult {
+  readonly result: 'pass' | 'fail' | 'unknown';
+  /** The checks that did not pass. */
+  readonly unmet: readonly Verdict[];
+}
+
+/**
+ * Builds the scenario that runs a conformance case against a membership protocol.
+ * @param protocol the name of a protocol in `protocols`
+ */
+export function scenarioOfCase(
+  conformanceCase: ConformanceCase,
+  protocol: string,
+  protocols: Protocols,
+  seed: string,
+): Scenario {
+  const { nodes = NODES, introducers, later, network, name } = conformanceCase;
+  const cluster = { nodes, ...(later === undefined ? {} : { later }), ring: 'auto' };
+  const membership = { protocol, ...(introducers === undefined ? {} : { introducers }) };
+  const common = { ...cluster, membership, name: `${name} of ${protocol}` };
+  const shortest = timedScenario({ duration: '1s', ...common }, seed, { protocols });
+  if (ownerOf(shortest.cluster) !== undefined)
+    throw new InputError(
+      protocol,
+      'declares `ownsNode`, but the conformance suite needs a complete view; use search --faults',
+    );
+  const { promised, pace } = timingOf(shortest);
+  const { last, faults } = conformanceCase;
+  const words = {
+    ...common,
+    duration: ms(last(pace) + pace.settle + MARGIN_MS),
+    ...(network === undefined ? {} : { network }),
+    faults: faults(pace),
+  };
+  const scenario = timedScenario(words, seed, { protocols });
+  return { ...scenario, ...expected(conformanceCase, promised, scenario) };
+}
+
+/** Whether a protocol declares that it tolerates short outages (`patience`) and message loss. */
+type OptionalGuarantees = Readonly<Record<NonNullable<ConformanceCase['requires']>, boolean>>;
+
+function timingOf(scenario: Scenario): {
+  readonly promised: OptionalGuarantees;
+  readonly pace: ProtocolTiming;
+} {
+  const { membership, nodes } = scenario.cluster;
+  const protocol = protocolOf(membership);
+  const notice = protocol.noticeTicks(membership, nodes);
+  const patience = protocol.patienceTicks?.(membership, nodes) ?? 0;
+  return {
+    promised: { patience: patience > 0, loss: (protocol.lossStood ?? 0) >= LOSS },
+    pace: {
+      notice,
+      settle: settleTicksOf(scenario) + mergeTicksOf(scenario),
+      blink: patience > 0 ? patience / 2 : notice / BLINKS_TO_NOTICE,
+    },
+  };
+}
+
+function expected(
+  { removals, requires }: ConformanceCase,
+  promised: OptionalGuarantees,
+  { faults }: Scenario,
+): Pick<Scenario, 'expect' | 'expectFailure'> {
+  // Expect `failedRemoved` only if a node crashes or leaves; otherwise it has nothing to check.
+  const isLeft = faults.some((step) => hasEffect(step, 'down'));
+  const removed: readonly Expectation[] = isLeft ? [{ check: 'failedRemoved' }] : [];
+  const always: readonly Expectation[] = [{ check: 'viewsAgree' }, ...removed];
+  const noRemovals: Expectation = { check: 'noFalseRemovals' };
+  const isNone = removals === 'none' && (requires === undefined || promised[requires]);
+  return {
+    expect: isNone ? [...always, noRemovals] : always,
+    expectFailure: removals === 'some' ? [noRemovals] : [],
+  };
+}
+
+/** Observes the events of a conformance case's run, and evaluates the case's checks. */
+export class CaseChecker {
+  readonly sinks: readonly EventSink[];
+  private readonly expectations: Expectations;
+  private readonly views = new ViewTracker();
+  private readonly incarnations = new NewerIncarnations();
+  private readonly unsuspected: readonly Unsuspected[];
+
+  constructor({ unsuspected }: ConformanceCase, scenario: Scenario) {
+    this.expectations = new Expectations(scenario);
+    this.unsuspected = unsuspected === undefined ? [] : [new Unsuspected(unsuspected)];
+    this.sinks = [...this.expectations.sinks, this.views, this.incarnations, ...this.unsuspected];
+  }
+
+  /** Evaluates the case's checks on the finished run. */
+  finish(run: RunRecord): CaseResult {
+    const expected = this.expectations.finish(run);
+    const own = [
+      checkSelfJoined(this.views),
+      this.incarnations.verdict(),
+      checkRestartsKnown(this.views),
+    ];
+    const more = [...own, ...this.unsuspected.map((fold) => fold.verdict())];
+    const failing = more.filter(({ verdict }) => verdict === 'fail');
+    const results = [...expected.map(({ result }) => result), ...failing.map((v) => v.verdict)];
+    const unmet = expected.flatMap(({ result, verdict }) => (result === 'pass' ? [] : [verdict]));
+    return {
+      result: results.includes('fail') ? 'fail' : (results.find((r) => r !== 'pass') ?? 'pass'),
+      unmet: [
+        ...unmet,
+        ...failing.map(({ problems: _, ...each }) => ({
+          ...each,
+          reason: `${each.reason}. ${FIXES[each.check]!}`,
+        })),
+      ],
+    };
+  }
+}

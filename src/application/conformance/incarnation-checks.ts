@@ -1,0 +1,67 @@
+/** Membership checks that only the conformance suite uses. */
+
+import {
+  reportProblems,
+  pass,
+  type Problem,
+  type RawVerdict,
+  reportProblem,
+} from '../../history/verdict';
+import type { ViewTracker } from '../../analysis/checks/membership/view-tracker';
+import { nodeName } from '../../host/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
+
+/** Checks that a given node is never suspected. */
+export class Unsuspected implements EventSink {
+  readonly kinds = ['suspected'] as const;
+  private readonly evidence: number[] = [];
+
+  constructor(private readonly subject: number) {}
+
+  on({ id, data }: ViewFor<Unsuspected>): void {
+    if (data.member === this.subject) this.evidence.push(id);
+  }
+
+  verdict(): RawVerdict {
+    const who = nodeName(this.subject);
+    const count = this.evidence.length;
+    if (count === 0) return pass('unsuspected', `no node suspected ${who}`);
+    const often = count === 1 ? 'once' : `${count} times`;
+    return reportProblem(
+      'unsuspected',
+      'fail',
+      'suspected',
+      `${who} was suspected ${often}`,
+      this.evidence,
+    );
+  }
+}
+
+/** Checks that every live node is in its own view. */
+export function checkSelfJoined(views: ViewTracker): RawVerdict {
+  const node = views.up().find((each) => !views.boots.get(each)!.view.has(each));
+  if (node === undefined) return pass('selfJoined', 'every node is in its own view');
+  const problem = `${nodeName(node)} is missing from its own view`;
+  return reportProblem('selfJoined', 'fail', 'missingSelf', problem, [
+    views.boots.get(node)!.changedBy,
+  ]);
+}
+
+/** Checks that every live node eventually learns of the latest restart of each member. */
+export function checkRestartsKnown(views: ViewTracker): RawVerdict {
+  const problems: Problem[] = [];
+  const evidence: number[] = [];
+  for (const observer of views.up()) {
+    const { view, startedAt } = views.boots.get(observer)!;
+    for (const [member, since] of view) {
+      const life = views.boots.get(member);
+      if (life === undefined || life.failedAt !== undefined) continue;
+      if (since >= life.startedAt || startedAt >= life.startedAt) continue;
+      const description = `${nodeName(observer)} never learned that ${nodeName(member)} restarted`;
+      problems.push({ code: 'missedRestart', description });
+      evidence.push(life.changedBy);
+    }
+  }
+  if (problems.length > 0) return reportProblems('presentLives', 'fail', problems, evidence);
+  return pass('presentLives', 'every node learned of every restart');
+}

@@ -1,0 +1,230 @@
+/**
+ * The deployment of a simulated production cluster: each machine's flags, port, data directory and
+ * backup. The initial nodes share `--bootstrap-expect` and a `--join` list. If there is only one,
+ * it runs `serve` without those flags.
+ */
+
+import { type Address, nodeName } from '../../host/base/address';
+import type { ClusterNodeOptions } from '../../node/cluster/cluster-host';
+import type { Contact } from '../../host/base/contact';
+import { WORK_SAMPLE_TICKS } from '../../node/cluster/cluster-events';
+import { pendingWorkOf } from '../../node/cluster/pending-work';
+import { isRolledBack } from '../../node/cluster/rollback';
+import type { Host } from '../../host/host';
+import { type Scenario, startingNodes } from '../../scenario/model/scenario';
+import type { Kernel } from '../../simulation/kernel';
+import { typicalTicks } from '../../simulation/network/delay';
+import { runOn } from './action-timer';
+import { Clone } from './clone';
+import { type Backup, DataDirectory } from './data-directory';
+import type { LibraryClient } from './library-client';
+import { ServerReactor } from './server-reactor';
+import { type ProcessEnvironment, SimulatedProcess } from './simulated-process';
+
+const FIRST_PORT = 7000;
+const CLONE_PORT = 6999;
+
+interface Server {
+  readonly directory: DataDirectory;
+  port: number;
+  backup?: Backup | undefined;
+  /** The simulated server process that was most recently started on this machine. */
+  reactor?: ServerReactor;
+}
+
+/** Replaces the flags of every node, to simulate DNS names, port ranges and rolling upgrades. */
+export interface Discovery {
+  readonly flags: (
+    node: Address,
+  ) => Partial<Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect' | 'settings'>>;
+  /** Returns the machines that a name currently resolves to on a node. */
+  readonly lookup: (node: Address, name: string) => readonly string[];
+}
+
+export class Deployment {
+  discovery: Discovery | undefined;
+  /** The library client that was most recently started on each client machine. */
+  readonly clients = new Map<Address, LibraryClient>();
+  private readonly servers = new Map<Address, Server>();
+  private readonly founders: readonly Address[];
+
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly scenario: Scenario,
+  ) {
+    this.founders = startingNodes(scenario.cluster);
+    kernel.subscribe({
+      kinds: ['clientCrashed'],
+      on: ({ node: client }) => {
+        kernel.at(kernel.now + 1, 'faults', this.resetConnections.bind(this, client));
+      },
+    });
+    const { expect, expectFailure } = scenario;
+    if ([...expect, ...expectFailure].some(({ check }) => check === 'goesQuiet')) this.sampleWork();
+  }
+
+  server(node: Address): Server {
+    const server = this.servers.get(node) ?? {
+      directory: new DataDirectory(this.kernel.machineOf(node).disk),
+      port: FIRST_PORT,
+    };
+    this.servers.set(node, server);
+    return server;
+  }
+
+  createReactor(host: Host): ServerReactor {
+    const { kernel } = this;
+    const server = this.server(host.self);
+    const { directory } = server;
+    const environment: ProcessEnvironment = {
+      directory,
+      disk: host.disk,
+      setTimer: host.setTimer.bind(host),
+      record: host.record.bind(host),
+      abort: host.abort.bind(host),
+      lookup: (name) => this.discovery?.lookup(host.self, name) ?? [],
+      restart: (reset) => {
+        if (reset !== undefined) {
+          directory.disk.wipe();
+          directory.save(reset);
+        }
+        kernel.at(kernel.now, 'faults', () => {
+          if (server.reactor === reactor) kernel.start(host.self);
+        });
+        return host.abort();
+      },
+    };
+    const flags = this.flagsOf(host.self);
+    const reactor = new ServerReactor(
+      host,
+      new SimulatedProcess(host, environment, flags),
+      {
+        timeoutTicks: flags.settings.store!.operationTimeoutTicks,
+        replicas: flags.settings.store!.replicas,
+      },
+      this.scenario.cluster.redis,
+    );
+    server.reactor = reactor;
+    return reactor;
+  }
+
+  /**
+   * Sends SIGTERM to a running node. Calls `onExit` once its process has exited, unless it crashes
+   * first.
+   */
+  stop(node: Address, onExit: () => void): void {
+    const { kernel } = this;
+    const reactor = this.server(node).reactor!;
+    const exit = () => {
+      if (this.server(node).reactor !== reactor || !kernel.isUp(node)) return;
+      if (kernel.isPaused(node)) kernel.at(kernel.now + 1, 'faults', exit);
+      else {
+        kernel.leave(node);
+        this.closeConnections(node);
+        onExit();
+      }
+    };
+    runOn(reactor.host, 0, 'sigterm', () => {
+      reactor.stop(() => {
+        kernel.at(kernel.now, 'faults', exit);
+      });
+    });
+  }
+
+  /**
+   * Starts a second process from the node's backup, replacing any earlier clone. The node must be
+   * up and have a backup.
+   */
+  startClone(node: Address): void {
+    const { reactor, backup } = this.server(node);
+    const address = { host: nodeName(node), port: CLONE_PORT };
+    reactor!.clone?.stop();
+    reactor!.clone = new Clone(reactor!.host, backup!, { ...this.flagsOf(node), address });
+  }
+
+  /**
+   * Whether every peer has persisted a newer state of the node than the backup contains. If so,
+   * every peer would detect a restore of the backup as a rollback.
+   */
+  isBackupOutdated(node: Address, { identity }: Backup): boolean {
+    return [...this.servers].every(([other, { directory }]) => {
+      const record = directory.identity?.peers.find(({ number }) => number === node);
+      return (
+        other === node ||
+        (record !== undefined && isRolledBack(identity, record, identity.restores))
+      );
+    });
+  }
+
+  /**
+   * Returns the nodes that will be dialed after some nodes have moved: the initial nodes, and those
+   * whose address a running node that dials or is dialed has persisted.
+   */
+  foundAfterMove(moved: readonly Address[]): Set<Address> {
+    const found = new Set([...this.founders, ...moved]);
+    for (const node of found) {
+      const peers = this.kernel.isUp(node) ? this.server(node).directory.identity?.peers : [];
+      for (const { number } of peers ?? []) found.add(number);
+    }
+    return found;
+  }
+
+  /** The current addresses of the initial nodes, which later nodes and clients contact first. */
+  seeds(): Contact[] {
+    return this.founders.map((founder) => this.addressOf(founder));
+  }
+
+  private sampleWork(): void {
+    const { kernel } = this;
+    kernel.at(kernel.now + WORK_SAMPLE_TICKS, 'application', () => {
+      for (const node of kernel.upNodes())
+        for (const work of pendingWorkOf(this.server(node).reactor!.active))
+          kernel.record(node, { kind: 'workPending', ...work });
+      this.sampleWork();
+    });
+  }
+
+  /** Tells the nodes that a client's process has ended. */
+  private resetConnections(client: Address): void {
+    for (const node of this.kernel.upNodes()) {
+      const reactor = this.server(node).reactor!;
+      runOn(reactor.host, 0, 'clientClosed', reactor.onClientClosed.bind(reactor, client));
+    }
+  }
+
+  /** Tells the peers and library clients that a node's connections have closed. */
+  private closeConnections(node: Address): void {
+    const { kernel } = this;
+    const contact = this.addressOf(node);
+    // The node's last messages normally arrive first.
+    const delay = Math.ceil(typicalTicks(this.scenario.network.delay));
+    for (const peer of kernel.upNodes()) {
+      const { host, main } = this.server(peer).reactor!;
+      runOn(host, delay, 'connectionClosed', () => {
+        main.node.handle({ kind: 'disconnected', contact, rejection: undefined });
+      });
+    }
+    for (const [address, client] of this.clients)
+      if (kernel.isUp(address)) client.onClosed(contact, delay);
+  }
+
+  flagsOf(node: Address): ClusterNodeOptions {
+    const { founders, scenario } = this;
+    const store = { ...scenario.cluster.store!, guardsFiles: true };
+    const isFounder = founders.includes(node);
+    const isPlain = isFounder && founders.length === 1;
+    return {
+      id: nodeName(node),
+      address: this.addressOf(node),
+      join: isPlain ? [] : this.seeds(),
+      bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
+      isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
+      settings: { ...scenario.cluster, store },
+      ...this.discovery?.flags(node),
+    };
+  }
+
+  private addressOf(node: Address): Contact {
+    return { host: nodeName(node), port: this.server(node).port };
+  }
+}

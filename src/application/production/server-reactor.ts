@@ -1,0 +1,198 @@
+/**
+ * The reactor that a simulated machine runs under the production preset: a simulated `serve`
+ * process.
+ */
+
+import type { Address } from '../../host/base/address';
+import type {
+  ClientRequestMessage,
+  NodeReplyMessage,
+} from '../../hash-table/messages/client-messages';
+import type { ActiveNode } from '../../node/cluster/active-node';
+import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
+import type { Message } from '../../host/base/message';
+import type { ClientOperation } from '../../node/client/client-events';
+import type { RequestId } from '../../hash-table/messages/store-messages';
+import type { RedisOptions } from '../../node/redis/redis-service';
+import { ReplyCache } from '../../hash-table/replica/reply-cache';
+import { Envelope } from '../../simulation/envelope';
+import type { ActionTimer } from './action-timer';
+import { commandOfClient, responseTo } from './client-commands';
+import { RedisPort } from './redis-port';
+import type { Segment } from './tcp';
+import type { Clone } from './clone';
+import type { WithPort } from './library-client';
+import type { Packet, SimulatedProcess } from './simulated-process';
+import {
+  AdmissionControl,
+  type AdmissionOptions,
+} from '../../node/cluster/client-service/admission-control';
+import {
+  commandOperation,
+  stepOperation,
+} from '../../node/cluster/client-service/client-operations';
+import {
+  ConnectionQueue,
+  type Rejection,
+} from '../../node/cluster/client-service/connection-queue';
+import { failure } from '../../hash-table/requests/command';
+
+export class ServerReactor implements Reactor {
+  clone: Clone | undefined;
+  private readonly admission: AdmissionControl;
+  private readonly connections = new Map<Address, ConnectionQueue>();
+  /** The latest attempt that each gRPC write has made on this node. */
+  private readonly calls = new ReplyCache<RequestId & { readonly attempt: number }>(() => 0);
+  private redisPort: RedisPort | undefined;
+  private isDrained = false;
+  /** Ends the process. Set once it has begun to stop. */
+  private exit: (() => void) | undefined;
+
+  constructor(
+    readonly host: Host,
+    readonly main: SimulatedProcess,
+    private readonly limits: Omit<AdmissionOptions, 'now'>,
+    private readonly redisOptions: RedisOptions = {},
+  ) {
+    this.admission = new AdmissionControl({ now: () => host.monotonicNow(), ...limits });
+  }
+
+  get active(): ActiveNode | undefined {
+    return this.main.node.active;
+  }
+
+  /** Serves the connections of apps. */
+  get redis(): RedisPort {
+    const { host, main } = this;
+    const options = { ...this.redisOptions, admission: this.limits };
+    this.redisPort ??= new RedisPort(host, main.requests, options, this.exitIfIdle.bind(this));
+    return this.redisPort;
+  }
+
+  start(): void {
+    this.main.start();
+  }
+
+  leave(): void {
+    // A process that is stopped remains a member of its cluster.
+    if (this.exit === undefined) this.active?.node.leave();
+  }
+
+  /**
+   * Handles SIGTERM: accepts no more client requests, and calls `exit` once the node has drained and
+   * those in progress are answered.
+   */
+  stop(exit: () => void): void {
+    if (this.exit !== undefined) return;
+    const { isServing } = this;
+    this.exit = exit;
+    this.redisPort?.end();
+    if (!isServing) exit();
+    else
+      this.main.requests.execute('drain', undefined, () => {
+        this.isDrained = true;
+        this.exitIfIdle();
+      });
+  }
+
+  /** Handles the reset of a client's connection. */
+  onClientClosed(client: Address): void {
+    this.connections.get(client)?.cancel();
+    this.connections.delete(client);
+  }
+
+  onMessage(from: Address, message: Message): boolean {
+    if (message instanceof Envelope) {
+      this.main.onPacket(from, message as Packet);
+      this.clone?.run((clone) => {
+        clone.onPacket(from, message as Packet);
+      });
+    } else if (message.kind === 'tcpSegment') (message as Segment).receive();
+    else if (message.kind === 'operation') this.onClientRequest(from, message as ClientOperation);
+    else this.onLibraryRequest(from, message as WithPort<ClientRequestMessage>);
+    return true;
+  }
+
+  onTimer(kind: TimerKind | ActionTimer, data: number): void {
+    if ('fire' in kind) kind.fire();
+    else this.main.onTimer(kind, data);
+  }
+
+  onDisk(token: DiskToken, result: DiskResult): void {
+    this.main.node.handle({ kind: 'disk', token, result });
+  }
+
+  /**
+   * Passes a scripted command directly to the node. Scripted operations name their coordinator, so
+   * they bypass the request router.
+   */
+  onCommand(command: Message): void {
+    this.active?.node.onCommand(command);
+  }
+
+  inspect(): unknown {
+    return this.active?.node.inspect() ?? { members: [] };
+  }
+
+  status(): unknown {
+    return this.active?.status() ?? { members: [] };
+  }
+
+  get isServing(): boolean {
+    return this.exit === undefined && this.active?.store.status().isRecovered === true;
+  }
+
+  private exitIfIdle(): void {
+    if (
+      this.isDrained &&
+      this.redisPort?.isIdle !== false &&
+      [...this.connections.values()].every(({ isEmpty }) => isEmpty)
+    )
+      this.exit!();
+  }
+
+  private connectionOf(client: Address): ConnectionQueue {
+    const queue =
+      this.connections.get(client) ??
+      new ConnectionQueue(this.admission, this.exitIfIdle.bind(this));
+    this.connections.set(client, queue);
+    return queue;
+  }
+
+  private onLibraryRequest(from: Address, request: WithPort<ClientRequestMessage>): void {
+    const { host, main } = this;
+    if (request.port !== main.port || !this.isServing) return;
+    const execute = (message: ClientRequestMessage, done: (reply: NodeReplyMessage) => void) =>
+      this.main.requests.execute('library', message, done);
+    const send = (reply: NodeReplyMessage) => {
+      const packet: WithPort<NodeReplyMessage> = { ...reply, port: main.port };
+      host.send(from, packet);
+    };
+    if (request.kind === 'clientWatch' || request.kind === 'clientRingRequest')
+      execute(request, send);
+    else this.connectionOf(from).submit(stepOperation(request, execute), send);
+  }
+
+  private onClientRequest(from: Address, operation: ClientOperation): void {
+    if (!this.isServing || this.isDuplicate(operation)) return;
+    const queued = commandOperation(commandOfClient(operation), (command, done) =>
+      this.main.requests.execute('submit', command, done),
+    );
+    // A simulated client stands for many connections, so its commands on one key are concurrent. Its
+    // request may also be a duplicate, so rejecting it does not show that it had no effect.
+    const rejected = (reason: Rejection) => failure('unknown', reason);
+    this.connectionOf(from).submit({ ...queued, key: undefined, rejected }, (result) => {
+      // Unlike `clock skew`, this reason makes a plain client try another node.
+      const reason = result.reason === 'clock skew' ? 'clock ahead' : result.reason;
+      this.host.send(from, responseTo(operation, { ...result, reason }));
+    });
+  }
+
+  /** The simulated network can duplicate a gRPC call, which TCP cannot. */
+  private isDuplicate({ client, request, attempt }: ClientOperation): boolean {
+    if (attempt === undefined) return false;
+    if (attempt <= (this.calls.get({ client, request })?.attempt ?? 0)) return true;
+    this.calls.add({ client, request, attempt });
+    return false;
+  }
+}

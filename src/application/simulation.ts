@@ -1,0 +1,488 @@
+import type { Application } from './application';
+import { createApplication } from './create-application';
+import type { RunRecord } from '../history/run';
+import { RunChecks } from '../analysis/checks/run-checks';
+import type { IdleStep } from './faults/idle-steps';
+import { Grader } from '../course/grade/grade';
+import { MeasureCollector } from '../analysis/measures/measures';
+import { type Address, nodeName, type NodeName, parseAddress } from '../host/base/address';
+import type { OperationName } from '../hash-table/messages/store-messages';
+import { DbgLog } from '../course/dbg-log';
+import {
+  type OperationQuorum,
+  requireQuorumIntersection,
+  requireOperation,
+} from '../scenario/validate/operations';
+import { ineffectiveStepLines } from '../analysis/summary/run-summary';
+import { isScheduled } from '../scenario/parts/schedule';
+import { escapeControlCharacters, InputError } from '../common/input-error';
+import { rejectExtraArgument, requireKnownOptions } from '../common/options';
+import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
+import { resolveSeed } from '../scenario/model/seeding';
+import type { EventSink } from '../host/base/events';
+import type { NodeStatus } from '../node/node';
+import type { OperationStep } from '../scenario/parts/workload';
+import { type EventList, eventListOf } from '../history/event-list';
+import { type EventLevel, History } from '../history/history';
+import { type ClientOperation, operationsOf } from '../history/operation';
+import { type Observation, Run } from './run';
+import { validateScenario } from '../scenario/builder/cluster';
+import { pluginPathsOf } from '../scenario/builder/plugins';
+import type { Action } from '../scenario/model/fault-plan';
+import { ticksOf, type TicksOrDuration } from '../scenario/parts/ticks';
+
+/** Options for running a scenario. */
+export interface SimulationOptions {
+  /**
+   * The random seed: any string or integer. `7` means `'7'`, but `'007'` differs. It also samples the
+   * scenario's ranges, unless the scenario was built with a seed. Default: that seed, or else `'1'`.
+   */
+  readonly seed?: string | number;
+  /** Which events to record. This does not affect the run. Default: `outcomes`. */
+  readonly events?: EventLevel;
+}
+
+/** Refers to an operation submitted from code. Its outcome appears in the run's `operations`. */
+export interface OperationHandle {
+  /** The `id` of the operation in the run. */
+  readonly id: string;
+}
+
+/** Refers to a partition that was made from code. */
+export interface PartitionHandle {
+  /** The `id` of the fault step in the run's plan. */
+  readonly id: string;
+}
+
+/** Options for `Simulation.crash`. */
+export interface CrashOptions {
+  /**
+   * Simulates a power failure, which loses all unsynced data (`lost`) or keeps a random prefix of it
+   * (`torn`). By default, only the process crashes.
+   */
+  readonly unsynced?: 'lost' | 'torn';
+}
+
+type NodeState = 'up' | 'down' | 'paused';
+
+/**
+ * A simulation that the caller advances step by step. It is paused just before tick `now`, and
+ * operations and faults requested through it take effect in that tick.
+ */
+export class Simulation implements Observation {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  /** The events recorded so far. */
+  readonly events: EventList;
+  private readonly application: Application;
+  private readonly checks: RunChecks;
+  private readonly measuring: MeasureCollector;
+  private readonly grader: Grader | undefined;
+  private readonly takenIds: ReadonlySet<string>;
+  /**
+   * The operations that override the read or write quorum, whether submitted from code or listed in
+   * the scenario.
+   */
+  private readonly ownQuorums: OperationQuorum[];
+  /** The states that nodes will have after the faults requested for the current tick. */
+  private readonly nextStates = new Map<Address, NodeState>();
+  /** The IDs of the partitions that were made from code and have not been healed. */
+  private readonly partitions = new Set<string>();
+  private tick = 0;
+  private steps = 0;
+
+  /** @internal Use `simulation`. */
+  constructor(built: Scenario, options: SimulationOptions) {
+    requireKnownOptions('simulation', options, ['seed', 'events']);
+    const { events = 'outcomes' } = options;
+    const { scenario, seed = '1' } = resolveSeed(built, options.seed);
+    this.scenario = scenario;
+    this.seed = seed;
+    const history = new History(events, undefined, scenario);
+    this.events = eventListOf(history);
+    this.checks = new RunChecks(scenario);
+    this.measuring = new MeasureCollector(scenario);
+    const sinks: EventSink[] = [history, ...this.measuring.sinks, ...this.checks.sinks];
+    if (isCourseScenario(scenario)) {
+      const grader = new Grader(scenario);
+      this.grader = grader;
+      sinks.push(
+        new DbgLog(scenario, (entry) => {
+          grader.add(entry);
+        }),
+      );
+    }
+    this.application = createApplication(scenario, seed, sinks);
+    const { workload, faults } = scenario;
+    const operations = 'operations' in workload ? workload.operations : [];
+    this.ownQuorums = operations.filter(({ quorum }) => quorum !== undefined);
+    this.takenIds = new Set([...operations, ...faults].map(({ id }) => id));
+  }
+
+  /** The next tick to run, starting at 0. */
+  get now(): number {
+    return this.tick;
+  }
+
+  /** Client operations so far, in invocation order. */
+  get operations(): readonly ClientOperation[] {
+    return operationsOf(this.application.run(), this.events);
+  }
+
+  /** Fault steps that have had no effect so far, with the reasons. */
+  get idleSteps(): readonly IdleStep[] {
+    return this.application.idleSteps();
+  }
+
+  /**
+   * Runs all ticks before `time`, so that the next request takes effect in that tick.
+   * @param time a tick, or a time since the start such as `'2s'`; from `now` to the end of the run
+   * @throws InputError if the tick is out of range
+   */
+  runUntil(time: TicksOrDuration): this {
+    const { durationTicks, tickMicros } = this.scenario;
+    const tick = ticksOf('runUntil', time, tickMicros);
+    if (!(Number.isInteger(tick) && tick >= this.tick && tick <= durationTicks)) {
+      const allowed = `an integer from ${this.tick} (now) to ${durationTicks} (the end)`;
+      throw new InputError('runUntil', `the tick must be ${allowed}, not ${tick}`);
+    }
+    this.application.advanceTo(tick);
+    for (const warning of this.application.takeWarnings()) warnOnce(this.scenario, warning);
+    if (tick > this.tick) this.nextStates.clear();
+    this.tick = tick;
+    return this;
+  }
+
+  /**
+   * Returns a node by name.
+   * @param name `n3`, or the course's forms `3:0` and `3.0.0.0:0`
+   * @throws InputError if there is no such node
+   */
+  node(name: string): SimulatedNode {
+    const address = this.addressOf(name);
+    return new SimulatedNode(address, this.scenario, this.application, (step) => {
+      const isStarting = (this.nextStates.get(address) ?? 'down') !== 'down';
+      if (!isStarting && !this.application.kernel.isUp(address))
+        throw new InputError(step.operation, `${nodeName(address)} is down`);
+      return this.addOperation(step);
+    });
+  }
+
+  /**
+   * Crashes a node in the current tick. The node still handles that tick's messages and timers, but
+   * not its client operations.
+   * @throws InputError if the node does not exist or is down, or the run has ended
+   */
+  crash(name: string, options?: CrashOptions): void {
+    const node = this.nodeIn('crash', name, ['up', 'paused']);
+    // `names.forEach(sim.crash, sim)` passes an index.
+    const given = typeof options === 'number' ? {} : (options ?? {});
+    requireKnownOptions('crash', given, ['unsynced']);
+    this.addFault({ crash: { nodes: [node] }, ...given });
+    this.nextStates.set(node, 'down');
+  }
+
+  /**
+   * Starts a node in the current tick, crashing it first if it is running. It keeps its disk, unless
+   * `wipe` is set.
+   * @throws InputError if the node does not exist, or the run has ended
+   */
+  restart(name: string, options: { readonly wipe?: boolean } = {}): void {
+    const node = this.nodeIn('restart', name, ['up', 'paused', 'down']);
+    requireKnownOptions('restart', options, ['wipe']);
+    const crash = this.stateOf(node) === 'down' ? [] : [{ crash: { nodes: [node] } }];
+    this.addFault(...crash, { start: { nodes: [node] }, ...options });
+    this.nextStates.set(node, 'up');
+  }
+
+  /**
+   * Pauses a node in the current tick. Its messages, timers and operations wait for `resume`.
+   * @throws InputError if the node does not exist, is down or is paused, or the run has ended
+   */
+  pause(name: string): void;
+  pause(name: string, extra?: unknown): void {
+    rejectExtraArgument('pause', extra, 'it takes one node; call resume to end the pause');
+    const node = this.nodeIn('pause', name, ['up']);
+    this.addFault({ pause: { nodes: [node] } });
+    this.nextStates.set(node, 'paused');
+  }
+
+  /**
+   * Resumes a paused node in the current tick.
+   * @throws InputError if the node does not exist or is not paused, or the run has ended
+   */
+  resume(name: string): void;
+  resume(name: string, extra?: unknown): void {
+    rejectExtraArgument('resume', extra, 'it takes one node');
+    const node = this.nodeIn('resume', name, ['paused']);
+    this.addFault({ resume: { nodes: [node] } });
+    this.nextStates.set(node, 'up');
+  }
+
+  /**
+   * Drops all messages between groups of nodes, from the current tick until `heal`. Nodes that are in
+   * no group are unaffected. With `oneWay`, it drops only the messages that the first group sends.
+   * @param groups two or more disjoint groups, such as `[['n1'], ['n2', 'n3']]`
+   * @throws InputError if the groups are invalid, or the run has ended
+   */
+  partition(
+    groups: readonly (readonly string[])[],
+    options: { readonly oneWay?: boolean } = {},
+  ): PartitionHandle {
+    this.requireNotEnded('partition');
+    const isGroup = (group: unknown) => Array.isArray(group) && group.length > 0;
+    if (!isGroup(groups) || !groups.every(isGroup))
+      throw new InputError('partition', "expected groups of nodes, such as [['n1'], ['n2', 'n3']]");
+    requireKnownOptions('partition', options, ['oneWay']);
+    const partition = groups.map((group) => ({ nodes: group.map((name) => this.addressOf(name)) }));
+    const id = this.addFault({ partition, ...options });
+    this.partitions.add(id);
+    return { id };
+  }
+
+  /**
+   * Ends a partition in the current tick. By default, it ends all those that `partition` has made.
+   * @throws InputError if there is no such partition, or the run has ended
+   */
+  heal(partition?: PartitionHandle): void {
+    this.requireNotEnded('heal');
+    const ids = [...this.partitions].filter((id) => partition === undefined || id === partition.id);
+    if (ids.length === 0) throw new InputError('heal', `no such partition at tick ${this.tick}`);
+    this.addFault(...ids.map((heal) => ({ heal })));
+    for (const id of ids) this.partitions.delete(id);
+  }
+
+  record(): RunRecord {
+    return this.application.run();
+  }
+
+  /** Runs the rest of the scenario, and prints a note if a fault step was never triggered. */
+  finish(): Run {
+    const run = this.finishSilently();
+    noteUntriggeredSteps(this.scenario, run);
+    return run;
+  }
+
+  /** @internal For a search, which reports on the steps of all its runs together. */
+  finishSilently(): Run {
+    this.runUntil(this.scenario.durationTicks);
+    const record = this.application.run();
+    const { verdicts, expected } = this.checks.finish(record);
+    const measures = this.measuring.finish(this.application.sentByKind());
+    const grade = this.grader?.grade();
+    return new Run(record, this.events, verdicts, expected, grade, measures, this.idleSteps);
+  }
+
+  /** Schedules all of the actions for the current tick, or none. Returns the ID of the last. */
+  private addFault(...actions: Action[]): string {
+    const faults = actions.map((action) => ({ id: this.nextId(), at: this.tick, ...action }));
+    validateScenario({ ...this.scenario, faults });
+    for (const step of faults) this.application.addFault(step);
+    return faults.at(-1)!.id;
+  }
+
+  private stateOf(node: Address): NodeState {
+    const { kernel } = this.application;
+    const running = kernel.isPaused(node) ? 'paused' : 'up';
+    return this.nextStates.get(node) ?? (kernel.isUp(node) ? running : 'down');
+  }
+
+  /** Returns a node's address, if the node is in a state that allows the call. */
+  private nodeIn(call: string, name: string, allowed: readonly NodeState[]): Address {
+    const node = this.addressOf(name);
+    this.requireNotEnded(call);
+    const state = this.stateOf(node);
+    if (allowed.includes(state)) return node;
+    const problem = state === 'up' ? 'not paused' : state;
+    throw new InputError(call, `${nodeName(node)} is ${problem} at tick ${this.tick}`);
+  }
+
+  private addOperation(step: Omit<Step, 'id' | 'at'>): OperationHandle {
+    this.requireNotEnded(step.operation);
+    const id = this.nextId();
+    if (step.quorum !== undefined) {
+      const own = { id, operation: step.operation, quorum: step.quorum };
+      requireQuorumIntersection([...this.ownQuorums, own], this.scenario.cluster.store!);
+      this.ownQuorums.push(own);
+    }
+    this.application.addOperation({ id, at: this.tick, ...step });
+    return { id };
+  }
+
+  private nextId(): string {
+    let id: string;
+    do id = `step ${++this.steps}`;
+    while (this.takenIds.has(id));
+    return id;
+  }
+
+  private requireNotEnded(what: string): void {
+    if (this.tick < this.scenario.durationTicks) return;
+    throw new InputError(what, `the run ended after ${this.tick} ticks`);
+  }
+
+  private addressOf(name: string): Address {
+    const { nodes } = this.scenario.cluster;
+    const address = parseAddress(name);
+    if (address !== undefined && address <= nodes) return address;
+    throw new InputError('node', `unknown node ${JSON.stringify(name)}; use n1 to n${nodes}`);
+  }
+}
+
+/** Per-operation overrides of the store's settings. */
+export interface OperationSettings {
+  /** Number of replicas that must respond, from 1 to N. Overrides R or W. */
+  readonly quorum?: number;
+  /**
+   * Time to live in ticks (at least 1), for operations that set a value. By default, values do not
+   * expire.
+   */
+  readonly ttlTicks?: number;
+}
+
+type Step = Omit<OperationStep, 'announce'>;
+
+/** A handle for sending operations to a simulated node and inspecting its state. */
+export class SimulatedNode {
+  /** The node's name, such as `n3`. */
+  readonly name: NodeName;
+
+  /** @internal */
+  constructor(
+    private readonly address: Address,
+    private readonly scenario: Scenario,
+    private readonly application: Application,
+    private readonly submit: (step: Omit<Step, 'id' | 'at'>) => OperationHandle,
+  ) {
+    this.name = nodeName(address);
+  }
+
+  /** Whether the node is running. */
+  get isUp(): boolean {
+    return this.application.kernel.isUp(this.address);
+  }
+
+  /**
+   * Creates a key through this node in the current tick. Fails if the key exists. This is not a
+   * lock: of two concurrent creates, the second may end `unknown` and overwrite the first.
+   */
+  create(key: string, value: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('create', key, value, settings);
+  }
+
+  /** Reads a key through this node in the current tick. */
+  read(key: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('read', key, '', settings);
+  }
+
+  /** Updates an existing key through this node in the current tick. */
+  update(key: string, value: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('update', key, value, settings);
+  }
+
+  /** Creates or overwrites a key through this node in the current tick. */
+  put(key: string, value: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('put', key, value, settings);
+  }
+
+  /** Deletes a key through this node in the current tick. */
+  delete(key: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('delete', key, '', settings);
+  }
+
+  /**
+   * Atomically creates a key through this node in the current tick, so it can serve as a lock. Fails
+   * if the key exists. Needs `replication.atomic`.
+   */
+  setIfAbsent(key: string, value: string, settings?: OperationSettings): OperationHandle {
+    return this.operate('setIfAbsent', key, value, settings);
+  }
+
+  /**
+   * Atomically replaces a key's value through this node in the current tick. Fails unless the value
+   * is `expected`. Needs `replication.atomic`.
+   */
+  compareAndSet(
+    key: string,
+    expected: string,
+    value: string,
+    settings?: OperationSettings,
+  ): OperationHandle {
+    return this.operate('compareAndSet', key, value, settings, expected);
+  }
+
+  /**
+   * Atomically adds an integer to a key through this node in the current tick. A missing key counts
+   * as 0, and the operation's `value` becomes the sum. Needs `replication.atomic`.
+   */
+  increment(key: string, by?: number | bigint): OperationHandle;
+  increment(key: string, by: number | bigint = 1, extra?: unknown): OperationHandle {
+    rejectExtraArgument('increment', extra, 'it takes a key and an amount, and keeps the TTL');
+    return this.operate('increment', key, String(by));
+  }
+
+  /**
+   * Returns the node's members, ring owners and pending ring changes; undefined while it is down.
+   */
+  status(): NodeStatus | undefined {
+    return this.application.kernel.status(this.address) as NodeStatus | undefined;
+  }
+
+  /**
+   * Returns the node's membership, ring and store state as plain data; undefined while it is down.
+   */
+  inspect(): unknown {
+    return this.application.kernel.inspect(this.address);
+  }
+
+  private operate(
+    operation: OperationName,
+    key: string,
+    value: string,
+    settings: OperationSettings = {},
+    expected?: string,
+  ): OperationHandle {
+    const { cluster } = this.scenario;
+    if (cluster.store === undefined) {
+      throw new InputError(operation, 'the scenario has no store; set store: true');
+    }
+    requireKnownOptions(operation, settings, ['quorum', 'ttlTicks']);
+    const { quorum, ttlTicks } = settings;
+    const own = {
+      ...(quorum === undefined ? {} : { quorum }),
+      ...(ttlTicks === undefined ? {} : { ttlTicks }),
+      ...(expected === undefined ? {} : { expected }),
+    };
+    const step = { operation, key, value, coordinator: this.address, ...own };
+    requireOperation(operation, step, cluster);
+    return this.submit(step);
+  }
+}
+
+const warnedSubjects = new Set<string>();
+
+/** Prints one note for a scenario, because a test may run it with many seeds. */
+export function noteUntriggeredSteps(written: Scenario, { seed, idleSteps }: Run): void {
+  const { name, faults, schedule } = written;
+  const isOwn = (id: string) => faults.some((step) => step.id === id);
+  const steps = idleSteps.filter(({ id, why }) =>
+    isOwn(id) ? why === 'it never came to it' : schedule !== undefined && isScheduled({ id }),
+  );
+  if (steps.length === 0) return;
+  const subject = JSON.stringify([name, faults, schedule]);
+  if (warnedSubjects.has(subject)) return;
+  warnedSubjects.add(subject);
+  const lines = [`${name}, seed ${seed}:`, ...ineffectiveStepLines(steps)];
+  // eslint-disable-next-line no-restricted-globals -- The run is over, so output cannot affect it.
+  console.warn(lines.map(escapeControlCharacters).join('\n'));
+}
+
+/** Each run has its own instance of a module, which would repeat the warnings of the first. */
+function warnOnce(scenario: Scenario, warning: Error): void {
+  const paths = Object.values(pluginPathsOf(scenario)).join('');
+  const subject = `${paths} ${warning.message.split(/[ []/)[0]!}`;
+  if (paths !== '' && warnedSubjects.has(subject)) return;
+  warnedSubjects.add(subject);
+  // eslint-disable-next-line no-restricted-globals -- The run is paused, so output cannot affect it.
+  console.warn(warning);
+}

@@ -1,8 +1,0 @@
-/** The entry point of the runtime's bundle. An app does not evaluate the code for plug-ins. */
-
-import type { PluginLoader } from './loader';
-
-export { virtualProcess } from '../virtual-process';
-
-export const loadPlugin: PluginLoader = (api) =>
-  (require('./load') as typeof import('./load')).loadPlugin(api);

@@ -1,0 +1,133 @@
+/**
+ * Parses and formats quantities with units: `15s`, `1%`, `50/s`, `4KiB`. Powers of ten are applied
+ * by changing the exponent in the text, because multiplication would add rounding errors.
+ */
+
+import { pluralize } from './pluralize';
+
+/** A duration in simulated microseconds or in ticks. */
+export type Time = { readonly micros: number } | { readonly ticks: number };
+
+export interface Rate {
+  readonly count: number;
+  readonly per: Time;
+}
+
+/** Regular expression source for an unsigned number. It allows enough digits for any double. */
+const NUMBER = '[0-9]{1,21}(?:\\.[0-9]{1,25})?(?:e[+-]?[0-9]{1,3})?';
+
+/** A unit equals `factor * 10^shift` base units (microseconds or bytes). */
+interface Unit {
+  readonly factor: number;
+  readonly shift: number;
+}
+
+const TIMES: ReadonlyMap<string, Unit> = new Map([
+  ['us', { factor: 1, shift: 0 }],
+  ['ms', { factor: 1, shift: 3 }],
+  ['s', { factor: 1, shift: 6 }],
+  ['min', { factor: 6, shift: 7 }],
+  ['h', { factor: 36, shift: 8 }],
+]);
+
+const SIZES: ReadonlyMap<string, Unit> = new Map([
+  ['B', { factor: 1, shift: 0 }],
+  ['kB', { factor: 1, shift: 3 }],
+  ['MB', { factor: 1, shift: 6 }],
+  ['KiB', { factor: 1024, shift: 0 }],
+  ['MiB', { factor: 1_048_576, shift: 0 }],
+]);
+
+const TIME_UNIT = `${[...TIMES.keys()].join('|')}|ticks?`;
+
+/** Regular expression sources that the JSON Schema uses to validate quantities with units. */
+export const PATTERNS = {
+  time: `${NUMBER} ?(?:${TIME_UNIT})`,
+  rate: `${NUMBER}/(?:${NUMBER})? ?(?:${TIME_UNIT})`,
+  size: `${NUMBER} ?(?:${[...SIZES.keys()].join('|')})`,
+  share: `${NUMBER} ?%`,
+} as const;
+
+const TIME = new RegExp(`^(${NUMBER}) ?(${TIME_UNIT})$`);
+const RATE = new RegExp(`^(${NUMBER})/(${NUMBER})? ?(${TIME_UNIT})$`);
+const SIZE = new RegExp(`^(${NUMBER}) ?(${[...SIZES.keys()].join('|')})$`);
+const SHARE = new RegExp(`^(${NUMBER}) ?%$`);
+
+/** Parses `15s`, `1.5ms` or `7 ticks`. Returns undefined for invalid text. */
+export function parseTime(text: string): Time | undefined {
+  const [, number, unit] = TIME.exec(text) ?? [];
+  return number === undefined ? undefined : inUnit(number, unit!);
+}
+
+/**
+ * Parses `50/s`, `1/20ms` or `3/1000 ticks`. Returns undefined if invalid or if either part is
+ * zero.
+ */
+export function parseRate(text: string): Rate | undefined {
+  const [, count, number = '1', unit] = RATE.exec(text) ?? [];
+  if (count === undefined) return undefined;
+  const per = inUnit(number, unit!);
+  const isSome = Number(count) > 0 && ('ticks' in per ? per.ticks : per.micros) > 0;
+  return isSome ? { count: Number(count), per } : undefined;
+}
+
+/** Parses a size such as `4KiB` into bytes. Returns undefined for invalid text. */
+export function parseSize(text: string): number | undefined {
+  const [, number, unit] = SIZE.exec(text) ?? [];
+  if (number === undefined) return undefined;
+  const { factor, shift } = SIZES.get(unit!)!;
+  return factor * shifted(number, shift);
+}
+
+/** Parses `1.5%` as 0.015. Returns undefined for invalid text. */
+export function parsePercentage(text: string): number | undefined {
+  const [, number] = SHARE.exec(text) ?? [];
+  return number === undefined ? undefined : shifted(number, -2);
+}
+
+/** Formats a fraction as a percentage that parses back to exactly the same number. */
+export function formatPercentage(share: number): string {
+  const plain = `${shifted(String(share), 2)}%`;
+  return parsePercentage(plain) === share ? plain : `${shiftedText(String(share), 2)}%`;
+}
+
+/**
+ * Formats a duration for a scenario file, using the largest unit in which it is a whole number,
+ * such as `1500ms`.
+ */
+export function formatDurationLiteral(ticks: number, tickMicros: number | undefined): string {
+  const micros = ticks * (tickMicros ?? NaN);
+  // Write the duration in ticks if the tick length is undefined or the microsecond count is not a
+  // safe integer.
+  if (!Number.isSafeInteger(micros)) return pluralize(ticks, 'tick');
+  if (micros === 0) return '0s';
+  const units = [...TIMES].reverse();
+  const [name, { factor, shift }] = units.find(
+    ([, unit]) => micros % (unit.factor * shifted('1', unit.shift)) === 0,
+  )!;
+  return `${micros / (factor * shifted('1', shift))}${name}`;
+}
+
+function inUnit(number: string, unit: string): Time {
+  const known = TIMES.get(unit);
+  if (known === undefined) return { ticks: Number(number) };
+  return { micros: known.factor * shifted(number, known.shift) };
+}
+
+function shifted(number: string, places: number): number {
+  return Number(shiftedText(number, places));
+}
+
+/** Multiplies a number by 10^places by changing the exponent in its text. */
+function shiftedText(number: string, places: number): string {
+  const [mantissa = '', exponent = '0'] = number.split('e');
+  return `${mantissa}e${Number(exponent) + places}`;
+}
+
+/** Parses a boolean in the spellings of YAML 1.2's core schema. */
+export function parseBoolean(text: string): boolean | undefined {
+  if (['true', 'True', 'TRUE'].includes(text)) return true;
+  return ['false', 'False', 'FALSE'].includes(text) ? false : undefined;
+}
+
+export const TICKS_MAX = 0x7fff_ffff;

@@ -1,0 +1,82 @@
+/** A token index in memory. */
+
+import { HashTrie } from '../../host/base/hash-trie';
+import type { TokenRange } from '../ring/placement/token-range';
+import { type MerkleItem, MerkleTree, type HashSums } from './merkle-tree';
+import { TokenIndex } from './token-index';
+
+interface Entry extends MerkleItem {
+  readonly key: string;
+  /** The key's position in insertion order. */
+  readonly order: number;
+}
+
+export class KeyIndex extends TokenIndex {
+  private readonly entries = new HashTrie<Entry>();
+  private readonly tree = new MerkleTree<Entry>();
+  private added = 0;
+
+  get size(): number {
+    return this.entries.size;
+  }
+
+  /** Adds a key to the index, unless it is already there. */
+  override add(key: string): void {
+    if (this.entries.has(key)) return;
+    const entry = { key, point: super.tokenOf(key), order: ++this.added, low: 0, high: 0 };
+    this.entries.set(key, entry);
+    this.tree.add(entry);
+  }
+
+  /** Removes a key from the index, if it is there. */
+  override remove(key: string): void {
+    const entry = this.entries.get(key);
+    if (entry === undefined) return;
+    this.entries.delete(key);
+    this.tree.remove(entry);
+  }
+
+  /** Sets the 64-bit hash of an indexed key, which is initially 0. */
+  override setHash(key: string, low: number, high: number): void {
+    this.tree.setHash(this.entries.get(key)!, low, high);
+  }
+
+  sumsOf(range: TokenRange): HashSums {
+    return this.tree.sumsOf(range);
+  }
+
+  /** The keys in disjoint token ranges, in insertion order. */
+  keysIn(ranges: readonly TokenRange[]): string[] {
+    const found: Entry[] = [];
+    for (const range of ranges) {
+      this.tree.visit(range, (entries) => {
+        for (const entry of entries) found.push(entry);
+        return true;
+      });
+    }
+    return found.sort((a, b) => a.order - b.order).map(({ key }) => key);
+  }
+
+  visit(range: TokenRange, visitor: (key: string, point: number) => void): void {
+    this.tree.visit(range, (entries) => {
+      for (const { key, point } of entries) visitor(key, point);
+      return true;
+    });
+  }
+
+  /** Tokens of indexed keys are cached. */
+  override tokenOf(key: string): number {
+    return this.entries.get(key)?.point ?? super.tokenOf(key);
+  }
+
+  /** The prefix ends on the boundary of a Merkle tree leaf. */
+  protected measure(range: TokenRange, keys: number): { count: number; last: number } {
+    const prefix = { count: 0, last: range.first - 1 };
+    this.tree.visit(range, (entries, last) => {
+      prefix.count += entries.length;
+      prefix.last = last;
+      return prefix.count < keys;
+    });
+    return prefix;
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * Tracks which replicas may lack which local keys, and advertises those keys and their versions in
+ * `offer` messages until they are acknowledged. There may be millions of keys, so they are sent in
+ * batches, with a limit on the number outstanding. Nodes that are down are skipped.
+ */
+
+import type { Address } from '../../host/base/address';
+import { HashTrie } from '../../host/base/hash-trie';
+import type { Host, TimerId } from '../../host/host';
+import { Timer } from '../../host/timer';
+import type { RecordExchange } from './record-exchange';
+import type { Replica } from '../replica/replica';
+import type { KeyVersion } from '../messages/store-messages';
+
+/** The number of keys advertised per batch: a few milliseconds of work. */
+const KEYS_PER_BATCH = 1_000;
+/**
+ * If more advertised keys than this are unacknowledged, the next batch waits for acknowledgments or
+ * the retry timer.
+ */
+const UNANSWERED_MAX = 4_000;
+
+export class Offers {
+  /**
+   * For each key being re-replicated, the replicas that have not yet confirmed that they store this
+   * node's version.
+   */
+  private readonly unacknowledged = new HashTrie<readonly Address[]>();
+  /**
+   * Iterates over the keys that have yet to be advertised to other replicas; undefined when no
+   * iteration is in progress.
+   */
+  private offering: Iterator<string, void> | undefined;
+  private unanswered = 0;
+  private retry: TimerId | undefined;
+  private next: TimerId | undefined;
+
+  /**
+   * @param retryTicks the delay before unacknowledged keys are advertised again
+   * @param isUp whether the failure detector considers a node up
+   */
+  constructor(
+    private readonly host: Host,
+    private readonly retryTicks: number,
+    private readonly replica: Replica,
+    private readonly exchange: RecordExchange,
+    private readonly isUp: (node: Address) => boolean,
+  ) {}
+
+  /**
+   * Returns the replicas that have not yet confirmed that they store a key, or undefined if the key
+   * is not being re-replicated.
+   */
+  awaitedOwners(key: string): readonly Address[] | undefined {
+    return this.unacknowledged.get(key);
+  }
+
+  get size(): number {
+    return this.unacknowledged.size;
+  }
+
+  keys(): string[] {
+    return [...this.unacknowledged.keys()];
+  }
+
+  /** Replaces the list of owners that may lack a key. */
+  set(key: string, owners: readonly Address[]): void {
+    this.unacknowledged.set(key, owners);
+  }
+
+  untrack(key: string): void {
+    this.unacknowledged.delete(key);
+  }
+
+  /** Starts advertising all tracked keys, in batches, to the replicas that may lack them. */
+  offerAll(): void {
+    this.offering = this.unacknowledged.keys();
+    this.offerNextBatch();
+  }
+
+  /**
+   * Advertises keys and their versions to the replicas that may lack them, and schedules a retry.
+   */
+  offer(keys: readonly string[]): void {
+    const offers = new Map<Address, KeyVersion[]>();
+    for (const key of keys) {
+      const stored = this.replica.peek(key);
+      if (stored === undefined) continue;
+      for (const owner of this.unacknowledged.get(key) ?? []) {
+        if (!this.isUp(owner)) continue;
+        const entries = offers.get(owner) ?? [];
+        entries.push({ key, version: stored.version });
+        offers.set(owner, entries);
+      }
+    }
+    for (const [owner, entries] of offers) {
+      this.exchange.sendOffer(owner, entries);
+      this.unanswered += entries.length;
+    }
+    if (offers.size > 0) this.retryLater();
+  }
+
+  /** Called when a peer acknowledges `count` keys, which may allow the next batch to be sent. */
+  onAnswered(count: number): void {
+    this.unanswered = Math.max(0, this.unanswered - count);
+    this.scheduleNextBatch();
+  }
+
+  /**
+   * Called when a node comes back up. Schedules a retry, because no keys were advertised to it
+   * while it was down.
+   */
+  onUp(): void {
+    if (this.unacknowledged.size > 0) this.retryLater();
+  }
+
+  private readonly retryDue = new Timer('offer', () => {
+    this.retry = undefined;
+    this.unanswered = 0;
+    this.offering ??= this.unacknowledged.keys();
+    this.offerNextBatch();
+  });
+
+  /** Timer that advertises the next batch of keys to the replicas that may lack them. */
+  private readonly batchDue = new Timer('offerOn', () => {
+    this.next = undefined;
+    this.offerNextBatch();
+  });
+
+  inspect(): unknown {
+    return Array.from(this.unacknowledged, ([key, owners]) => ({ key, owners }));
+  }
+
+  private offerNextBatch(): void {
+    const keys: string[] = [];
+    while (this.offering !== undefined && keys.length < KEYS_PER_BATCH) {
+      const next = this.offering.next();
+      if (next.done === true) this.offering = undefined;
+      else keys.push(next.value);
+    }
+    this.offer(keys);
+    this.scheduleNextBatch();
+  }
+
+  private scheduleNextBatch(): void {
+    if (this.offering === undefined || this.unanswered > UNANSWERED_MAX) return;
+    this.next ??= this.host.setTimer(0, this.batchDue);
+  }
+
+  private retryLater(): void {
+    this.retry ??= this.host.setTimer(this.retryTicks, this.retryDue);
+  }
+}

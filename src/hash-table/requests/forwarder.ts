@@ -1,0 +1,277 @@
+/**
+ * Sends a command to its key's coordinator: the first replica that is reachable. With one
+ * coordinator, commands for a key are ordered instead of competing. Safety does not depend on that,
+ * so if the coordinator is silent, the same attempt is sent to the next replica, and an uncontended
+ * command need not be forwarded at all.
+ */
+
+import { InFlightSet } from '../../host/base/in-flight-map';
+import type { Address } from '../../host/base/address';
+import type { Message } from '../../host/base/message';
+import { isProcedure } from '../data/procedure';
+import type { Version } from '../../host/stored-record';
+import { RequestMap } from '../messages/request-map';
+import type { Reason, RequestId } from '../messages/store-messages';
+import {
+  type Command,
+  type Done,
+  failure,
+  isDeferred,
+  type Result,
+  withUncertainty,
+} from './command';
+import type { RequestContext } from './request-context';
+
+/** How an engine sends commands to its coordinators. */
+export interface Route<M extends Message> {
+  /** The reasons for which another attempt, or another coordinator, may succeed. */
+  readonly transientReasons: readonly Reason[];
+  /** Whether any node can coordinate a read, so that it need not be forwarded. */
+  readonly readsLocally: boolean;
+  /** Whether the client has chosen the command's stamp. */
+  hasFixedStamp(command: Command): boolean;
+  /** Builds a new attempt. Unless its stamp is fixed, it exceeds `above`. */
+  messageOf(command: Command, above: Version | undefined): M;
+  /** Marks an attempt that has been sent before. */
+  asRetry(message: M): M;
+  /** Tells a coordinator how much time is left, if the engine's messages can. */
+  withTimeout?(message: M, ticks: number): M;
+  /** The message that withdraws an attempt from a coordinator, if the engine has one. */
+  cancellationOf?(message: M): Message;
+  /** Whether a first attempt is unlikely to compete with others, so that it need not be forwarded. */
+  isUncontended?(message: M): boolean;
+  /** Whether another node has coordinated a write of the key since the attempt began. */
+  isOvertaken?(message: M): boolean;
+  /** The ID with which the response refers to an attempt. */
+  idOf(message: M): RequestId;
+  /** Coordinates an attempt on this node. The response must not arrive synchronously. */
+  coordinate(message: M): void;
+}
+
+interface Pending {
+  readonly command: Command;
+  readonly route: Route<Message>;
+  readonly done: Done;
+  /** The deadline on the monotonic clock. */
+  readonly endsAt: number;
+  message: Message;
+  /** Undefined during the backoff that follows a rejection. */
+  coordinator: Address | undefined;
+  sentAt: number;
+  /** When the attempt was sent, or when its coordinator last reported that it is busy. */
+  heardAt: number;
+  /** The coordinators that have received the attempt and have not answered. */
+  unanswered: Address[];
+  /** Whether the attempt has been sent before, by this node or by its client. */
+  isRetry: boolean;
+  /** The number of rejections that were followed by another attempt. */
+  rejections: number;
+}
+
+/** A coordinator may be silent for this many sweeps or this many rounds, whichever takes longer. */
+const FAILOVER_SWEEPS = 4;
+const FAILOVER_ROUNDS = 3;
+const REJECTIONS_MAX = 8;
+/** The delay after the first rejection. It doubles with each further one. */
+const BACKOFF_TICKS = 5;
+
+export class Forwarder {
+  private readonly byId = new RequestMap<Pending>();
+  private readonly pending = new InFlightSet<Pending>();
+  private readonly canceled = new WeakSet<Command>();
+  private isSweepScheduled = false;
+
+  constructor(private readonly context: RequestContext) {}
+
+  /** Calls `done` exactly once, and never synchronously. */
+  forward<M extends Message>(command: Command, route: Route<M>, endsAt: number, done: Done): void {
+    const { context } = this;
+    const { operation, stamp, isRetry = false } = command;
+    if (this.canceled.has(command)) {
+      context.after(0, done.bind(undefined, withUncertainty(failure('fail', 'canceled'), isRetry)));
+      return;
+    }
+    if (operation !== 'read' && stamp === undefined && !context.clock.wall.isTrusted()) {
+      context.after(0, done.bind(undefined, failure('fail', 'clock skew')));
+      return;
+    }
+    const first = route.messageOf(command, undefined);
+    const message = isRetry ? route.asRetry(first) : first;
+    const pending: Pending = {
+      command,
+      route,
+      done,
+      endsAt,
+      message,
+      coordinator: undefined,
+      sentAt: 0,
+      heardAt: 0,
+      unanswered: [],
+      isRetry,
+      rejections: 0,
+    };
+    this.pending.add(pending);
+    this.scheduleSweep();
+    const { self } = context.host;
+    const isLocal = !isRetry && !context.isStopping(self) && route.isUncontended?.(first) === true;
+    this.send(pending, isLocal ? self : this.coordinatorsOf(pending)[0]!);
+  }
+
+  /** @param toResult converts the response, given the command and whether it was sent before */
+  onResponse(
+    from: Address,
+    id: RequestId,
+    toResult: (command: Command, isRetry: boolean) => Result,
+  ): void {
+    const pending = this.byId.get(id);
+    if (pending === undefined) return;
+    const { command, route, isRetry } = pending;
+    const result = toResult(command, isRetry);
+    const { outcome, reason, version } = result;
+    if (outcome !== 'ok') pending.unanswered = pending.unanswered.filter((node) => node !== from);
+    if (outcome !== 'ok' && from !== pending.coordinator) return;
+    // Only a first attempt can be deferred, so the response to the retry is still to come.
+    if (isRetry && isDeferred(result)) return;
+    if (outcome !== 'ok' && this.canceled.has(command)) {
+      this.end(pending, failure(outcome, 'canceled'));
+      return;
+    }
+    this.context.clock.observe(version);
+    if (outcome === 'ok' && from === pending.coordinator)
+      this.context.roundTime.observe(this.context.host.monotonicNow() - pending.sentAt);
+    const mayRetry = outcome !== 'ok' && pending.rejections < REJECTIONS_MAX;
+    // A stale attempt that had no effect can start over with a higher stamp.
+    const canRestamp =
+      outcome === 'fail' && reason === 'stale' && !isRetry && !route.hasFixedStamp(command);
+    if (mayRetry && canRestamp) {
+      this.byId.delete(id);
+      this.backOff(pending, () => {
+        pending.message = route.messageOf(command, version);
+        this.send(pending, from);
+      });
+    } else if (mayRetry && route.transientReasons.includes(reason))
+      this.backOff(pending, this.failOver.bind(this, pending, from));
+    else this.end(pending, result);
+  }
+
+  /** Withdraws a command, which need not have been forwarded yet. */
+  cancel(command: Command): void {
+    this.canceled.add(command);
+    for (const pending of this.pending.values())
+      if (pending.command === command) this.withdraw(pending);
+  }
+
+  onBusy(peer: Address): void {
+    const now = this.context.host.monotonicNow();
+    for (const pending of this.pending.values())
+      if (pending.coordinator === peer) pending.heardAt = now;
+  }
+
+  onDisconnected(peer: Address): void {
+    for (const pending of this.pending.values())
+      if (pending.coordinator === peer) this.failOver(pending, peer);
+  }
+
+  /** Checks the timeouts of all commands, which is cheaper than a timer for each. */
+  private sweep(): void {
+    const { host, sweepTicks } = this.context;
+    const now = host.monotonicNow();
+    this.isSweepScheduled = false;
+    for (const pending of this.pending.values()) {
+      const { coordinator, endsAt } = pending;
+      // The coordinator has the same deadline. Wait one more sweep for its response, which may show
+      // that the command had no effect.
+      if (now >= endsAt + sweepTicks) this.end(pending, failure('unknown', 'no quorum'));
+      else if (coordinator !== undefined && now < endsAt && this.isOverdue(pending, coordinator)) {
+        // Sending a command to this node again cannot help, and would make a failure uncertain.
+        if (coordinator !== host.self || this.coordinatorsOf(pending).length > 1)
+          this.failOver(pending, coordinator);
+      }
+    }
+    if (this.pending.size > 0) this.scheduleSweep();
+  }
+
+  private isOverdue({ heardAt, route, message }: Pending, coordinator: Address): boolean {
+    const { context } = this;
+    const silence = context.host.monotonicNow() - heardAt;
+    if (silence < FAILOVER_SWEEPS * context.sweepTicks) return false;
+    // A distant node loses every round to a nearby one that has taken over.
+    if (coordinator === context.host.self && route.isOvertaken?.(message) === true) return true;
+    // A second coordinator would only interrupt the rounds of one that is slow.
+    return (
+      !context.isReachable(coordinator) || silence >= FAILOVER_ROUNDS * context.roundTime.ticks
+    );
+  }
+
+  private scheduleSweep(): void {
+    if (this.isSweepScheduled) return;
+    this.isSweepScheduled = true;
+    this.context.after(this.context.sweepTicks, this.sweep.bind(this));
+  }
+
+  private coordinatorsOf({ command: { operation, key, change }, route }: Pending): Address[] {
+    const { context } = this;
+    const { self } = context.host;
+    if (operation === 'read' && route.readsLocally) return [self];
+    const nodes = context
+      .ring()
+      .preferenceList(key, context.options.replicas)
+      .map(({ address }) => address);
+    if (!nodes.includes(self)) nodes.push(self);
+    const reachable = nodes.filter(
+      (node) => context.isReachable(node) && (!isProcedure(change) || context.isCurrent(node)),
+    );
+    const staying = reachable.filter((node) => !context.isStopping(node));
+    return staying.length > 0 ? staying : reachable;
+  }
+
+  private backOff(pending: Pending, retry: () => void): void {
+    pending.coordinator = undefined;
+    this.context.after(BACKOFF_TICKS << pending.rejections++, () => {
+      if (this.pending.has(pending)) retry();
+    });
+  }
+
+  private failOver(pending: Pending, last: Address): void {
+    const nodes = this.coordinatorsOf(pending);
+    pending.message = pending.route.asRetry(pending.message);
+    pending.isRetry = true;
+    this.send(pending, nodes[(nodes.indexOf(last) + 1) % nodes.length]!);
+  }
+
+  private send(pending: Pending, coordinator: Address): void {
+    const { host } = this.context;
+    const { command, route, message } = pending;
+    if (this.canceled.has(command)) {
+      this.end(pending, failure('fail', 'canceled'));
+      return;
+    }
+    pending.coordinator = coordinator;
+    pending.unanswered.push(coordinator);
+    pending.sentAt = host.monotonicNow();
+    pending.heardAt = pending.sentAt;
+    this.byId.set(route.idOf(message), pending);
+    const ticks = Math.max(0, pending.endsAt - pending.sentAt);
+    const timed = this.context.isCurrent(coordinator)
+      ? route.withTimeout?.(message, ticks)
+      : undefined;
+    if (coordinator === host.self) route.coordinate(timed ?? message);
+    else host.send(coordinator, timed ?? message);
+  }
+
+  private withdraw({ route, message, unanswered }: Pending): void {
+    const { context } = this;
+    const cancellation = route.cancellationOf?.(message);
+    if (cancellation === undefined) return;
+    for (const node of new Set(unanswered))
+      if (context.isCurrent(node)) context.host.send(node, cancellation);
+  }
+
+  private end(pending: Pending, result: Result): void {
+    // A paused coordinator would otherwise begin the command when it resumes.
+    if (result.outcome !== 'ok') this.withdraw(pending);
+    this.pending.delete(pending);
+    this.byId.delete(pending.route.idOf(pending.message));
+    pending.done(withUncertainty(result, pending.isRetry));
+  }
+}

@@ -1,0 +1,186 @@
+/** Coordinates the commands that nodes forward to this one, with a queue for each busy key. */
+
+import { InFlightMap } from '../../../host/base/in-flight-map';
+import type { Address } from '../../../host/base/address';
+import { isProcedure } from '../../data/procedure';
+import { isSameVersion } from '../../data/record';
+import { Attempts, requestIdOf } from '../attempts';
+import { deferral, type Done } from '../command';
+import type { RequestContext } from '../request-context';
+import { Acceptor } from './acceptor';
+import { FastPath } from './fast-path';
+import { BUSY, KeyQueue, type QueueContext } from './key-queue';
+import type { AcceptorReply, KeyCancel, KeyCommand, KeyResponse } from './messages';
+import { ProcedureRunner } from './procedure-runner';
+import { IdleRounds } from './watch';
+
+/** With more replicas, a put that loses to a concurrent one may have an unknown outcome. */
+const UNCONTENDED_REPLICAS_MAX = 3;
+/** No client waits for the rounds that close abandoned promises, so admission cannot limit them. */
+const SETTLES_PER_SWEEP = 256;
+const SETTLE_BYTES_MAX = 1_048_576;
+
+export class KeyCoordinator {
+  readonly acceptor: Acceptor;
+  readonly fastPath: FastPath;
+  readonly procedures: ProcedureRunner;
+  private readonly context: QueueContext;
+  private readonly queues = new InFlightMap<string, KeyQueue>();
+  private readonly attempts: Attempts;
+  /** The nodes that have forwarded a procedure to this one. */
+  private readonly procedureSenders = new Set<Address>();
+  /** The large values whose abandoned promises this node is closing, by key. */
+  private readonly settling = new Map<string, { readonly size: number; readonly endsAt: number }>();
+  private isSweepScheduled = false;
+
+  constructor(node: RequestContext) {
+    const context = { ...node, scheduleSweep: this.scheduleSweep.bind(this) };
+    this.acceptor = new Acceptor(context);
+    const { histories } = this.acceptor;
+    this.fastPath = new FastPath(context, (version) => histories.isRecent(version));
+    this.attempts = new Attempts(node.replica.retryMemory);
+    this.procedures = new ProcedureRunner(node.host);
+    this.context = {
+      ...context,
+      fastPath: this.fastPath,
+      rounds: new InFlightMap(),
+      floorOf: (key) => this.acceptor.promises.floorOf(key),
+      histories,
+      procedures: this.procedures,
+      idleRounds: new IdleRounds(node),
+      onIdle: (key) => this.queues.delete(key),
+    };
+  }
+
+  get isBusy(): boolean {
+    return this.attempts.isBusy;
+  }
+
+  /**
+   * Whether this node can expect to store a put in one round trip. A wrong guess costs a round that
+   * competes with the usual coordinator's, so the key must be idle and rounds must be fast.
+   */
+  isUncontendedPut({ type, key, stamp }: KeyCommand): boolean {
+    const { context } = this;
+    const { host, options, store, sweepTicks } = context;
+    if (type !== 'put' || options.replicas > UNCONTENDED_REPLICAS_MAX) return false;
+    if (context.ring().next !== undefined || context.hasOldPeer()) return false;
+    if (context.roundTime.ticks >= sweepTicks || this.queues.has(key)) return false;
+    return (
+      store.guard.replicasOf(key).includes(host.self) &&
+      store.recovery.isIntact(key) &&
+      this.acceptor.promises.openOf(key) === undefined &&
+      stamp.timestamp - context.floorOf(key).timestamp > sweepTicks
+    );
+  }
+
+  onCommand(from: Address, command: KeyCommand): void {
+    const { host, clock, replica } = this.context;
+    const { stamp, key, type, isRetry, storedBytesMax } = command;
+    const respond: Done = ({
+      outcome,
+      reason,
+      version,
+      expiresAt,
+      status,
+      existed,
+      previous,
+      number,
+      storedBytes,
+    }) => {
+      const hasResult = outcome === 'ok' || storedBytes !== undefined;
+      const result = hasResult ? { status, existed, previous, number } : undefined;
+      const response: KeyResponse = {
+        kind: 'keyResponse',
+        stamp,
+        outcome,
+        reason,
+        version,
+        expiresAt,
+        result,
+        storedBytes,
+      };
+      host.send(from, response);
+    };
+    clock.observe(stamp);
+    if (isProcedure(command.change)) this.procedureSenders.add(from);
+    this.attempts.run(
+      requestIdOf(stamp),
+      type === 'read' ? type : isRetry ? 'retry' : 'first',
+      respond,
+      (done) => {
+        const excess = replica.sizeAbove(key, storedBytesMax);
+        if (excess === undefined) this.queueOf(key).add(from, command, done);
+        else done(deferral(excess));
+      },
+      storedBytesMax,
+    );
+  }
+
+  onCancel({ key, stamp }: KeyCancel): void {
+    this.queues.get(key)?.cancel(stamp);
+  }
+
+  onReply(from: Address, reply: AcceptorReply): void {
+    const round = this.context.rounds.get(reply.ballot.counter);
+    if (round !== undefined && isSameVersion(round.prepare.ballot, reply.ballot))
+      round.onReply(from, reply);
+  }
+
+  /** Restarts the rounds that use the previous ring version. */
+  onRing(): void {
+    for (const round of this.context.rounds.values()) round.check();
+  }
+
+  private sweep(): void {
+    const { acceptor, queues } = this;
+    this.isSweepScheduled = false;
+    for (const queue of queues.values()) queue.sweep();
+    if (this.procedures.waitTicks > -this.context.sweepTicks)
+      for (const node of this.procedureSenders) this.context.host.send(node, BUSY);
+    acceptor.sweep(this.settler());
+    if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
+  }
+
+  /** Returns a function that starts rounds to close abandoned promises, within one sweep's limits. */
+  private settler(): (key: string) => boolean {
+    const { host, options, replica } = this.context;
+    const { settling, queues, acceptor } = this;
+    const now = host.monotonicNow();
+    let rounds = 0;
+    let bytes = 0;
+    for (const [key, { size, endsAt }] of settling) {
+      // A round that loses to another replica's ends at once, but the value is still on its way.
+      const isOpen = now < endsAt && acceptor.promises.openOf(key) !== undefined;
+      if (isOpen || queues.has(key)) bytes += size;
+      else settling.delete(key);
+    }
+    return (key) => {
+      if (rounds === SETTLES_PER_SWEEP) return false;
+      const size = replica.sizeAbove(key, SETTLE_BYTES_MAX / SETTLES_PER_SWEEP);
+      if (size !== undefined) {
+        if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX) return false;
+        bytes += size;
+        settling.set(key, { size, endsAt: now + options.operationTimeoutTicks });
+      }
+      rounds++;
+      this.queueOf(key).settle();
+      return true;
+    };
+  }
+
+  private queueOf(key: string): KeyQueue {
+    const known = this.queues.get(key);
+    if (known !== undefined) return known;
+    const queue = new KeyQueue(this.context, key);
+    this.queues.set(key, queue);
+    this.scheduleSweep();
+    return queue;
+  }
+
+  private scheduleSweep(): void {
+    if (this.isSweepScheduled) return;
+    this.isSweepScheduled = true;
+    this.context.after(this.context.sweepTicks, this.sweep.bind(this));
+  }
+}

@@ -1,0 +1,152 @@
+/**
+ * One round of CASPaxos (Rystsov, 2018) for a key: a quorum promises the ballot and reports its
+ * records, and then a quorum accepts the new record. Both phases use the same ring version.
+ */
+
+import type { Address } from '../../../host/base/address';
+import type { Quorum } from '../quorum';
+import type { Reason } from '../../messages/store-messages';
+import { NO_VERSION, valuesLength } from '../../data/record';
+import type { Version } from '../../../host/stored-record';
+import { SMALL_BYTES } from '../../data/record-size';
+import type { AtomicContext } from './context';
+import type { Accept, AcceptorReply, Prepare, Refusal } from './messages';
+import type { ReceivedPromise } from './key-state';
+
+export type ProposedState = Pick<Accept, 'record' | 'receipts' | 'lineage'>;
+
+export interface RoundListener {
+  /**
+   * Returns the state to propose, given the promises of a quorum, or the reason to end the round.
+   * @param mayWait whether it may return undefined to wait for the promise of another replica
+   */
+  propose(
+    promises: readonly ReceivedPromise[],
+    mayWait: boolean,
+  ): ProposedState | 'contended' | undefined;
+  /**
+   * Called once. The reason is empty if a quorum accepted the record.
+   * @param conflict for a `stale` ballot, the version that the next ballot must exceed
+   */
+  ended(reason: Reason, conflict: Version): void;
+}
+
+export class Round {
+  readonly quorum: Quorum;
+  private request: Prepare | Accept;
+  /** The replicas that have agreed to the current phase, and those that never will. */
+  private agreed: Address[] = [];
+  private refused: Address[] = [];
+  private readonly promises: ReceivedPromise[] = [];
+  private readonly startedAt: number;
+  private readonly endsAt: number;
+  private sentAt = 0;
+  private resendTicks: number;
+
+  constructor(
+    private readonly context: AtomicContext,
+    readonly prepare: Prepare,
+    private readonly listener: RoundListener,
+  ) {
+    this.quorum = context.calls.quorumFor(prepare.key, false);
+    this.request = prepare;
+    this.startedAt = context.host.monotonicNow();
+    this.endsAt = this.startedAt + context.options.operationTimeoutTicks;
+    this.resendTicks = Math.max(context.sweepTicks, Math.floor(context.roundTime.boundedTicks / 2));
+  }
+
+  start(): void {
+    if (this.isPossible) this.send();
+    else this.listener.ended('no quorum', NO_VERSION);
+  }
+
+  onReply(from: Address, reply: AcceptorReply): void {
+    const { request, agreed } = this;
+    const phase = reply.kind === 'keyPromise' ? 'keyPrepare' : 'keyAccept';
+    if ((reply.kind === 'keyRefusal' ? reply.refused : phase) !== request.kind) return;
+    // After the deadline, the replica may have lost its disk and been rebuilt without this reply.
+    if (!this.awaited.includes(from) || this.context.host.monotonicNow() > this.endsAt) return;
+    if (reply.kind === 'keyRefusal') {
+      this.onRefusal(from, reply);
+      return;
+    }
+    agreed.push(from);
+    if (reply.kind === 'keyPromise') this.promises.push({ from, promise: reply });
+    if (!this.quorum.isMetBy(agreed)) return;
+    if (request.kind === 'keyPrepare') {
+      this.propose(this.awaited.some((node) => this.context.isReachable(node)));
+      return;
+    }
+    this.context.roundTime.observe(this.context.host.monotonicNow() - this.startedAt);
+    this.listener.ended('', NO_VERSION);
+  }
+
+  /** Ends the round if it cannot succeed anymore, and otherwise resends unanswered requests. */
+  check(): void {
+    const now = this.context.host.monotonicNow();
+    if (now >= this.endsAt) this.listener.ended('no quorum', NO_VERSION);
+    else if (this.context.ring().requestTag !== this.request.ring)
+      this.listener.ended('wrong epoch', NO_VERSION);
+    else if (now - this.sentAt < this.resendTicks) return;
+    else if (this.quorum.isMetBy(this.agreed)) this.propose(false);
+    else if (now - this.sentAt >= this.transferTicks) {
+      this.resendTicks *= 2;
+      this.send();
+    }
+  }
+
+  /** A large value that is overdue is probably queued, and a second copy would lengthen the queue. */
+  private get transferTicks(): number {
+    const { request, context } = this;
+    const isLarge =
+      request.kind === 'keyAccept'
+        ? valuesLength(request.record) > SMALL_BYTES
+        : context.replica.sizeAbove(request.key, SMALL_BYTES) !== undefined;
+    return isLarge ? context.options.operationTimeoutTicks / 4 : 0;
+  }
+
+  private get awaited(): Address[] {
+    const targets = this.quorum.targets.map(({ address }) => address);
+    return targets.filter((node) => !this.agreed.includes(node) && !this.refused.includes(node));
+  }
+
+  private get isPossible(): boolean {
+    return this.quorum.isMetBy([...this.agreed, ...this.awaited]);
+  }
+
+  private onRefusal(from: Address, { reason, conflict }: Refusal): void {
+    // The replica is asked again, because it may be the one whose ring is outdated.
+    if (reason === 'wrong epoch') {
+      this.context.onRingMismatch(from);
+      return;
+    }
+    this.refused.push(from);
+    // Do not wait for the others after `stale`, because one of them may be down.
+    if (reason === 'stale' || !this.isPossible) this.listener.ended(reason, conflict);
+  }
+
+  private propose(mayWait: boolean): void {
+    const { key, ring } = this.prepare;
+    const state = this.listener.propose(this.promises, mayWait);
+    if (state === 'contended') this.listener.ended(state, NO_VERSION);
+    if (typeof state !== 'object') return;
+    const { record, receipts, lineage } = state;
+    this.request = { kind: 'keyAccept', key, ring, record, receipts, isIncremental: true, lineage };
+    this.agreed = [];
+    this.refused = [];
+    this.send();
+  }
+
+  private send(): void {
+    const { context, request } = this;
+    this.sentAt = context.host.monotonicNow();
+    for (const node of this.awaited)
+      context.host.send(node, context.isCurrent(node) ? request : forRelease03(request));
+  }
+}
+
+function forRelease03(request: Prepare | Accept): Prepare | Accept {
+  return request.kind === 'keyAccept'
+    ? { ...request, lineage: undefined }
+    : { ...request, held: undefined, inquiry: undefined };
+}

@@ -1,0 +1,56 @@
+/** Estimates how long a round of consensus takes, so that timeouts follow slow disks and links. */
+
+import type { Host } from '../../host/host';
+
+const WRITES_PER_ROUND = 2;
+
+export class RoundTime {
+  /** The longest samples of the current period and of the one before. Each lasts one timeout. */
+  private current = 0;
+  private previous = 0;
+  private period = 0;
+  /** The writes in progress, oldest first. */
+  private readonly writes = new Set<{ readonly startedAt: number }>();
+
+  constructor(
+    private readonly host: Pick<Host, 'monotonicNow'>,
+    private readonly timeoutTicks: number,
+  ) {}
+
+  /** The longest recent round; 0 if there was none. */
+  get ticks(): number {
+    this.advance();
+    // A disk that has just become slow must count before its first write ends.
+    const [oldest] = this.writes;
+    const waited = oldest === undefined ? 0 : this.host.monotonicNow() - oldest.startedAt;
+    return Math.max(this.current, this.previous, WRITES_PER_ROUND * waited);
+  }
+
+  /** The same, but short enough that a command can wait that long and still meet its deadline. */
+  get boundedTicks(): number {
+    return Math.min(this.ticks, Math.floor(this.timeoutTicks / 4));
+  }
+
+  /** Starts timing the write of a promise or an accept. Returns the function to call when it ends. */
+  beginWrite(): () => void {
+    const write = { startedAt: this.host.monotonicNow() };
+    this.writes.add(write);
+    return () => {
+      this.writes.delete(write);
+      this.observe(WRITES_PER_ROUND * (this.host.monotonicNow() - write.startedAt));
+    };
+  }
+
+  observe(ticks: number): void {
+    this.advance();
+    this.current = Math.max(this.current, ticks);
+  }
+
+  private advance(): void {
+    const period = Math.floor(this.host.monotonicNow() / this.timeoutTicks);
+    if (period === this.period) return;
+    this.previous = period === this.period + 1 ? this.current : 0;
+    this.current = 0;
+    this.period = period;
+  }
+}

@@ -1,0 +1,202 @@
+/**
+ * Diagnoses problems that block ring changes or reduce redundancy, and estimates the data that a
+ * forced change could lose.
+ */
+
+import type { Address } from '../../host/base/address';
+import { rebuildSourceCount } from './rebuild-sources';
+import { countPositions } from './placement/token-range';
+import type { RingCondition } from './consensus/ring-messages';
+import {
+  isForceRemoved,
+  isMoving,
+  isOwner,
+  countOwners,
+  participantsOf,
+  type RingState,
+  stateAfterMovement,
+  votersOf,
+} from './consensus/ring-state';
+import { splitRanges, type TokenRing } from './placement/token-ring';
+
+/** The conditions that a node reports in its handshake messages. */
+export const NODE_CONDITIONS = [
+  'diskStalled',
+  'noSpace',
+  'keysBlocked',
+  'stopping',
+  'streamStalled',
+  'needsSalvage',
+] as const;
+export type NodeCondition = (typeof NODE_CONDITIONS)[number];
+
+/** One node's knowledge of the ring and its owners. */
+export interface RingFacts {
+  readonly state: RingState;
+  /** The token ring of the owners in `state`, without any change that is still in progress. */
+  readonly ring: TokenRing;
+  readonly replicas: number;
+  readonly readQuorum: number;
+  readonly writeQuorum: number;
+  /** Nodes that have not finished streaming for the active ring change. */
+  readonly awaited: readonly Address[];
+  readonly isUp: (node: Address) => boolean;
+  readonly conditionsOf: (node: Address) => readonly (RingCondition | NodeCondition)[];
+}
+
+/** The problems that block ring changes until a node returns or an operator intervenes. */
+const BLOCKING = [
+  'noMajority',
+  'noQuorum',
+  'movementStuck',
+  'rebuildStuck',
+  'joinerDown',
+  'votesLost',
+  'diskFull',
+  'memoryFull',
+  'streamStalled',
+  'needsSalvage',
+] as const;
+
+export type RingProblemCause =
+  | (typeof BLOCKING)[number]
+  | 'diskStalled'
+  | 'noSpace'
+  | 'keysBlocked'
+  | 'ownerDown'
+  | 'leaverDown'
+  | 'rebuilding'
+  | 'noVote'
+  | 'tooFewOwners'
+  | 'removedNodeUp';
+
+export interface DiagnosedProblem {
+  readonly cause: RingProblemCause;
+  /** The nodes that the problem concerns; at least one. */
+  readonly nodes: readonly Address[];
+}
+
+export function isBlocking({ cause }: DiagnosedProblem): boolean {
+  return (BLOCKING as readonly RingProblemCause[]).includes(cause);
+}
+
+/** Returns all problems with the ring, in the order in which they should be fixed. */
+export function diagnose(facts: RingFacts): DiagnosedProblem[] {
+  const { state, isUp, replicas } = facts;
+  const down = participantsOf(state).filter((node) => !isUp(node));
+  const areVotesLost = down.length === 0 && !canDecide(facts);
+  const hasShrunk = state.forced !== undefined && !isMoving(state) && countOwners(state) < replicas;
+  const damaged = nodesWith(facts, 'needsSalvage');
+  const rebuilding = nodesWith(facts, 'rebuilding').filter((node) => !damaged.includes(node));
+  const problems: DiagnosedProblem[] = [
+    { cause: 'needsSalvage', nodes: damaged },
+    ...(down.length === 0 ? [] : [{ cause: effectOfOutage(facts, down), nodes: down }]),
+    { cause: 'diskStalled', nodes: nodesWith(facts, 'diskStalled') },
+    { cause: 'noSpace', nodes: nodesWith(facts, 'noSpace') },
+    { cause: 'diskFull', nodes: nodesWith(facts, 'diskFull') },
+    { cause: 'memoryFull', nodes: nodesWith(facts, 'memoryFull') },
+    { cause: 'streamStalled', nodes: nodesWith(facts, 'streamStalled') },
+    { cause: areVotesLost ? 'votesLost' : 'noVote', nodes: nodesWith(facts, 'noVote') },
+    { cause: 'rebuilding', nodes: rebuilding },
+    { cause: 'keysBlocked', nodes: nodesWith(facts, 'keysBlocked') },
+    { cause: 'tooFewOwners', nodes: hasShrunk ? votersOf(state) : [] },
+    { cause: 'removedNodeUp', nodes: state.forced?.removed.filter(isUp) ?? [] },
+  ];
+  return problems.filter(({ nodes }) => nodes.length > 0);
+}
+
+/** How much data may be lost, as fractions of the key space from 0 to 1. */
+export interface Exposure {
+  /**
+   * The fraction of keys that have lost at least W replicas, so acknowledged writes may be gone. It
+   * includes the keys counted in `lost`.
+   */
+  readonly atRisk: number;
+  /** The fraction of keys that have lost all of their replicas. */
+  readonly lost: number;
+}
+
+/**
+ * Estimates how much data may be lost because owners are down, force-removed or still rebuilding.
+ */
+export function exposureOf(facts: RingFacts): Exposure {
+  const isIntact = (node: Address) =>
+    isServing(facts, node) && !facts.conditionsOf(node).includes('rebuilding');
+  const copies = Math.min(facts.replicas, countOwners(facts.state));
+  return {
+    atRisk: fractionBelow(facts, Math.max(1, copies - facts.writeQuorum + 1), isIntact),
+    lost: fractionBelow(facts, 1, isIntact),
+  };
+}
+
+/** The fraction of the key space with too few live replicas for reads or writes. */
+export function unavailableFraction(facts: RingFacts): number {
+  const quorum = Math.min(Math.max(facts.readQuorum, facts.writeQuorum), countOwners(facts.state));
+  return fractionBelow(facts, quorum, (node) => isServing(facts, node));
+}
+
+function effectOfOutage(facts: RingFacts, down: readonly Address[]): RingProblemCause {
+  if (!canDecide(facts)) return 'noMajority';
+  if (down.every((node) => !isOwner(facts.state, node))) return 'joinerDown';
+  if (unavailableFraction(facts) > 0) return 'noQuorum';
+  if (facts.awaited.some((node) => down.includes(node))) return 'movementStuck';
+  if (isRebuildStuck(facts)) return 'rebuildStuck';
+  const next = stateAfterMovement(facts.state);
+  return down.some((node) => isOwner(next, node)) ? 'ownerDown' : 'leaverDown';
+}
+
+/**
+ * Whether enough owners are up for Paxos to decide a ring change. An owner that has lost its Paxos
+ * state needs a majority of the other owners to regain its vote.
+ */
+function canDecide(facts: RingFacts): boolean {
+  const voters = votersOf(facts.state);
+  const voteless = nodesWith(facts, 'noVote');
+  if (voteless.length === voters.length) return true;
+  const able = voters.filter((node) => facts.isUp(node) && !voteless.includes(node));
+  return 2 * able.length > voters.length - Math.min(voteless.length, 1);
+}
+
+/**
+ * Whether some node cannot finish rebuilding its lost data. For each token range, a rebuild
+ * requires that enough replicas are up and intact, or that all replicas are up.
+ */
+function isRebuildStuck(facts: RingFacts): boolean {
+  const { isUp } = facts;
+  const rebuilding = nodesWith(facts, 'rebuilding');
+  const isStuck = (nodes: readonly Address[]) => {
+    const intact = nodes.filter((node) => isUp(node) && !rebuilding.includes(node));
+    const isRebuilt = nodes.some((node) => rebuilding.includes(node));
+    return isRebuilt && !nodes.every(isUp) && intact.length < rebuildSourceCount(facts);
+  };
+  return fractionWhere(facts, isStuck) > 0;
+}
+
+function nodesWith(
+  { state, isUp, conditionsOf }: RingFacts,
+  condition: RingCondition | NodeCondition,
+): Address[] {
+  return participantsOf(state).filter(
+    (node) => isUp(node) && conditionsOf(node).includes(condition),
+  );
+}
+
+function isServing({ state, isUp }: RingFacts, node: Address): boolean {
+  return isUp(node) && !isForceRemoved(state, node);
+}
+
+/** The fraction of the key space in which fewer than `count` replicas pass a test. */
+function fractionBelow(facts: RingFacts, count: number, test: (node: Address) => boolean): number {
+  return fractionWhere(facts, (nodes) => nodes.filter(test).length < count);
+}
+
+function fractionWhere(
+  { ring, replicas }: RingFacts,
+  test: (replicas: readonly Address[]) => boolean,
+): number {
+  const { size } = ring.space;
+  const ranges = splitRanges([{ first: 0, last: size - 1 }], [ring]).filter(({ last }) =>
+    test(ring.preferenceListAt(last, replicas).map(({ address }) => address)),
+  );
+  return countPositions(ranges) / size;
+}

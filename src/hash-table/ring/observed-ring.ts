@@ -1,0 +1,67 @@
+/**
+ * The ring as seen by an outside observer of a run. Under the `operator` policy it is the newest
+ * version that any node has recorded. Under `auto` it consists of the nodes that are actually up.
+ */
+
+import type { Address } from '../../host/base/address';
+import type { RingChangedEvent } from './consensus/ring-events';
+import { ringOf } from './placement/initial-ring';
+import type { TokenSpace } from './placement/token-space';
+import { ownersOf, ringOfOwners } from './consensus/ring-state';
+import type { TokenRing } from './placement/token-ring';
+
+/** A cluster's token space and initial owners. */
+export interface RingPlan {
+  readonly space: TokenSpace;
+  /**
+   * The initial owners; undefined under the `auto` policy, where every running node is an owner.
+   */
+  readonly owners: readonly Address[] | undefined;
+}
+
+export class ObservedRing {
+  private ring: TokenRing;
+  private readonly initial: TokenRing;
+  private epoch = 1;
+  /** The latest list of running nodes, or undefined if `ring` already reflects it. */
+  private up: readonly Address[] | undefined;
+
+  constructor(private readonly plan: RingPlan) {
+    this.initial = ringOf(plan.space, plan.owners ?? []);
+    this.ring = this.initial;
+  }
+
+  get current(): TokenRing {
+    this.applyRunningNodes();
+    return this.ring;
+  }
+
+  /**
+   * Updates the list of running nodes. Returns true under the `auto` ring policy, where this list
+   * determines the ring. Otherwise ignores the list and returns false.
+   */
+  onUp(up: Iterable<Address>): boolean {
+    if (this.plan.owners !== undefined) return false;
+    this.up = [...up];
+    return true;
+  }
+
+  /** Applies a ring version that a node has recorded. Returns true if it is the newest so far. */
+  onRingChanged(event: RingChangedEvent): boolean {
+    if (event.epoch <= this.epoch) return false;
+    this.epoch = event.epoch;
+    this.ring = ringOfOwners(this.initial, ownersOf(this.initial, event));
+    return true;
+  }
+
+  private applyRunningNodes(): void {
+    if (this.up === undefined) return;
+    const up = new Set(this.up);
+    this.up = undefined;
+    const { ring } = this;
+    const left = ring.owners.map(({ address }) => address).filter((address) => !up.has(address));
+    for (const { address } of ring.owners) up.delete(address);
+    const joined = Array.from(up, (address) => ({ address, incarnation: 0 }));
+    this.ring = ring.withChanges({ joined, left });
+  }
+}

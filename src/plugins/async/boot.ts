@@ -1,0 +1,153 @@
+/**
+ * One boot of an async plug-in on one node. A runtime takes milliseconds to create, so all boots of
+ * a module share one. That is safe because no job outlasts its turn, and all other state is here.
+ */
+
+import type { PluginHost } from '../running/plugin-api';
+import type { AtomicResult, Respond } from '../running/store-api';
+import type { SourceSite } from '../../runtime/process-types';
+import type { AsyncDeclarations } from './loader';
+import type { Changes } from '../../runtime/process/built-in-changes';
+import { realm } from '../../runtime/process/current-realm';
+import { beginTurn, endTurn } from '../../runtime/process/event-loop';
+import {
+  callHost,
+  execution,
+  originOf,
+  resetSteps,
+  siteWithCallers,
+  stop,
+} from '../../runtime/process/execution';
+import { microtasks, ticks } from '../../runtime/process/jobs';
+import { unhandledRejections } from '../../runtime/process/promise';
+import {
+  resetImmediates,
+  type Timeout,
+  type TimerQueue,
+  timers,
+} from '../../runtime/process/timers';
+import { loading } from '../../runtime/process/unsupported';
+import { format } from '../../runtime/process/util';
+
+/** The boot whose code is running. */
+export let current: Boot;
+
+const immediates = new Set<Timeout>();
+const { openTurn } = realm;
+
+export class Boot implements TimerQueue {
+  readonly active = new Map<number, Timeout>();
+  readonly referenced = new Set<Timeout>();
+  lastId = 0;
+  readonly tickMs: number;
+  /** The receivers of the bound UDP ports. */
+  readonly ports = new Map<number, (from: number, datagram: never) => void>();
+  /** The number of calls so far, and those that wait for a reply. */
+  calls = 0;
+  readonly waiting = new Map<
+    number,
+    { resolve: (value: unknown) => void; timer: number | undefined }
+  >();
+  readonly responders = new WeakMap<object, Respond<AtomicResult>>();
+  /** Each function returns the variables of a module. */
+  readonly scopes = new Map<number, () => Record<string, unknown>>();
+  private readonly changes: Changes = new Map();
+
+  constructor(
+    readonly host: PluginHost & { readonly tickMicros?: number },
+    readonly nodes: readonly number[],
+    readonly declared: AsyncDeclarations,
+  ) {
+    this.tickMs = (host.tickMicros ?? 1000) / 1000;
+  }
+
+  /** Each timer is one of the host's, so that schedules and explanations can refer to it. */
+  add(timer: Timeout, delayMs: number): () => void {
+    if (delayMs === 0) {
+      immediates.add(timer);
+      return () => immediates.delete(timer);
+    }
+    const id = this.setTimer(delayMs / this.tickMs, timer.fire.bind(timer));
+    return () => {
+      current.host.cancel(id);
+    };
+  }
+
+  setTimer(delay: number, callback: () => unknown): number {
+    return callHost(() => this.host.setTimer(Math.ceil(delay), this.asTurn(callback)));
+  }
+
+  /** Wraps a callback for the host, which rejects anything but a function. */
+  asTurn(callback: () => unknown): () => void {
+    const { site } = execution;
+    return typeof callback === 'function' ? () => void this.turn(callback, site) : callback;
+  }
+
+  /**
+   * Runs a callback and all jobs that follow from it, and throws any error that they leave unhandled.
+   * @param isGuarded whether to notice changes that `Object.assign` and the like make to built-ins.
+   *   That is slow, and polyfills make them while they load.
+   */
+  turn<T>(callback: () => T, site = -1, isGuarded = false): T {
+    // eslint-disable-next-line @typescript-eslint/no-this-alias -- the globals follow this variable
+    timers.queue = current = this;
+    execution.site = site;
+    resetSteps();
+    resetImmediates();
+    openTurn.abort = abortTurn;
+    beginTurn(this.changes, isGuarded);
+    try {
+      const result = callback();
+      settle();
+      endTurn();
+      return result;
+    } catch (thrown) {
+      const error = failureOf(thrown);
+      abortTurn();
+      throw error;
+    } finally {
+      openTurn.abort = undefined;
+    }
+  }
+}
+
+function settle(): void {
+  for (;;) {
+    ticks.drain();
+    microtasks.drain();
+    if (execution.stop !== undefined) stop(execution.stop);
+    if (!ticks.isEmpty) continue;
+    if (unhandledRejections.size + immediates.size === 0) return;
+    for (const { reason, site } of unhandledRejections.values()) {
+      execution.site = site;
+      throw reason;
+    }
+    immediates.values().next().value!.fire();
+  }
+}
+
+/** Leaves nothing behind for the next run. */
+function abortTurn(): void {
+  endTurn();
+  for (const each of [ticks, microtasks, immediates, unhandledRejections]) each.clear();
+  execution.stop = openTurn.abort = undefined;
+  loading.isPackage = false;
+}
+
+function failureOf(thrown: unknown): unknown {
+  const { stop } = execution;
+  if (stop?.kind === 'host error') return locate(stop.error, siteWithCallers(stop.site));
+  if (stop?.kind === 'unsupported') return locate(new Error(stop.message), stop.site);
+  if (stop !== undefined && 'site' in stop)
+    return locate(new Error('the plug-in ended its process'), stop.site);
+  return locate(thrown, siteWithCallers(originOf(thrown, execution.site)));
+}
+
+/** Gives an error the stack that reports and test runners read the user's line from. */
+function locate(thrown: unknown, site: SourceSite | undefined): Error {
+  const error = thrown instanceof Error ? thrown : new Error(format('threw %O', thrown));
+  const sites = site === undefined ? [] : [site, ...(site.callers ?? [])];
+  const frames = sites.map(({ file, line }) => `\n    at ${file}:${line}:1`);
+  Reflect.set(error, 'stack', String(error) + [...new Set(frames)].join(''));
+  return error;
+}

@@ -1,0 +1,103 @@
+/** Runs the program as the module of an async plug-in, instead of as a process. */
+
+import type { PluginHost } from '../running/plugin-api';
+import { APPS_EPOCH_MS } from '../../runtime/process-types';
+import type { PluginLoader } from './loader';
+import { share } from '../../runtime/process/built-in-changes';
+import { host, program, realm } from '../../runtime/process/current-realm';
+import { events } from '../../runtime/process/events';
+import { refuse, unsupported } from '../../runtime/process/execution';
+import { externals, loaded } from '../../runtime/process/modules';
+import { probes } from '../../runtime/process/probes';
+import { virtualProcess } from '../../runtime/process/process';
+import { VirtualPromise } from '../../runtime/process/promise';
+import { Boot, current } from './boot';
+import { dgram } from './dgram';
+import { asyncHost, type Handlers, synchronousNode } from './node';
+import { VariableWatch } from './variable-watch';
+
+const WORD = 0x1_0000_0000;
+
+/** Points the runtime at whichever boot is running. */
+function followCurrentBoot(): void {
+  host.wallMs = () => APPS_EPOCH_MS + current.host.wallNow() * current.tickMs;
+  host.monotonicMs = () => current.host.monotonicNow() * current.tickMs;
+  host.random = () => current.host.random.below(WORD) / WORD;
+  host.connect = () =>
+    refuse('a plug-in has no TCP; give the code a transport that uses host.call');
+  Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
+  Object.defineProperty(virtualProcess, 'pid', {
+    get: () => 1000 * current.host.self + current.host.boot,
+  });
+  // A node gets no signals, and a listener must neither hide an error nor outlive its boot.
+  for (const name of ['on', 'addListener', 'prependListener'])
+    Reflect.set(virtualProcess, name, () => virtualProcess);
+  // A snapshot cannot restore an accessor's value. The limit only causes warnings.
+  Reflect.set(events, 'defaultMaxListeners', Infinity);
+  Object.defineProperty(events, 'defaultMaxListeners', { value: 10, writable: true });
+  share(globalThis, 'globalThis');
+}
+
+/** Evaluates the module and then calls `next`, in one turn, within which both must settle. */
+function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unknown {
+  const results: unknown[] = [];
+  const keep = (value: unknown) => results.push(value);
+  boot.turn(() => VirtualPromise.resolve(main()).then(next).then(keep), -1, true);
+  if (results.length > 0) return results[0];
+  throw new TypeError(
+    'top-level code and create cannot wait for a timer, a message or the disk; move that work to an async function, and call it without await',
+  );
+}
+
+export const loadPlugin: PluginLoader = (api) => {
+  followCurrentBoot();
+  let exports: unknown;
+  const exported = (namespace: unknown) => (exports = namespace);
+  const variables = {
+    declare: (id: number, read: () => Record<string, unknown>) => current.scopes.set(id, read),
+    use: undefined as VariableWatch['use'] | undefined,
+  };
+  const main = realm.evaluate(program.code, '$sim', {
+    ...probes,
+    exported,
+    variables,
+  }) as () => unknown;
+  externals.builtIn = ['ringsim', ...externals.builtIn];
+  loaded.set('ringsim', api).set('dgram', share(dgram, 'dgram'));
+  return (select) => {
+    // This instance is on no node, so whatever its top-level code starts has no effect.
+    let isLoading = true;
+    const idle = () =>
+      isLoading
+        ? 0
+        : unsupported(
+            'only a node has clocks, timers and random numbers; in a property, use run.now',
+          );
+    const clocks = { wallNow: idle, monotonicNow: idle, setTimer: idle, cancel: idle };
+    // The numbers vary, because a library may draw until it gets a new one.
+    let draws = 0;
+    const random = { below: () => idle() + (Math.imul(++draws, 0x9e3779b9) >>> 0) };
+    const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
+    const boot = new Boot(nowhere as unknown as PluginHost, [], {});
+    const definition = instantiate(boot, main, () => select(exports));
+    isLoading = false;
+    const watch = new VariableWatch(boot);
+    return {
+      definition,
+      run(work) {
+        variables.use = watch.use;
+        try {
+          return boot.turn(work);
+        } finally {
+          variables.use = undefined;
+        }
+      },
+      create(declarations, pluginHost, options) {
+        const started = new Boot(pluginHost, options.nodes, declarations);
+        const create = () =>
+          (select(exports) as { create(...args: object[]): unknown }).create(asyncHost(), options);
+        return synchronousNode(started, instantiate(started, main, create) as Handlers, watch);
+      },
+    };
+  };
+};

@@ -1,0 +1,30 @@
+/** The contract between `async-module.ts` and the code that runs inside a plug-in's runtime. */
+
+import type { AsyncDefinition, RequestDeclarations } from '../running/async-api';
+import type { PluginHost } from '../running/plugin-api';
+import type { Runtime } from '../../runtime/realm';
+
+/** @param api what the program receives when it imports `ringsim` */
+export type PluginLoader = (api: object) => LoadedPlugin;
+
+export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & {
+  readonly messages?: object;
+};
+
+/** Evaluates the module afresh, and finds its definition with `select`. */
+export type LoadedPlugin = (select: (exports: unknown) => unknown) => {
+  readonly definition: unknown;
+  /** The definition's functions must be called through this. */
+  readonly run: (work: () => unknown) => unknown;
+  /** Boots a node with another instance of the module, and returns synchronous handlers. */
+  readonly create: (
+    declarations: AsyncDeclarations,
+    host: PluginHost,
+    options: { readonly nodes: readonly number[] },
+  ) => object;
+};
+
+/** What a plug-in needs of the exports of the runtime's bundle. */
+export interface PluginRuntime extends Runtime {
+  readonly loadPlugin: PluginLoader;
+}

@@ -1,0 +1,114 @@
+/** Converts between the synchronous interface of plug-ins and the async one. */
+
+import type { Kinded } from '../../host/base/message';
+import type { AsyncHost, AsyncNode, RequestDeclarations } from '../running/async-api';
+import type { AtomicResult, Respond, StoreHost, StoreNode } from '../running/store-api';
+import { callHost } from '../../runtime/process/execution';
+import { VirtualPromise } from '../../runtime/process/promise';
+import { type Boot, current } from './boot';
+import { copy } from './copy';
+import { addressOf, type Datagram, ipOf } from './dgram';
+import { call, type Envelope, onReply, onRequest } from './requests';
+import type { VariableWatch } from './variable-watch';
+
+export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
+
+/** Errors of the host pass through `callHost`, so that a `catch` for timeouts cannot hide them. */
+const forward =
+  (name: keyof StoreHost) =>
+  (...args: unknown[]) =>
+    callHost(() =>
+      ((current.host as StoreHost)[name] as (...args: unknown[]) => unknown)(...args.map(copy)),
+    );
+
+function sync(callback?: () => void): unknown {
+  if (callback === undefined) return new VirtualPromise(sync);
+  callHost(() => current.host.disk.sync(current.asTurn(callback)));
+  return undefined;
+}
+
+const append = (record: Kinded) => callHost(() => current.host.disk.append(copy(record)));
+
+/**
+ * Like the globals, these follow the running boot. V8 keeps the variables of an async function
+ * until a full garbage collection, so a reference to the host would keep its whole cluster.
+ */
+const MEMBERS: Record<keyof StoreHost | keyof AsyncHost, unknown> = {
+  self: 0,
+  boot: 0,
+  disk: {},
+  ipOf,
+  addressOf,
+  random: { below: (bound: number) => current.host.random.below(bound) },
+  monotonicNow: forward('monotonicNow'),
+  wallNow: forward('wallNow'),
+  send: forward('send'),
+  cancel: forward('cancel'),
+  record: forward('record'),
+  measure: forward('measure'),
+  members: forward('members'),
+  stateOf: forward('stateOf'),
+  updateView: forward('updateView'),
+  replicasOf: forward('replicasOf'),
+  recordServed: forward('recordServed'),
+  setTimer: (delay: number, callback: () => void) => current.setTimer(delay, callback),
+  call,
+  sleep: (ticks: number) => new VirtualPromise((resolve) => current.setTimer(ticks, resolve)),
+};
+
+export function asyncHost(): object {
+  const { self, boot, disk } = current.host;
+  return { ...MEMBERS, self, boot, disk: { recovered: copy(disk.recovered), append, sync } };
+}
+
+/** Holds `respond` only through the boot, for the same reason as `MEMBERS`. */
+function responder(respond: Respond<AtomicResult>): typeof respond {
+  const wrapper: typeof respond = (result, value) =>
+    callHost(() => current.responders.get(wrapper)!(result, value));
+  current.responders.set(wrapper, respond);
+  return wrapper;
+}
+
+/** Each handler runs as one turn. If its promise rejects, the rejection is unhandled. */
+export function synchronousNode(
+  boot: Boot,
+  node: Handlers | undefined,
+  watch: VariableWatch,
+): object {
+  const { messages = {}, requests: declared = {} } = boot.declared;
+  if (!node) throw new TypeError('create must return an object with the handlers');
+  for (const kind in declared) requireHandler(node.onRequest?.[kind], `onRequest.${kind}`);
+  if (Object.keys(messages).length > 0) requireHandler(node.onMessage, 'onMessage');
+  const receive = (from: number, message: Kinded) => {
+    if (Object.hasOwn(messages, message.kind)) node.onMessage!(from, copy(message));
+    else if (Object.hasOwn(declared, message.kind))
+      onRequest(from, message as Envelope, node.onRequest!);
+    else if ('call' in message) onReply(message as Envelope);
+    else boot.ports.get((message as Datagram).port)?.(from, message as never);
+  };
+  const handle = (work: () => unknown) => void boot.turn(work);
+  const handlers: { [K in keyof StoreNode]: StoreNode[K] | undefined } & { wrapped: object } = {
+    wrapped: node,
+    onMessage: (from, message) => handle(() => receive(from, message)),
+    onOperation:
+      node.onOperation &&
+      ((operation, respond) => handle(() => node.onOperation!(operation, responder(respond)))),
+    onMembershipChange:
+      node.onMembershipChange && ((change) => handle(() => node.onMembershipChange!(change))),
+    onLeave: node.onLeave && (() => handle(() => node.onLeave!())),
+    inspect: node.inspect && (() => boot.turn(() => requireState(node.inspect!(), watch))),
+  };
+  return handlers;
+}
+
+function requireHandler(handler: unknown, name: string): void {
+  if (typeof handler !== 'function')
+    throw new TypeError(`create must return an object with ${name}`);
+}
+
+/** Properties would find no fields in a promise, and might pass. */
+function requireState(state: unknown, watch: VariableWatch): unknown {
+  if (state instanceof VirtualPromise) throw new TypeError('inspect must not be async');
+  watch.inspected(current, state);
+  return state;
+}

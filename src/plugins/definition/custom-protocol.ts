@@ -1,0 +1,238 @@
+/** Defines and validates user-supplied membership protocols. */
+
+import type { Parameter } from '../../membership/core/parameters';
+import { type AnyProtocol, PROTOCOLS, type CustomProtocolName } from '../../membership/protocols';
+import { InputError } from '../../common/input-error';
+import { fileKeyOf } from '../../membership/core/parameter-values';
+import {
+  type CustomMessages,
+  type MessageOf,
+  type Reject,
+  type Members,
+  type MessageDeclarations,
+  type OptionsOf,
+  type PluginDefinition,
+  noteCallSite,
+  rejecter,
+  requireDefinition,
+} from './plugin-definition';
+import type {
+  AsyncDefinition,
+  AsyncHost,
+  Created,
+  RequestDeclarations,
+} from '../running/async-api';
+import { noteOrigin, withWireMessages } from './async-definition';
+import { adaptPlugin, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
+import {
+  type CustomProtocol,
+  type CustomProtocolOptions,
+  isLegacy,
+  legacyFactory,
+  requireNumbers,
+  type ValidatedProtocol,
+} from './legacy-protocol';
+import type { PluginHost, PluginNode } from '../running/plugin-api';
+import { PluginMembership } from '../running/plugin-membership';
+import { PluginView } from '../running/plugin-view';
+import type { PropertyMonitor } from '../running/property-monitor';
+
+/**
+ * A custom membership protocol. `create` returns one instance per node. The instance must do all I/O
+ * through its host, finish its work before each handler returns, and use no global state.
+ */
+export interface ProtocolDefinition<
+  Messages extends MessageDeclarations = MessageDeclarations,
+  Events extends MessageDeclarations = MessageDeclarations,
+  Records extends MessageDeclarations = MessageDeclarations,
+  State = unknown,
+  Declared = unknown,
+  Memory = unknown,
+> extends PluginDefinition<
+  Messages,
+  Events,
+  Records,
+  State,
+  Declared,
+  Memory,
+  OptionsOf<Declared>
+> {
+  /** Extra ticks that checks allow for the sides of a healed partition to merge. Default: 0. */
+  mergeTicks?(options: OptionsOf<Declared>, nodes: number): number;
+  /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
+  pauseToleranceTicks?(options: OptionsOf<Declared>, nodes: number): number;
+  /** The highest message loss rate, from 0 to 1, at which no live member is removed. Default: 0. */
+  readonly lossTolerance?: number;
+  /** The smallest message size limit, in bytes, that the protocol can run with. Default: 1. */
+  readonly minMessageBytes?: number;
+  /** Starts the protocol on a node. Called on every boot, after the records have been recovered. */
+  create(
+    host: PluginHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>>,
+    options: OptionsOf<Declared>,
+  ): PluginNode<MessageOf<Messages>, State>;
+}
+
+/** The argument of `membershipProtocol`, whose host and handlers depend on `async`. */
+export interface ProtocolInput<
+  Messages extends MessageDeclarations,
+  Events extends MessageDeclarations,
+  Records extends MessageDeclarations,
+  State,
+  Declared,
+  Memory,
+  Async,
+  Requests,
+>
+  extends
+    Omit<
+      ProtocolDefinition<Messages, Events, Records, State, Declared, Memory>,
+      'create' | 'messages'
+    >,
+    AsyncDefinition<Async, Requests> {
+  /** The fields of each message kind. Only an async plug-in may omit this. */
+  readonly messages?: Messages;
+  /** Starts a node. Called on every boot, after the records have been recovered. */
+  create(
+    host: PluginHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>> &
+      ([Async] extends [true] ? AsyncHost<Requests> : unknown),
+    options: OptionsOf<Declared>,
+  ): Created<PluginNode<MessageOf<Messages>, State>, State, Async, Requests>;
+}
+
+const FORMER_NAMES = {
+  pauseToleranceTicks: 'patienceTicks',
+  lossTolerance: 'lossStood',
+  minMessageBytes: 'leastMessageBytes',
+};
+const KEYS = ['mergeTicks', ...Object.entries(FORMER_NAMES).flat()];
+const FORM: PluginForm = {
+  kind: 'protocol',
+  keys: [...SHARED_KEYS, ...KEYS],
+  firstNumber: 224,
+  handlers: ['onMessage'],
+  optionalHandlers: ['onLeave'],
+};
+const LEGACY_FORM: PluginForm = {
+  ...FORM,
+  keys: [
+    'name',
+    'messages',
+    'parameters',
+    'create',
+    'problem',
+    'tolerates',
+    'noticeTicks',
+    ...KEYS,
+  ],
+  firstNumber: undefined,
+};
+
+/** Validates a protocol in the form of release 0.5, whose messages have numbers. */
+export function membershipProtocol<
+  Options = CustomProtocolOptions,
+  Messages extends CustomMessages = CustomMessages,
+>(protocol: CustomProtocol<Options, Messages>): ValidatedProtocol<Options, Messages>;
+/**
+ * Validates a custom protocol and infers its message types from their declarations. Pass the result
+ * to `loadScenario` or `cluster` as `protocol`, or export it from a module for `--protocol`.
+ *
+ * @throws InputError if a required member is missing or invalid
+ */
+export function membershipProtocol<
+  Messages extends MessageDeclarations = MessageDeclarations,
+  Events extends MessageDeclarations = MessageDeclarations,
+  Records extends MessageDeclarations = MessageDeclarations,
+  State = unknown,
+  const Declared extends { readonly [K in keyof Declared]: Parameter } = object,
+  Memory = unknown,
+  Async extends boolean = false,
+  Requests extends RequestDeclarations = RequestDeclarations,
+>(
+  protocol: ProtocolInput<Messages, Events, Records, State, Declared, Memory, Async, Requests>,
+): ProtocolDefinition<Messages, Events, Records, State, Declared, Memory> & {
+  readonly name: CustomProtocolName;
+};
+export function membershipProtocol(protocol: object): object {
+  adaptProtocol(withWireMessages(protocol));
+  noteCallSite(protocol);
+  noteOrigin(protocol, membershipProtocol);
+  return protocol;
+}
+
+/**
+ * Validates a custom protocol and adapts it to the internal interface.
+ * @param path the module that the protocol was loaded from, if any
+ * @throws InputError if a required member is missing or invalid
+ */
+export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
+  const origin = path ?? FORM.kind;
+  const isOld = isLegacy(requireProtocol(given, rejecter(origin)));
+  const plugin = adaptPlugin(given, isOld ? LEGACY_FORM : FORM, path);
+  const { name, messages, parameters, definedAt, problem, noticeTicks, tolerates } = plugin;
+  for (const [parameter, declared] of Object.entries(parameters))
+    requireCompatibleKind(`${origin}: parameters.${parameter}`, parameter, declared);
+  const protocol = given as CustomProtocol<unknown>;
+  const pauseTolerance = 'patienceTicks' in protocol ? 'patienceTicks' : 'pauseToleranceTicks';
+  const known = {
+    ...{ parameters, path, definedAt, problem, noticeTicks, tolerates, plugin },
+    messages: messages.catalog,
+    patienceTicks: ticksOf(given, origin, pauseTolerance),
+    mergeTicks: ticksOf(given, origin, 'mergeTicks'),
+    lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
+    leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
+    create: withPluginHost(isOld ? legacyFactory(given, messages) : createMembership),
+  };
+  // The cast is safe because options are validated against `parameters` before the protocol sees
+  // them.
+  return [name, known as unknown as AnyProtocol];
+}
+
+function withPluginHost(create: AnyProtocol['create']): AnyProtocol['create'] {
+  return (host, options, listener, monitor) =>
+    create(
+      (monitor as PropertyMonitor | undefined)?.hostFor(host) ?? host,
+      options,
+      listener,
+      monitor,
+    );
+}
+
+const createMembership: AnyProtocol['create'] = (host, _options, listener, monitor) =>
+  new PluginMembership(host, monitor as PropertyMonitor, new PluginView(host, listener));
+
+function requireProtocol(given: unknown, reject: Reject): Members {
+  const members = requireDefinition(given, 'protocol', reject);
+  const { name, messages, noticeTicks, ownsNode } = members;
+  if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
+  if (noticeTicks === undefined && ownsNode !== true)
+    reject('noticeTicks', 'is required in a membership protocol; if this is a store, use --store');
+  for (const [current, former] of Object.entries(FORMER_NAMES)) {
+    if (current in members && former in members)
+      reject(former, `is the former name of ${current}; remove it`);
+  }
+  if (isLegacy(members)) requireNumbers(messages, reject);
+  return members;
+}
+
+/**
+ * Throws if a custom protocol's parameter has the same name as a built-in protocol's parameter but
+ * a different type. Scenario files use one schema for all protocols, so a name can have only one
+ * type.
+ */
+function requireCompatibleKind(place: string, parameter: string, declared: Parameter): void {
+  const word = fileKeyOf(parameter);
+  for (const [protocol, { parameters }] of PROTOCOLS) {
+    for (const [name, known] of Object.entries<Parameter>(parameters)) {
+      if (fileKeyOf(name) !== word || isSameKind(known, declared)) continue;
+      throw new InputError(
+        place,
+        `conflicts with the \`${word}\` parameter of ${protocol}, which has a different kind`,
+      );
+    }
+  }
+}
+
+function isSameKind(known: Parameter, declared: Parameter): boolean {
+  if (known.kind !== 'word' || declared.kind !== 'word') return known.kind === declared.kind;
+  return known.words.join() === declared.words.join();
+}

@@ -1,0 +1,181 @@
+/** Defines and validates user-supplied key-value stores. */
+
+import type { AdaptedStore } from '../running/attached-store';
+import type { Catalog } from '../../host/base/message';
+import type {
+  CustomStoreOptions,
+  Invariant,
+  OperationResult,
+  StoreHost,
+  StoreNode,
+} from '../running/store-api';
+import {
+  type Members,
+  type MessageDeclarations,
+  type MessageOf,
+  type Reject,
+  type OptionsOf,
+  type PluginDefinition,
+  noteCallSite,
+  rejecter,
+  requireDefinition,
+} from './plugin-definition';
+import type {
+  AsyncDefinition,
+  AsyncHost,
+  Created,
+  RequestDeclarations,
+} from '../running/async-api';
+import { noteOrigin, withWireMessages } from './async-definition';
+import { adaptPlugin, type PluginForm, SHARED_KEYS } from './adapt-plugin';
+import { list, oneOf, optional } from '../../common/validators';
+import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
+import type { Parameter } from '../../membership/core/parameters';
+
+/**
+ * A custom key-value store. `create` returns one instance per node. The instance must do all I/O
+ * through the host that it is given, finish its work before each handler returns, and use no global
+ * state.
+ */
+export interface CustomStore<
+  Messages extends MessageDeclarations = MessageDeclarations,
+  Events extends MessageDeclarations = MessageDeclarations,
+  Records extends MessageDeclarations = MessageDeclarations,
+  State = unknown,
+  Declared = unknown,
+  Memory = unknown,
+> extends PluginDefinition<
+  Messages,
+  Events,
+  Records,
+  State,
+  Declared,
+  Memory,
+  CustomStoreOptions & OptionsOf<Declared>
+> {
+  /**
+   * Whether the store implements `setIfAbsent`, `compareAndSet` and `increment`. The `linearizable`
+   * check then also verifies the conditions of `create`, `update` and `delete`. Default: false.
+   */
+  readonly atomic?: boolean;
+  /** The only operations that clients may send to the store. Default: all. */
+  readonly operations?: readonly OperationName[];
+  /** Creates a node's store instance. Called on every boot, after the records have been recovered. */
+  create(
+    host: StoreHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>>,
+    options: CustomStoreOptions & OptionsOf<Declared>,
+  ): StoreNode<MessageOf<Messages>, State>;
+}
+
+/** The argument of `keyValueStore`, whose host and handlers depend on `async`. */
+export interface StoreInput<
+  Messages extends MessageDeclarations,
+  Events extends MessageDeclarations,
+  Records extends MessageDeclarations,
+  State,
+  Declared,
+  Memory,
+  Async,
+  Requests,
+>
+  extends
+    Omit<CustomStore<Messages, Events, Records, State, Declared, Memory>, 'create' | 'messages'>,
+    AsyncDefinition<Async, Requests> {
+  /** The fields of each message kind. Only an async plug-in may omit this. */
+  readonly messages?: Messages;
+  /** Starts a node. Called on every boot, after the records have been recovered. */
+  create(
+    host: StoreHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>> &
+      ([Async] extends [true] ? AsyncHost<Requests> : unknown),
+    options: CustomStoreOptions & OptionsOf<Declared>,
+  ): Created<StoreNode<MessageOf<Messages>, State, OperationResult>, State, Async, Requests>;
+}
+
+const FORM: PluginForm = {
+  kind: 'store',
+  keys: [...SHARED_KEYS, 'atomic', 'operations'],
+  firstNumber: 96,
+  handlers: ['onOperation', 'onMessage'],
+  optionalHandlers: ['onMembershipChange', 'onLeave'],
+};
+const OPERATIONS = ['create', 'read', 'update', 'put', 'delete', ...ATOMIC_OPERATIONS];
+
+const isFunction = (value: unknown) => typeof value === 'function';
+const valuesOf = (table: unknown): unknown[] => Object.values(table ?? {});
+
+/**
+ * Up to release 0.5, a store could keep its own helpers under these keys. Each test tells whether a
+ * value is meant for ringsim instead.
+ */
+const FORMERLY_FREE: Readonly<Record<string, (value: unknown) => boolean>> = {
+  memory: isFunction,
+  problem: isFunction,
+  settleTicks: isFunction,
+  assumptions: (value) => [value, ...valuesOf(value)].some(isFunction),
+  sometimes: (value) => valuesOf(value).some(isFunction),
+  parameters: (value) => valuesOf(value).some((each) => 'kind' in Object(each)),
+  links: (value) => ['fifo', 'reliable'].some((key) => key in Object(value)),
+  operations: (value) => Array.isArray(value) && typeof value[0] === 'string',
+};
+
+function helperKeysOf(members: Members): string[] {
+  if ('ownsNode' in members || 'eventually' in members) return [];
+  return Object.keys(members).filter(
+    (key) =>
+      Object.hasOwn(FORMERLY_FREE, key) &&
+      members[key] !== undefined &&
+      !FORMERLY_FREE[key]!(members[key]),
+  );
+}
+
+/**
+ * Validates a custom store and infers its message types from their declarations. Pass the result to
+ * `loadScenario` or `cluster` as `store`, or export it from a module for `--store`.
+ *
+ * @throws InputError if a required member is missing or invalid
+ */
+export function keyValueStore<
+  Messages extends MessageDeclarations = MessageDeclarations,
+  Events extends MessageDeclarations = MessageDeclarations,
+  Records extends MessageDeclarations = MessageDeclarations,
+  State = unknown,
+  const Declared extends { readonly [K in keyof Declared]: Parameter } = object,
+  Memory = unknown,
+  Async extends boolean = false,
+  Requests extends RequestDeclarations = RequestDeclarations,
+>(
+  store: StoreInput<Messages, Events, Records, State, Declared, Memory, Async, Requests>,
+): Omit<CustomStore<Messages, Events, Records, State, Declared, Memory>, 'invariants'> & {
+  /** A test may call an invariant that needs only the nodes. */
+  readonly invariants?: Readonly<Record<string, Invariant<State>>>;
+};
+export function keyValueStore(store: object): object {
+  adaptStore(withWireMessages(store));
+  noteCallSite(store);
+  noteOrigin(store, keyValueStore);
+  return store;
+}
+
+/**
+ * Validates a custom store and adapts it to the internal interface.
+ * @param path the module that the store was loaded from, if any
+ * @param protocols the messages of the custom protocols that the store may run with
+ * @throws InputError if a required member is missing or invalid
+ */
+export function adaptStore(
+  given: unknown,
+  path?: string,
+  protocols: readonly Catalog[] = [],
+): AdaptedStore {
+  const reject: Reject = rejecter(path ?? 'store');
+  const members = requireDefinition(given, 'store', reject);
+  const { noticeTicks, ownsNode, atomic = false } = members;
+  const ignored = helperKeysOf(members);
+  const operations = ignored.includes('operations') ? undefined : members['operations'];
+  if (noticeTicks !== undefined && ownsNode !== true)
+    reject('', 'is a membership protocol, not a store');
+  if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
+  optional(list(oneOf(...OPERATIONS)))(operations, `${path ?? 'store'}: operations`);
+  const own = { isAtomic: atomic, operations: operations as AdaptedStore['operations'] };
+  return { ...adaptPlugin(given, { ...FORM, ignored }, path, protocols), ...own };
+}

@@ -1,0 +1,72 @@
+/** Presents a compiled async module as a synchronous definition, which any host of plug-ins can run. */
+
+import { createRuntime } from '../../runtime/create-process';
+import { APPS_EPOCH_MS, type CompiledProgram, type ProcessHost } from '../../runtime/process-types';
+import type { LoadedPlugin, PluginRuntime } from '../async/loader';
+import { fields } from '../running/field-types';
+import { isAsync, originOf, withWireMessages } from '../definition/async-definition';
+import type { Members } from '../definition/plugin-definition';
+import { definitionIn } from '../definition/plugin-module';
+
+const CONDITIONS = ['invariants', 'eventually', 'sometimes', 'assumptions'];
+
+/** Every boot evaluates the definition, but it is validated only once for each run. */
+const unchecked = (definition: object) => definition;
+const API = { fields, keyValueStore: unchecked, membershipProtocol: unchecked };
+
+/** What the runtime reads before any node runs. */
+const MACHINE: Partial<ProcessHost> = {
+  args: [],
+  wallMs: () => APPS_EPOCH_MS,
+  monotonicMs: () => 0,
+  print(stream, text) {
+    // eslint-disable-next-line no-restricted-globals -- Output cannot affect the run.
+    console[stream === 'stdout' ? 'log' : 'error']('%s', text.replace(/\n$/, ''));
+  },
+};
+
+const loadedPrograms = new WeakMap<CompiledProgram, LoadedPlugin>();
+
+/**
+ * Returns the definition in a fresh instance of the module.
+ * @param select finds the definition in the module's exports
+ * @param imported a test's own instance of the definition, which may override any member but `create`
+ */
+export function asyncDefinition(
+  program: CompiledProgram,
+  select = definitionIn,
+  imported?: Members,
+): unknown {
+  const loaded =
+    loadedPrograms.get(program) ??
+    (createRuntime(program, { ...MACHINE } as ProcessHost) as PluginRuntime).loadPlugin(API);
+  loadedPrograms.set(program, loaded);
+  const { definition, run, create } = loaded(select);
+  if (!isAsync(definition)) return definition;
+  // Compiled code needs a turn to count its steps and to locate its errors.
+  const wrap = (value: unknown, isTable: boolean): unknown => {
+    if (typeof value === 'function')
+      return (...args: unknown[]) =>
+        wrap(
+          run((): unknown => value.apply(definition, args)),
+          isTable,
+        );
+    if (!isTable || typeof value !== 'object' || value === null) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, wrap(each, false)]));
+  };
+  const declared = imported ?? definition;
+  const result = withWireMessages(declared, program.plugin!.importsDgram) as Record<
+    string,
+    unknown
+  >;
+  if (imported === undefined)
+    for (const key in result) result[key] = wrap(result[key], CONDITIONS.includes(key));
+  // Only compiled properties report the module variables that they use.
+  else
+    for (const key of CONDITIONS)
+      if (key in result && result[key] === originOf(imported)?.members[key])
+        result[key] = wrap(definition[key], true);
+  if (typeof result['create'] === 'function')
+    result['create'] = Object.assign(create.bind(undefined, declared), program.plugin);
+  return result;
+}

@@ -1,0 +1,50 @@
+/** The validated form of a custom protocol or store. */
+
+import type { FaultKindName } from '../../common/fault-kinds';
+import type { ParameterProblem } from '../../membership/core/membership-protocol';
+import type { Parameter } from '../../membership/core/parameters';
+import type { Declarations } from './declarations';
+import type { Assumption, PluginHost, PluginNode, Property, RingPlace } from './plugin-api';
+import type { PluginMessages } from './plugin-messages';
+
+/** The largest faults that a plug-in tolerates. Without a bound, a search uses its own sizes. */
+export interface FaultBounds {
+  readonly clockStepTicks?: number | undefined;
+  readonly diskDelayTicks?: number | undefined;
+}
+
+export interface AdaptedPlugin {
+  readonly kind: 'protocol' | 'store';
+  readonly name: string;
+  /** The path of the module that the plug-in was loaded from, if any. */
+  readonly path: string | undefined;
+  /** Has the stack trace of the call that defined the plug-in, if that is known. */
+  readonly definedAt?: Error | undefined;
+  readonly messages: PluginMessages;
+  readonly events: Declarations;
+  /** Undefined if the plug-in does not use the disk. */
+  readonly records: Declarations | undefined;
+  /** Undefined if the plug-in does not declare the faults that it tolerates. */
+  readonly tolerates: readonly FaultKindName[] | undefined;
+  readonly bounds: FaultBounds;
+  readonly links: { readonly fifo?: boolean; readonly reliable?: boolean };
+  readonly parameters: Readonly<Record<string, Parameter>>;
+  /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */
+  readonly isAsync: boolean;
+  /** The size of the source code that each boot evaluates; 0 unless the plug-in is async. */
+  readonly bootBytes: number;
+  readonly ownsNode: boolean;
+  /** Whether it is a protocol in the form of release 0.5, which takes another kind of host. */
+  readonly isLegacy: boolean;
+  readonly invariants: (options: object) => Map<string, Property>;
+  readonly eventually: (options: object) => Map<string, Property>;
+  readonly sometimes: (options: object) => Map<string, Property>;
+  readonly assumptions: (options: object) => Map<string, Assumption>;
+  readonly memory: () => unknown;
+  readonly problem: (options: object, nodes: number) => ParameterProblem | undefined;
+  readonly noticeTicks: (options: object, nodes: number) => number;
+  /** Returns 0 if the plug-in declares no such time. */
+  readonly settleTicks: (options: object, nodes: number) => number;
+  readonly ringPlace: ((state: unknown) => RingPlace) | undefined;
+  readonly create: (host: PluginHost, options: object) => PluginNode;
+}

@@ -1,0 +1,182 @@
+/** A node that runs a user-defined store, alone or on top of a membership protocol. */
+
+import { type Address, nodeName } from '../../host/base/address';
+import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
+import { Timer } from '../../host/timer';
+import type { Membership } from '../../membership/core/membership';
+import type { ViewStore } from '../../membership/core/membership-protocol';
+import { protocolOf } from '../../membership/protocols';
+import type { Message } from '../../host/base/message';
+import type { NodeOptions, NodeStatus } from '../../node/node';
+import { AutoRing } from '../../hash-table/ring/auto-ring';
+import type { Operation, OperationResponse } from '../../hash-table/messages/store-messages';
+import { NO_VERSION } from '../../hash-table/data/record';
+import type { StoreOptions } from '../../hash-table/store/store-options';
+import { eventFieldsOf, resultFieldsOf, toStoreOperation } from './operation-events';
+import type { OperationResult, StoreHost, StoreNode } from './store-api';
+import { recordEvent } from '../../host/base/events';
+import { PluginRuntime } from './plugin-runtime';
+import { PluginView } from './plugin-view';
+import type { PropertyMonitor } from './property-monitor';
+
+export class CustomStoreNode implements Reactor {
+  private readonly settings: StoreOptions;
+  /** Undefined if the store owns the node. */
+  private readonly membership: Membership | undefined;
+  private readonly ring: AutoRing;
+  private readonly store: PluginRuntime<StoreNode>;
+  /** The view changes of this tick: whether each member is now in the view. */
+  private readonly changes = new Map<Address, boolean>();
+
+  constructor(
+    private readonly host: Host,
+    monitor: PropertyMonitor,
+    { membership, store, ring }: NodeOptions,
+    views?: ViewStore,
+  ) {
+    this.settings = store!;
+    this.ring = new AutoRing(host, ring.initial, () => {
+      // A store that owns the node has made the changes itself.
+      if (!monitor.plugin.ownsNode) this.reportChanges();
+    });
+    const joined = this.onJoined.bind(this);
+    const removed = this.onRemoved.bind(this);
+    const ignore = () => undefined;
+    const listener = {
+      joined,
+      returned: joined,
+      removed,
+      left: removed,
+      suspected: ignore,
+      aliveAgain: ignore,
+    };
+    if (!monitor.plugin.ownsNode)
+      this.membership = protocolOf(membership).create(host, membership, listener, views);
+    const view = this.membership?.view ?? new PluginView(host, listener);
+    this.store = new PluginRuntime(monitor.hostFor(host), monitor, view);
+  }
+
+  start(): void {
+    const { membership, store } = this;
+    const { view } = store;
+    if (membership === undefined && view instanceof PluginView) view.addSelf();
+    store.open(this.storeHost(), () => {
+      if (membership !== undefined && this.changes.size > 0) this.reportChanges();
+    });
+    if (membership === undefined) return;
+    // In a cluster that starts converged, the view is complete before the protocol reports anything.
+    if (view.size > 1) for (const member of view.members()) this.onJoined(member, 0);
+    membership.start();
+  }
+
+  leave(): void {
+    this.store.leave();
+    this.membership?.leave();
+  }
+
+  onMessage(from: Address, message: Message): boolean {
+    if (message.kind === 'operation') {
+      this.coordinate(message as Operation, from);
+      return true;
+    }
+    return (
+      this.store.onMessage(from, message) || this.membership?.onMessage(from, message) === true
+    );
+  }
+
+  onTimer(kind: TimerKind, data: number): void {
+    if (kind instanceof Timer) kind.run(data);
+    else if (!this.store.onTimer(kind, data)) this.membership!.onTimer(kind, data);
+  }
+
+  onDisk(token: DiskToken, result: DiskResult): void {
+    if (!this.store.onDisk(token, result)) this.membership?.onDisk?.(token, result);
+  }
+
+  onCommand(command: Message): void {
+    if (command.kind === 'operation') this.coordinate(command as Operation, undefined);
+  }
+
+  status(): NodeStatus {
+    const members = [...this.store.view.members()].sort((a, b) => a - b).map(nodeName);
+    return { members, ring: this.ring.status() };
+  }
+
+  inspect(): unknown {
+    const { membership, ring, store } = this;
+    return {
+      members: membership?.inspect(),
+      ring: ring.current.inspect(),
+      store: store.inspect(),
+    };
+  }
+
+  /** @param client the sender of the request; undefined for an operation that the scenario lists */
+  private coordinate(request: Operation, client: Address | undefined): void {
+    const { host, store } = this;
+    const operation = toStoreOperation(request, this.settings);
+    const fields = eventFieldsOf(operation);
+    recordEvent(host, {
+      kind: 'invoked',
+      ...fields,
+      value: request.value,
+      options: request.options,
+    });
+    let hasResponded = false;
+    const respond = (result: OperationResult, value?: string) => {
+      if (hasResponded) throw new Error(`respond was called twice for one ${fields.operation}`);
+      hasResponded = true;
+      const ended = { ...resultFieldsOf(operation, result, value), version: NO_VERSION };
+      recordEvent(host, { kind: 'completed', ...fields, ...ended, replaced: undefined });
+      if (client === undefined) return;
+      const response: OperationResponse = {
+        kind: 'answer',
+        client: request.client,
+        request: request.request,
+        ...ended,
+      };
+      host.send(client, response);
+    };
+    if (store.node === undefined) respond('unknown');
+    else store.afterHandler('onOperation', store.node.onOperation(operation, respond));
+  }
+
+  private onJoined(member: Address, incarnation: number): void {
+    this.changes.set(member, true);
+    this.ring.joined(member, incarnation);
+  }
+
+  private onRemoved(member: Address): void {
+    this.changes.set(member, false);
+    this.ring.removed(member);
+  }
+
+  private reportChanges(): void {
+    const { store } = this;
+    if (store.node === undefined) return;
+    const joined: Address[] = [];
+    const removed: Address[] = [];
+    for (const [member, isInView] of this.changes) (isInView ? joined : removed).push(member);
+    this.changes.clear();
+    store.afterHandler('onMembershipChange', store.node.onMembershipChange?.({ joined, removed }));
+  }
+
+  private storeHost(): Partial<StoreHost> {
+    const { host, ring, membership, settings } = this;
+    return {
+      // A store learns of its protocol's changes at the end of a tick, together with the ring.
+      ...(membership && { members: () => ring.current.owners.map(({ address }) => address) }),
+      replicasOf: (key) =>
+        ring.current.preferenceList(key, settings.replicas).map(({ address }) => address),
+      recordServed: (operation, result, value) => {
+        const ended = resultFieldsOf(operation, result, value);
+        recordEvent(host, {
+          kind: 'served',
+          ...eventFieldsOf(operation),
+          ...ended,
+          version: NO_VERSION,
+        });
+      },
+    };
+  }
+}

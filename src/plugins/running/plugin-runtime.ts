@@ -1,0 +1,183 @@
+/** Runs a custom protocol or store on one node: provides its host, and calls its handlers. */
+
+import type { Address } from '../../host/base/address';
+import type { Kinded, Message } from '../../host/base/message';
+import type { DiskResult, DiskToken, Host, TimerId, TimerKind } from '../../host/host';
+import { requireSynchronous } from '../../membership/checked-membership';
+import type { View } from '../../membership/core/membership';
+import type { AdaptedPlugin } from './adapted-plugin';
+import type { RecordedStoreEvent } from '../../node/custom-store-events';
+import { describe } from './field-types';
+import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
+import { PluginView } from './plugin-view';
+import type { PropertyMonitor } from './property-monitor';
+import { RecordLog } from './record-log';
+
+/** A protocol and a store can share a node, so each has its own timers and file. */
+const TIMERS: Readonly<Record<AdaptedPlugin['kind'], TimerKind>> = {
+  protocol: { name: 'protocol', layer: 'membership' },
+  store: { name: 'store', layer: 'store' },
+};
+const FILES = { protocol: 'protocol-log', store: 'log' };
+
+function rejectAsync(): never {
+  throw new TypeError('host.call and host.sleep need `async: true` in the definition');
+}
+const ASYNC_ONLY = { call: rejectAsync, sleep: rejectAsync };
+
+/** The return values of handlers are checked, because they could be promises. */
+type Handlers<Node> = {
+  readonly [K in keyof Node]: NonNullable<Node[K]> extends (...args: infer A) => unknown
+    ? (...args: A) => unknown
+    : never;
+};
+
+export class PluginRuntime<Extra = unknown> {
+  /** Undefined until the plug-in's records have been recovered. */
+  node: (Handlers<PluginNode> & Handlers<Extra>) | undefined;
+  private readonly plugin: AdaptedPlugin;
+  private readonly log: RecordLog | undefined;
+  /** The pending timers, by the number that the plug-in cancels them with. */
+  private readonly timers = new Map<number, { id: TimerId; callback: () => unknown }>();
+  private timersSet = 0;
+
+  constructor(
+    protected readonly host: Host,
+    protected readonly monitor: PropertyMonitor,
+    readonly view: View,
+  ) {
+    this.plugin = monitor.plugin;
+    const { records, kind } = this.plugin;
+    this.log = records && new RecordLog(host, records.catalog, FILES[kind]);
+  }
+
+  /**
+   * Recovers the plug-in's records, and then creates its instance.
+   * @param extras additional members of the host
+   */
+  open(extras?: object, onCreated?: () => void): void {
+    const create = (recovered: readonly Kinded[]) => {
+      const { tickMicros } = this.monitor.run;
+      const host = { ...this.pluginHost(recovered), ...extras, ...ASYNC_ONLY, tickMicros };
+      this.node = this.plugin.create(host, { ...this.monitor.options }) as typeof this.node;
+      this.afterHandler('create', undefined);
+      onCreated?.();
+    };
+    if (this.log === undefined) create([]);
+    else this.log.open(create);
+  }
+
+  leave(): void {
+    if (this.node?.onLeave !== undefined) this.afterHandler('onLeave', this.node.onLeave());
+  }
+
+  /** Returns false if the message is not the plug-in's. */
+  onMessage(from: Address, message: Message): boolean {
+    const own = this.plugin.messages.fromWire(message);
+    if (own === undefined) return false;
+    // A recovering node ignores messages, as it would if it were still down.
+    if (this.node !== undefined) this.afterHandler('onMessage', this.node.onMessage(from, own));
+    return true;
+  }
+
+  /** Returns false if the timer is not the plug-in's. */
+  onTimer(kind: TimerKind, timer: number): boolean {
+    if (kind !== TIMERS[this.plugin.kind]) return false;
+    const { callback } = this.timers.get(timer)!;
+    this.timers.delete(timer);
+    this.afterHandler('a timer callback', callback());
+    return true;
+  }
+
+  /** Returns false if the disk operation is not the plug-in's. */
+  onDisk(token: DiskToken, result: DiskResult): boolean {
+    if (this.log?.isWaitingFor(token) !== true) return false;
+    this.log.onDisk(token, result);
+    return true;
+  }
+
+  inspect(): unknown {
+    return this.node?.inspect?.();
+  }
+
+  afterHandler(handler: string, returned: unknown): void {
+    requireSynchronous(handler, returned);
+    for (const violation of this.monitor.update(this.host.self, this.node!))
+      this.host.record(violation);
+  }
+
+  private disk(recovered: readonly Kinded[]): StoreDisk {
+    const openLog = () => {
+      if (this.log !== undefined) return this.log;
+      throw new TypeError(`a ${this.plugin.kind} that uses the disk must declare its \`records\``);
+    };
+    return {
+      recovered,
+      append: (record) => {
+        this.plugin.records?.require(record);
+        openLog().append(record);
+      },
+      sync: (callback: () => unknown) => {
+        if (typeof callback !== 'function') throw new TypeError('sync needs a callback');
+        openLog().sync(() => {
+          this.afterHandler('a sync callback', callback());
+        });
+      },
+    };
+  }
+
+  private recordEvent(event: Kinded): void {
+    const { events } = this.plugin;
+    events.require(event);
+    const fields = events.catalog.plain(event);
+    const { key } = fields;
+    const recorded: RecordedStoreEvent = { kind: 'storeEvent', name: event.kind, fields };
+    this.host.record(typeof key === 'string' ? { ...recorded, key } : recorded);
+  }
+
+  private pluginHost(recovered: readonly Kinded[]): PluginHost {
+    const { host, monitor, plugin, timers, view } = this;
+    const clock = (name: 'monotonicNow' | 'wallNow') => () => {
+      monitor.hasReadClock = true;
+      return host[name]();
+    };
+    return {
+      self: host.self,
+      boot: host.boot,
+      random: { below: (bound) => host.random.below(bound) },
+      monotonicNow: clock('monotonicNow'),
+      wallNow: clock('wallNow'),
+      send: (to, message) => {
+        host.send(to, plugin.messages.toWire(to, message));
+      },
+      disk: this.disk(recovered),
+      record: this.recordEvent.bind(this),
+      setTimer: (delay, callback) => {
+        if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
+        if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
+        const timer = ++this.timersSet;
+        timers.set(timer, { id: host.setTimer(delay, TIMERS[plugin.kind], timer), callback });
+        return timer;
+      },
+      cancel: (timer) => {
+        const pending = timers.get(timer);
+        if (pending !== undefined) host.cancel(pending.id);
+        timers.delete(timer);
+      },
+      measure: (name, sample) => {
+        if (typeof name !== 'string' || !/^[a-z][\w-]*$/i.test(name))
+          throw new TypeError(`measure needs a one-word name such as hops, not ${describe(name)}`);
+        if (!Number.isFinite(sample))
+          throw new TypeError(`measure needs a finite number for ${name}, not ${describe(sample)}`);
+        host.record({ kind: 'measured', name, sample });
+      },
+      members: () => [...view.members()],
+      stateOf: (member) => view.stateOf(member),
+      updateView: (member, state, incarnation) => {
+        if ((plugin.kind === 'store' && !plugin.ownsNode) || !(view instanceof PluginView))
+          throw new TypeError('a store that calls updateView must declare `ownsNode: true`');
+        view.update(member, state, incarnation);
+      },
+    };
+  }
+}

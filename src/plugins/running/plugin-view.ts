@@ -1,0 +1,72 @@
+/** The membership view that ringsim keeps for a plug-in. */
+
+import type { Address } from '../../host/base/address';
+import type { Host } from '../../host/host';
+import { firstIncarnationOfBoot } from '../../membership/core/incarnations';
+import type { MembershipListener, MemberState, View } from '../../membership/core/membership';
+import { describe } from './field-types';
+
+const STATES = ['alive', 'suspected', 'removed', 'left'];
+
+export class PluginView implements View {
+  private readonly current = new Map<Address, MemberState>();
+  /** Includes former members. */
+  private readonly incarnations = new Map<Address, number>();
+
+  constructor(
+    private readonly host: Host,
+    private readonly listener: MembershipListener,
+  ) {}
+
+  get size(): number {
+    return this.current.size;
+  }
+
+  members(): Iterable<Address> {
+    return this.current.keys();
+  }
+
+  stateOf(member: Address): MemberState | undefined {
+    return this.current.get(member) ?? (this.incarnations.has(member) ? 'removed' : undefined);
+  }
+
+  addSelf(): void {
+    this.add('joined', this.host.self, firstIncarnationOfBoot(this.host.boot));
+  }
+
+  /** Reports the difference between a member's state and its previous one. */
+  update(member: Address, state: MemberState | 'left', incarnation?: number): void {
+    if (!STATES.includes(state))
+      throw new TypeError(`updateView needs one of ${STATES.join(', ')}, not ${describe(state)}`);
+    if (!Number.isInteger(member) || member < 1 || !Number.isInteger(incarnation ?? 0))
+      throw new TypeError('updateView needs an address and, optionally, an integer incarnation');
+    if (member === this.host.self) return;
+    const before = this.current.get(member);
+    const known = this.incarnations.get(member) ?? -1;
+    if (before === undefined) {
+      if (state === 'alive') this.add('joined', member, incarnation ?? known + 1);
+    } else if (state === 'removed' || state === 'left') {
+      this.current.delete(member);
+      this.host.record({ kind: state, member, incarnation: known });
+      this.listener[state](member);
+    } else {
+      if (state !== before) this.mark(member, state);
+      if (state === 'alive' && (incarnation ?? known) > known)
+        this.add('returned', member, incarnation!);
+    }
+  }
+
+  private mark(member: Address, state: 'alive' | 'suspected'): void {
+    const kind = state === 'alive' ? 'aliveAgain' : state;
+    this.current.set(member, state);
+    this.host.record({ kind, member });
+    this.listener[kind](member);
+  }
+
+  private add(kind: 'joined' | 'returned', member: Address, incarnation: number): void {
+    this.current.set(member, 'alive');
+    this.incarnations.set(member, incarnation);
+    this.host.record({ kind, member, incarnation });
+    this.listener[kind](member, incarnation);
+  }
+}

@@ -1,0 +1,169 @@
+/** Evaluates a plug-in's properties and assumptions. All nodes of a run share one monitor. */
+
+import { type Address, nodeName, type NodeName } from '../../host/base/address';
+import type { Host } from '../../host/host';
+import type { ViewStore } from '../../membership/core/membership-protocol';
+import type { AdaptedPlugin } from './adapted-plugin';
+import type { RecordedPropertyChange, RecordedViolation } from '../../node/custom-store-events';
+import type { Assumption, PluginNode, Property, ProposedFault, RunContext } from './plugin-api';
+
+export type NodeFault = Extract<ProposedFault, { readonly address: Address }>;
+
+export function nodeFault(kind: NodeFault['kind'], address: Address): NodeFault {
+  return { kind, node: nodeName(address), address };
+}
+
+/** A map would have to hash a new string after every handler. */
+const NAMES: NodeName[] = [];
+
+export class PropertyMonitor implements ViewStore {
+  /** Hosts set this whenever the plug-in reads a clock. */
+  hasReadClock = false;
+  /** Whether the passing of time alone could change the results of the latest `sample`. */
+  dependsOnTime = false;
+  /** The `sometimes` properties that have not held yet. */
+  readonly unreached: Map<string, Property>;
+  onReached: ((name: string) => void) | undefined;
+  /** Called with each new state, after the invariants have seen it. */
+  onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
+  private readonly states = new Map<NodeName, unknown>();
+  /** The nodes whose latest `inspect` read a clock. Any other state changes only in a handler. */
+  private readonly timed = new Map<Address, PluginNode>();
+  private readonly byAddress = new Map<Address, unknown>();
+  /** The invariants that have held so far. Only the first violation of each is reported. */
+  private readonly holding: Map<string, Property>;
+  /** The latest result of each eventual property. */
+  private readonly sampled = new Map<string, true | string>();
+  private readonly eventually: ReadonlyMap<string, Property>;
+  private readonly assumptions: ReadonlyMap<string, Assumption>;
+  private memory: unknown;
+
+  constructor(
+    readonly plugin: AdaptedPlugin,
+    readonly options: object,
+    readonly run: Pick<RunContext, 'now' | 'faults'> & {
+      readonly tickMicros?: number | undefined;
+      readonly schedule?: { hostFor?(host: Host): Host } | undefined;
+      afterUpdate?(monitor: PropertyMonitor, node: Address, state: unknown): void;
+    },
+  ) {
+    this.holding = plugin.invariants(options);
+    this.eventually = plugin.eventually(options);
+    this.unreached = plugin.sometimes(options);
+    this.assumptions = plugin.assumptions(options);
+  }
+
+  /** A schedule can take over the plug-in's messages, timers and syncs. */
+  hostFor(host: Host): Host {
+    return this.run.schedule?.hostFor?.(host) ?? host;
+  }
+
+  discardView(node: Address): void {
+    this.states.delete(nodeName(node));
+    this.byAddress.delete(node);
+    this.timed.delete(node);
+  }
+
+  /** Returns the invariants that a node's new state violates. */
+  update(address: Address, node: PluginNode): RecordedViolation[] {
+    const dueNow = this.holding.size + this.unreached.size;
+    if (dueNow + this.eventually.size + this.assumptions.size === 0) return [];
+    this.inspect(address, node);
+    if (dueNow > 0) this.refresh(address);
+    const violations: RecordedViolation[] = [];
+    for (const [name, invariant] of this.holding) {
+      const detail = this.evaluate('invariant', name, invariant);
+      if (detail === true) continue;
+      this.holding.delete(name);
+      violations.push({ kind: 'invariantViolated', name, detail });
+    }
+    this.reportCoverage();
+    this.run.afterUpdate?.(this, address, this.byAddress.get(address));
+    return violations;
+  }
+
+  /**
+   * Returns the eventual properties whose result differs from the one last returned.
+   * @param ignoresDetail whether to omit a violation of which only the description has changed
+   */
+  sample(ignoresDetail: boolean): RecordedPropertyChange[] {
+    if (this.states.size === 0 || this.eventually.size === 0) return [];
+    this.refresh();
+    this.hasReadClock = this.timed.size > 0;
+    const changes: RecordedPropertyChange[] = [];
+    for (const [name, property] of this.eventually) {
+      const result = this.evaluate('property', name, property, this.watchedContext());
+      const previous = this.sampled.get(name);
+      const holds = result === true;
+      if (result === previous || (ignoresDetail && !holds && typeof previous === 'string'))
+        continue;
+      this.sampled.set(name, result);
+      changes.push({ kind: 'propertyChanged', name, holds, detail: holds ? '' : result });
+    }
+    this.dependsOnTime = this.hasReadClock;
+    return changes;
+  }
+
+  /** Returns the name of the first assumption that a fault would break. */
+  brokenBy(fault: ProposedFault): string | undefined {
+    if (this.assumptions.size > 0) this.refresh();
+    for (const [name, assumption] of this.assumptions) {
+      const result: unknown = assumption(fault, this.states, this.context());
+      if (result === false) return name;
+      if (result !== true) throw new TypeError(`the assumption ${name} must return true or false`);
+    }
+    return undefined;
+  }
+
+  private reportCoverage(): void {
+    for (const [name, property] of this.unreached) {
+      if (this.evaluate('property', name, property) !== true) continue;
+      this.unreached.delete(name);
+      this.onReached?.(name);
+    }
+    this.onUpdate?.(this.states, this.context());
+  }
+
+  private inspect(address: Address, node: PluginNode): void {
+    if (typeof node.inspect !== 'function')
+      throw new TypeError(`a ${this.plugin.kind} with properties needs an inspect method`);
+    this.hasReadClock = false;
+    const state = node.inspect();
+    if (this.hasReadClock as boolean) this.timed.set(address, node);
+    else if (this.timed.size > 0) this.timed.delete(address);
+    this.states.set((NAMES[address] ??= nodeName(address)), state);
+    this.byAddress.set(address, state);
+  }
+
+  /** Brings the states that depend on a clock up to date. */
+  private refresh(except?: Address): void {
+    if (this.timed.size === 0) return;
+    for (const [address, node] of this.timed) if (address !== except) this.inspect(address, node);
+  }
+
+  private evaluate(
+    noun: string,
+    name: string,
+    property: Property,
+    context = this.context(),
+  ): true | string {
+    const result: unknown = property(this.states, context);
+    if (typeof result === 'boolean' || typeof result === 'string') return result || '';
+    throw new TypeError(`the ${noun} ${name} must return true, false or a description`);
+  }
+
+  private context(): RunContext {
+    const { run, options, byAddress } = this;
+    this.memory ??= this.plugin.memory();
+    return { now: run.now, faults: run.faults, options, byAddress, memory: this.memory };
+  }
+
+  /** Returns a context in which reading `now` counts as reading a clock. */
+  private watchedContext(): RunContext {
+    const get = () => {
+      this.hasReadClock = true;
+      return this.run.now;
+    };
+    return Object.defineProperty(this.context(), 'now', { get });
+  }
+}

@@ -1,0 +1,243 @@
+/** Compiles a user's program, with its dependencies, so that it can run as a virtual process. */
+
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { builtinModules, isBuiltin } from 'node:module';
+import { relative, resolve, sep } from 'node:path';
+import type { Metafile } from 'esbuild';
+import {
+  type CompiledProgram,
+  mapReplacements,
+  type Replacements,
+  type SourceSite,
+} from '../process-types';
+import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
+import { InputError } from '../../common/input-error';
+import { compilerErrors, loadEsbuild } from './esbuild';
+import { unreadable } from '../../common/system-error';
+import { bundleProgram, installedPackages } from './bundle-program';
+import { instrument, type Origin } from './instrument';
+import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
+
+/** Matches the directory of the installed package that a path is in. */
+const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
+
+/** Matches a declaration that cannot be read before it runs. */
+const LEXICAL = /^(export\s+(default\s+)?)?(const(?!\s+enum\b)|let|class)\b/;
+
+const REPLACEABLE = /^(?!ringsim([/:]|$))[@#]?\w[\w.:-]*(\/[\w.-]+)*$/;
+
+interface SourceMap {
+  readonly sources: string[];
+}
+
+interface Compilation {
+  readonly program: CompiledProgram;
+  readonly inputs: readonly string[];
+  readonly versions: string;
+}
+
+const compilations = new Map<string, Compilation>();
+
+/**
+ * Compiles a JavaScript or TypeScript program without checking its types. The result is reused
+ * until one of its files changes.
+ * @param baseDirectory the directory that `path` and the reported source positions are relative to
+ * @param replace the path of the file that replaces each module
+ * @throws InputError if a file is missing or cannot be compiled
+ */
+export function compileProgram(
+  path: string,
+  baseDirectory: string,
+  replace: Replacements = {},
+  isPlugin = false,
+): CompiledProgram {
+  const entry = findEntry(path, baseDirectory);
+  const base = realpathSync(baseDirectory);
+  const invalid = Object.keys(replace).find((name) => !REPLACEABLE.test(name));
+  if (invalid !== undefined) {
+    const problem =
+      'is not a package or a built-in module that can be replaced, such as pino or http';
+    throw new InputError('replace', `"${invalid}" ${problem}`);
+  }
+  const replacements = mapReplacements(replace, (file) => findEntry(file, baseDirectory));
+  const key = JSON.stringify([base, entry, replacements, isPlugin]);
+  let known = compilations.get(key);
+  if (known !== undefined && versionsOf(known.inputs) !== known.versions) known = undefined;
+  if (known === undefined) {
+    try {
+      known = compile(entry, base, replacements, isPlugin);
+    } catch (error) {
+      throw compilerErrors(error, path, '');
+    }
+    compilations.set(key, known);
+  }
+  return known.program;
+}
+
+function findEntry(path: string, baseDirectory: string): string {
+  let entry: string;
+  try {
+    entry = realpathSync(resolve(baseDirectory, path));
+  } catch (error) {
+    throw unreadable(path, error);
+  }
+  if (statSync(entry).isFile()) return entry;
+  throw new InputError(path, 'is not a file; name a JavaScript or TypeScript file');
+}
+
+function versionsOf(files: readonly string[]): string {
+  const stats = files.map((file) => statSync(file, { throwIfNoEntry: false }));
+  return stats.map((stat) => `${stat?.mtimeMs ?? ''} ${stat?.size ?? ''}`).join();
+}
+
+function compile(
+  entry: string,
+  base: string,
+  replacements: Replacements,
+  isPlugin: boolean,
+): Compilation {
+  const esbuild = loadEsbuild();
+  // Only an ES module can have a top-level await, and only a function's await can be lowered.
+  // The program is therefore bundled first, and lowered once it is a function.
+  const { outputFiles, metafile } = bundleProgram(entry, base, replacements, isPlugin);
+  const [mapText, bundle] = outputFiles.map(({ text }) => text) as [string, string];
+  const map = JSON.parse(mapText) as SourceMap;
+  const sites: SourceSite[] = [];
+  const [misplaced] = importersOf('ringsim', metafile);
+  if (misplaced !== undefined && !isPlugin)
+    throw new InputError(
+      displayPath(base, misplaced),
+      'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client',
+    );
+  const checking = importersOf('ringsim/check', metafile);
+  if (isPlugin && [...checking, ...importersOf('ringsim/client', metafile)].length > 0)
+    throw new InputError(entry, 'ringsim/check and ringsim/client are for apps, not for plug-ins');
+  const lines = bundle.split('\n');
+  const owners = bundledFiles(lines, metafile);
+  const marker = (name: string) =>
+    `$sim.loading.isPackage = ${String(name !== '')};${PACKAGE_MARKER}${name}\n`;
+  const marked = lines.map((line, i) =>
+    owners[i] === owners[i - 1] ? `${line}\n` : marker(packageOf(owners[i]!, entry)),
+  );
+  const { script, assertions } = instrument(
+    marked.join('') + marker(''),
+    locator(map, owners, entry, base, sites, checking, isPlugin),
+    isPlugin,
+  );
+  const { code } = esbuild.transformSync(script, {
+    supported: LOWERED,
+    minifyWhitespace: true,
+    legalComments: 'inline',
+    logLevel: 'silent',
+  });
+  const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
+    imports.map(({ path }) => path),
+  );
+  const importsDgram = imported.some((name) => /^(node:)?dgram$/.test(name));
+  const missing = imported.filter((name) => !isBuiltin(name));
+  const files = Object.keys(metafile.inputs)
+    .map((input) => resolve(input))
+    .filter((file) => existsSync(file));
+  const installed = installedPackages(files.filter((file) => !isOwn(file)));
+  const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
+  const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
+  const sourceBytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
+  const program = {
+    file: displayPath(base, entry),
+    digest: sha256(digests.join()),
+    code: `Object.assign($sim.externals, ${externals});${code}
+var { __async, __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
+return $main; //# sourceURL=${PROGRAM_URL}`,
+    isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
+    replace: mapReplacements(replacements, (file) => displayPath(base, file)),
+    sites,
+    sources: readSources(sites, base),
+    assertions: assertions.map((site) => sites[site]!),
+    runtime: runtimeCode(),
+    ...(isPlugin && { plugin: { importsDgram, sourceBytes } }),
+  };
+  return { program, inputs: files, versions: versionsOf(files) };
+}
+
+function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
+  // A source map can name files that do not exist.
+  const files = [...new Set(sites.map(({ file }) => file))].filter((file) =>
+    existsSync(resolve(base, file)),
+  );
+  return Object.fromEntries(files.map((file) => [file, readFileSync(resolve(base, file), 'utf8')]));
+}
+
+function importersOf(module: string, { inputs }: Metafile): string[] {
+  return Object.entries(inputs).flatMap(([file, { imports }]) =>
+    imports.some(({ original }) => original === module) ? resolve(file) : [],
+  );
+}
+
+/** Returns the file that each line of a bundle came from. A comment precedes each file's code. */
+function bundledFiles(lines: readonly string[], { inputs }: Metafile): (string | undefined)[] {
+  let file: string | undefined;
+  return lines.map((line) =>
+    line.startsWith('// ') && Object.hasOwn(inputs, line.slice(3))
+      ? (file = resolve(line.slice(3)))
+      : file,
+  );
+}
+
+/** Returns the name of the package that a file is in, or an empty string for the user's files. */
+function packageOf(file: string, entry: string): string {
+  const [directory, name = ''] = PACKAGE.exec(file) ?? [];
+  // The entry file may itself be in a package, as ringsim's examples are.
+  return directory === PACKAGE.exec(entry)?.[0] ? '' : name.replace(sep, '/');
+}
+
+/** Returns a function that maps positions in the bundle to files, and adds sites on demand. */
+function locator(
+  map: SourceMap,
+  owners: readonly (string | undefined)[],
+  entry: string,
+  base: string,
+  sites: SourceSite[],
+  checking: readonly string[],
+  isPlugin: boolean,
+) {
+  const { TraceMap, traceSegment } =
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
+    require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
+  const trace = new TraceMap(map as never);
+  const sources = map.sources.map((source) => {
+    const path = resolve(base, decodeURIComponent(source));
+    // A library's own source map can name files that do not exist.
+    if (packageOf(path, entry) !== '' || isOwn(path) || !existsSync(path)) return undefined;
+    const lines = readFileSync(path, 'utf8').split('\n');
+    return { file: isPlugin ? path : displayPath(base, path), lines, ids: [] as number[] };
+  });
+  const origins: Record<string, Origin> = {};
+  return (line: number, column: number): Origin | undefined => {
+    const owner = owners[line - 1];
+    if (owner === undefined) return undefined;
+    const origin = (origins[owner] ??= {
+      file: displayPath(base, owner),
+      isEntry: owner === entry && !isPlugin,
+      packageName: packageOf(owner, entry),
+      hasChecks: checking.includes(owner),
+    });
+    const [, source = -1, row = 0, offset] = traceSegment(trace, line - 1, column) ?? [];
+    if (sources[source] === undefined) return origin;
+    const { file, lines, ids } = sources[source];
+    const site = () => (ids[row] ??= sites.push({ file, line: row + 1 }) - 1);
+    return { ...origin, site, isLexical: LEXICAL.test(lines[row]?.slice(offset) ?? '') };
+  };
+}
+
+function isOwn(path: string): boolean {
+  return path.startsWith(OWN_DIRECTORY + sep);
+}
+
+function displayPath(base: string, path: string): string {
+  return relative(base, path).replaceAll(sep, '/');
+}
+
+function sha256(text: string | Buffer): string {
+  return createHash('sha256').update(text).digest('hex');
+}

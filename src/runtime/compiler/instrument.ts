@@ -1,0 +1,373 @@
+/**
+ * Rewrites a bundled ES module as a function body that reports its position and counts its steps.
+ * Stack traces could not do this: they are slow, differ between engines and end at each `await`.
+ * The inserted calls are described in `Probes`.
+ */
+
+import type {
+  AnyNode,
+  BlockStatement,
+  CallExpression,
+  Function as FunctionNode,
+  ImportDeclaration,
+  NewExpression,
+} from 'acorn';
+import { changedObjects } from '../changed-objects';
+import { rewriteAsync } from './async-syntax';
+import type { Editor } from './editor';
+import { FunctionNames, namingOf } from './function-names';
+import { childrenOf, ModuleScope } from './module-variables';
+
+/** Where a node of the bundle came from. */
+export interface Origin {
+  /** In the form of `SourceSite.file`. */
+  readonly file: string;
+  readonly isEntry: boolean;
+  /** Empty for the user's files. */
+  readonly packageName: string;
+  /** Whether the file imports `ringsim/check`. */
+  readonly hasChecks: boolean;
+  /** Returns the index of the position in the program's sites. Libraries have no sites. */
+  readonly site?: () => number;
+  /** Whether the user's file has `const`, `let` or `class` at the position. */
+  readonly isLexical?: boolean;
+}
+
+type Locate = (line: number, column: number) => Origin | undefined;
+
+/** What the bundler must replace `require.main` with. */
+export const REQUIRE_MAIN = '$requireMain';
+
+/** The variables that inserted code refers to, which the program must not declare. */
+export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $loop, $main, $sim, $step,
+  Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
+
+/** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
+const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
+
+/** Built-in methods that depend on the locale or return a native promise. */
+const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
+
+/**
+ * The functions in which Redis clients create and encode a command. `$1` is the first parameter.
+ * With other clients, a command has the site of the code that writes it.
+ */
+const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
+  ['initPromise', [/\/(built|lib)\/command\.[jt]s$/i, 'commandCreated(this)']],
+  ['toWritable', [/\/(built|lib)\/command\.[jt]s$/i, 'commandEncoded(this)']],
+  ['sendCommand', [/\/io(redis|valkey)[^/]*\/built\/redis\.js$/i, 'commandSent(this, $1)']],
+  ['push', [/\/client\/linked-list\.[jt]s$/, 'commandCreated($1?.args)']],
+  ['unshift', [/\/client\/linked-list\.[jt]s$/, 'commandCreated($1?.args)']],
+  ['encodeCommand', [/\/RESP\/encoder\.[jt]s$/, 'commandEncoded($1)']],
+]);
+
+/**
+ * The globals that are used most become local variables, which are faster to read. Outside strict
+ * mode, esbuild would rename the functions that are declared in a block.
+ */
+const PROLOGUE = `'use strict'; const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, $frame = 0, ${REQUIRE_MAIN} = require.main;
+const { Promise, Buffer } = globalThis;`;
+
+/**
+ * Returns a script whose function `$main` runs the program, and which is async only if it must be,
+ * and the sites of the assertions that should be reached.
+ */
+export function instrument(
+  code: string,
+  locate: Locate,
+  isPlugin: boolean,
+): { script: string; assertions: number[] } {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
+  const { parse } = require('acorn') as typeof import('acorn');
+  const rewriter = new Rewriter(code, locate, isPlugin);
+  rewriter.visit(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }));
+  const { imports, hasTopLevelAwait, assertions } = rewriter;
+  const main = `${hasTopLevelAwait ? 'async ' : ''}function $main() {`;
+  const body = `try {${rewriter.result()}\n} catch ($error) { throw $sim.thrown($error) }`;
+  return { script: [PROLOGUE, main, ...imports, body, '}'].join('\n'), assertions };
+}
+
+class Rewriter implements Editor {
+  readonly imports: string[] = [];
+  readonly assertions: number[] = [];
+  hasTopLevelAwait = false;
+  private readonly functions: FunctionNode[] = [];
+  /** In a plug-in, the scope of the bundle and that of the current CommonJS module. */
+  private readonly scopes: ModuleScope[] = [];
+  private readonly moduleBodies = new Set<unknown>();
+  private readonly names = new FunctionNames(this);
+  private readonly changed = new Set<AnyNode>();
+  /** Edits at the same position apply in this order, so they nest as the nodes do. */
+  private readonly edits: { start: number; end: number; text: string }[] = [];
+
+  constructor(
+    private readonly code: string,
+    private readonly locate: Locate,
+    private readonly isPlugin: boolean,
+  ) {}
+
+  result(): string {
+    let [text, position] = ['', 0];
+    for (const edit of this.edits.sort((a, b) => a.start - b.start || a.end - b.end)) {
+      text += this.code.slice(position, edit.start) + edit.text;
+      position = edit.end;
+    }
+    return text + this.code.slice(position);
+  }
+
+  visit(node: AnyNode, parent?: AnyNode): void {
+    if (this.names.removed.has(node)) {
+      this.replace(node, '');
+      return;
+    }
+    const editsBefore = this.edits.length;
+    const isFunction = node.type.includes('Function');
+    if (parent !== undefined) this.markStatement(node, parent);
+    for (const object of changedObjects(node)) this.changed.add(object);
+    const isExecutor =
+      parent?.type === 'NewExpression' &&
+      parent.arguments[0] === node &&
+      (isFunction || node.type === 'Identifier' || node.type === 'MemberExpression') &&
+      'name' in parent.callee &&
+      parent.callee.name === 'Promise';
+    if (isExecutor) this.insert(node.start, '$sim.watchPromise(');
+    const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
+    closers.unshift(...this.names.rewrite(node, parent));
+    const close = namingOf(node) ? undefined : this.rewrite(node, parent);
+    // The children of a node that was replaced are gone.
+    if (this.edits.slice(editsBefore).some(({ end, start }) => start < end && end === node.end))
+      return;
+    if (isFunction) this.functions.push(node as FunctionNode);
+    const isModule =
+      this.isPlugin &&
+      (node.type === 'Program' ||
+        (node.type === 'BlockStatement' && this.moduleBodies.has(parent)));
+    if (isModule) this.scopes.push(new ModuleScope(node.start, node.body));
+    for (const value of Object.values(node) as unknown[]) {
+      if (Array.isArray(value)) for (const each of value) this.visitChild(each, node);
+      else this.visitChild(value, node);
+    }
+    if (isModule) this.insert(parent ? node.end - 1 : node.end, this.scopes.pop()!.declaration());
+    if (isFunction) this.functions.pop();
+    close?.();
+    for (const each of closers) each();
+    if (isExecutor) this.insert(node.end, ')');
+  }
+
+  private visitChild(value: unknown, parent: AnyNode): void {
+    if (typeof value === 'object' && value !== null && 'type' in value)
+      this.visit(value as AnyNode, parent);
+  }
+
+  private markStatement(node: AnyNode, { type }: AnyNode): void {
+    const isInList = type === 'Program' || type === 'BlockStatement' || type === 'SwitchCase';
+    if (!isInList || !/Statement$|^(Variable|Class)Declaration$/.test(node.type)) return;
+    const site = this.siteOf(node);
+    if (site !== undefined) this.insert(node.start, `$at($frame + ${site});`);
+  }
+
+  /** Makes the edits that precede a node's children, and returns those that follow them. */
+  private rewrite(node: AnyNode, parent: AnyNode | undefined): (() => void) | undefined {
+    switch (node.type) {
+      case 'CallExpression':
+      case 'NewExpression': {
+        if (node.callee.type === 'Identifier' && this.isModuleWrapper(node.callee.name, node)) {
+          const { start, end } = node.arguments[0]!;
+          this.moduleBodies.add(childrenOf(node.arguments[0]!).flatMap(childrenOf)[0]);
+          const { file, isEntry, packageName } = this.originOf(node)!;
+          const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
+          return this.wrap(start, end, '$sim.module(', `, ${module})`);
+        }
+        // The site is set after the arguments are evaluated, because they may contain calls.
+        const { callee } = node;
+        const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
+        if (site === undefined || this.code[node.end - 1] !== ')') return undefined;
+        if (isAssertion(node) && this.originOf(node)?.hasChecks === true)
+          this.assertions.push(site);
+        const last = node.arguments.at(-1);
+        if (last === undefined)
+          return this.wrap(node.end - 1, node.end - 1, '', `...$at($frame + ${site}, [])`);
+        const { start, end } = last.type === 'SpreadElement' ? last.argument : last;
+        return this.wrap(start, end, `$at($frame + ${site}, (`, '))');
+      }
+      case 'VariableDeclaration':
+        // The bundler declares all top-level variables with `var`, which can be read too early.
+        if (parent?.type === 'Program' && node.kind === 'var' && this.originOf(node)?.isLexical)
+          this.replace({ start: node.start, end: node.start + 'var'.length }, 'let');
+        return undefined;
+      case 'ExpressionStatement': {
+        // A branch without braces has no room for the statement that `markStatement` adds.
+        const site = parent?.type === 'IfStatement' ? this.siteOf(node) : undefined;
+        if (site !== undefined) this.insert(node.start, `$at($frame + ${site}), `);
+        return undefined;
+      }
+      case 'CatchClause':
+        if (node.param?.type === 'Identifier' && this.siteOf(node) !== undefined)
+          this.insert(node.body.start + 1, `$sim.thrown(${node.param.name});`);
+        return undefined;
+      case 'AwaitExpression': {
+        if (this.functions.length === 0) this.hasTopLevelAwait = true;
+        const site = this.siteOf(node);
+        if (site === undefined) return undefined;
+        // The caller continues while this function waits, so it gets its site back.
+        const caller = this.functions.length === 0 ? site : '$caller';
+        this.insert(node.start, `$at($frame + ${site}, `);
+        return this.wrap(node.start + 'await'.length, node.end, ` $at(${caller}, `, '))');
+      }
+      case 'ForOfStatement':
+      case 'ForInStatement':
+      case 'ForStatement':
+      case 'WhileStatement':
+      case 'DoWhileStatement': {
+        if ('await' in node && node.await && this.functions.length === 0)
+          this.hasTopLevelAwait = true;
+        const site = this.siteOf(node);
+        const owner = JSON.stringify(this.originOf(node)?.packageName ?? '');
+        const step = site === undefined ? `$step(${owner})` : `$at($frame + ${site})`;
+        return this.wrap(node.body.start, node.body.end, `{${step};`, '}');
+      }
+      case 'FunctionDeclaration':
+      case 'FunctionExpression':
+      case 'ArrowFunctionExpression':
+        return this.rewriteFunction(node, parent);
+      case 'MemberExpression': {
+        const { object, property } = node;
+        const isAssigned = parent?.type === 'AssignmentExpression' && parent.left === node;
+        if (isAssigned && node.computed && this.code.endsWith('.prototype', object.end)) {
+          return this.wrap(object.start, object.end, '$sim.growing((', '))');
+        }
+        if (this.changed.has(object))
+          return this.wrap(object.start, object.end, '$changing((', '))');
+        if (property.type !== 'Identifier' || !CHECKED_METHOD.test(property.name)) return undefined;
+        if (parent?.type !== 'CallExpression' || object.type === 'Super') return undefined;
+        // Wrapping part of an optional chain would end the chain early.
+        const isInChain = this.code.slice(object.start, object.end).includes('?.');
+        if (isInChain && !node.optional)
+          this.edits.push({ start: property.start - 1, end: property.start, text: '?.' });
+        return this.wrap(object.start, object.end, '$sim.checkMethod((', `), "${property.name}")`);
+      }
+      default:
+        this.rewriteModuleSyntax(node);
+        return undefined;
+    }
+  }
+
+  private rewriteFunction(node: AnyNode & FunctionNode, parent: AnyNode | undefined) {
+    const { body, params } = node;
+    const site = this.siteOf(body);
+    if (site !== undefined) {
+      // A library that calls the user back continues to work for its original caller.
+      const uses = this.moduleBodies.has(node) ? [] : this.scopes.map((scope) => scope.probe(body));
+      const enter = `${uses.join('')}const $caller = $sim.enter(), $frame = $sim.frameOf($caller); try {`;
+      const leave =
+        '} catch ($error) { throw $sim.thrown($error) } finally { $sim.leave($caller) }';
+      if (body.type === 'BlockStatement')
+        return this.wrap(
+          body.start + 1,
+          body.end - 1,
+          enter + this.hoistRedeclared(body, params),
+          leave,
+        );
+      const start = this.code.lastIndexOf('=>', body.start) + '=>'.length;
+      return this.wrap(start, node.end, `{${enter} $at($frame + ${site}); return (`, `) ${leave}}`);
+    }
+    const name = parent?.type === 'MethodDefinition' ? parent.key : node.id;
+    const [file, probe] = CLIENT_PROBES.get(name?.type === 'Identifier' ? name.name : '') ?? [];
+    if (probe !== undefined && file!.test(this.originOf(body)?.file ?? '')) {
+      const first = params[0]?.type === 'Identifier' ? params[0].name : 'undefined';
+      this.insert(body.start + 1, `$sim.${probe.replace('$1', first)};`);
+    }
+    const { packageName = '' } = this.originOf(body) ?? {};
+    if (packageName === '') return undefined;
+    const note = `$sim.latest.package = ${JSON.stringify(packageName)}`;
+    if (body.type !== 'BlockStatement') return this.wrap(body.start, body.end, `(${note}, `, ')');
+    this.insert(body.start + 1, `${note};`);
+    return undefined;
+  }
+
+  /** Unlike a function's body, a `try` block cannot declare the name of a function twice. */
+  private hoistRedeclared(
+    { body, start, end }: BlockStatement,
+    params: readonly AnyNode[],
+  ): string {
+    const ids = body.flatMap((each) => (each.type === 'FunctionDeclaration' ? each.id : []));
+    let hoisted = '';
+    for (const id of ids) {
+      const isRepeated = [...ids, ...params].some(
+        (other) => other !== id && 'name' in other && other.name === id.name,
+      );
+      if (!isRepeated && !this.code.slice(start, end).includes(`var ${id.name}`)) continue;
+      this.insert(id.end, `$${id.start}`);
+      hoisted += `var ${id.name} = $sim.named(${id.name}$${id.start}, "${id.name}");`;
+    }
+    return hoisted;
+  }
+
+  /** Recognizes the calls with which the bundler defines a module that is evaluated on demand. */
+  private isModuleWrapper(callee: string, call: CallExpression | NewExpression): boolean {
+    const hasBody = call.arguments[0]?.type === 'ObjectExpression';
+    return this.functions.length === 0 && hasBody && /^__(commonJS|esm)$/.test(callee);
+  }
+
+  private rewriteModuleSyntax(node: AnyNode): void {
+    if (node.type === 'ImportDeclaration') {
+      this.imports.push(...declarationsOf(node));
+      this.replace(node, '');
+    } else if (node.type === 'ImportExpression') {
+      const text = '((name) => Promise.resolve(name).then($sim.import))';
+      this.edits.push({ start: node.start, end: node.start + 'import'.length, text });
+    } else if (node.type === 'MetaProperty' && node.meta.name === 'import') {
+      const { file = '', isEntry = false } = this.originOf(node) ?? {};
+      this.replace(node, `$sim.importMeta(${JSON.stringify(file)}, ${String(isEntry)})`);
+    } else if (node.type === 'BinaryExpression' && /^[!=]==?$/.test(node.operator)) {
+      // `require.main === module`
+      const names = [node.left, node.right].map((side) => ('name' in side ? side.name : ''));
+      if (!names.includes(REQUIRE_MAIN) || !names.some((name) => /^module\d*$/.test(name))) return;
+      this.replace(node, String(this.originOf(node)?.isEntry === node.operator.startsWith('=')));
+    }
+  }
+
+  private originOf({ loc }: AnyNode): Origin | undefined {
+    return this.locate(loc!.start.line, loc!.start.column);
+  }
+
+  private siteOf(node: AnyNode): number | undefined {
+    return this.originOf(node)?.site?.();
+  }
+
+  insert(position: number, text: string): void {
+    this.edits.push({ start: position, end: position, text });
+  }
+
+  replace({ start, end }: { start: number; end: number }, text: string): void {
+    this.edits.push({ start, end, text });
+  }
+
+  /** Inserts the opening text, and returns a function that inserts the closing text. */
+  wrap(start: number, end: number, open: string, close: string): () => void {
+    this.insert(start, open);
+    return () => {
+      this.insert(end, close);
+    };
+  }
+}
+
+/** `always(false, name)` is left out, because it marks a line that must not be reached. */
+function isAssertion({ callee, arguments: args }: CallExpression | NewExpression): boolean {
+  // TypeScript compiles a call of an import to `(0, module.name)(...)`.
+  const target = callee.type === 'SequenceExpression' ? callee.expressions.at(-1)! : callee;
+  const name = target.type === 'MemberExpression' ? target.property : target;
+  if (name.type !== 'Identifier' || !ASSERTION.test(name.name) || args.length !== 2) return false;
+  return args[0]!.type !== 'Literal' || args[0].value !== false;
+}
+
+function declarationsOf({ source, specifiers }: ImportDeclaration): string[] {
+  const namespace = `$sim.import(${JSON.stringify(source.value)})`;
+  return specifiers.map((specifier) => {
+    const declaration = `var ${specifier.local.name} = ${namespace}`;
+    if (specifier.type === 'ImportNamespaceSpecifier') return `${declaration};`;
+    if (specifier.type === 'ImportDefaultSpecifier') return `${declaration}.default;`;
+    const { imported } = specifier;
+    return `${declaration}[${JSON.stringify('name' in imported ? imported.name : imported.value)}];`;
+  });
+}

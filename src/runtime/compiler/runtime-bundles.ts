@@ -1,0 +1,67 @@
+/**
+ * The parts of ringsim that run inside a virtual process. The package ships them in `dist/apps`;
+ * from source, they are compiled on first use.
+ */
+
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BuildOptions } from 'esbuild';
+import { IS_BUNDLE, PACKAGE_ROOT } from '../../common/bundle';
+import { loadEsbuild } from './esbuild';
+
+/** Native async functions use native promises, and engines round `**` differently. */
+export const LOWERED = { 'async-await': false, 'exponent-operator': false };
+
+/** The source, under `src`, of the simulated version of each module of the package. */
+const SIMULATED_SOURCES: Readonly<Record<string, string>> = {
+  check: 'runtime/modules/check.ts',
+  client: 'client/simulated/client.ts',
+};
+export const SIMULATED_MODULES = Object.keys(SIMULATED_SOURCES);
+
+const COMMON: BuildOptions = {
+  absWorkingDir: PACKAGE_ROOT,
+  bundle: true,
+  target: 'es2023',
+  tsconfigRaw: { compilerOptions: { strict: true } },
+  logLevel: 'silent',
+};
+
+/** Builds a function body that returns the exports of `src/runtime/process`. */
+export const RUNTIME_BUILD: BuildOptions = {
+  ...COMMON,
+  entryPoints: ['src/plugins/async/entry.ts'],
+  // This platform resolves `buffer`, `events` and the like to the npm packages of those names.
+  platform: 'browser',
+  // The main file of readable-stream exports `Readable` where Node.js exports `Stream`.
+  alias: { stream: 'readable-stream/lib/stream' },
+  define: { 'process.env.NODE_ENV': '"production"' },
+  // readable-stream must use the virtual `process`, not the npm package.
+  external: ['process/'],
+  banner: { js: 'const require = () => process;' },
+  format: 'iife',
+  globalName: 'runtime',
+  footer: { js: 'return runtime;' },
+  supported: LOWERED,
+  minifyWhitespace: true,
+};
+
+export function simulatedModuleBuild(name: string): BuildOptions {
+  const entryPoints = [`src/${SIMULATED_SOURCES[name]!}`];
+  return { ...COMMON, entryPoints, platform: 'node', format: 'esm', external: ['ringsim:process'] };
+}
+
+/** The directory of ringsim's own files in a program's bundle. */
+export const OWN_DIRECTORY = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
+
+export function simulatedModulePath(name: string): string {
+  return join(OWN_DIRECTORY, IS_BUNDLE ? `apps/${name}.mjs` : SIMULATED_SOURCES[name]!);
+}
+
+let runtime: string | undefined;
+
+export function runtimeCode(): string {
+  return (runtime ??= IS_BUNDLE
+    ? readFileSync(join(OWN_DIRECTORY, 'apps', 'runtime.js'), 'utf8')
+    : loadEsbuild().buildSync({ ...RUNTIME_BUILD, write: false }).outputFiles[0]!.text);
+}

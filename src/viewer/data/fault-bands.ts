@@ -1,0 +1,71 @@
+/** Converts the faults injected during a run into labeled time intervals for the timeline. */
+
+import { describeEvent } from '../../analysis/explain/format/describe-event';
+import { describeFault } from '../../analysis/explain/format/describe-fault';
+import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
+import { nodesIn } from '../../analysis/state/fault-steps';
+import type { History } from '../../history/history';
+import { nodeName, isClient } from '../../host/base/address';
+import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import { type Lifecycles, type Outage, stateAfter } from '../../analysis/state/lifecycles';
+import { faultTimeline } from '../../analysis/state/fault-timeline';
+import type { Scenario } from '../../scenario/model/scenario';
+
+export interface FaultBand {
+  readonly text: string;
+  /** The tick at which the fault starts. It equals `to` for an instantaneous fault. */
+  readonly from: number;
+  readonly to: number;
+  /** True for a crash, leave or pause, which the node table already shows as a node state. */
+  readonly isState?: true;
+  /** For a partition, the nodes on each side. */
+  readonly sides?: readonly (readonly number[])[];
+}
+
+/** Returns the bands of the link, disk and clock faults, and of the operator's actions. */
+export function faultBands(
+  faults: readonly ResolvedFault[],
+  { durationTicks, tickMicros }: Scenario,
+): FaultBand[] {
+  // For an app, `leave` is a signal, which need not cause an outage.
+  const signals = faults.flatMap((step) => {
+    const apps = 'leave' in step ? nodesIn(step.leave).filter(isClient) : [];
+    return apps.map((app) => ({
+      text: `SIGTERM sent to ${nodeName(app)}`,
+      from: step.at,
+      to: step.at,
+    }));
+  });
+  const periods = faultTimeline(faults).map(({ step, endedBy }) => ({
+    text: describeFault(step, tickMicros),
+    from: step.at,
+    // Nothing ends a clock step or bit rot, so a bar for each would soon fill the chart.
+    to: 'stepTicks' in step || 'rot' in step ? step.at : (endedBy?.at ?? durationTicks),
+    ...('partition' in step && { sides: step.partition.map(nodesIn) }),
+  }));
+  return [...periods, ...signals];
+}
+
+/** Returns one band for each group of hosts that stopped and recovered together. */
+export function outageBands(lifecycles: Lifecycles, { durationTicks }: Scenario): FaultBand[] {
+  const groups = new Map<string, Outage[]>();
+  for (const outage of lifecycles.outagesSince(0)) {
+    const key = `${outage.start.kind} ${outage.start.time} ${outage.end?.time}`;
+    groups.set(key, [...(groups.get(key) ?? []), outage]);
+  }
+  return [...groups.values()].map((group) => {
+    const { start, end } = group[0]!;
+    const state = start.kind === 'stopped' ? 'left the cluster' : stateAfter(start)!;
+    const text = `${joinWithAnd(group.map((each) => each.start.node!))} ${state}`;
+    return { text, from: start.time, to: end?.time ?? durationTicks, isState: true };
+  });
+}
+
+/** Returns the faults that hit the calls of apps. The plan has only the times at which they were armed. */
+export function interruptBands(history: History, tickMicros?: number): FaultBand[] {
+  return history.where({ kind: 'appInterrupted' }).map((event) => ({
+    text: describeEvent(event, { faults: [], tickMicros }),
+    from: event.time,
+    to: event.time + (event.fault === 'pause' ? event.ticks : 0),
+  }));
+}

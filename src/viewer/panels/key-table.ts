@@ -1,0 +1,38 @@
+/** The key table: the most recently changed keys and the value on each replica. */
+
+import { nodeName } from '../../host/base/address';
+import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
+import { formatNumber } from '../ui/format';
+import type { KeysResponse } from '../worker/key-holdings';
+
+/**
+ * Renders the table of keys and their values on each replica.
+ * @param choose called with the clicked key
+ */
+export function showKeys(
+  view: HTMLElement,
+  { rows, count }: KeysResponse,
+  choose: (key: string) => void,
+): void {
+  const cells = rows.map(({ key, holdings }) => {
+    const chooseIt = () => {
+      choose(key);
+    };
+    const name = element('th', '', link(key, chooseIt));
+    name.scope = 'row';
+    const lines = holdings.map(({ text, nodes, state }) => {
+      return element('li', '', element('span', state, text), ` ${nodes.map(nodeName).join(' ')}`);
+    });
+    return element('tr', '', name, element('td', '', element('ul', '', ...lines)));
+  });
+  const keys = findPart(view, 'keys');
+  keys.hidden = false;
+  replaceKeepingFocus(keys.querySelector('tbody')!, ...cells);
+  findPart(view, 'keys-count').textContent = formatKeyCount(rows.length, count);
+}
+
+function formatKeyCount(shown: number, count: number): string {
+  if (count === 0) return 'No keys yet.';
+  const all = `${formatNumber(count)} ${count === 1 ? 'key' : 'keys'}`;
+  return count > shown ? `Showing the ${shown} most recently changed of ${all}.` : `${all}.`;
+}

@@ -1,0 +1,489 @@
+/** Renders a finished run at the player's current time and handles input on its panels. */
+
+import { type Address, isClient, nodeName } from '../host/base/address';
+import { mountFilterMenu } from './ui/filter-menu';
+import { ClusterState } from './data/cluster-state';
+import { findInFlight, indexAfter } from './data/event-columns';
+import { Diagram, EVENTS_MAX, HOSTS_MAX } from './diagram/diagram';
+import { element, link, findPart } from './ui/dom';
+import { fitRange, type TimeRange } from './diagram/fit-range';
+import { type CausalHighlight, findHighlight } from './data/causal-highlight';
+import { nodeRows, showNodes } from './panels/node-table';
+import { type PlayerListener, MIN_RANGE_TICKS, type Player } from './player';
+import { RequestThrottle } from './worker/request-throttle';
+import { formatNumber } from './ui/format';
+import { describePlacement, drawRing, hostNear, type HostPositions } from './panels/ring';
+import { showConflict } from './panels/conflict-timeline';
+import { showFailure } from './panels/failure';
+import { drawStoreStates } from './panels/store-states';
+import { describePointers, pointersOf } from './panels/ring-pointers';
+import { findOpeningEvent } from './data/opening-event';
+import { showKeys } from './panels/key-table';
+import type { KeyPlacement, KeysResponse } from './worker/key-holdings';
+import { StateView } from './panels/node-state-tree';
+import type {
+  ExplanationResponse,
+  FailureCause,
+  StoreStatesRequest,
+  KeysRequest,
+  PlacedNode,
+  NodeStateResponse,
+  NodeStateRequest,
+  ViewerOutcome,
+  ViewerCheck,
+  ViewerRun,
+  EventDetails,
+  WorkerRequest,
+} from './worker/protocol';
+import { showExplanation, showEventDetails } from './panels/event-details';
+import { Timeline } from './timeline/timeline';
+import { TimeZoom } from './diagram/pan-zoom';
+
+/** Approximate number of events that the diagram shows at its initial zoom level. */
+const INITIAL_EVENTS = 120;
+/**
+ * When the diagram jumps to an event, it zooms to include this many preceding events of the causal
+ * chain.
+ */
+const CAUSES_SHOWN = 6;
+const ZOOM = 2;
+const HINT = 'Click an event or a message to see its causes and effects.';
+const RESULTS: Readonly<Record<ViewerCheck['result'], string>> = {
+  pass: 'passed',
+  fail: 'failed',
+  unknown: 'undecided',
+};
+const EXPECTED_FAILURE_RESULTS: typeof RESULTS = {
+  pass: 'failed as expected',
+  fail: 'passed unexpectedly',
+  unknown: 'undecided',
+};
+
+export class RunView implements PlayerListener {
+  readonly durationTicks: number;
+  readonly lengthMax: number;
+  private readonly tickMicros: number | undefined;
+  private moment = 0;
+  private highlight: CausalHighlight | undefined;
+  private range: TimeRange = { middle: 0, length: 1 };
+  private hiddenHosts: ReadonlySet<number> = new Set();
+  private hiddenTypes: ReadonlySet<number> = new Set();
+  /** Only keys that contain this text are shown. An empty string disables the filter. */
+  private keyText = '';
+  private shownKeys: ReadonlySet<number> = new Set();
+  private placement: KeyPlacement | undefined;
+  private pluginRing: readonly PlacedNode[] | undefined;
+  private drawFailureRing: (() => void) | undefined;
+  /**
+   * Whether a redraw is scheduled. It is initially true, to defer drawing until `ClusterState` has
+   * scanned the run.
+   */
+  private isDrawing = true;
+  private readonly state: ClusterState;
+  private readonly diagram: Diagram;
+  private readonly diagramZoom: TimeZoom;
+  private readonly timeLine: Timeline;
+  /** Positions of the nodes and clients on the ring canvas, for hit testing. */
+  private positions: HostPositions = new Map();
+  private readonly keys: RequestThrottle<KeysRequest>;
+  private readonly states: RequestThrottle<NodeStateRequest>;
+  private readonly storeStates: RequestThrottle<StoreStatesRequest>;
+  private readonly stateView: StateView;
+  /** The events that explain the failure being shown. */
+  private cause: FailureCause | undefined;
+  /** Whether failures have a panel of their own. Runs that are shown side by side have none. */
+  private hasFailurePanel = false;
+  /** The node whose internal state is displayed. */
+  private inspectedNode: Address | undefined;
+
+  /**
+   * Creates the view of a finished run.
+   * @param view an instance of the `run-view` template
+   * @param signal removes the global event listeners when aborted
+   */
+  constructor(
+    private readonly view: HTMLElement,
+    private readonly run: ViewerRun,
+    private readonly outcome: ViewerOutcome,
+    private readonly request: (what: WorkerRequest) => void,
+    private readonly player: Player,
+    private readonly signal: AbortSignal,
+  ) {
+    this.keys = new RequestThrottle<KeysRequest>(request);
+    this.states = new RequestThrottle<NodeStateRequest>(request);
+    this.storeStates = new RequestThrottle<StoreStatesRequest>(request);
+    this.stateView = new StateView(view);
+    const { columns } = outcome;
+    const { cluster, durationTicks } = run.scenario;
+    this.state = new ClusterState(columns, cluster.nodes, cluster.recorded?.all);
+    this.timeLine = new Timeline(findPart(view, 'time-line') as HTMLCanvasElement, run, outcome);
+    const diagram = findPart(view, 'diagram') as HTMLCanvasElement;
+    this.diagram = new Diagram(diagram, columns, run.scenario);
+    this.durationTicks = durationTicks;
+    this.tickMicros = run.scenario.tickMicros;
+    this.lengthMax = durationTicks * Math.min(1, EVENTS_MAX / columns.at.length);
+    const lengths = [MIN_RANGE_TICKS, this.lengthMax] as const;
+    this.diagramZoom = new TimeZoom(diagram, durationTicks, lengths, (range) => {
+      player.setRange(range);
+    });
+    this.showChecks();
+    if (outcome.conflict !== undefined) {
+      showConflict(view, outcome.conflict, (event) => {
+        this.jump(event, undefined);
+      });
+    }
+    this.addListeners();
+    // Replay the cluster state and draw the timeline in separate tasks. Both are slow, and the page
+    // must stay responsive.
+    setTimeout(() => {
+      this.state.goTo(columns.at.length);
+      this.isDrawing = false;
+      this.draw();
+    });
+    setTimeout(() => {
+      this.timeLine.draw();
+    });
+  }
+
+  /** Explains the first failed check. If none failed, jumps to where the run has something to show. */
+  open(): void {
+    const { checks, columns, faults } = this.outcome;
+    const { moment } = this.run;
+    // In a large cluster, the diagram shows the events of only HOSTS_MAX hosts, so lengthen the
+    // time range to show about as many events.
+    const events = INITIAL_EVENTS * Math.max(1, columns.hosts.length / HOSTS_MAX);
+    this.player.begin([this], (this.durationTicks * events) / columns.at.length);
+    this.hasFailurePanel = true;
+    const event = moment === undefined ? findOpeningEvent(columns, faults[0]?.from) : undefined;
+    // The list has unexpected failures before expected ones.
+    const failed = checks.findIndex(({ hasFailed }) => hasFailed);
+    if (failed >= 0) {
+      // The explanation goes above the timeline, which would otherwise move when it arrives.
+      this.view.classList.add('explaining');
+      this.request({ explainCheck: failed });
+    }
+    if (event === undefined || failed >= 0) this.player.goTo(moment ?? this.durationTicks / 2);
+    else {
+      // Concurrent operations on other keys would hide the one that is selected.
+      this.selectKey(columns.keys[columns.key[event]!]!);
+      this.jump(event, undefined);
+    }
+  }
+
+  showFailure(response: ExplanationResponse): void {
+    this.cause = response.explanation.cause;
+    this.highlight = undefined;
+    if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
+    if (!this.hasFailurePanel) return;
+    showFailure(this.view, this.outcome.checks, response, this.run, {
+      explain: (check) => {
+        this.request({ explainCheck: check });
+      },
+      showTimeline: (event) => {
+        if (event !== undefined) this.jump(event, undefined);
+        findPart(this.view, event === undefined ? 'shown' : 'time').scrollIntoView();
+      },
+    });
+    this.drawFailureRing = response.ring && this.failureRingPainter(response.ring);
+    this.drawFailureRing?.();
+    if (!this.view.classList.contains('explaining'))
+      findPart(this.view, 'failure-panel').scrollIntoView({ block: 'nearest' });
+    this.view.classList.remove('explaining');
+  }
+
+  private failureRingPainter(ring: readonly PlacedNode[]): () => void {
+    const { columns } = this.outcome;
+    const { event } = this.cause!;
+    this.state.goTo(event + 1);
+    const rows = nodeRows(this.outcome, this.state, columns.at[event]!);
+    const canvas = findPart(this.view, 'failure-ring') as HTMLCanvasElement;
+    return () => drawRing(canvas, rows, [], columns, 0, [], undefined, ring);
+  }
+
+  showStoreStates(states: readonly NodeStateResponse[], ring?: readonly PlacedNode[]): void {
+    this.storeStates.next();
+    const panel = findPart(this.view, 'store-panel');
+    panel.replaceChildren(...drawStoreStates('Plug-in state', states, this.keyText));
+    panel.hidden = panel.childElementCount === 0;
+    if (ring === undefined) return;
+    this.pluginRing = ring;
+    findPart(this.view, 'pointers').textContent = describePointers(pointersOf(ring));
+    this.draw();
+  }
+
+  show(moment: number, range: TimeRange, isSelected: boolean): void {
+    this.moment = Math.min(moment, this.durationTicks);
+    this.range = range;
+    const { at } = this.outcome.columns;
+    const event = indexAfter(at, moment) - 1;
+    if (isSelected && at[event] === moment) this.highlightEvent(event);
+    else this.clearHighlight();
+    this.draw();
+  }
+
+  next(by: 1 | -1): number | undefined {
+    const { at } = this.outcome.columns;
+    const next = indexAfter(at, this.moment);
+    let event = by === 1 ? next : (this.highlight?.event ?? next) - 1;
+    while (event >= 0 && event < at.length && !this.isShown(event)) event += by;
+    return at[event];
+  }
+
+  /**
+   * Shows the web worker's description of an event, unless the user has since selected another
+   * event.
+   */
+  showEvent(details: EventDetails): void {
+    if (details.event !== this.highlight?.event) return;
+    showEventDetails(this.view, details, this.outcome.columns, this.tickMicros, {
+      choose: (event) => {
+        this.selectEvent(event);
+      },
+      explain: (event) => {
+        this.request({ explain: event });
+      },
+    });
+  }
+
+  /** Shows the full explanation of an event, unless the user has since selected another event. */
+  explain(event: number, lines: readonly string[]): void {
+    if (event === this.highlight?.event) showExplanation(this.view, lines);
+  }
+
+  showKeys(keys: KeysResponse): void {
+    this.keys.next();
+    showKeys(this.view, keys, (key) => {
+      this.selectKey(key);
+    });
+    const text = keys.placement === undefined ? '' : describePlacement(keys.placement);
+    const caption = findPart(this.view, 'replicas');
+    if (text === caption.textContent) return;
+    caption.textContent = text;
+    this.placement = keys.placement;
+    this.draw();
+  }
+
+  showState(inspectedNode: NodeStateResponse): void {
+    this.states.next();
+    // Ignore the response if a different node is now selected. If no node is selected, still render
+    // it, because selecting the same node again would not send a new request.
+    if (this.inspectedNode !== undefined && inspectedNode.node !== this.inspectedNode) return;
+    this.stateView.show(inspectedNode);
+  }
+
+  private selectNode(node: Address | undefined): void {
+    findPart(this.view, 'inside').hidden = node === undefined;
+    if (node !== undefined) {
+      const title = findPart(this.view, 'inside-title');
+      title.textContent = `State of ${nodeName(node)}`;
+      // Focusing scrolls the panel into view; it may be far from the clicked node.
+      title.focus();
+      if (node !== this.inspectedNode) {
+        const waiting = element('li', 'muted', 'Replaying the run to this point…');
+        findPart(this.view, 'node-state').replaceChildren(waiting);
+      }
+    }
+    this.inspectedNode = node;
+    this.draw();
+  }
+
+  private selectKey(key: string): void {
+    this.filterKeys(key, (each) => each === key);
+  }
+
+  private filterKeys(text: string, matches = (key: string) => key.includes(text)): void {
+    (findPart(this.view, 'key') as HTMLInputElement).value = text;
+    this.keyText = text;
+    const { keys } = this.outcome.columns;
+    this.shownKeys = new Set(keys.flatMap((key, i) => (i > 0 && matches(key) ? [i] : [])));
+    this.draw();
+  }
+
+  private showChecks(): void {
+    const rows = this.outcome.checks.map(
+      ({ name, result, isExpectedToFail, text, event, hasFailed }, check) => {
+        const choose = () => {
+          if (hasFailed) this.request({ explainCheck: check });
+          else this.jump(event!, undefined);
+        };
+        const isLink = hasFailed || event !== undefined;
+        const named = isLink ? link(name, choose) : element('span', 'name', name);
+        named.classList.add('name');
+        const labels = isExpectedToFail === true ? EXPECTED_FAILURE_RESULTS : RESULTS;
+        return element(
+          'li',
+          '',
+          element('span', hasFailed ? 'fail' : result, labels[result]),
+          element('span', '', named, ` ${text}`),
+        );
+      },
+    );
+    findPart(this.view, 'checks').replaceChildren(...rows);
+  }
+
+  private addListeners(): void {
+    const { signal } = this;
+    const on = (name: string, action: () => void) => {
+      findPart(this.view, name).addEventListener('click', action);
+    };
+    on('close', () => {
+      this.selectNode(undefined);
+    });
+    on('closer', () => {
+      this.player.zoom(1 / ZOOM);
+    });
+    on('farther', () => {
+      this.player.zoom(ZOOM);
+    });
+    const key = findPart(this.view, 'key') as HTMLInputElement;
+    key.parentElement!.hidden = this.outcome.columns.keys.length === 1;
+    key.addEventListener('input', () => {
+      this.filterKeys(key.value);
+    });
+    findPart(this.view, 'time-line').addEventListener('click', ({ offsetX }) => {
+      this.player.goTo(this.timeLine.timeAt(offsetX));
+    });
+    findPart(this.view, 'ring').addEventListener('click', ({ offsetX, offsetY }) => {
+      const node = hostNear(this.positions, offsetX, offsetY);
+      if (node !== undefined) this.selectNode(node);
+    });
+    findPart(this.view, 'diagram').addEventListener('click', ({ offsetX, offsetY }) => {
+      const event = this.diagram.eventNear(offsetX, offsetY);
+      if (event !== undefined) this.selectEvent(event);
+    });
+    const drawAll = () => {
+      this.drawFailureRing?.();
+      this.timeLine.draw();
+      this.draw();
+    };
+    addEventListener('resize', drawAll, { signal });
+    const colorScheme = matchMedia('(prefers-color-scheme: dark)');
+    colorScheme.addEventListener('change', drawAll, { signal });
+    mountFilterMenu(
+      findPart(this.view, 'hosts') as HTMLDetailsElement,
+      this.outcome.columns.hosts.map((host) => [host, nodeName(host)]),
+      (hidden) => {
+        this.hiddenHosts = hidden;
+        this.draw();
+      },
+      signal,
+    );
+    const types = this.outcome.columns.types.flatMap((name, type) => {
+      return name === '' ? [] : [[type, name] as const];
+    });
+    mountFilterMenu(
+      findPart(this.view, 'types') as HTMLDetailsElement,
+      types,
+      (hidden) => {
+        this.hiddenTypes = hidden;
+        this.draw();
+      },
+      signal,
+    );
+  }
+
+  /** Returns a note on why the diagram is empty or incomplete, or '' if none is needed. */
+  private describeOmissions(hosts: number): string {
+    if (hosts === 0) return 'No nodes are selected.';
+    if (this.keyText !== '' && this.shownKeys.size === 0) {
+      return `No key contains ${JSON.stringify(this.keyText)}.`;
+    }
+    if (hosts <= HOSTS_MAX) {
+      const keys = formatNumber(this.outcome.columns.keys.length - 1);
+      const shown = `Showing ${formatNumber(this.shownKeys.size)} of ${keys} keys.`;
+      return this.keyText === '' ? '' : `${shown} Clear the filter to see all events.`;
+    }
+    return `Showing ${HOSTS_MAX} of ${formatNumber(hosts)} nodes and clients. Use the Nodes menu to select others.`;
+  }
+
+  private isShown(event: number): boolean {
+    const { node, kind, kinds, subtype, key } = this.outcome.columns;
+    if (this.keyText !== '' && !this.shownKeys.has(key[event]!)) return false;
+    if (this.hiddenHosts.has(node[event]!)) return false;
+    const isMessage = ['sent', 'delivered', 'lost', 'dropped'].includes(kinds[kind[event]!]!);
+    return !isMessage || !this.hiddenTypes.has(subtype[event]!);
+  }
+
+  private selectEvent(event: number): void {
+    this.player.selectAt(this.outcome.columns.at[event]!);
+  }
+
+  /**
+   * Selects an event and zooms the diagram to include its most recent causes. If the event failed a
+   * check, the diagram also includes the events that explain the failure.
+   */
+  private jump(event: number, cause: FailureCause | undefined): void {
+    const { columns } = this.outcome;
+    const { causes } = findHighlight(columns, event);
+    const first = [...causes].slice(0, CAUSES_SHOWN).at(-1) ?? event;
+    const moment = columns.at[event]!;
+    const from = Math.min(columns.at[first]!, cause?.from ?? moment);
+    const limits = { ticks: this.lengthMax, events: EVENTS_MAX };
+    const { middle, length } = fitRange(columns.at, [from, moment], limits);
+    this.player.selectAt(moment, length, middle);
+  }
+
+  private highlightEvent(event: number): void {
+    if (event === this.highlight?.event) return;
+    const messages = event === this.cause?.event ? this.cause.messages : undefined;
+    this.highlight = findHighlight(this.outcome.columns, event, messages);
+    this.request({ describe: event, effects: this.highlight.effects });
+  }
+
+  private clearHighlight(): void {
+    this.highlight = undefined;
+    // Avoid updating the DOM on every frame during playback.
+    if (findPart(this.view, 'event').textContent === HINT) return;
+    findPart(this.view, 'event').textContent = HINT;
+    findPart(this.view, 'story').replaceChildren();
+  }
+
+  /** Schedules a redraw, at most one per animation frame. */
+  private draw(): void {
+    if (this.isDrawing) return;
+    this.isDrawing = true;
+    requestAnimationFrame(() => {
+      this.isDrawing = false;
+      this.drawNow();
+    });
+  }
+
+  private drawNow(): void {
+    const { outcome, moment } = this;
+    const { columns } = outcome;
+    const index = indexAfter(columns.at, moment);
+    this.state.goTo(index);
+    const rows = nodeRows(outcome, this.state, moment);
+    // Draw the canvases before updating the DOM. Drawing reads their width, which would force a
+    // reflow if the DOM had just changed.
+    const isShown = (event: number) => this.isShown(event);
+    const ring = findPart(this.view, 'ring') as HTMLCanvasElement;
+    this.positions = drawRing(
+      ring,
+      rows,
+      this.outcome.columns.hosts.filter(isClient),
+      columns,
+      moment,
+      findInFlight(columns, index).filter(isShown),
+      this.placement,
+      this.pluginRing,
+    );
+    const hosts = this.outcome.columns.hosts.filter((host) => !this.hiddenHosts.has(host));
+    findPart(this.view, 'left-out').textContent = this.describeOmissions(hosts.length);
+    this.diagramZoom.sync(
+      this.diagram.draw(moment, this.range, { hosts, isShown }, this.highlight),
+    );
+    findPart(this.view, 'marker').style.setProperty('--at', String(moment / this.durationTicks));
+    showNodes(this.view, rows, outcome, moment, (node) => {
+      this.selectNode(node);
+    });
+    if (this.inspectedNode !== undefined)
+      this.states.request({ stateOf: this.inspectedNode, at: index });
+    if (outcome.hasPluginState === true) this.storeStates.request({ storeStatesAt: index });
+    if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1) {
+      const [only] = this.shownKeys.size === 1 ? this.shownKeys : [];
+      const selected = columns.keys[only ?? columns.key[this.highlight?.event ?? -1] ?? 0]!;
+      this.keys.request({ keysAt: index, text: this.keyText, selected });
+    }
+  }
+}

@@ -1,0 +1,294 @@
+/**
+ * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
+ */
+
+import { siteSuffix } from '../common/failure-site';
+import { LinearizableCheck } from '../analysis/checks/store/linearizable';
+import { chainSteps } from '../analysis/explain/format/causal-chain';
+import { describeEvent } from '../analysis/explain/format/describe-event';
+import type { Application } from '../application/application';
+import { createApplication } from '../application/create-application';
+import { HANDLER_KINDS } from '../application/last-handled';
+import { RunEvaluator } from '../application/run-evaluator';
+import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
+import { History } from '../history/history';
+import type { RunRecord } from '../history/run';
+import { type Address, isClient, parseAddress } from '../host/base/address';
+import { ringOf } from '../hash-table/ring/placement/initial-ring';
+import { escapeControlCharacters } from '../common/input-error';
+import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';
+import { RunRecordBuilder } from '../recording/merge/run-record';
+import { readWindow } from '../recording/merge/window';
+import { buildColumns } from './data/event-columns';
+import { faultBands, interruptBands, outageBands } from './data/fault-bands';
+import { ReactorError } from '../simulation/execution-context';
+import {
+  explainFailure,
+  explainOneEvent,
+  listChecks,
+  type ListedCheck,
+  listException,
+  replayPasses,
+} from './worker/failures';
+import { KeyHoldings } from './worker/key-holdings';
+import { pluginRingAt } from './worker/plugin-ring';
+import { ownerOf, pluginsIn } from '../scenario/model/cluster-plugins';
+import { pluginStateOf } from '../analysis/explain/slice/state-changes';
+import { NodeInspector } from './worker/node-inspector';
+import type {
+  NodeStateResponse,
+  WorkerResponse,
+  ViewerOutcome,
+  ViewerConflict,
+  ViewerRun,
+  WorkerRequest,
+} from './worker/protocol';
+import { attachPlugins, createPlugins } from '../scenario/builder/plugins';
+import { definitionIn, PLUGIN_API } from '../plugins/definition/plugin-module';
+import { attachPrograms } from '../scenario/builder/programs';
+import { asyncDefinition } from '../plugins/loading/async-module';
+import { evaluateModule } from '../plugins/loading/compiled-module';
+import { Lifecycles } from '../analysis/state/lifecycles';
+import { formatExplanation } from '../analysis/explain/format-explanation';
+
+/** Maximum number of events stored, at about 300 bytes each. */
+const HISTORY_EVENTS_MAX = 3_000_000;
+/** Number of events processed between progress reports. */
+const SLICE_EVENTS = 20_000;
+/**
+ * Maximum number of causes traced back from an event. Chains can be very long, because each firing
+ * of a periodic timer is caused by the previous one.
+ */
+const CAUSES_MAX = 10_000;
+/** Maximum number of nodes in the table of a custom store's state. */
+const STORE_STATES_MAX = 10;
+/** In a larger cluster, a failure shows the state of only the nodes involved. */
+const ALL_STATES_MAX = 5;
+const NO_RECORDED_STATE = {
+  unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
+};
+
+const history = new History('messages', HISTORY_EVENTS_MAX);
+let run: RunRecord | undefined;
+let keys: KeyHoldings | undefined;
+let states: NodeInspector | undefined;
+let checks: readonly ListedCheck[] = [];
+
+/** The worker's global scope, typed for the messages that it exchanges with the page. */
+const page = globalThis as unknown as {
+  onmessage: (event: { readonly data: WorkerRequest }) => void;
+  postMessage: (message: WorkerResponse, transfer?: ArrayBuffer[]) => void;
+};
+
+page.onmessage = ({ data }) => {
+  try {
+    if ('run' in data) (data.run.recorded === undefined ? runOnce : loadRecorded)(data.run);
+    else if ('describe' in data) sendEventDetails(data.describe, data.effects);
+    else if ('explain' in data) explain(data.explain);
+    else if ('explainCheck' in data) explainCheck(data.explainCheck);
+    else if ('storeStatesAt' in data) {
+      const nodes = addressesOf(run!.scenario.cluster);
+      const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
+      page.postMessage({ storeStates: storeStates(data.storeStatesAt, nodes), ring });
+    } else if ('stateOf' in data) {
+      const state = states === undefined ? NO_RECORDED_STATE : states.at(data.at, data.stateOf);
+      page.postMessage({ nodeState: { node: data.stateOf, state } });
+    } else {
+      keys ??= new KeyHoldings(history, run!.scenario);
+      page.postMessage({ keys: keys.at(data.keysAt, data.text, data.selected) });
+    }
+  } catch (error) {
+    page.postMessage({
+      problem: escapeControlCharacters(error instanceof Error ? error.message : String(error)),
+    });
+  }
+};
+
+/** Attaches the code that JSON cannot hold. */
+function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenario {
+  const definitions: Record<string, unknown> = {};
+  const paths: Record<string, string> = {};
+  for (const [kind, compiled] of Object.entries(modules)) {
+    if (compiled !== undefined && 'runtime' in compiled) {
+      definitions[kind] = () => asyncDefinition(compiled);
+      paths[kind] = compiled.file;
+      continue;
+    }
+    const factory = evaluateModule(compiled!);
+    definitions[kind] = () =>
+      definitionIn(factory((name) => (name === 'ringsim' ? PLUGIN_API : undefined)));
+    paths[kind] = compiled!.sources.at(-1)!;
+  }
+  return attachPlugins(attachPrograms(scenario, programs), createPlugins(definitions, paths));
+}
+
+function runOnce(given: ViewerRun): void {
+  const { seed } = given;
+  const scenario = withCode(given);
+  states = new NodeInspector((sinks) => createApplication(scenario, seed, sinks));
+  const evaluator = new RunEvaluator(scenario);
+  const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
+    expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
+  );
+  const recorders = linearizable.map(({ recorder }) => recorder);
+  const lifecycles = new Lifecycles();
+  const sinks = [...evaluator.sinks, ...recorders, lifecycles, history];
+  const application = createApplication(scenario, seed, sinks);
+  const { fingerprint } = application.kernel.log;
+  const prints: number[] = [];
+  const on = () => {
+    if (prints.length < HISTORY_EVENTS_MAX) prints.push(fingerprint.low32);
+  };
+  application.kernel.subscribe({ kinds: history.kinds, on });
+  const error = advanceToEnd(application);
+  run = application.run();
+  // Checks would misjudge a run that an exception cut short.
+  const evaluation = error === undefined ? evaluator.finish(run) : undefined;
+  const message =
+    given.exception?.message ?? escapeControlCharacters((error?.message ?? '') + siteSuffix(error));
+  checks = evaluation ? listChecks(evaluation, run) : [listException(message, lastHandled(), run)];
+  const columns = buildColumns(history);
+  const conflicts = evaluation === undefined ? [] : linearizable.map(conflictOf);
+  const outcome: ViewerOutcome = {
+    fingerprint: run.fingerprint,
+    events: run.counts.events,
+    result: evaluation ? evaluation.result : 'fail',
+    summary: evaluation?.summary ?? 'stopped with an exception',
+    checks: checks.map(({ check }) => {
+      return (check.event ?? 0) < history.length ? check : { ...check, event: undefined };
+    }),
+    conflict: conflicts.find((conflict) => conflict !== undefined),
+    faults: [
+      ...faultBands(run.plan.faults, scenario),
+      ...outageBands(lifecycles, scenario),
+      ...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
+    ].sort((a, b) => a.from - b.from),
+    ring: ringOrder(scenario),
+    hasPluginState: showsState(scenario.cluster),
+    hasPartialViews: ownerOf(scenario.cluster) !== undefined,
+    columns,
+    fingerprints: Int32Array.from(prints),
+  };
+  sendOutcome(outcome);
+}
+
+/** Runs the simulation to its end. Returns the exception of a node that ended it early. */
+function advanceToEnd(application: Application): ReactorError | undefined {
+  try {
+    while (!application.advance(SLICE_EVENTS)) page.postMessage({ doneTicks: application.now });
+    return undefined;
+  } catch (error) {
+    if (error instanceof ReactorError) return error;
+    throw error;
+  }
+}
+
+/** Returns the ID of the last event for which a handler was called. */
+function lastHandled(): number {
+  let id = history.length;
+  while (id > 1 && !HANDLER_KINDS.some((kind) => kind === history.at(id - 1)!.kind)) id--;
+  return id;
+}
+
+/** Loads the events of a real cluster. Checks are not evaluated, because they need the whole run. */
+function loadRecorded({ scenario, recorded }: ViewerRun): void {
+  readWindow(
+    Uint8Array.from(atob(recorded!.events), (byte) => byte.charCodeAt(0)),
+    history,
+  );
+  run = new RunRecordBuilder().build(scenario, history.length);
+  sendOutcome({
+    fingerprint: '',
+    events: history.length,
+    result: 'unknown',
+    summary: '',
+    checks: [],
+    conflict: undefined,
+    faults: [],
+    ring: ringOrder(scenario),
+    columns: buildColumns(history),
+    fingerprints: new Int32Array(),
+  });
+}
+
+function sendOutcome(outcome: ViewerOutcome): void {
+  const { at, node, kind, cause, peer, subtype, end, key } = outcome.columns;
+  const numbers = [at, node, kind, cause, peer, subtype, end, key, outcome.fingerprints];
+  const buffers = numbers.map(({ buffer }) => buffer);
+  page.postMessage({ outcome }, buffers);
+}
+
+function conflictOf(check: LinearizableCheck): ViewerConflict | undefined {
+  const timeline = check.timeline();
+  if (timeline === undefined) return undefined;
+  const rows = timeline.rows.map(({ operation: { event }, ...row }) => ({
+    ...row,
+    event: event > history.length ? undefined : event - 1,
+  }));
+  return { ...timeline, rows };
+}
+
+/** Returns all nodes, ordered by their first token on the ring. */
+function ringOrder({ cluster }: Scenario): number[] {
+  const nodes = addressesOf(cluster);
+  const ring = ringOf(ringPlan(cluster).space, nodes);
+  const primaries = tokenRangeShares(ring).map((arc) => parseAddress(ownersOf(ring, arc, 1)[0]!)!);
+  // Append nodes that own no range because all of their tokens collide with other nodes' tokens.
+  return [...new Set([...primaries, ...nodes])];
+}
+
+function sendEventDetails(index: number, effects: readonly number[]): void {
+  const plan = { faults: run!.plan.faults, tickMicros: run!.scenario.tickMicros };
+  const event = history.at(index)!;
+  const chain = [];
+  for (let cause = history.at(event.cause - 1); cause !== undefined;) {
+    chain.push(cause);
+    if (chain.length === CAUSES_MAX) break;
+    cause = history.at(cause.cause - 1);
+  }
+  const details = {
+    event: index,
+    text: describeEvent(event, plan),
+    causes: chainSteps(chain, plan).map((step) => ({ event: step.id - 1, text: step.text })),
+    effects: effects.map((effect) => {
+      return { event: effect, text: describeEvent(history.at(effect)!, plan) };
+    }),
+  };
+  page.postMessage({ details });
+}
+
+function explain(index: number): void {
+  const explanation = replayPasses(explainOneEvent(run!, index + 1), history, run!, states);
+  page.postMessage({ explained: index, lines: formatExplanation(explanation, run!.scenario) });
+}
+
+function explainCheck(check: number): void {
+  const explanation = explainFailure(checks[check]!, history, run!, states);
+  const { cause, sequence } = explanation;
+  const { cluster } = run!.scenario;
+  const involved = (sequence?.lanes ?? []).map((name) => parseAddress(name)!);
+  const nodes = cluster.nodes <= ALL_STATES_MAX ? addressesOf(cluster) : involved;
+  const hasStates = cause !== undefined && showsState(cluster);
+  const found = hasStates ? storeStates(cause.event + 1, nodes) : [];
+  const ring = hasStates ? pluginRingAt(run!.scenario, states!, cause.event + 1) : undefined;
+  page.postMessage({ failure: { check, explanation, states: found, ring } });
+}
+
+/** The state of other protocols is a membership view, which the table of nodes shows. */
+function showsState(cluster: Scenario['cluster']): boolean {
+  return pluginsIn(cluster).some(
+    (each) => each.kind === 'store' || each.ownsNode || each.ringPlace,
+  );
+}
+
+/** Returns what a plug-in's `inspect()` returns on each node after some number of events. */
+function storeStates(events: number, nodes: readonly Address[]): NodeStateResponse[] {
+  const shown = nodes.filter((node) => !isClient(node)).slice(0, STORE_STATES_MAX);
+  return shown.map((node) => {
+    const state = states!.at(events, node) as object | undefined;
+    return { node, state: state && (pluginStateOf(run!.scenario, state) ?? {}) };
+  });
+}
+
+// Without an export, esbuild treats this entry point as CommonJS and wraps every module it imports.
+export {};

@@ -1,0 +1,63 @@
+/** Obtains a node's internal state at any point of a run by rerunning the simulation up to it. */
+
+import type { Pass } from '../../analysis/explain/passes';
+import type { Application } from '../../application/application';
+import type { Address } from '../../host/base/address';
+import { ReactorError } from '../../simulation/execution-context';
+
+const SLICE_EVENTS = 1000;
+
+export class NodeInspector {
+  private application: Application | undefined;
+  private crashed: Application | undefined;
+  /** The position in the run, as a number of events, that the previous query asked for. */
+  private eventCount = 0;
+  /** The latest reactor of each host that has started. */
+  readonly reactors = new Map<Address, { inspect(): unknown }>();
+
+  /** @param restart creates the simulation at its first tick */
+  constructor(private readonly restart: (sinks?: Pass['sinks']) => Application) {}
+
+  /** Runs a pass of an explanation that needs the state of the nodes. */
+  rerun({ sinks, isEnough }: Pass): void {
+    const application = this.restart(sinks);
+    try {
+      while (!application.advance(SLICE_EVENTS) && !isEnough());
+    } catch (error) {
+      if (!(error instanceof ReactorError)) throw error;
+    }
+  }
+
+  /**
+   * Runs the simulation until it has logged at least `eventCount` events, and returns a node's
+   * internal state. Returns undefined if the node is down.
+   */
+  at(eventCount: number, node: Address): unknown {
+    return this.runTo(eventCount).inspect(node);
+  }
+
+  runTo(eventCount: number): Application['kernel'] {
+    // A simulation cannot run backward, so restart it to reach an earlier event.
+    if (this.application === undefined || eventCount < this.eventCount) {
+      this.reactors.clear();
+      this.application = this.restart([
+        {
+          kinds: [],
+          on: () => undefined,
+          afterHandler: (_, host, reactor) => this.reactors.set(host, reactor),
+        },
+      ]);
+    }
+    this.eventCount = eventCount;
+    const { kernel } = this.application;
+    try {
+      if (eventCount > kernel.log.count && this.application !== this.crashed)
+        this.application.advance(eventCount - kernel.log.count);
+    } catch (error) {
+      // The run ends with this exception, so the state stays as the handler left it.
+      if (!(error instanceof ReactorError)) throw error;
+      this.crashed = this.application;
+    }
+    return kernel;
+  }
+}

@@ -1,0 +1,255 @@
+/** The data that the CLI embeds in a page, and the messages between the page and its worker. */
+
+import type { RingPlace } from '../../plugins/running/plugin-api';
+import type { CompiledModule } from '../../plugins/loading/compiled-module';
+import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
+import type { CompiledProgram } from '../../runtime/process-types';
+import type { Address } from '../../host/base/address';
+import type { Scenario } from '../../scenario/model/scenario';
+import type { EventColumns } from '../data/event-columns';
+import type { FaultBand } from '../data/fault-bands';
+import type { KeysResponse } from './key-holdings';
+import type { ByPlugin } from '../../scenario/builder/plugins';
+import type { SourceExcerpt } from '../../common/source-excerpt';
+
+/** The input from which the viewer reproduces a run. */
+export interface ViewerRun {
+  readonly scenario: Scenario;
+  readonly seed: string;
+  /** For a real cluster, its events in base64, which replace the simulation, and notes to show. */
+  readonly recorded?: { readonly events: string; readonly notes: readonly string[] };
+  /** The compiled modules of the scenario's plug-ins. */
+  readonly modules?: ByPlugin<CompiledModule | CompiledProgram>;
+  /** The compiled programs of the scenario's `apps`. */
+  readonly programs?: readonly CompiledProgram[];
+  /** The file or directory named on the command line. It labels the run in a comparison. */
+  readonly given?: string;
+  /** For a run with generated faults, the shell command that minimizes it. */
+  readonly shrinkCommand?: string | undefined;
+  /**
+   * The fingerprint (a hash of all events) that the run had when it was saved or the page was
+   * written, and the warning to show if the rerun has a different one.
+   */
+  readonly before?: { readonly fingerprint: string; readonly ifOther: string };
+  /** The tick at which the viewer opens if no check failed. Defaults to an event of interest. */
+  readonly moment?: number;
+  /**
+   * The exception that ends the run, as the CLI describes it, and the line of the user's code that
+   * threw. A browser has no source maps.
+   */
+  readonly exception?: { readonly message: string; readonly source?: SourceExcerpt | undefined };
+}
+
+/**
+ * The result of one correctness check, or of one test of the course assignment, as the viewer lists
+ * it.
+ */
+export interface ViewerCheck {
+  readonly name: string;
+  readonly result: 'pass' | 'fail' | 'unknown';
+  /**
+   * Whether the check is listed under `expectFailure`. If so, `result` is `pass` when the check
+   * fails.
+   */
+  readonly isExpectedToFail?: boolean;
+  /** Set for a test of the course, whose `text` continues the words "This test". */
+  readonly isTest?: true;
+  readonly text: string;
+  /** Index of the first event that the check cites as evidence for its result, if any. */
+  readonly event?: number | undefined;
+  /** Whether the check failed, even if that was expected. If so, the worker can explain it. */
+  readonly hasFailed: boolean;
+}
+
+export interface ViewerSection {
+  readonly title: string;
+  readonly lines: readonly string[];
+}
+
+/** The explanation of a failed check. */
+export interface ViewerExplanation {
+  /** What happened and why, in one paragraph. */
+  readonly reason: string;
+  /** The evidence that belongs on the first screen. */
+  readonly sections: readonly ViewerSection[];
+  /** The output of the `explain` command. */
+  readonly report: readonly string[];
+  /** The remaining fields are absent if no single event shows the failure. */
+  readonly cause?: FailureCause;
+  readonly key?: string | undefined;
+  readonly sequence?: Sequence;
+  /** The handler calls behind each operation or event of the failure. */
+  readonly slice?: readonly ViewerSection[];
+  /** The line of an app at which it failed, as `file:line`. */
+  readonly site?: string | undefined;
+}
+
+export interface ExplanationResponse {
+  /** Index of the check in `ViewerOutcome.checks`. */
+  readonly check: number;
+  readonly explanation: ViewerExplanation;
+  /** The state of a custom store on the nodes involved, at the failure. */
+  readonly states: readonly NodeStateResponse[];
+  readonly ring: readonly PlacedNode[] | undefined;
+}
+
+/** A node on a plug-in's ring. If it is down, it has its last position and no pointers. */
+export interface PlacedNode extends Required<RingPlace> {
+  readonly node: number;
+}
+
+/** A sequence diagram, with one lane per node or client and one row per step. */
+export interface Sequence {
+  readonly lanes: readonly string[];
+  /** The headings of the lanes, if the diagram shows the calls of `apps` instead of messages. */
+  readonly titles?: readonly string[];
+  readonly rows: readonly SequenceRow[];
+  readonly bands: readonly SequenceBand[];
+  /** Number of steps that did not fit. */
+  readonly omitted: number;
+}
+
+export interface SequenceRow extends DescribedEvent {
+  readonly time: string;
+  readonly arrow: SequenceArrow | undefined;
+  readonly notes: readonly SequenceNote[];
+  /** A text that spans all lanes: the start or end of a fault, or the verdict. */
+  readonly banner: { readonly text: string; readonly tone: 'fault' | 'failure' } | undefined;
+}
+
+export interface SequenceArrow {
+  readonly from: string;
+  readonly to: string;
+  readonly label: string;
+  readonly fate: 'arrived' | 'pending' | 'lost';
+}
+
+/** An event on a node. */
+export interface SequenceNote extends DescribedEvent {
+  readonly node: string;
+  readonly label: string;
+  readonly tone: 'failure' | 'operation' | 'disruption' | 'custom' | 'plain';
+}
+
+/** The rows in which a node was down or paused, or a fault was active. */
+export interface SequenceBand {
+  readonly kind: 'down' | 'paused' | 'fault';
+  readonly node?: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/**
+ * The start time and messages of the explanation for a failed check. They can lie outside the
+ * failing event's causal chain: for example, a stale read is explained by a write that never
+ * reached the replica.
+ */
+export interface FailureCause {
+  /** Index of the event that shows the failure. */
+  readonly event: number;
+  /** The earliest tick in the explanation. */
+  readonly from: number;
+  /** Indexes of the `sent` events of the messages in the explanation. */
+  readonly messages: readonly number[];
+}
+
+/** The operations that made a `linearizable` check fail. */
+export interface ViewerConflict extends Omit<ConflictTimeline<unknown>, 'rows'> {
+  readonly rows: readonly (Omit<TimelineRow<unknown>, 'operation'> & {
+    /** Index of the operation's last event; undefined if the viewer did not store that event. */
+    readonly event: number | undefined;
+  })[];
+}
+
+/** The results and events of a finished run. */
+export interface ViewerOutcome {
+  readonly hasPluginState?: boolean;
+  /** Whether it is normal for a node to be unknown to its peers. */
+  readonly hasPartialViews?: boolean;
+  readonly fingerprint: string;
+  /**
+   * Total number of events in the run. It exceeds the number in `columns` if the run was too long
+   * to store in full.
+   */
+  readonly events: number;
+  readonly result: ViewerCheck['result'];
+  readonly summary: string;
+  /** The check results: failed checks first, then undecided ones, then passed ones. */
+  readonly checks: readonly ViewerCheck[];
+  readonly conflict: ViewerConflict | undefined;
+  readonly faults: readonly FaultBand[];
+  /** Node addresses, ordered by their first token on the ring. */
+  readonly ring: readonly number[];
+  readonly columns: EventColumns;
+  /**
+   * For each event, a 32-bit hash of all events up to it. Comparing these hashes finds where two
+   * runs diverge.
+   */
+  readonly fingerprints: Int32Array<ArrayBuffer>;
+}
+
+/** A text description of an event, with the event's index in `EventColumns`. */
+export interface DescribedEvent {
+  readonly event: number;
+  readonly text: string;
+}
+
+export interface EventDetails extends DescribedEvent {
+  /** The chain of events that led to this event, most recent first. */
+  readonly causes: readonly DescribedEvent[];
+  readonly effects: readonly DescribedEvent[];
+}
+
+export type WorkerRequest =
+  | { readonly run: ViewerRun }
+  /**
+   * Requests text descriptions of the event at index `describe` and of the events listed in
+   * `effects`.
+   */
+  | { readonly describe: number; readonly effects: readonly number[] }
+  | { readonly explain: number }
+  /** Requests the explanation of the failed check with this index. */
+  | { readonly explainCheck: number }
+  | StoreStatesRequest
+  | KeysRequest
+  | NodeStateRequest;
+
+/** Requests a node's internal state after the first `at` events. */
+export interface NodeStateRequest {
+  readonly stateOf: Address;
+  readonly at: number;
+}
+
+/** Requests the state of a custom store on every node after the first `storeStatesAt` events. */
+export interface StoreStatesRequest {
+  readonly storeStatesAt: number;
+}
+
+export interface NodeStateResponse {
+  readonly node: Address;
+  /** The node's internal state as plain data, or undefined if the node is down. */
+  readonly state: unknown;
+}
+
+/** Requests the keys and their replicas' values just before the event at index `keysAt`. */
+export interface KeysRequest {
+  readonly keysAt: number;
+  /** Only keys that contain this text are returned. */
+  readonly text: string;
+  /** The key whose replicas the ring shows; empty for none. */
+  readonly selected: string;
+}
+
+export type WorkerResponse =
+  | { readonly doneTicks: number }
+  | { readonly outcome: ViewerOutcome }
+  | { readonly details: EventDetails }
+  | { readonly explained: number; readonly lines: readonly string[] }
+  | { readonly failure: ExplanationResponse }
+  | {
+      readonly storeStates: readonly NodeStateResponse[];
+      readonly ring: ExplanationResponse['ring'];
+    }
+  | { readonly keys: KeysResponse }
+  | { readonly nodeState: NodeStateResponse }
+  | { readonly problem: string };

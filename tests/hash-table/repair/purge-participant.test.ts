@@ -1,0 +1,22 @@
+import { tombstone } from '../../../src/hash-table/data/record';
+import { PurgeParticipant } from '../../../src/hash-table/repair/purge-participant';
+import type { RecordExchange } from '../../../src/hash-table/repair/record-exchange';
+import type { Replica } from '../../../src/hash-table/replica/replica';
+import { FakeHost } from '../../host/support/fake-host';
+
+const versionAt = (timestamp: number) => ({ timestamp, storageId: 1, counter: 1 });
+
+test.each([
+  ['the primary runs a release before 0.6', 5, undefined],
+  ['it has a newer record', 6, { epoch: 1, pass: 0 }],
+])('a replica answers a tombstone with `held` if %s', (_, timestamp, scope) => {
+  const version = versionAt(timestamp);
+  const sendHeld = jest.fn();
+  new PurgeParticipant(
+    new FakeHost(1),
+    { get: () => tombstone(version) } as unknown as Replica,
+    { sendHeld, splitIntoMessages: () => [] } as unknown as RecordExchange,
+    { epoch: () => 1, compareWith: jest.fn(), purgeMark: () => undefined, isQuiet: () => true },
+  ).onTombstones(2, [{ key: 'k', version: versionAt(5) }], scope);
+  expect(sendHeld.mock.calls).toEqual([[2, [{ key: 'k', version }]]]);
+});
