@@ -2,12 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { InputError } from '../../common/input-error';
-import {
-  inexactBundles,
-  loadAsyncModule,
-  loadModule,
-  resolveModule,
-} from '../../plugins/loading/load-plugin';
+import { chooseLoader, loadAsyncModule, resolveModule } from '../../plugins/loading/load-plugin';
 import { PROTOCOLS } from '../../membership/protocols';
 import { isAsync } from '../../plugins/definition/async-definition';
 import {
@@ -20,22 +15,31 @@ import {
   type Plugins,
   pluginSourcesOf,
 } from '../../scenario/builder/plugins';
-import { definitionIn } from '../../plugins/definition/plugin-module';
+import { definitionIn, type Loader } from '../../plugins/definition/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
 import { flushSignals, withTimeLimit } from '../process/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
 import { importModule } from './import-module';
 import { pluginBehind } from '../../scenario/model/cluster-plugins';
 
+interface Loaded {
+  readonly loader: Loader | undefined;
+  readonly definition: unknown;
+}
+
 /** @throws InputError if a module cannot be loaded or does not export a valid plug-in */
 export async function loadPlugins(paths: PluginPaths, load = loadDefinition): Promise<Plugins> {
   const definitions: Partial<Record<PluginKind, unknown>> = {};
+  const loaders: Partial<Record<PluginKind, Loader | undefined>> = {};
   for (const kind of PLUGIN_KINDS) {
     const path = paths[kind];
+    if (path === undefined) continue;
+    const { loader, definition } = await load(path, kind);
+    loaders[kind] = loader;
     // An undefined definition would mean that no plug-in was asked for.
-    if (path !== undefined) definitions[kind] = (await load(path, kind)) ?? null;
+    definitions[kind] = definition ?? null;
   }
-  const plugins = createPlugins(definitions, paths);
+  const plugins = createPlugins(definitions, paths, loaders);
   const { protocols, protocol = '', store } = plugins;
   printWarnings(
     paths.protocol ?? '',
@@ -47,41 +51,37 @@ export async function loadPlugins(paths: PluginPaths, load = loadDefinition): Pr
 
 /** A run creates its own instance of a compiled module, but cannot wait for an import. */
 export async function reimportPlugins(scenario: Scenario): Promise<Scenario> {
-  const paths = pluginPathsOf(scenario);
-  if (!Object.values(paths).some((path) => inexactBundles.has(path!))) return scenario;
-  const [definitions] = pluginSourcesOf(scenario)[0]!.inputs!;
-  const plugins = await loadPlugins(paths, async (path, kind) =>
-    inexactBundles.has(path) ? await importDefinition(path) : definitions[kind],
+  const [definitions, , loaders] = pluginSourcesOf(scenario)[0]?.inputs ?? [];
+  if (!Object.values(loaders ?? {}).includes('import')) return scenario;
+  const plugins = await loadPlugins(pluginPathsOf(scenario), async (path, kind) =>
+    loaders![kind] === 'import'
+      ? await importDefinition(path)
+      : { loader: loaders![kind], definition: definitions![kind] },
   );
   return attachPlugins(scenario, plugins);
 }
 
-async function loadDefinition(path: string, kind: PluginKind): Promise<unknown> {
+async function loadDefinition(path: string, kind: PluginKind): Promise<Loaded> {
   await flushSignals();
+  let chosen;
   try {
-    // A module that will be imported must not be executed here as well.
-    const { definition } = loadModule(
-      path,
-      (work) => inexactBundles.has(path) || withTimeLimit(work),
-    );
-    if (!inexactBundles.has(path)) return definition;
+    chosen = chooseLoader(path, withTimeLimit);
   } catch (error) {
-    if (inexactBundles.has(path)) return importDefinition(path, error as Error);
     const { cause } = error as Error;
     if (cause !== undefined) throw loadError(path, cause);
     const isBuiltIn = kind === 'protocol' && PROTOCOLS.has(path) && !existsSync(path);
     throw isBuiltIn ? builtInProtocol(path) : error;
   }
-  return importDefinition(path);
+  return 'fallback' in chosen ? importDefinition(path, chosen.compilerError) : chosen;
 }
 
-/** @param compilerError has the position of a syntax error, which Node.js does not give */
-async function importDefinition(path: string, compilerError?: Error): Promise<unknown> {
+async function importDefinition(path: string, compilerError?: Error): Promise<Loaded> {
   try {
     const exports = await importModule(resolveModule(path));
     await flushSignals();
     const definition = withTimeLimit(() => definitionIn(exports));
-    return isAsync(definition) ? loadAsyncModule(path)?.definition : definition;
+    if (!isAsync(definition)) return { loader: 'import', definition };
+    return { loader: 'async', definition: loadAsyncModule(path)?.definition };
   } catch (error) {
     const isInvalid = error instanceof SyntaxError && compilerError !== undefined;
     throw isInvalid ? compilerError : loadError(path, error);

@@ -15,6 +15,7 @@ import type { Parameter } from '../../membership/core/parameters';
 import { nodeMessages } from '../../node/node';
 import { allNodes } from '../../host/base/address';
 import { parameterDefault, requireParameter } from '../../membership/core/parameter-values';
+import { isAsync } from './async-definition';
 import {
   callSiteOf,
   type Members,
@@ -95,7 +96,7 @@ export function adaptPlugin(
   const plugin: AdaptedPlugin = {
     ...{ kind, name, path, ownsNode },
     bootBytes: (code.create as { readonly sourceBytes?: number }).sourceBytes ?? 0,
-    isAsync: members['async'] === true,
+    isAsync: isAsync(members),
     isLegacy: firstNumber === undefined,
     definedAt: callSiteOf(given),
     messages: new PluginMessages(kind, table('messages'), [nodeMessages, ...others]),

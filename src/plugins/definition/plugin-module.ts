@@ -4,7 +4,14 @@ import { fields } from '../running/field-types';
 import { membershipProtocol } from './custom-protocol';
 import { keyValueStore } from './custom-store';
 
+/**
+ * What creates the instances of a module: the virtual runtime, our own `require`, a bundle, or the
+ * `import` of Node.js.
+ */
+export type Loader = 'async' | 'commonjs' | 'bundle' | 'import';
+
 export interface PluginModule {
+  readonly loader: Loader;
   /** The path from the working directory. */
   readonly path: string;
   /** Returns the definition in a fresh instance of the module. */

@@ -7,7 +7,7 @@ import type { AnyNode } from 'acorn';
 import type { CompiledProgram } from '../../runtime/process-types';
 import { InputError } from '../../common/input-error';
 import { asyncDefinition } from './async-module';
-import { originOf } from '../definition/async-definition';
+import { isAsync, originOf } from '../definition/async-definition';
 import { callSiteOf, type Members, noteCallSite } from '../definition/plugin-definition';
 import { loadEsbuild } from '../../runtime/compiler/esbuild';
 import { compileProgram } from '../../runtime/compiler/compile-program';
@@ -61,8 +61,8 @@ export function compileImported(imported: Members): unknown {
   const fix = `ringsim compiles an async plug-in itself, so define it at the top level of its own module, as in \`export default membershipProtocol({ ... })\`, or name its module in a scenario file. For variants, use \`parameters\``;
   if (url === undefined || TEST_FILE.test(url)) throw new InputError(name, fix);
   const select = (exports: unknown) => {
-    const all = new Set([exports, ...Object.values(exports as Members)] as (Members | undefined)[]);
-    const found = [...all].filter((each) => each?.['async'] === true && each['name'] === name);
+    const all = new Set([exports, ...Object.values(exports as Members)]);
+    const found = [...all].filter((each) => isAsync(each) && each['name'] === name);
     if (found.length === 1) return found[0];
     throw new Error(`${url} exports ${found.length} async plug-ins with this name`);
   };

@@ -9,7 +9,7 @@ import { loadEsbuild, compilerErrors } from '../../runtime/compiler/esbuild';
 
 export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
 
-interface Bundle extends CompiledModule {
+export interface Bundle extends CompiledModule {
   /** Whether it has only the user's own ES modules, none of which uses `import.meta`. */
   readonly isExact: boolean;
 }

@@ -11,10 +11,15 @@ import { mapStackOf } from '../../common/source-maps';
 import { asyncDefinition } from './async-module';
 import { evaluateModule, type ModuleFactory, type ModuleObject } from './compiled-module';
 import { isAsync } from '../definition/async-definition';
-import { definitionIn, PLUGIN_API, type PluginModule } from '../definition/plugin-module';
+import {
+  definitionIn,
+  type Loader,
+  PLUGIN_API,
+  type PluginModule,
+} from '../definition/plugin-module';
 import { forbidInRuns } from '../../simulation/leak-guard';
 import { compileAsyncPlugin, compileImported, declaresAsync } from './async-plugin';
-import { compileModule, PACKAGE_FILE } from './compile-module';
+import { type Bundle, compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from '../../common/system-error';
 
 const TYPESCRIPT = /\.[cm]?tsx?$/i;
@@ -22,11 +27,62 @@ const TYPESCRIPT = /\.[cm]?tsx?$/i;
 // A plug-in that lacks `async: true` has the real module. A socket binds before it sends.
 forbidInRuns(Socket.prototype, 'dgram.Socket.', ['bind']);
 
+/** A JavaScript module whose bundle may behave differently from it, or cannot be built. */
+interface NeedsImport {
+  readonly loader: 'import';
+  /** Has the position of a syntax error, which Node.js does not give. */
+  readonly compilerError?: Error;
+  /** Executes the bundle after all, for a caller that cannot wait for an import. */
+  readonly fallback: () => PluginModule;
+}
+
 /**
- * The paths of the loaded JavaScript modules that may behave differently from their bundles, for
- * example because they use `import.meta`.
+ * Decides how a module is loaded, and executes it once unless it needs an import.
+ * @param guard wraps that execution
+ * @throws InputError if the module is missing, cannot be compiled or throws
  */
-export const inexactBundles = new Set<string>();
+export function chooseLoader(
+  path: string,
+  guard = (work: () => unknown) => work(),
+): PluginModule | NeedsImport {
+  const file = resolveModule(path);
+  const source = loading(path, () => readFileSync(file, 'utf8'));
+  const declared = declaresAsync(source) && loadAsyncModule(path);
+  if (declared) return declared;
+  const start = (loader: Loader, instantiate: () => unknown): PluginModule => {
+    const create = () => definitionIn(instantiate());
+    const unused = [loading(path, () => guard(create))];
+    const reexported = isAsync(unused[0]) && loadAsyncModule(path);
+    if (reexported) return reexported;
+    return { path, loader, definition: () => unused.pop() ?? loading(path, create) };
+  };
+  const isTypeScript = TYPESCRIPT.test(file);
+  try {
+    // CommonJS needs no compiler, which takes longer to start than most runs take.
+    if (!isTypeScript && !file.endsWith('.mjs')) return start('commonjs', commonJsFactory(file));
+  } catch (error) {
+    if (!needsCompiler((error as Error).cause)) throw error;
+  }
+  let bundle: Bundle;
+  try {
+    bundle = compileModule(path, 'node');
+  } catch (error) {
+    if (isTypeScript) throw error;
+    const fallback = () => {
+      throw error;
+    };
+    return { loader: 'import', compilerError: error as Error, fallback };
+  }
+  const instantiate = bundleFactory(file, bundle);
+  if (isTypeScript || bundle.isExact) return start('bundle', instantiate);
+  return { loader: 'import', fallback: () => start('import', instantiate) };
+}
+
+/** Loads a module without waiting for an import. */
+export function loadModule(path: string): PluginModule {
+  const chosen = chooseLoader(path);
+  return 'fallback' in chosen ? chosen.fallback() : chosen;
+}
 
 export function loadPlugin(directory: string, path: string): PluginModule {
   return loadModule(isAbsolute(path) ? path : join(directory, path));
@@ -38,47 +94,9 @@ export function loadImported(definition: unknown): unknown {
 
 /** Returns undefined if the module's definition turns out not to be async. */
 export function loadAsyncModule(path: string): PluginModule | undefined {
-  inexactBundles.delete(path);
   const program = compileAsyncPlugin(resolveModule(path));
   const definition = () => loading(path, () => asyncDefinition(program));
-  return isAsync(definition()) ? { path, definition } : undefined;
-}
-
-/**
- * @param guard wraps the first execution of the module
- * @throws InputError if the module is missing, cannot be compiled or throws
- */
-export function loadModule(path: string, guard = (work: () => unknown) => work()): PluginModule {
-  const file = resolveModule(path);
-  const declared =
-    declaresAsync(loading(path, () => readFileSync(file, 'utf8')) as string) &&
-    loadAsyncModule(path);
-  if (declared) return declared;
-  const start = (instantiate: () => unknown): PluginModule => {
-    const create = () => definitionIn(instantiate());
-    const unused = [loading(path, () => guard(create))];
-    const reexported = isAsync(unused[0]) && loadAsyncModule(path);
-    if (reexported) return reexported;
-    return { path, definition: () => unused.pop() ?? loading(path, create) };
-  };
-  inexactBundles.delete(path);
-  const require = createRequire(file);
-  const isTypeScript = TYPESCRIPT.test(file);
-  try {
-    // CommonJS needs no compiler, which takes longer to start than most runs take.
-    if (!isTypeScript && !file.endsWith('.mjs')) return start(commonJsFactory(file));
-  } catch (error) {
-    if (!needsCompiler((error as Error).cause)) throw error;
-  }
-  if (!isTypeScript) inexactBundles.add(path);
-  const compiled = compileModule(path, 'node');
-  if (compiled.isExact) inexactBundles.delete(path);
-  const factory = evaluateModule(compiled);
-  return start(() =>
-    factory((name) =>
-      name !== 'ringsim' ? require(name) : isTypeScript ? PLUGIN_API : ringsimFor(require),
-    ),
-  );
+  return isAsync(definition()) ? { path, loader: 'async', definition } : undefined;
 }
 
 /** @throws InputError if there is no such module */
@@ -93,7 +111,7 @@ export function resolveModule(path: string): string {
   }
 }
 
-function loading(path: string, work: () => unknown): unknown {
+function loading<T>(path: string, work: () => T): T {
   try {
     return work();
   } catch (cause) {
@@ -107,6 +125,13 @@ function loading(path: string, work: () => unknown): unknown {
 function needsCompiler(thrown: unknown): boolean {
   const { name, code = '' } = Object(thrown) as NodeJS.ErrnoException;
   return name === 'SyntaxError' || /^(MODULE_NOT_FOUND|ERR_REQUIRE_)/.test(code);
+}
+
+function bundleFactory(file: string, bundle: Bundle): () => unknown {
+  const require = createRequire(file);
+  const library = () => (TYPESCRIPT.test(file) ? PLUGIN_API : ringsimFor(require));
+  const factory = evaluateModule(bundle);
+  return () => factory((name) => (name === 'ringsim' ? library() : require(name)));
 }
 
 /** An instance has its own copy of each local file. Some npm packages cannot be loaded twice. */

@@ -15,7 +15,11 @@ import { type AdaptedStore, referenceTo, storeBehind } from '../../plugins/runni
 import { type ProgramLoader, programOf } from './programs';
 import { adaptStore, type CustomStore } from '../../plugins/definition/custom-store';
 import type { CustomProtocol } from '../../plugins/definition/legacy-protocol';
-import { type PluginModule, definitionIn } from '../../plugins/definition/plugin-module';
+import {
+  type Loader,
+  type PluginModule,
+  definitionIn,
+} from '../../plugins/definition/plugin-module';
 
 /** Options that run a scenario with your own code. */
 export interface PluginOptions {
@@ -49,7 +53,7 @@ export interface Plugins {
   readonly inputs?: PluginInputs;
 }
 
-type PluginInputs = readonly [PluginDefinitions, PluginPaths];
+type PluginInputs = readonly [PluginDefinitions, PluginPaths, ByPlugin<Loader>];
 type PluginDefinitions = ByPlugin<unknown> & { readonly protocols?: readonly unknown[] };
 
 export const NO_PLUGINS: Plugins = { protocols: PROTOCOLS };
@@ -73,8 +77,12 @@ export type PluginPaths = ByPlugin<string>;
  * @param paths the modules that the plug-ins were loaded from, if any
  * @throws InputError if a plug-in is invalid or its name is taken
  */
-export function createPlugins(given: PluginDefinitions, paths: PluginPaths = {}): Plugins {
-  const inputs = [given, paths] as const;
+export function createPlugins(
+  given: PluginDefinitions,
+  paths: PluginPaths = {},
+  loaders: ByPlugin<Loader> = {},
+): Plugins {
+  const inputs = [given, paths, loaders] as const;
   const custom = new Map<string, AnyProtocol>();
   const add = (exports: unknown, path?: string): string => {
     const [name, protocol] = adaptProtocol(definitionIn(exports), path);
@@ -100,9 +108,13 @@ export function createPlugins(given: PluginDefinitions, paths: PluginPaths = {})
 
 /** Adds a plug-in. All are validated again, because a store's messages depend on the protocol's. */
 export function withPlugin(plugins: Plugins, kind: PluginKind, module: PluginModule): Plugins {
-  const [given, paths] = plugins.inputs ?? [];
-  const definitions = { ...given, [kind]: module.definition };
-  return { ...plugins, ...createPlugins(definitions, { ...paths, [kind]: module.path }) };
+  const [given, paths, loaders] = plugins.inputs ?? [];
+  const added = createPlugins(
+    { ...given, [kind]: module.definition },
+    { ...paths, [kind]: module.path },
+    { ...loaders, [kind]: module.loader },
+  );
+  return { ...plugins, ...added };
 }
 
 /** Returns the plug-ins that are needed to read a scenario again after it was serialized. */
