@@ -21,6 +21,8 @@ export type { FaultOptions } from './search/options';
 export { type SearchOptions, searchScenario } from './jest/search';
 export type { Assertion } from './search/assertion';
 export { fields } from './plugins/running/field-types';
+export { protocol, type ProtocolTimes } from './plugins/definition/protocol';
+export type { PluginTime } from './plugins/running/plugin-time';
 export { membershipProtocol, type ProtocolDefinition } from './plugins/definition/custom-protocol';
 export type {
   CustomProtocol,
@@ -285,7 +287,7 @@ export type {
   TornTailEvent,
 } from './history/event';
 export type { EventList } from './history/event-list';
-export type { EventFilter, EventLevel } from './history/history';
+export type { EventFilter, EventLevel, PluginEventFilter } from './history/history';
 export type { FieldRange } from './scenario/parts/field-ranges';
 export type {
   Action,

@@ -48,7 +48,7 @@ export class PluginMonitors {
       },
     });
     if (propertiesOf(cluster, 'eventually').length === 0) return;
-    this.deadlines = new Deadlines(cluster);
+    this.deadlines = new Deadlines({ cluster, tickMicros });
     kernel.subscribe(this.deadlines);
     this.sampleEvery(this.deadlines.times.sampleTicks);
   }

@@ -2,7 +2,7 @@
 
 import type { EventKind, EventOf, SimulationEvent } from './event';
 import { containsPattern } from './event-pattern';
-import { EVENT_LEVELS, type EventFilter, type History } from './history';
+import { EVENT_LEVELS, type EventFilter, type History, type PluginEventFilter } from './history';
 
 /** Has one member for each kind, without which TypeScript cannot infer a type guard. */
 type SingleKindEvent = { [K in EventKind]: EventOf<K> }[EventKind];
@@ -34,6 +34,11 @@ export interface EventList extends ReadonlyArray<SimulationEvent> {
    * has, or a node that the run does not have
    */
   where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[];
+  /**
+   * Returns a plug-in's events of one kind, as in `{ event: 'elected', term: 2 }`.
+   * @throws InputError if the event is not declared, or its declaration rules out a field or value
+   */
+  where(filter: PluginEventFilter): EventOf<'storeEvent'>[];
   readonly filter: Selector<'all'>;
   readonly find: Selector<'one'>;
   readonly findLast: Selector<'one'>;

@@ -5,16 +5,17 @@
 
 import { InputError, quoteInput } from '../common/input-error';
 import { nearestWord, suggestName } from '../common/nearest-word';
+import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
 import { nodeName, parseAddress } from '../host/base/address';
-import { ByteReader, ByteWriter, type Field } from '../host/base/fields';
+import { ByteReader, ByteWriter, type Field, plainValue } from '../host/base/fields';
 import type { Catalog } from '../host/base/message';
 import type { Scenario } from '../scenario/model/scenario';
 import { ticksOf } from '../scenario/parts/ticks';
 import { describeMissingHost } from '../scenario/validate/hosts';
 import { NODE_FIELDS } from './event';
 import { eventFieldsOf } from './event-fields';
-import { pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
+import { pluginEventsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 
 /** Some fields of an event. Values may be asymmetric matchers. */
 export type Pattern = Readonly<Record<string, unknown>>;
@@ -74,6 +75,38 @@ export function resolvePattern(pattern: Pattern, context: PatternContext): Patte
   if (isOnly('invariantViolated'))
     requireInvariant(pattern['name'], propertiesOf(scenario!.cluster, 'invariants'));
   return Object.fromEntries(entries) as Pattern;
+}
+
+/**
+ * Translates a filter such as `{ event: 'elected', term: 2 }` to a pattern for a plug-in's events.
+ * @throws InputError if the event is not declared, or its declaration rules out a field or value
+ */
+export function pluginEventPattern(filter: Pattern, scenario: Scenario | undefined): Pattern {
+  const { event, kind, node, time, fields, ...own } = filter;
+  if (typeof event !== 'string' || kind !== undefined)
+    throw new InputError(PLACE, "`event` takes one name and no `kind`, as in { event: 'elected' }");
+  const plugins = scenario === undefined ? [] : pluginsIn(scenario.cluster);
+  const events = plugins.find((each) => each.events.names.includes(event))?.events;
+  if (scenario !== undefined && events === undefined) {
+    const known = pluginEventsOf(scenario.cluster);
+    const hint = known.length > 0 ? suggestName(event, known) : 'select built-in events by `kind`';
+    throw new InputError(PLACE, `no plug-in declares the event ${quoteInput(event)}, ${hint}`);
+  }
+  const { fieldNames = [], fieldTypes = [] } = events?.catalog.kindOf({ kind: event }) ?? {};
+  const wanted = Object.entries({ ...own, ...(fields as Pattern | undefined) }).map(
+    ([name, value]) => {
+      const type = fieldTypes[fieldNames.indexOf(name)];
+      // `resolvePattern` reports an undeclared field.
+      if (type === undefined || isAsymmetric(value)) return [name, value];
+      const sample = type.read(new ByteReader(ZEROS));
+      const isNode = typeof sample === 'number' && typeof plainValue(type, sample) === 'string';
+      const problem = problemOf(value, type, isNode);
+      if (problem !== undefined) throw new InputError(PLACE, `${event}.${name}: ${problem}`);
+      return [name, isNode ? resolveNodes(name, value, scenario) : value];
+    },
+  );
+  const place = omitUndefined({ node, time });
+  return { kind: 'storeEvent', name: event, ...place, fields: Object.fromEntries(wanted) };
 }
 
 /** Whether `actual` equals `expected`, ignoring fields that `expected` lacks, at any depth. */
@@ -158,8 +191,9 @@ function requireDeclared(noun: string, name: unknown, fields: unknown, catalog: 
       `unknown ${noun} type ${quoteInput(name)}, ${suggestName(name, all)}`,
     );
   if (!isObject(fields) || isAsymmetric(fields)) return;
-  const kinds = typeof name === 'string' ? [name] : all;
-  const known = kinds.flatMap((kind) => catalog.kindOf({ kind }).fieldNames);
+  const kinds = (typeof name === 'string' ? [name] : all).map((kind) => catalog.kindOf({ kind }));
+  if (kinds.some(({ anyFields }) => anyFields)) return;
+  const known = kinds.flatMap(({ fieldNames }) => fieldNames);
   const unknown = Object.keys(fields).find((field) => !known.includes(field));
   if (unknown === undefined) return;
   const hint = suggestName(unknown, [...new Set(known)]);

@@ -22,6 +22,7 @@ import {
   type AsymmetricMatcher,
   containsPattern,
   type Pattern,
+  pluginEventPattern,
   resolvePattern,
 } from './event-pattern';
 import { omitUndefined } from '../common/omit-undefined';
@@ -50,6 +51,13 @@ export interface EventFilter<K extends EventKind = EventKind> extends Readonly<
   readonly key?: string | AsymmetricMatcher;
   /** The node that the event is about, such as the one that was removed. */
   readonly member?: string | AsymmetricMatcher;
+}
+
+/** A filter for the events of one kind that a plug-in declares. Other keys match the event's fields. */
+export interface PluginEventFilter extends Pick<EventFilter, 'node' | 'time'> {
+  /** The kind that the plug-in gave the event, such as `elected`. */
+  readonly event: string;
+  readonly [field: string]: unknown;
 }
 
 const OUTCOMES: EventName[] = [
@@ -149,11 +157,12 @@ export class History implements EventSink {
   }
 
   /** Returns the events that match a filter, in order. */
-  where<K extends EventKind = EventKind>(filter: EventFilter<K>): EventOf<K>[] {
+  where<K extends EventKind = EventKind>(filter: EventFilter<K> | PluginEventFilter): EventOf<K>[] {
     // A JavaScript caller may pass a kind or a predicate instead.
     if (typeof filter !== 'object' || Array.isArray(filter))
       throw new InputError('events', "the filter must be an object, such as { kind: 'crashed' }");
-    const { kind, ...fields } = omitUndefined(filter) as Pattern;
+    const given = omitUndefined(filter) as Pattern;
+    const { kind, ...fields } = 'event' in given ? pluginEventPattern(given, this.scenario) : given;
     const kinds = kind === undefined ? this.kinds : this.resolveKinds([kind].flat());
     const pattern = kinds.length === 0 ? {} : this.resolvePattern(fields, kinds);
     const wanted = this.kinds.map((each) => kinds.includes(each));
@@ -184,7 +193,10 @@ export class History implements EventSink {
     const missing = kinds.find((kind) => !this.kinds.includes(kind));
     if (missing === undefined) return kinds;
     if (this.scenario && pluginEventsOf(this.scenario.cluster).includes(missing))
-      throw new InputError('events', `select it with { kind: 'storeEvent', name: '${missing}' }`);
+      throw new InputError(
+        'events',
+        `select it with { kind: 'storeEvent', name: '${missing}' } or where({ event: '${missing}' })`,
+      );
     const nearest = nearestWord(missing, [...this.kinds, ...EVENT_LEVELS.messages]);
     if (nearest !== undefined && nearest !== missing)
       throw new InputError(

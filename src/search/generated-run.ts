@@ -121,7 +121,9 @@ export class GeneratedRun {
     let wasSettled = false;
     // A store's eventual properties are only sampled until the last operation has settled.
     const quietTicks =
-      eventualPropertiesOfStore(cluster).length > 0 ? eventualTimesOf(cluster).settleTicks : 0;
+      eventualPropertiesOfStore(cluster).length > 0
+        ? eventualTimesOf(this.scenario).settleTicks
+        : 0;
     let tick = this.written.durationTicks + quietTicks + pollTicks;
     while (tick < durationTicks) {
       yield tick;

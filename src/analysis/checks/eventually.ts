@@ -48,7 +48,7 @@ export class Eventually implements EventSink {
   constructor(private readonly scenario: Scenario) {
     const { cluster } = scenario;
     this.ofStore = eventualPropertiesOfStore(cluster);
-    this.deadlines = new Deadlines(cluster);
+    this.deadlines = new Deadlines(scenario);
     this.kinds = ['propertyChanged', ...this.deadlines.kinds] as const;
   }
 

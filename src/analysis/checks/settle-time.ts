@@ -17,9 +17,10 @@ export function mergeTicksOf({ cluster }: Scenario): number {
 }
 
 /** Ticks that the cluster may take to stabilize after a start, a failure or a false removal. */
-export function settleTicksOf({ cluster, network, disk }: Scenario): number {
+export function settleTicksOf(scenario: Scenario): number {
+  const { cluster, network, disk } = scenario;
   const { membership } = cluster;
-  const noticeTicks = Math.max(noticeTicksOf(cluster), eventualTimesOf(cluster).settleTicks);
+  const noticeTicks = Math.max(noticeTicksOf(scenario), eventualTimesOf(scenario).settleTicks);
   // Default to 0, because a custom membership protocol may not define `joinRetryTicks`.
   const joinRetryTicks = Number(parameterOf(membership, 'joinRetryTicks') ?? 0);
   const exchange = typicalTicks(network.delay) + disk.latencyTicks;

@@ -3,8 +3,7 @@
 import { isClient } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
 import type { PluginKind } from '../../scenario/builder/plugins';
-import { eventualTimesOf } from '../../scenario/model/cluster-plugins';
-import type { Scenario } from '../../scenario/model/scenario';
+import { eventualTimesOf, type TimedCluster } from '../../scenario/model/cluster-plugins';
 
 const FAULTS = ['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const;
 
@@ -18,8 +17,8 @@ export class Deadlines implements EventSink {
   readonly lastAction: Record<PluginKind, number> = { protocol: 0, store: 0 };
   readonly times;
 
-  constructor(cluster: Scenario['cluster']) {
-    this.times = eventualTimesOf(cluster);
+  constructor(scenario: TimedCluster) {
+    this.times = eventualTimesOf(scenario);
   }
 
   on({ kind, time, node }: EventView): void {

@@ -42,7 +42,11 @@ type Declarations<U extends Kinded> = {
 /** Marks a request, reply or datagram of a plug-in. Being a symbol, it is not a key for users. */
 export const IS_REQUEST = Symbol.for('ringsim.isRequest');
 
+/** Holds the type of one object with all fields, in a plug-in's kind that does not list them. */
+export const ANY_FIELDS = Symbol.for('ringsim.anyFields');
+
 interface AnyDeclaration {
+  readonly [ANY_FIELDS]?: Field<object>;
   readonly [IS_REQUEST]?: boolean;
   readonly number: number;
   readonly fields: Readonly<Record<string, Field<unknown>>>;
@@ -60,6 +64,8 @@ export interface DeclaredKind extends KindId, StructCodec<Kinded, Digest, ByteWr
   readonly isRequest: boolean;
   readonly fieldNames: readonly string[];
   readonly fieldTypes: readonly Field<unknown>[];
+  /** Defined if a value may have any fields. */
+  readonly anyFields: Field<object> | undefined;
 }
 
 /** The size of a message's header, which holds the number that identifies the message kind. */
@@ -69,7 +75,24 @@ function declareKind(name: string, declaration: AnyDeclaration): DeclaredKind {
   const { number, fields, isDivisible = false, [IS_REQUEST]: isRequest = false } = declaration;
   const fieldNames = Object.keys(fields);
   const fieldTypes = Object.values(fields);
-  return withCodec({ name, number, isDivisible, isRequest, fieldNames, fieldTypes }, fields, name);
+  const anyFields = declaration[ANY_FIELDS];
+  const kind = { name, number, isDivisible, isRequest, fieldNames, fieldTypes, anyFields };
+  if (anyFields === undefined) return withCodec(kind, fields, name);
+  return {
+    ...kind,
+    size: (value) => anyFields.size(withoutKind(value)),
+    digest: (value, digest) => {
+      anyFields.digest(withoutKind(value), digest);
+    },
+    write: (value, writer) => {
+      anyFields.write(withoutKind(value), writer);
+    },
+    read: (reader) => ({ kind: name, ...anyFields.read(reader) }),
+  };
+}
+
+function withoutKind({ kind: _, ...fields }: Kinded): object {
+  return fields;
 }
 
 export class Catalog {
@@ -150,7 +173,8 @@ export class Catalog {
 
   /** Converts a message's fields to plain data, omitting its kind. */
   plain(value: Kinded): Readonly<Record<string, unknown>> {
-    const { fieldNames, fieldTypes } = this.declared(value.kind);
+    const { fieldNames, fieldTypes, anyFields } = this.declared(value.kind);
+    if (anyFields) return plainValue(anyFields, withoutKind(value)) as Record<string, unknown>;
     const content = value as unknown as Readonly<Record<string, unknown>>;
     const fields = fieldNames.map((name, i) => [name, plainValue(fieldTypes[i]!, content[name])]);
     return Object.fromEntries(fields) as Readonly<Record<string, unknown>>;

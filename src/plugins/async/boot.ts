@@ -4,6 +4,12 @@
  */
 
 import type { PluginHost } from '../running/plugin-api';
+import {
+  DEFAULT_TICK_MICROS,
+  inTicks,
+  type PluginTime,
+  TIME_EXPECTED,
+} from '../running/plugin-time';
 import type { AtomicResult, Respond } from '../running/store-api';
 import type { SourceSite } from '../../runtime/process-types';
 import type { AsyncDeclarations } from './loader';
@@ -58,7 +64,7 @@ export class Boot implements TimerQueue {
     readonly nodes: readonly number[],
     readonly declared: AsyncDeclarations,
   ) {
-    this.tickMs = (host.tickMicros ?? 1000) / 1000;
+    this.tickMs = (host.tickMicros ?? DEFAULT_TICK_MICROS) / 1000;
   }
 
   /** Each timer is one of the host's, so that schedules and explanations can refer to it. */
@@ -73,8 +79,12 @@ export class Boot implements TimerQueue {
     };
   }
 
-  setTimer(delay: number, callback: () => unknown): number {
-    return callHost(() => this.host.setTimer(Math.ceil(delay), this.asTurn(callback)));
+  setTimer(delay: PluginTime, callback: () => unknown): number {
+    return callHost(() => {
+      const ticks = Math.ceil(Number(inTicks(delay, this.host.tickMicros)));
+      if (isNaN(ticks)) throw new TypeError(format('expected %s, not %O', TIME_EXPECTED, delay));
+      return this.host.setTimer(ticks, this.asTurn(callback));
+    });
   }
 
   /** Wraps a callback for the host, which rejects anything but a function. */

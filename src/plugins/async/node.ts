@@ -2,6 +2,7 @@
 
 import type { Kinded } from '../../host/base/message';
 import type { AsyncHost, AsyncNode, RequestDeclarations } from '../running/async-api';
+import type { PluginTime } from '../running/plugin-time';
 import type { AtomicResult, Respond, StoreHost, StoreNode } from '../running/store-api';
 import { callHost } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
@@ -51,9 +52,9 @@ const MEMBERS: Record<keyof StoreHost | keyof AsyncHost, unknown> = {
   updateView: forward('updateView'),
   replicasOf: forward('replicasOf'),
   recordServed: forward('recordServed'),
-  setTimer: (delay: number, callback: () => void) => current.setTimer(delay, callback),
+  setTimer: (delay: PluginTime, callback: () => void) => current.setTimer(delay, callback),
   call,
-  sleep: (ticks: number) => new VirtualPromise((resolve) => current.setTimer(ticks, resolve)),
+  sleep: (time: PluginTime) => new VirtualPromise((resolve) => current.setTimer(time, resolve)),
 };
 
 export function asyncHost(): object {

@@ -1,6 +1,7 @@
 /** Requests and replies, as pairs of messages. */
 
 import { REPLY_SUFFIX, type RequestDeclarations, type RequestHandlers } from '../running/async-api';
+import type { PluginTime } from '../running/plugin-time';
 import { callHost } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
 import { current } from './boot';
@@ -20,7 +21,7 @@ const CALLS_PER_BOOT = 1e9;
 export function call(
   peer: number,
   request: { readonly kind: string },
-  timeout = TIMEOUT_TICKS,
+  timeout: PluginTime = TIMEOUT_TICKS,
 ): VirtualPromise {
   const id = (current.host.boot - 1) * CALLS_PER_BOOT + ++current.calls;
   const { kind } = request;
@@ -29,8 +30,8 @@ export function call(
     if (!declared)
       throw new TypeError(`the request kind ${kind} is not declared; add it to \`requests\``);
     // A call to a name such as 'n1' would only time out, which the caller expects and catches.
-    if (typeof peer !== 'number' || typeof timeout !== 'number')
-      throw new TypeError('host.call needs numbers: an address such as 1, and a timeout in ticks');
+    if (typeof peer !== 'number' || !['number', 'string'].includes(typeof timeout))
+      throw new TypeError("host.call needs an address such as 1, and a timeout such as '500ms'");
     const message = declared.fields
       ? copyInto({ kind, call: id }, request, 'call')
       : { kind, call: id, body: copyInto({}, request, 'kind') };
@@ -39,7 +40,8 @@ export function call(
   return new VirtualPromise((resolve, reject) => {
     const expire = () => {
       current.waiting.delete(id);
-      const error = new Error(`n${peer} did not reply to ${kind} in ${timeout} ticks`);
+      const time = typeof timeout === 'number' ? `${timeout} ticks` : timeout;
+      const error = new Error(`n${peer} did not reply to ${kind} in ${time}`);
       reject(Object.assign(error, { name: 'TimeoutError' }));
     };
     const timer = timeout === Infinity ? undefined : current.setTimer(timeout, expire);

@@ -4,11 +4,13 @@ import { siteSuffix } from '../../common/failure-site';
 import { requireFaultKinds } from '../../common/fault-kinds';
 import { InputError } from '../../common/input-error';
 import { nearestWord } from '../../common/nearest-word';
-import { optional, whole } from '../../common/validators';
-import type { Catalog } from '../../host/base/message';
+import { whole } from '../../common/validators';
+import { ANY_FIELDS, type Catalog } from '../../host/base/message';
 import type { AdaptedPlugin } from '../running/adapted-plugin';
 import { Declarations, type DeclarationTable } from '../running/declarations';
+import { describe, fields } from '../running/field-types';
 import { PluginMessages } from '../running/plugin-messages';
+import { inTicks, TIME_EXPECTED } from '../running/plugin-time';
 import { requireSynchronous } from '../../membership/checked-membership';
 import type { ParameterProblem } from '../../membership/core/membership-protocol';
 import type { Parameter } from '../../membership/core/parameters';
@@ -38,6 +40,8 @@ export interface PluginForm {
   readonly ignored?: readonly string[];
   /** The first wire number, on which fingerprints depend; undefined if messages have their own. */
   readonly firstNumber: number | undefined;
+  /** Whether `protocol` made the definition, whose times have the `PLAIN_NAMES`. */
+  readonly isPlain?: boolean;
   readonly handlers: readonly string[];
   readonly optionalHandlers: readonly string[];
 }
@@ -49,7 +53,16 @@ export const SHARED_KEYS = [
   ...['invariants', 'eventually', 'sometimes', 'assumptions', ...FUNCTIONS],
   ...['maxClockStepTicks', 'maxDiskDelayTicks'],
 ];
+/** The names in `protocol` of the members that are times, which may have a unit there. */
+export const PLAIN_NAMES = {
+  settleTicks: 'settleTime',
+  noticeTicks: 'noticeTime',
+  maxClockStepTicks: 'maxClockStep',
+  maxDiskDelayTicks: 'maxDiskDelay',
+} as const;
 const PARAMETER_KEYS = ['kind', 'what', 'default', 'min', 'max', 'words', 'inCourse', 'before'];
+/** What `{}` declares. */
+const OPEN = { fields: {}, [ANY_FIELDS]: fields.json() };
 const KINDS_MAX = 32;
 const NOTICE_TICKS = 1000;
 /** A day of milliseconds. Runs are lengthened by multiples of a bound, which must fit in a time. */
@@ -66,13 +79,13 @@ export function adaptPlugin(
   path?: string,
   others: readonly Catalog[] = [],
 ): AdaptedPlugin {
-  const { kind, ignored = [], firstNumber } = form;
+  const { kind, ignored = [], firstNumber, isPlain = false } = form;
   const keys = form.keys.filter((key) => !ignored.includes(key));
   const origin = path ?? kind;
   const reject: Reject = rejecter(origin);
   const { name } = requireDefinition(given, kind, reject);
   const members = Object.fromEntries(keys.map((key) => [key, (given as Members)[key]]));
-  const { ownsNode = false, tolerates, records, parameters = {}, settleTicks } = members;
+  const { ownsNode = false, tolerates, records, parameters = {} } = members;
   for (const key of FUNCTIONS.filter((each) => each === 'create' || members[each] !== undefined))
     if (typeof members[key] !== 'function') reject(key, 'must be a function');
   if (typeof ownsNode !== 'boolean') reject('ownsNode', 'must be true or false');
@@ -86,15 +99,20 @@ export function adaptPlugin(
     if (!isComputed) resolve({});
     return resolve;
   };
-  const bound = (key: string) => {
-    optional(whole(1, BOUND_TICKS_MAX))(members[key], `${origin}: ${key}`);
-    return members[key] as number | undefined;
+  const keyOf = (time: keyof typeof PLAIN_NAMES) => (isPlain ? PLAIN_NAMES[time] : time);
+  const bound = (key: string, tickMicros: number | undefined) => {
+    if (members[key] === undefined) return undefined;
+    const ticks = isPlain ? timeOf(given, origin, key)({}, 0, tickMicros) : members[key];
+    whole(1, BOUND_TICKS_MAX)(ticks, `${origin}: ${key}`);
+    return ticks as number;
   };
+  const time = (key: string) =>
+    members[key] === undefined ? undefined : (isPlain ? timeOf : ticksOf)(given, origin, key);
+  const settleTicks = time(keyOf('settleTicks'));
   const code = given as Pick<AdaptedPlugin, 'create'> & Partial<AdaptedPlugin>;
-  const notice = ['noticeTicks', 'settleTicks'].find((key) => members[key] !== undefined);
   let isFirstBoot = true;
   const plugin: AdaptedPlugin = {
-    ...{ kind, name, path, ownsNode },
+    ...{ kind, name, path, ownsNode, isPlain },
     bootBytes: (code.create as { readonly sourceBytes?: number }).sourceBytes ?? 0,
     isAsync: isAsync(members),
     isLegacy: firstNumber === undefined,
@@ -105,10 +123,10 @@ export function adaptPlugin(
     parameters: requireParameters(parameters, origin),
     tolerates:
       tolerates === undefined ? undefined : requireFaultKinds(`${origin}: tolerates`, tolerates),
-    bounds: {
-      clockStepTicks: bound('maxClockStepTicks'),
-      diskDelayTicks: bound('maxDiskDelayTicks'),
-    },
+    bounds: (tickMicros) => ({
+      clockStepTicks: bound(keyOf('maxClockStepTicks'), tickMicros),
+      diskDelayTicks: bound(keyOf('maxDiskDelayTicks'), tickMicros),
+    }),
     links: requireLinks(members['links'] ?? {}, reject),
     invariants: functions('invariants'),
     eventually: functions('eventually'),
@@ -119,8 +137,8 @@ export function adaptPlugin(
       keys.includes('problem')
         ? (callMember(given, origin, 'problem', options, nodes) as ParameterProblem | undefined)
         : undefined,
-    noticeTicks: notice === undefined ? () => NOTICE_TICKS : ticksOf(given, origin, notice),
-    settleTicks: settleTicks === undefined ? () => 0 : ticksOf(given, origin, 'settleTicks'),
+    noticeTicks: time(keyOf('noticeTicks')) ?? settleTicks ?? (() => NOTICE_TICKS),
+    settleTicks: settleTicks ?? (() => 0),
     ringPlace: members['ringPlace'] as AdaptedPlugin['ringPlace'],
     create: (host, options) => {
       const node = code.create(host, options);
@@ -135,13 +153,20 @@ export function adaptPlugin(
       return node;
     },
   };
+  // Reports an invalid bound now, instead of in the first search.
+  plugin.bounds(undefined);
   if (members['eventually'] !== undefined && settleTicks === undefined)
-    reject('settleTicks', 'is required with `eventually`, as the time that recovery may take');
+    reject(
+      keyOf('settleTicks'),
+      'is required with `eventually`, as the time that recovery may take',
+    );
   const unknown = unknownKeys(given, form.keys);
   // A misspelled key disables its checks. Only the forms that release 0.5 accepted may have one.
   const isStrict = kind === 'protocol' ? firstNumber !== undefined : ownsNode;
   for (const key of isStrict ? ['requests', 'datagrams'] : [])
     if (key in (given as Members)) reject(key, 'needs `async: true` in the definition');
+  for (const [former, key] of isPlain ? Object.entries(PLAIN_NAMES) : [])
+    if (former in (given as Members)) reject(former, `is named ${key} in \`protocol\``);
   if (isStrict && unknown[0]) reject('', unknown[0].message);
   const declarationKeys = firstNumber === undefined ? ['number', 'fields'] : ['fields'];
   plugin.messages.warnings.push(
@@ -168,6 +193,20 @@ export function ticksOf(given: unknown, origin: string, key: string) {
   };
 }
 
+/** Wraps a member of `protocol` that is a time, or a function that computes one. */
+function timeOf(given: unknown, origin: string, key: string): AdaptedPlugin['settleTicks'] {
+  const member = (given as Members)[key];
+  const isComputed = typeof member === 'function';
+  const resolve: AdaptedPlugin['settleTicks'] = (options, nodes, tickMicros) => {
+    const time = isComputed ? callMember(given, origin, key, options, nodes) : member;
+    const ticks = inTicks(time, tickMicros);
+    if (Number.isSafeInteger(ticks) && Number(ticks) >= 0) return Number(ticks);
+    throw new InputError(`${origin}: ${key}`, `expected ${TIME_EXPECTED}, not ${describe(time)}`);
+  };
+  if (!isComputed) resolve({}, 0);
+  return resolve;
+}
+
 /** Calls a function of a definition during setup, and converts an exception to an `InputError`. */
 function callMember(given: unknown, origin: string, key: string, options: object, nodes: number) {
   const functions = given as Readonly<Record<string, (options: object, nodes: number) => unknown>>;
@@ -186,11 +225,18 @@ function numbered(
 ): DeclarationTable {
   const declared = Object.entries(tableOf(table, member, reject));
   if (declared.length > KINDS_MAX) reject(member, `can have at most ${KINDS_MAX} kinds`);
-  const entries = declared.map(
-    ([kind, each], i) =>
-      [kind, { ...(each as object), ...(first !== undefined && { number: first + i }) }] as const,
-  );
+  const entries = declared.map(([kind, each], i) => {
+    if (first === undefined) return [kind, { ...(each as object) }] as const;
+    return [
+      kind,
+      { ...(isEmptyObject(each) ? OPEN : (each as object)), number: first + i },
+    ] as const;
+  });
   return requireDeclarations(member, Object.fromEntries(entries), reject);
+}
+
+function isEmptyObject(value: unknown): boolean {
+  return describe(value) === 'an object' && Object.keys(value as object).length === 0;
 }
 
 function functionsIn(member: string, table: unknown, reject: Reject): Map<string, unknown> {

@@ -23,7 +23,7 @@ import type {
   RequestDeclarations,
 } from '../running/async-api';
 import { noteOrigin, withWireMessages } from './async-definition';
-import { adaptPlugin, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
+import { adaptPlugin, PLAIN_NAMES, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
 import {
   type CustomProtocol,
   type CustomProtocolOptions,
@@ -99,6 +99,9 @@ export interface ProtocolInput<
   ): Created<PluginNode<MessageOf<Messages>, State>, State, Async, Requests>;
 }
 
+/** Marks the result of `protocol`, and copies of it. */
+export const IS_PLAIN = Symbol.for('ringsim.isPlain');
+
 const FORMER_NAMES = {
   pauseToleranceTicks: 'patienceTicks',
   lossTolerance: 'lossStood',
@@ -111,6 +114,15 @@ const FORM: PluginForm = {
   firstNumber: 224,
   handlers: ['onMessage'],
   optionalHandlers: ['onLeave'],
+};
+const PLAIN_FORM: PluginForm = {
+  ...FORM,
+  keys: [
+    ...SHARED_KEYS.filter((key) => !(key in PLAIN_NAMES)),
+    ...Object.values(PLAIN_NAMES),
+    'minMessageBytes',
+  ],
+  isPlain: true,
 };
 const LEGACY_FORM: PluginForm = {
   ...FORM,
@@ -167,7 +179,8 @@ export function membershipProtocol(protocol: object): object {
 export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
   const origin = path ?? FORM.kind;
   const isOld = isLegacy(requireProtocol(given, rejecter(origin)));
-  const plugin = adaptPlugin(given, isOld ? LEGACY_FORM : FORM, path);
+  const form = IS_PLAIN in (given as object) ? PLAIN_FORM : isOld ? LEGACY_FORM : FORM;
+  const plugin = adaptPlugin(given, form, path);
   const { name, messages, parameters, definedAt, problem, noticeTicks, tolerates } = plugin;
   for (const [parameter, declared] of Object.entries(parameters))
     requireCompatibleKind(`${origin}: parameters.${parameter}`, parameter, declared);
@@ -201,6 +214,9 @@ const createMembership: AnyProtocol['create'] = (host, _options, listener, monit
   new PluginMembership(host, monitor as PropertyMonitor, new PluginView(host, listener));
 
 function requireProtocol(given: unknown, reject: Reject): Members {
+  for (const key of IS_PLAIN in Object(given) ? ['async', 'ownsNode'] : [])
+    if ((given as Members)[key] !== true)
+      reject(key, 'is always true in `protocol`; remove it, or use `membershipProtocol`');
   const members = requireDefinition(given, 'protocol', reject);
   const { name, messages, noticeTicks, ownsNode } = members;
   if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);

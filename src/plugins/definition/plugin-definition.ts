@@ -6,7 +6,7 @@ import { suggestName } from '../../common/nearest-word';
 import type { Field } from '../../host/base/fields';
 import type { AnyKinded } from '../../host/base/message';
 import type { DeclarationTable } from '../running/declarations';
-import type { WithOptional } from '../running/field-types';
+import type { FieldsOf } from '../running/field-types';
 import type { Address } from '../../host/base/address';
 import type { Parameter } from '../../membership/core/parameters';
 import type { ParameterProblem } from '../../membership/core/membership-protocol';
@@ -26,8 +26,10 @@ export interface CustomMessage {
 /** The message declarations of a custom protocol, by kind. */
 export type CustomMessages = Readonly<Record<string, CustomMessage>>;
 
-/** Message declarations by kind, with or without wire numbers. */
-export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'fields'>>>;
+/** Message declarations by kind, with or without wire numbers. `{}` allows any JSON fields. */
+export type MessageDeclarations = Readonly<
+  Record<string, Pick<CustomMessage, 'fields'> | Readonly<Record<string, never>>>
+>;
 
 /**
  * The union of the message, event or record types that `Declarations` declares.
@@ -40,11 +42,7 @@ export type MessageDeclarations = Readonly<Record<string, Pick<CustomMessage, 'f
 export type MessageOf<Declarations extends MessageDeclarations> = string extends keyof Declarations
   ? AnyKinded
   : {
-      [K in keyof Declarations & string]: { readonly kind: K } & WithOptional<{
-        readonly [F in keyof Declarations[K]['fields']]: ReturnType<
-          Declarations[K]['fields'][F]['read']
-        >;
-      }>;
+      [K in keyof Declarations & string]: { readonly kind: K } & FieldsOf<Declarations[K]>;
     }[keyof Declarations & string];
 
 /** Parameter declarations by name. Scenario files write each name without its `Ticks` suffix. */

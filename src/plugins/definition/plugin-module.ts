@@ -3,6 +3,7 @@
 import { fields } from '../running/field-types';
 import { membershipProtocol } from './custom-protocol';
 import { keyValueStore } from './custom-store';
+import { protocol } from './protocol';
 
 /**
  * What creates the instances of a module: the virtual runtime, our own `require`, a bundle, or the
@@ -19,7 +20,7 @@ export interface PluginModule {
 }
 
 /** What a compiled plug-in module receives when it imports `ringsim`. */
-export const PLUGIN_API = { fields, keyValueStore, membershipProtocol };
+export const PLUGIN_API = { fields, keyValueStore, membershipProtocol, protocol };
 
 /** Returns the definition that a module exports, either directly or through a factory function. */
 export function definitionIn(exports: unknown): unknown {

@@ -7,12 +7,18 @@ import { fields } from '../running/field-types';
 import { isAsync, originOf, withWireMessages } from '../definition/async-definition';
 import type { Members } from '../definition/plugin-definition';
 import { definitionIn } from '../definition/plugin-module';
+import { plainDefinition } from '../definition/protocol';
 
 const CONDITIONS = ['invariants', 'eventually', 'sometimes', 'assumptions'];
 
 /** Every boot evaluates the definition, but it is validated only once for each run. */
 const unchecked = (definition: object) => definition;
-const API = { fields, keyValueStore: unchecked, membershipProtocol: unchecked };
+const API = {
+  fields,
+  keyValueStore: unchecked,
+  membershipProtocol: unchecked,
+  protocol: plainDefinition,
+};
 
 /** What the runtime reads before any node runs. */
 const MACHINE: Partial<ProcessHost> = {

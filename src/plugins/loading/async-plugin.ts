@@ -58,7 +58,7 @@ export function compileAsyncPlugin(file: string): CompiledProgram {
 export function compileImported(imported: Members): unknown {
   const { definition: original = imported, module: url } = originOf(imported) ?? {};
   const name = String(original['name']);
-  const fix = `ringsim compiles an async plug-in itself, so define it at the top level of its own module, as in \`export default membershipProtocol({ ... })\`, or name its module in a scenario file. For variants, use \`parameters\``;
+  const fix = `ringsim compiles an async plug-in itself, so define it at the top level of its own module, as in \`export default protocol({ ... })\`, or name its module in a scenario file. For variants, use \`parameters\``;
   if (url === undefined || TEST_FILE.test(url)) throw new InputError(name, fix);
   const select = (exports: unknown) => {
     const all = new Set([exports, ...Object.values(exports as Members)]);

@@ -26,7 +26,8 @@ export interface AdaptedPlugin {
   readonly records: Declarations | undefined;
   /** Undefined if the plug-in does not declare the faults that it tolerates. */
   readonly tolerates: readonly FaultKindName[] | undefined;
-  readonly bounds: FaultBounds;
+  /** Returns the bounds that the plug-in states. */
+  readonly bounds: (tickMicros: number | undefined) => FaultBounds;
   readonly links: { readonly fifo?: boolean; readonly reliable?: boolean };
   readonly parameters: Readonly<Record<string, Parameter>>;
   /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */
@@ -34,6 +35,8 @@ export interface AdaptedPlugin {
   /** The size of the source code that each boot evaluates; 0 unless the plug-in is async. */
   readonly bootBytes: number;
   readonly ownsNode: boolean;
+  /** Whether `protocol` defined it. */
+  readonly isPlain: boolean;
   /** Whether it is a protocol in the form of release 0.5, which takes another kind of host. */
   readonly isLegacy: boolean;
   readonly invariants: (options: object) => Map<string, Property>;
@@ -42,9 +45,9 @@ export interface AdaptedPlugin {
   readonly assumptions: (options: object) => Map<string, Assumption>;
   readonly memory: () => unknown;
   readonly problem: (options: object, nodes: number) => ParameterProblem | undefined;
-  readonly noticeTicks: (options: object, nodes: number) => number;
+  readonly noticeTicks: (options: object, nodes: number, tickMicros?: number) => number;
   /** Returns 0 if the plug-in declares no such time. */
-  readonly settleTicks: (options: object, nodes: number) => number;
+  readonly settleTicks: (options: object, nodes: number, tickMicros?: number) => number;
   readonly ringPlace: ((state: unknown) => RingPlace) | undefined;
   readonly create: (host: PluginHost, options: object) => PluginNode;
 }

@@ -2,7 +2,9 @@
 
 import type { Address } from '../../host/base/address';
 import type { Field } from '../../host/base/fields';
-import type { WithOptional } from './field-types';
+import type { TimerId } from '../../host/host';
+import type { FieldsOf } from './field-types';
+import type { PluginTime } from './plugin-time';
 
 /** Request declarations by kind. Omitted `fields` or `reply` allow any JSON values. */
 export type RequestDeclarations = Readonly<
@@ -12,21 +14,18 @@ export type RequestDeclarations = Readonly<
   >
 >;
 
-/* eslint-disable @typescript-eslint/no-explicit-any -- a first draft declares no types */
 /** The type of the requests of one kind. */
 export type RequestOf<Requests, Kind extends keyof Requests> = {
   readonly kind: Kind;
-} & (Requests[Kind] extends { readonly fields: infer Fields }
-  ? WithOptional<{ [F in keyof Fields]: Fields[F] extends Field<infer T> ? T : never }>
-  : Readonly<Record<string, any>>);
+} & FieldsOf<Requests[Kind]>;
 
 /** The type of the reply to a request of one kind. */
 export type ReplyOf<Requests, Kind extends keyof Requests> = Requests[Kind] extends {
   readonly reply: Field<infer T>;
 }
   ? T
-  : any;
-/* eslint-enable @typescript-eslint/no-explicit-any */
+  : // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a first draft declares no types
+    any;
 
 /** A handler for each kind of request, which returns the reply. An exception fails the run. */
 export type RequestHandlers<Requests> = {
@@ -46,16 +45,18 @@ export interface DatagramNames {
 /** The additional members of the host of an async plug-in. */
 export interface AsyncHost<Requests = RequestDeclarations> {
   /**
-   * Sends a request once, and waits for its reply. After `timeout` ticks (default 1,000, or
+   * Sends a request once, and waits for its reply. After `timeout` (default 1,000 ticks, or
    * `Infinity` for none), it rejects with an error whose name is `TimeoutError`.
    */
   call<Kind extends keyof Requests>(
     peer: Address,
     request: RequestOf<Requests, Kind>,
-    timeout?: number,
+    timeout?: PluginTime,
   ): Promise<ReplyOf<Requests, Kind>>;
-  /** Waits for a number of ticks on the node's monotonic clock. */
-  sleep(ticks: number): Promise<void>;
+  /** Waits for a time on the node's monotonic clock. */
+  sleep(time: PluginTime): Promise<void>;
+  /** Calls `callback` after `delay`, unless the timer is canceled. */
+  setTimer(delay: PluginTime, callback: () => unknown): TimerId;
   readonly disk: {
     /** Waits until all records appended so far are durable. */
     sync(): Promise<void>;

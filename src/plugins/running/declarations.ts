@@ -1,14 +1,18 @@
 /** The messages, events or disk records that a plug-in declares. */
 
 import type { Field } from '../../host/base/fields';
-import { Catalog, type Kinded } from '../../host/base/message';
-import { checkOfFields, type FieldProblem } from './field-types';
+import { ANY_FIELDS, Catalog, type Kinded } from '../../host/base/message';
+import { checkOf, checkOfFields, type FieldProblem } from './field-types';
 
 /** Declarations by kind, which have passed validation. */
 export type DeclarationTable = Readonly<
   Record<
     string,
-    { readonly number: number; readonly fields: Readonly<Record<string, Field<unknown>>> }
+    {
+      readonly number: number;
+      readonly fields: Readonly<Record<string, Field<unknown>>>;
+      readonly [ANY_FIELDS]?: Field<unknown>;
+    }
   >
 >;
 
@@ -32,7 +36,10 @@ export class Declarations {
     this.catalog = catalogOf(table);
     this.names = Object.keys(table);
     this.checks = new Map(
-      this.names.map((name) => [name, checkOfFields(table[name]!.fields, 'kind')]),
+      Object.entries(table).map(([name, { fields, [ANY_FIELDS]: anyFields }]) => [
+        name,
+        anyFields ? checkOf(anyFields) : checkOfFields(fields, 'kind'),
+      ]),
     );
   }
 

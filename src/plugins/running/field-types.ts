@@ -13,6 +13,12 @@ export type WithOptional<T> = {
   readonly [K in keyof T as undefined extends T[K] ? never : K]: T[K];
 } & { readonly [K in keyof T as undefined extends T[K] ? K : never]?: T[K] };
 
+/** The fields that a declaration allows. Without `fields`, they may be any JSON values. */
+export type FieldsOf<Declaration> = Declaration extends { readonly fields: infer Fields }
+  ? WithOptional<{ [F in keyof Fields]: Fields[F] extends Field<infer T> ? T : never }>
+  : // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a first draft declares no types
+    Readonly<Record<string, any>>;
+
 /** A value that its field type does not allow. */
 export interface FieldProblem {
   /** The value's position in its message, such as `.entries[2].term`. */
@@ -33,7 +39,7 @@ function checked<T>(field: Field<T>, check: Check): Field<T> {
 }
 
 /** A field type that a plug-in implements itself accepts every value. */
-function checkOf(field: unknown): Check {
+export function checkOf(field: unknown): Check {
   if (typeof field !== 'object' || field === null)
     throw new TypeError(`expected a field type such as fields.text(100), not ${describe(field)}`);
   return (field as { readonly check?: Check }).check ?? (() => NONE);

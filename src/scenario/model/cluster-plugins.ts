@@ -7,6 +7,8 @@ import type { Scenario } from './scenario';
 import { allNodes } from '../../host/base/address';
 
 type Cluster = Scenario['cluster'];
+/** A plug-in's times may have units, so they depend on the length of a tick. */
+export type TimedCluster = Pick<Scenario, 'cluster' | 'tickMicros'>;
 type Selection = Pick<Cluster, 'membership'> & {
   readonly customStore?: StoreReference | undefined;
 };
@@ -54,9 +56,9 @@ export function linksOf(cluster: Selection): Required<AdaptedPlugin['links']> {
 }
 
 /** Returns the smallest of each bound that the cluster's plug-ins state. */
-export function faultBoundsOf(cluster: Selection): FaultBounds {
+export function faultBoundsOf({ cluster, tickMicros }: TimedCluster): FaultBounds {
   const least = (key: keyof FaultBounds) => {
-    const stated = pluginsIn(cluster).flatMap(({ bounds }) => bounds[key] ?? []);
+    const stated = pluginsIn(cluster).flatMap(({ bounds }) => bounds(tickMicros)[key] ?? []);
     return stated.length === 0 ? undefined : Math.min(...stated);
   };
   return { clockStepTicks: least('clockStepTicks'), diskDelayTicks: least('diskDelayTicks') };
@@ -86,19 +88,20 @@ export function optionsOf({ kind }: AdaptedPlugin, cluster: Cluster): object {
 }
 
 /** Returns the maximum ticks until the nodes have detected a failure. */
-export function noticeTicksOf(cluster: Cluster): number {
+export function noticeTicksOf({ cluster, tickMicros }: TimedCluster): number {
   const { membership, nodes } = cluster;
   const owner = ownerOf(cluster);
   if (owner === undefined) return protocolOf(membership).noticeTicks(membership, nodes);
-  return owner.noticeTicks(optionsOf(owner, cluster), nodes);
+  return owner.noticeTicks(optionsOf(owner, cluster), nodes, tickMicros);
 }
 
 /** Returns the time after which eventual properties must hold, and their sampling interval. */
-export function eventualTimesOf(cluster: Cluster) {
+export function eventualTimesOf(scenario: TimedCluster) {
+  const { cluster, tickMicros } = scenario;
   const all = pluginsIn(cluster).map((each) =>
-    each.settleTicks(optionsOf(each, cluster), cluster.nodes),
+    each.settleTicks(optionsOf(each, cluster), cluster.nodes, tickMicros),
   );
   // A slow sync can still be pending when its fault ends.
-  const settleTicks = Math.max(0, ...all) + (faultBoundsOf(cluster).diskDelayTicks ?? 0);
+  const settleTicks = Math.max(0, ...all) + (faultBoundsOf(scenario).diskDelayTicks ?? 0);
   return { settleTicks, sampleTicks: Math.ceil(settleTicks / SAMPLES_PER_SETTLE_TIME) || 1 };
 }

@@ -78,7 +78,7 @@ export function faultTargetsOf(
   const isPlugin = pluginsIn(cluster).length > 0;
   const ownsNode = custom?.ownsNode === true;
   const isMild = isPlugin && kinds?.includes('partition') === false;
-  const noticeTicks = noticeTicksOf(cluster);
+  const noticeTicks = noticeTicksOf(scenario);
   const crashTicks = faults.flatMap((step) => (takesDown(step) && 'at' in step ? step.at : []));
   const builtIn = store?.atomic === true ? [storeMessages, atomicMessages] : [storeMessages];
   const catalogs = custom === undefined ? builtIn : [custom.messages.catalog];
@@ -129,7 +129,7 @@ export function faultTargetsOf(
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
-    bounds: faultBoundsOf(cluster),
+    bounds: faultBoundsOf(scenario),
     roundTripTicks: roundTripTicksOf(scenario),
     healthyBandwidth: healthyBandwidthOf(cluster),
     spareTicks: {

@@ -251,7 +251,7 @@ function faultsFor(
 ): GeneratedFaults {
   const { cluster, expect, apps } = scenario;
   const { nodes, store } = limited.cluster;
-  const detectionTicks = noticeTicksOf(limited.cluster);
+  const detectionTicks = noticeTicksOf(limited);
   const mayStartNodes = beyond || !lastingFaultsOf(scenario).stopsIntroducers;
   // Bootstrap needs every node, so faults during it would often keep the cluster from forming.
   const disturbsBootstrap =

@@ -115,7 +115,7 @@ export class BareSetup {
     const schedule = { from: 0, seed: 0, steps: [] };
     const recorded = { ...cluster, customStore: referenceTo(recorder) };
     const { kernel } = createApplication({ ...scenario, cluster: recorded, schedule }, seed);
-    kernel.advance(startTick(scenario, cluster.nodes) + Math.ceil(noticeTicksOf(cluster)));
+    kernel.advance(startTick(scenario, cluster.nodes) + Math.ceil(noticeTicksOf(scenario)));
     return views;
   }
 }

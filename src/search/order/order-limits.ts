@@ -67,7 +67,7 @@ export function orderLimitsOf(
   // A stall has no limit, but neither has a pause, which holds up a sync as well.
   const mayStall = bounds.diskDelayTicks === undefined || allows('pause');
   const clients = customStore && workloadClientsOf(withGeneratedWorkload(scenario, random));
-  const noticeTicks = noticeTicksOf(cluster);
+  const noticeTicks = noticeTicksOf(scenario);
   const readyTick = clients?.firstTick ?? startTick(scenario, nodes) + noticeTicks;
   return {
     kinds: pluginMessagesOf(cluster),

@@ -93,8 +93,8 @@ test.each([
 
 test('an eventual property may wait for a sync that outlasts its fault', () => {
   const members = 'settleTicks: () => 100, maxDiskDelayTicks: 2000';
-  const { cluster } = loadScenario(write('ledger', 'none', members));
-  expect(eventualTimesOf(cluster).settleTicks).toBe(2100);
+  const scenario = loadScenario(write('ledger', 'none', members));
+  expect(eventualTimesOf(scenario).settleTicks).toBe(2100);
 });
 
 describe('the report', () => {

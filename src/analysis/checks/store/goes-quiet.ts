@@ -155,7 +155,7 @@ export class GoesQuiet implements EventSink {
 
   /** Finds the nodes that have stopped probing. A single node has no peer to probe. */
   private silences(nodes: readonly Address[], since: number, now: number): Activity[] {
-    const earliest = Math.max(since, now - noticeTicksOf(this.scenario.cluster));
+    const earliest = Math.max(since, now - noticeTicksOf(this.scenario));
     return nodes.flatMap((node) => {
       const { id: event = 0, time: from = 0 } = this.probes.get(node) ?? {};
       if (nodes.length < 2 || from >= earliest) return [];
