@@ -7,11 +7,11 @@ import diary from './diary';
 
 const a = tempDirectoryPerTest();
 
-const COMMONJS = "const { protocol } = require('ringsim');\nmodule.exports =";
-const MODULE = "import { protocol } from 'ringsim';\nexport default";
+const COMMONJS = "const { protocol } = require('ringsim');\nmodule.exports = ";
+const MODULE = "import { protocol } from 'ringsim';\nexport default ";
 
 function write(members: string, settings = '', file = 'plugin.js', head = COMMONJS): string {
-  a.here.write(file, `${head} protocol({ name: 'plain', ${members} });`);
+  a.here.write(file, `${head}protocol({ name: 'plain', ${members} });`);
   a.here.write('x.yaml', `protocol: ./${file}\nduration: 5s\ncluster: { nodes: 2 }\n${settings}`);
   return a.here.at('x.yaml');
 }
@@ -77,6 +77,19 @@ test.each([
   expect(() => loadScenario(write(`create: () => ({}), ${member}`))).toThrow(error);
 });
 
+test.each([
+  ['plugin.js', COMMONJS],
+  ['plugin.js', "module.exports = require('ringsim')."],
+  [
+    'plugin.mjs',
+    "import { protocol as define, fields } from 'ringsim';\nconst protocol = define;\nexport default ",
+  ],
+])('Node.js does not execute %s (%#)', (file, head) => {
+  const effect = "process.env.RINGSIM_EXECUTED = 'yes';\n";
+  loadScenario(write('create: () => ({})', '', file, effect + head));
+  expect(process.env['RINGSIM_EXECUTED']).toBeUndefined();
+});
+
 describe('`{}`', () => {
   test('carries any JSON fields in messages, events and records', () => {
     const { events } = runDiary('[{ at: 1s, crash: { nodes: n2, restartAfter: 100ms } }]');
@@ -92,7 +105,7 @@ describe('`{}`', () => {
     );
   });
 
-  test('lets the explorer tell messages apart by their fields', async () => {
+  test('works in a search of schedules', async () => {
     write(`messages: { note: {} }, tolerates: ['delay', 'partition'],
     create(host) {
       const seen = [];
@@ -100,7 +113,17 @@ describe('`{}`', () => {
       return { onMessage: (_, { n }) => seen.push(n), inspect: () => seen };
     },
     invariants: { inOrder: (nodes) => nodes.get('n2')?.[0] !== 2 }`);
-    const { code, stdout } = await runCli(a.here, 'explore', 'x.yaml');
+    const { code, stdout } = await runCli(
+      a.here,
+      'search',
+      'x.yaml',
+      '--faults',
+      '--seeds',
+      '5',
+      '--no-shrink',
+      '--jobs',
+      '1',
+    );
     expect([code, stdout]).toEqual([1, expect.stringContaining('inOrder')]);
   });
 });
@@ -146,7 +169,7 @@ test('types are inferred from the declarations', () => {
       void host.call(1, { kind: 'vote', term: 'one' });
       // @ts-expect-error the unit is unknown
       void host.sleep('1 sec');
-      host.setTimer('1s', () => host.sleep(waitTicks));
+      host.setTimer('1s', () => void host.sleep(waitTicks));
       return { onRequest: { vote: (_, { term }) => term > 0 }, inspect: () => ({ term: 1 }) };
     },
     // @ts-expect-error the state has no such field

@@ -36,7 +36,10 @@ type Omitted =
 /** Adds what `protocol` implies, without validation. */
 export function plainDefinition(given: object): object {
   const definition = { async: true, ownsNode: true, ...given, [IS_PLAIN]: true };
-  return Object.setPrototypeOf(definition, Reflect.getPrototypeOf(Object(given))) as object;
+  return Object.setPrototypeOf(
+    definition,
+    Reflect.getPrototypeOf(Object(given) as object),
+  ) as object;
 }
 
 /**

@@ -15,13 +15,17 @@ import { childrenOf } from '../../runtime/compiler/module-variables';
 
 /** A comment, because a module cannot be evaluated until its native add-ons have been replaced. */
 const REPLACEMENT = /^\/\/ @ringsim-replace +(\S+) +(.*\S)/gm;
+/** An `import` or `require` of `protocol`, which implies `async: true`. */
+const USES_PROTOCOL =
+  /\bprotocol\b[^{}]*\}\s*(from|=\s*require\()\s*['"]ringsim['"]|\bringsim(['"]\))?\.protocol\b/;
 const TEST_FILE = /\.(test|spec)\.\w+$/;
 
 /**
- * Whether an object in the source has both `create` and `async: true`. Node.js must not execute such
- * a module, whose imports may start timers or open sockets.
+ * Whether the source uses `protocol`, or has an object with both `create` and `async: true`. Node.js
+ * must not execute such a module, whose imports may start timers or open sockets.
  */
 export function declaresAsync(source: string): boolean {
+  if (USES_PROTOCOL.test(source)) return true;
   if (!/\basync['"]?\s*:\s*true\b/.test(source)) return false;
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
   const { parse } = require('acorn') as typeof import('acorn');
