@@ -26,6 +26,7 @@ import {
   pluginMessagesOf,
 } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../host/base/events';
+import { isSegmentKind } from '../host/base/segment';
 import { Kernel } from '../simulation/kernel';
 import { type CourseTimeline, courseTimeline } from '../course/timeline';
 import type { clientReactor, ClientSetting } from './workload/client-reactors';
@@ -38,6 +39,7 @@ import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
 import { advanceUserCode } from './run-limits';
 import type { Schedule } from '../scenario/parts/schedule';
+import type { PluginTcp } from './plugin-tcp';
 import type { ScheduleRunner } from './schedule/schedule-target';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
@@ -72,6 +74,7 @@ export interface Extensions {
   readonly CustomStoreNode: typeof CustomStoreNode;
   readonly PluginMonitors: typeof PluginMonitors;
   readonly ClientRunner: typeof ClientRunner;
+  readonly PluginTcp: typeof PluginTcp;
   readonly runSchedule: (target: Application, schedule: Schedule) => ScheduleRunner;
   readonly clientReactor: typeof clientReactor;
 }
@@ -145,11 +148,12 @@ export class Application {
     // never mutates them.
     const checkMessages = origin !== undefined;
     const links = linksOf(cluster);
+    const usesTcp = pluginMessagesOf(cluster).some(isSegmentKind);
     this.kernel = new Kernel({
       seed,
       network,
       guarantees:
-        links.fifo || links.reliable
+        links.fifo || links.reliable || usesTcp
           ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links, (node) =>
               startTick(scenario, node),
             )
@@ -211,6 +215,7 @@ export class Application {
     }
     this.schedule = scenario.schedule && extensions!.runSchedule(this, scenario.schedule);
     if (this.monitors) this.monitors.schedule = this.schedule;
+    if (usesTcp) new extensions!.PluginTcp(this.kernel, this.schedule?.send ?? this.kernel.send.bind(this.kernel));
   }
 
   get now(): number {

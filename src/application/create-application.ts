@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../history/run';
 import type { EventSink } from '../host/base/events';
+import { PluginTcp } from './plugin-tcp';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import type { Scenario } from '../scenario/model/scenario';
 import { isUntimed } from '../scenario/parts/schedule';
@@ -22,6 +23,7 @@ const EXTENSIONS: Extensions = {
   CustomStoreNode,
   PluginMonitors,
   ClientRunner,
+  PluginTcp,
   runSchedule: (target, schedule) =>
     new (isUntimed(schedule) ? UntimedRunner : TimedRunner)(target, schedule),
   clientReactor,

@@ -34,6 +34,12 @@ export function mapReplacements(
   return Object.fromEntries(Object.entries(replace).map(([name, path]) => [name, map(path)]));
 }
 
+/** The transports that a plug-in's code may use, each of which needs a kind of message. */
+export interface Transports {
+  readonly importsDgram?: boolean;
+  readonly importsTcp?: boolean;
+}
+
 /** A program with its dependencies. It is plain data, so it can be sent to a worker or a page. */
 export interface CompiledProgram {
   /** Path of the entry file, in the form of `SourceSite.file`. */
@@ -54,7 +60,7 @@ export interface CompiledProgram {
   /** The bundle of `src/runtime/process`, which every boot evaluates before the program. */
   readonly runtime: string;
   /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
-  readonly plugin?: { readonly importsDgram: boolean; readonly sourceBytes: number };
+  readonly plugin?: Transports & { readonly sourceBytes: number };
 }
 
 /** Why a process ended. `site` is the last position that it reached in the user's files. */
@@ -99,6 +105,8 @@ export interface ProcessHost {
     events: SocketEvents,
     site?: SourceSite,
   ): HostSocket | undefined;
+  /** Takes a port, or a free one for 0. Returns undefined if it is in use. An app cannot listen. */
+  listen?(port: number, accept: (socket: HostSocket) => SocketEvents): HostListener | undefined;
   /** Whether a socket is connecting, closing or waiting for a reply. */
   expectsInput(): boolean;
   /** Receives console output, usually one line with its line feed. */
@@ -113,27 +121,49 @@ export interface CommandOrigin {
   withAdvice(problem: string): string;
 }
 
-/** The simulator's end of a TCP connection. */
+export interface HostListener {
+  readonly port: number;
+  close(): void;
+}
+
+export interface WriteLabel {
+  /** Such as `POST /vote`. It needs a space, which tells it from a misspelled kind of message. */
+  readonly name: string;
+  /** A short form of the body. */
+  readonly summary?: string | undefined;
+}
+
+/** The simulator's end of a TCP connection. That of an app has none of the optional members. */
 export interface HostSocket {
+  readonly addresses?: Record<'localAddress' | 'remoteAddress', string> &
+    Record<'localPort' | 'remotePort', number>;
+  /** Whether the last write completes only with `drained` or `failed`. */
+  readonly isFull?: boolean;
   /**
    * Called only after `connected`. A write can hold several commands or part of one.
    * @param origins the origin of each command that starts in `bytes`; the last entry, which always
    *   exists, also applies to any further commands
    */
-  write(bytes: Uint8Array, origins: readonly CommandOrigin[]): void;
+  write(bytes: Uint8Array, origins: readonly CommandOrigin[], label?: WriteLabel): void;
   /** Sends FIN. The process still reads replies, and waits for `ended` or `failed`. */
   end(): void;
   /** Releases the socket. Later events are ignored. */
   close(): void;
+  reset?(): void;
+  /** Stops or resumes the calls of `data` and `ended`. */
+  setPaused?(isPaused: boolean): void;
+  /** Probes the peer whenever it has been silent for this long; undefined turns that off. */
+  setKeepAlive?(periodMs: number | undefined): void;
 }
 
 /** Each call runs one turn of the process. */
 export interface SocketEvents {
   connected(): void;
   data(bytes: Uint8Array): void;
-  /** The server closed the connection. */
+  drained(): void;
+  /** The peer has sent FIN. */
   ended(): void;
-  failed(code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT'): void;
+  failed(code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'EPIPE', syscall?: 'read' | 'write'): void;
 }
 
 /**

@@ -73,6 +73,8 @@ export class Kernel {
   commandsDropped = 0;
   /** Sees each message, timer and disk completion that is due, and returns true to keep it. */
   intercept: ((node: Address, event: Deferred) => boolean) | undefined;
+  /** The nodes that are down because their machines lost power. */
+  readonly unpowered = new Set<Address>();
   private readonly scheduler: Scheduler;
   /** The host of each node and client, indexed by `World.slotOf`. Created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
@@ -177,6 +179,7 @@ export class Kernel {
     const host = this.host(node);
     if (host.reactor !== undefined) throw new Error(`node ${node} is up already`);
     const { boot, storageId } = host;
+    this.unpowered.delete(node);
     const kind = isClient(node) ? KERNEL_EVENTS.clientStarted : KERNEL_EVENTS.started;
     const id = this.log.emit(kind, node, boot + 1, storageId, 0, undefined, 0, 0);
     this.context.run(node, id, () => {
@@ -192,6 +195,7 @@ export class Kernel {
   crash(node: Address, unsynced: Unsynced | 'kept' = 'kept'): void {
     const host = this.host(node);
     if (host.reactor === undefined) throw new Error(`node ${node} is down already`);
+    if (unsynced !== 'kept') this.unpowered.add(node);
     this.takeDown(host, isClient(node) ? clientCrashed : crashed);
     if (unsynced === 'kept') return;
     const draws = this.random.stream(`loss of power, node ${node}, boot ${host.boot}`);

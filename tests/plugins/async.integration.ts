@@ -156,8 +156,10 @@ test.each([
   [`await host.call(1, { kind: 'echo' }, '3ms');`, 'a timeout in ticks'],
   ['for (;;);', 'endless loop'],
   ['process.exit(0);', 'ended its process'],
-  [`require('net').createServer();`, 'net.createServer is not available'],
-  [`require('net').connect(7, 'n1');`, 'a plug-in has no TCP'],
+  [`require('net').connect(7, 'no node');`, 'not an address in the simulation; use host.ipOf'],
+  [`require('net').createServer().listen('a.sock');`, 'Unix socket a.sock is not available'],
+  [`require('tls').connect(7, 'n1');`, 'tls.connect is not available'],
+  [`require('http2').createServer();`, 'http2.createServer is not available'],
   [
     `require('dgram').createSocket('udp4').send('', 7, 'no node');`,
     'not the address of a simulated node',

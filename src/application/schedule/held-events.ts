@@ -6,6 +6,7 @@
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
+import { isAutomatic, isSegment, messageName } from '../../host/base/segment';
 import { customProtocolOf, protocolOf } from '../../membership/protocols';
 import { linksOf } from '../../scenario/model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
@@ -67,7 +68,9 @@ export class HeldEvents implements EventSink {
     const state = this.nodes.get(node);
     if (state === undefined) return;
     if (event.kind === 'sent') {
-      if (this.pluginKinds.includes(event.data!.kind)) this.sentAt.set(id, time);
+      const message = event.data!;
+      if (isSegment(message) && isAutomatic(message)) return;
+      if (this.pluginKinds.includes(message.kind)) this.sentAt.set(id, time);
     } else if (kind === 'crashed') state.stalled = undefined;
     else this.wake(node);
   }
@@ -100,7 +103,7 @@ export class HeldEvents implements EventSink {
     const { fifo } = this.links;
     for (const ahead of fifo ? this.messages.slice(0, this.messages.indexOf(message)) : [])
       if (ahead.from === from && ahead.to === to) this.deliver(ahead);
-    if (keepsCopy) this.kernel.net.countDuplicate(from, to);
+    if (keepsCopy && !isSegment(event.ref as Message)) this.kernel.net.countDuplicate(from, to);
     else this.messages.splice(this.messages.indexOf(message), 1);
     // Of two copies in one tick, the second waits again, unless that would break the link's order.
     this.released.set(event.cause, 1 + (fifo ? (this.released.get(event.cause) ?? 0) : 0));
@@ -163,7 +166,7 @@ export class HeldEvents implements EventSink {
     const copies = this.released.get(cause) ?? 0;
     this.released.set(cause, Math.max(0, copies - 1));
     if (copies > 0) return false;
-    const message = { kind: (ref as Message).kind, from, to, sentAt, event };
+    const message = { kind: messageName(ref as Message), from, to, sentAt, event };
     messages.push(message);
     const { maxDelayTicks } = this.schedule;
     if (maxDelayTicks !== undefined) {

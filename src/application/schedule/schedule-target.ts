@@ -22,6 +22,8 @@ export interface ScheduleRunner {
   readonly nextTick?: number | undefined;
   /** Returns the host of a plug-in, if it differs from that of its node. */
   hostFor?(host: Host): Host;
+  /** Sends a message for a machine, if `Kernel.send` would bypass the schedule. */
+  readonly send?: Kernel['send'];
 }
 
 export interface ScheduleTarget {

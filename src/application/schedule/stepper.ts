@@ -4,6 +4,7 @@
  */
 
 import { type Address, allNodes } from '../../host/base/address';
+import { isAutomatic, messageName, type Segment } from '../../host/base/segment';
 import { linksOf } from '../../scenario/model/cluster-plugins';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
@@ -16,6 +17,8 @@ const { min, max, ceil } = Math;
 export const NEVER = Infinity;
 /** The number of timers for which one step waits. */
 const TIMERS_MAX = 50;
+/** The next step waits for a TCP handshake, which has this many segments. */
+const HANDSHAKE_SEGMENTS = 2;
 
 export interface Pending {
   readonly type: 'message' | 'timer' | 'sync' | 'action';
@@ -27,9 +30,11 @@ export interface Pending {
   readonly readyAt: number;
   /** The tick for which it is queued; -1 if it is not. */
   runsAt: number;
-  /** The sender and the kind of a message. */
+  /** The sender and the name of a message. */
   readonly from: Address;
   readonly kind: string;
+  /** Whether it is a TCP segment, which is neither lost nor duplicated. */
+  isSegment: boolean;
   /** The index of the step during which it was created. */
   readonly origin: number;
   /** A note that the source of the steps may keep on a message; -1 at first. */
@@ -99,6 +104,9 @@ export class Stepper {
   private stepAt: number;
   private timersAwaited = 0;
   private hasEnded = false;
+  /** When the last segment that needs no step arrives, and how often the next step has waited. */
+  private handshakeAt = -1;
+  private handshakeWaits = 0;
 
   constructor(
     readonly schedule: Schedule,
@@ -135,15 +143,20 @@ export class Stepper {
     this.now = this.nextTick;
     if (queue.length > 0 && queue[queue.length - 1]!.runsAt === this.now) this.run(queue.pop()!);
     else if (this.step !== undefined) this.attempt(this.step);
+    else if (this.handshakeAt > this.now && this.handshakeWaits++ < HANDSHAKE_SEGMENTS)
+      this.stepAt = this.handshakeAt;
     else this.begin(this.source.next());
   }
 
-  send(from: Address, to: Address, kind: string, ref: unknown): void {
+  send(from: Address, to: Address, kind: string, ref: unknown, segment?: Segment): void {
     const { now, schedule, settings } = this;
     const latency = max(settings.latencyTicks, settings.firstArrivals[to - 1]! - now);
-    const message = this.pending('message', to, latency, ref, from, kind);
+    const message = this.pending('message', to, latency, ref, from, segment ? messageName(segment) : kind);
+    message.isSegment = segment !== undefined;
     this.nodes[from]!.hasActed = true;
-    const isHeld = now >= schedule.from && !this.hasEnded;
+    const needsStep = segment === undefined || !isAutomatic(segment);
+    if (!needsStep) this.handshakeAt = message.readyAt;
+    const isHeld = needsStep && now >= schedule.from && !this.hasEnded;
     if (isHeld) this.waiting.push(message);
     const delay = isHeld ? schedule.maxDelayTicks : 0;
     if (delay !== undefined) this.release(message, now + delay);
@@ -256,7 +269,7 @@ export class Stepper {
     this.isDone = step === undefined;
     if (step === undefined) return;
     this.steps.push((this.step = step));
-    this.timersAwaited = 0;
+    this.timersAwaited = this.handshakeWaits = 0;
     this.attempt(step);
   }
 
@@ -300,7 +313,7 @@ export class Stepper {
       for (const older of this.waiting.slice(0, this.waiting.indexOf(message)))
         if (older.from === from && older.node === node) this.flush(older);
     }
-    if (step.duplicate === true) {
+    if (step.duplicate === true && !message.isSegment) {
       this.cluster.onCopied?.(message);
       this.release({ ...message, runsAt: -1 });
     } else {
@@ -338,7 +351,8 @@ export class Stepper {
   /** Ends a message's wait: it is lost if it can be, and otherwise arrives. */
   private flush(message: Pending): void {
     remove(this.waiting, message);
-    if (this.settings.reliable || message.runsAt >= 0 || message.from === message.node)
+    const isReliable = this.settings.reliable || message.isSegment;
+    if (isReliable || message.runsAt >= 0 || message.from === message.node)
       this.release(message);
     else this.cluster.onLost?.(message);
   }
@@ -367,7 +381,8 @@ export class Stepper {
     kind = '',
   ): Pending {
     const origin = this.steps.length - 1;
-    return { type, node, ref, readyAt: this.now + delay, runsAt: -1, from, kind, origin, mark: -1 };
+    const readyAt = this.now + delay;
+    return { type, node, ref, readyAt, runsAt: -1, from, kind, isSegment: false, origin, mark: -1 };
   }
 }
 

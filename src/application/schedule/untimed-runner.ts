@@ -2,6 +2,8 @@
 
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
+import type { Message } from '../../host/base/message';
+import { isSegment } from '../../host/base/segment';
 import type { Host } from '../../host/host';
 import {
   nodeOfStep,
@@ -71,24 +73,16 @@ export class UntimedRunner implements SteppedCluster, EventSink {
     const { kernel, stepper, timers } = this;
     const { self, boot, disk } = host;
     const { clock } = kernel.machineOf(self);
-    // A handler can also run without the stepper, as for a change of the membership view.
-    const current = () => {
-      this.resumeAt((stepper.now = kernel.now));
-      return stepper;
-    };
     const stepped: Partial<Host> = {
       random: stepper.nodes[self]!.random,
       send: (to, message) => {
         host.send(to, message);
-        if (!(to > 0 && to in stepper.nodes)) return;
-        const transit = { decisions: [] };
-        this.inTransit.set(this.lastSent, transit);
-        current().send(self, to, message.kind, transit);
+        this.holdLastSent(self, to, message);
       },
       setTimer: (delay, ref, data = 0) => {
         const [x, cause] = [++this.timersSet, kernel.log.cause];
         const event = { tag: ENTRY.timer, lane: LANE.store, x, handle: -1, boot, data, cause, ref };
-        timers.set(x, current().setTimer(self, clock.wait(delay), event));
+        timers.set(x, this.current().setTimer(self, clock.wait(delay), event));
         return x;
       },
       cancel: (timer) => {
@@ -100,13 +94,31 @@ export class UntimedRunner implements SteppedCluster, EventSink {
         submit: (operation) => {
           if (operation.kind === 'fsync') {
             this.heldSyncs.set(operation, self);
-            current().sync(self, operation);
+            this.current().sync(self, operation);
           }
           return disk.submit(operation);
         },
       },
     };
     return Object.setPrototypeOf(stepped, host) as Host;
+  }
+
+  readonly send = (from: Address, to: Address, message: Message): void => {
+    this.kernel.send(from, to, message);
+    this.holdLastSent(from, to, message);
+  };
+
+  private holdLastSent(from: Address, to: Address, message: Message): void {
+    if (!(to > 0 && to in this.stepper.nodes)) return;
+    const transit = { decisions: [] };
+    this.inTransit.set(this.lastSent, transit);
+    this.current().send(from, to, message.kind, transit, isSegment(message) ? message : undefined);
+  }
+
+  /** A handler can also run without the stepper, as for a change of the membership view. */
+  private current(): Stepper {
+    this.resumeAt((this.stepper.now = this.kernel.now));
+    return this.stepper;
   }
 
   on({ kind, id, node, data }: ViewFor<UntimedRunner>): void {

@@ -39,6 +39,8 @@ import { format } from '../../runtime/process/util';
 export let current: Boot;
 
 const immediates = new Set<Timeout>();
+/** Each of these runs, in order, when the turn has nothing else left to do. */
+export const lastJobs = new Set<() => void>();
 const { openTurn } = realm;
 
 export class Boot implements TimerQueue {
@@ -127,19 +129,21 @@ function settle(): void {
     microtasks.drain();
     if (execution.stop !== undefined) stop(execution.stop);
     if (!ticks.isEmpty) continue;
-    if (unhandledRejections.size + immediates.size === 0) return;
+    if (unhandledRejections.size + immediates.size + lastJobs.size === 0) return;
     for (const { reason, site } of unhandledRejections.values()) {
       execution.site = site;
       throw reason;
     }
-    immediates.values().next().value!.fire();
+    const [job] = lastJobs;
+    if (immediates.size > 0) immediates.values().next().value!.fire();
+    else if (lastJobs.delete(job!)) job!();
   }
 }
 
 /** Leaves nothing behind for the next run. */
 function abortTurn(): void {
   endTurn();
-  for (const each of [ticks, microtasks, immediates, unhandledRejections]) each.clear();
+  for (const each of [ticks, microtasks, immediates, lastJobs, unhandledRejections]) each.clear();
   execution.stop = openTurn.abort = undefined;
   loading.isPackage = false;
 }

@@ -6,7 +6,7 @@ import type { PluginLoader } from './loader';
 import { share } from '../../runtime/process/built-in-changes';
 import { host, program, realm } from '../../runtime/process/current-realm';
 import { events } from '../../runtime/process/events';
-import { refuse, unsupported } from '../../runtime/process/execution';
+import { unsupported } from '../../runtime/process/execution';
 import { externals, loaded } from '../../runtime/process/modules';
 import { probes } from '../../runtime/process/probes';
 import { virtualProcess } from '../../runtime/process/process';
@@ -14,6 +14,7 @@ import { VirtualPromise } from '../../runtime/process/promise';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
 import { asyncHost, type Handlers, synchronousNode } from './node';
+import { tcp } from './tcp';
 import { VariableWatch } from './variable-watch';
 
 const WORD = 0x1_0000_0000;
@@ -23,8 +24,8 @@ function followCurrentBoot(): void {
   host.wallMs = () => APPS_EPOCH_MS + current.host.wallNow() * current.tickMs;
   host.monotonicMs = () => current.host.monotonicNow() * current.tickMs;
   host.random = () => current.host.random.below(WORD) / WORD;
-  host.connect = () =>
-    refuse('a plug-in has no TCP; give the code a transport that uses host.call');
+  host.connect = (name, port, events) => tcp().connect(name, port, events);
+  host.listen = (port, accept) => tcp().listen(port, accept);
   Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
   Object.defineProperty(virtualProcess, 'pid', {
     get: () => 1000 * current.host.self + current.host.boot,

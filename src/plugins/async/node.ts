@@ -1,6 +1,7 @@
 /** Converts between the synchronous interface of plug-ins and the async one. */
 
 import type { Kinded } from '../../host/base/message';
+import { isSegment } from '../../host/base/segment';
 import type { AsyncHost, AsyncNode, RequestDeclarations } from '../running/async-api';
 import type { PluginTime } from '../running/plugin-time';
 import type { AtomicResult, Respond, StoreHost, StoreNode } from '../running/store-api';
@@ -10,6 +11,7 @@ import { type Boot, current } from './boot';
 import { copy } from './copy';
 import { addressOf, type Datagram, ipOf } from './dgram';
 import { call, type Envelope, onReply, onRequest } from './requests';
+import { tcp } from './tcp';
 import type { VariableWatch } from './variable-watch';
 
 export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
@@ -84,6 +86,7 @@ export function synchronousNode(
     if (Object.hasOwn(messages, message.kind)) node.onMessage!(from, copy(message));
     else if (Object.hasOwn(declared, message.kind))
       onRequest(from, message as Envelope, node.onRequest!);
+    else if (isSegment(message)) tcp().receive(from, message);
     else if ('call' in message) onReply(message as Envelope);
     else boot.ports.get((message as Datagram).port)?.(from, message as never);
   };

@@ -16,6 +16,7 @@ import type { ParameterProblem } from '../../membership/core/membership-protocol
 import type { Parameter } from '../../membership/core/parameters';
 import { nodeMessages } from '../../node/node';
 import { allNodes } from '../../host/base/address';
+import { SEGMENT_KIND } from '../../host/base/segment';
 import { parameterDefault, requireParameter } from '../../membership/core/parameter-values';
 import { isAsync } from './async-definition';
 import {
@@ -224,7 +225,8 @@ function numbered(
   reject: Reject,
 ): DeclarationTable {
   const declared = Object.entries(tableOf(table, member, reject));
-  if (declared.length > KINDS_MAX) reject(member, `can have at most ${KINDS_MAX} kinds`);
+  if (declared.filter(([kind]) => kind !== SEGMENT_KIND).length > KINDS_MAX)
+    reject(member, `can have at most ${KINDS_MAX} kinds`);
   const entries = declared.map(([kind, each], i) => {
     if (first === undefined) return [kind, { ...(each as object) }] as const;
     return [

@@ -1,6 +1,8 @@
-/** Declares the requests and datagrams of an async plug-in as ordinary messages. */
+/** Declares the requests, datagrams and TCP segments of an async plug-in as ordinary messages. */
 
 import { IS_REQUEST } from '../../host/base/message';
+import { SEGMENT_KIND, SEGMENT_TYPES } from '../../host/base/segment';
+import type { Transports } from '../../runtime/process-types';
 import { REPLY_SUFFIX, UNNAMED_DATAGRAM } from '../running/async-api';
 import { fields } from '../running/field-types';
 import { datagramField } from '../running/value-fields';
@@ -13,13 +15,23 @@ const DATAGRAM = {
   sourcePort: port,
   group: fields.optional(fields.text(15)),
 };
+const SEGMENT = {
+  type: fields.oneOf(...SEGMENT_TYPES),
+  label: fields.optional(fields.text(0xffff)),
+  summary: fields.optional(fields.text(0xffff)),
+  data: datagramField,
+  connection: fields.text(0xff),
+  sequence: fields.counter,
+  port,
+  sourcePort: port,
+};
 
 export function isAsync(definition: unknown): definition is Members {
   return (definition as Members | null | undefined)?.['async'] === true;
 }
 
 /** @throws InputError if a declaration is invalid */
-export function withWireMessages(definition: object, importsDgram = false): object {
+export function withWireMessages(definition: object, { importsDgram, importsTcp }: Transports = {}): object {
   if (!isAsync(definition)) return definition;
   const { requests = {}, datagrams, ...rest } = definition;
   const reject: Reject = rejecter(String(rest['name']));
@@ -49,6 +61,8 @@ export function withWireMessages(definition: object, importsDgram = false): obje
       reject('datagrams', 'needs a list of `kinds`, and a function `kindOf` that returns one');
     for (const kind of kinds) declare('datagrams', String(kind), DATAGRAM);
   } else if (importsDgram) declare('messages', UNNAMED_DATAGRAM, DATAGRAM);
+  // It comes last, so that an unused import changes the number of no other kind.
+  if (importsTcp) declare('messages', SEGMENT_KIND, SEGMENT);
   return Object.setPrototypeOf({ ...rest, messages }, Reflect.getPrototypeOf(definition)) as object;
 }
 

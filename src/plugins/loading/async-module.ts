@@ -61,7 +61,7 @@ export function asyncDefinition(
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, wrap(each, false)]));
   };
   const declared = imported ?? definition;
-  const result = withWireMessages(declared, program.plugin!.importsDgram) as Record<
+  const result = withWireMessages(declared, program.plugin) as Record<
     string,
     unknown
   >;

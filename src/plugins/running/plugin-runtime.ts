@@ -2,6 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Kinded, Message } from '../../host/base/message';
+import { isSegment, rejectionOf } from '../../host/base/segment';
 import type { DiskResult, DiskToken, Host, TimerId, TimerKind } from '../../host/host';
 import { requireSynchronous } from '../../membership/checked-membership';
 import type { View } from '../../membership/core/membership';
@@ -75,8 +76,12 @@ export class PluginRuntime<Extra = unknown> {
   onMessage(from: Address, message: Message): boolean {
     const own = this.plugin.messages.fromWire(message);
     if (own === undefined) return false;
-    // A recovering node ignores messages, as it would if it were still down.
+    // A recovering node treats messages as it would if it were still down.
     if (this.node !== undefined) this.afterHandler('onMessage', this.node.onMessage(from, own));
+    else if (isSegment(message)) {
+      const rejection = rejectionOf(message);
+      if (rejection !== undefined) this.host.send(from, rejection);
+    }
     return true;
   }
 

@@ -135,6 +135,8 @@ function compile(
     imports.map(({ path }) => path),
   );
   const importsDgram = imported.some((name) => /^(node:)?dgram$/.test(name));
+  const importsTcp =
+    imported.some((name) => /^(node:)?(net|http)$/.test(name)) || /\bfetch\b/.test(bundle);
   const missing = imported.filter((name) => !isBuiltin(name));
   const files = Object.keys(metafile.inputs)
     .map((input) => resolve(input))
@@ -155,7 +157,7 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
-    ...(isPlugin && { plugin: { importsDgram, sourceBytes } }),
+    ...(isPlugin && { plugin: { importsDgram, importsTcp, sourceBytes } }),
   };
   return { program, inputs: files, versions: versionsOf(files) };
 }

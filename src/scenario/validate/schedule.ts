@@ -8,6 +8,7 @@ import { pluginMessagesOf, type Scenario } from '../model/scenario';
 import { isUntimed, nodeOfStep, type ScheduleStep, toOperation } from '../parts/schedule';
 import { NEEDS_STORE, requireNodes } from './assertions';
 import { requireOperation } from './operations';
+import { isMessageName } from '../../host/base/segment';
 
 type Keys = readonly (keyof ScheduleStep)[];
 
@@ -53,7 +54,7 @@ export function requireSchedule({ schedule, cluster }: Scenario): void {
     );
     if (at < (steps[index - 1]?.at ?? from))
       throw new InputError(fieldAt(place, 'at'), 'must not be before `from` or the previous step');
-    if (deliver !== undefined && !kinds.includes(deliver)) {
+    if (deliver !== undefined && !isMessageName(deliver, kinds)) {
       const problem = `unknown message kind ${quoteInput(deliver)}, ${suggestName(deliver, kinds)}`;
       throw new InputError(fieldAt(place, 'deliver'), problem);
     }

@@ -7,9 +7,11 @@ import { impliedFaults } from '../../application/schedule/schedule-target';
 import { type Pending, type SteppedCluster, Stepper } from '../../application/schedule/stepper';
 import type { Address } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
+import { isSegment, type Segment } from '../../host/base/segment';
 import type { RunContext } from '../../plugins/running/plugin-api';
 import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
+import { TcpMachines } from '../../simulation/network/tcp-machines';
 import { crashOf, type FailureIdentity } from '../failure-identity';
 import { BareHistory } from './bare-history';
 import { BareNode } from './bare-node';
@@ -27,6 +29,7 @@ export class BareCluster implements SteppedCluster {
   handlers = 0;
   boots = 0;
   readonly monitor: PropertyMonitor;
+  private readonly machines = new TcpMachines(this.send.bind(this));
   private history: BareHistory | undefined;
 
   /** @param validates whether to check what the plug-in sends and records, which takes time */
@@ -64,11 +67,19 @@ export class BareCluster implements SteppedCluster {
     return (this.failure = this.history?.failure());
   }
 
-  run({ type, node: address, from, kind, ref }: Pending): void {
+  send(from: Address, to: Address, message: Message): void {
+    const segment = isSegment(message) ? message : undefined;
+    if (segment) this.machines.onSent(from, to, segment);
+    this.stepper.send(from, to, this.setup.kindOf(message), message, segment);
+  }
+
+  run({ type, node: address, from, kind, ref, isSegment }: Pending): void {
     const node = this.nodes[address];
     if (type !== 'message') (ref as () => void)();
-    else if (node?.code === undefined) return;
-    else {
+    else if (node?.code === undefined) {
+      if (isSegment) this.machines.onUnclaimed(from, address, ref as Segment);
+      return;
+    } else {
       this.setup.arrived.add(kind);
       node.code.onMessage(from, ref as Message);
     }
@@ -90,6 +101,7 @@ export class BareCluster implements SteppedCluster {
       node.crash(step.unsynced !== undefined);
       monitor.discardView(address);
       stepper.onCrashed(address);
+      this.machines.onCrashed(address, step.unsynced !== undefined);
       if (step.restart !== undefined) stepper.at(now + 1, this.start.bind(this, address));
     }
   }
@@ -110,5 +122,6 @@ export class BareCluster implements SteppedCluster {
     const node = (this.nodes[address] = new BareNode(address, this, this.nodes[address]));
     node.start();
     this.afterHandler(node);
+    this.machines.onStarted(address);
   }
 }

@@ -2,6 +2,7 @@
 
 import type { Pending, Stepper } from '../../application/schedule/stepper';
 import type { Address } from '../../host/base/address';
+import type { Message } from '../../host/base/message';
 import type { Host } from '../../host/host';
 import type { MembershipListener } from '../../membership/core/membership';
 import { PluginView } from '../../plugins/running/plugin-view';
@@ -17,6 +18,7 @@ interface Cluster {
   readonly stepper: Stepper;
   readonly monitor: PropertyMonitor;
   readonly validates: boolean;
+  send(from: Address, to: Address, message: Message): void;
   afterHandler(node: BareNode): void;
 }
 
@@ -110,7 +112,7 @@ export class BareNode {
       wallNow: now,
       send: (to, message) => {
         if (validates) messages.toWire(to, message);
-        if (to > 0 && to in stepper.nodes) stepper.send(self, to, setup.kindOf(message), message);
+        if (to > 0 && to in stepper.nodes) this.cluster.send(self, to, message);
       },
       setTimer: (delay, callback) => timers.push(stepper.setTimer(self, delay, callback)),
       cancel: (timer) => {

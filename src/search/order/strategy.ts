@@ -93,7 +93,7 @@ export abstract class Strategy implements StepSource {
       stepper.settings.fifo && this.chance(0.8)
         ? stepper.waiting.find((each) => each.from === from && each.node === node)!
         : chosen;
-    const keepsCopy = from !== node && this.chance(this.rates.duplicate);
+    const keepsCopy = from !== node && !message.isSegment && this.chance(this.rates.duplicate);
     if (keepsCopy && this.chance(0.75)) message.mark = LEFT_OVER;
     return this.withStall(node, stepper.stepFor(message, keepsCopy));
   }

@@ -15,6 +15,7 @@ import {
   type EventLog,
   KERNEL_EVENTS,
 } from '../../host/base/events';
+import { isSegmentKind } from '../../host/base/segment';
 import type { LinkGuarantees } from './link-guarantees';
 import { LinkLoad } from './link-load';
 import { LinkRules } from './link-rules';
@@ -413,11 +414,12 @@ export class EmulNet {
     }
   }
 
-  private partsOf({ bytes, encodedBytes = bytes, isRequest }: Parcel): number {
+  private partsOf({ kind, bytes, encodedBytes = bytes, isRequest }: Parcel): number {
     const { maxMessageBytes, limitRequests } = this.options;
     if (encodedBytes <= maxMessageBytes || (isRequest === true && limitRequests === false))
       return 1;
-    return Math.ceil(encodedBytes / maxMessageBytes);
+    // TCP would retransmit only the parts that were lost.
+    return isSegmentKind(kind) ? 1 : Math.ceil(encodedBytes / maxMessageBytes);
   }
 
   private linkOf(from: number, to: number, message: FilteredMessage): LinkSettings {

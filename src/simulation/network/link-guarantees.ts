@@ -1,6 +1,7 @@
 /** Makes links FIFO or reliable for some kinds of message. */
 
 import { LINK_SPAN, type LinkSettings } from './links';
+import { isSegmentKind } from '../../host/base/segment';
 
 export class LinkGuarantees {
   private readonly lastArrivals = new Map<number, number>();
@@ -17,7 +18,10 @@ export class LinkGuarantees {
   /** Returns the settings that apply to a message, given those of its link. */
   settingsOf(link: LinkSettings, from: number, to: number, kind: string): LinkSettings {
     if (!this.kinds.has(kind)) return link;
-    if (link.cut && this.model.reliable) return { ...link, cut: false, hold: true };
+    // TCP discards duplicates, and retransmits until a partition ends.
+    const isTcp = isSegmentKind(kind);
+    if (isTcp) link = { ...link, duplicate: 0 };
+    if (link.cut && (isTcp || this.model.reliable)) return { ...link, cut: false, hold: true };
     return this.blocked.has(from * LINK_SPAN + to) ? { ...link, hold: true } : link;
   }
 

@@ -1,0 +1,62 @@
+/**
+ * The TCP segments of async plug-ins, which travel as messages of one kind. The simulator delivers
+ * each segment once, and knows when one is lost, so there are no acknowledgments.
+ */
+
+import type { Message } from './message';
+
+/** The space keeps it apart from the kinds that plug-ins declare. */
+export const SEGMENT_KIND = 'tcp segment';
+export const SEGMENT_TYPES = [
+  ...(['connect', 'accept', 'refuse'] as const),
+  ...(['data', 'end', 'reset', 'window', 'probe'] as const),
+];
+
+export interface Segment extends Message {
+  /** An `end` may carry the last data. A `window` lets the receiver write more. */
+  readonly type: (typeof SEGMENT_TYPES)[number];
+  /** Unique in a run. */
+  readonly connection: string;
+  readonly port: number;
+  readonly sourcePort: number;
+  /** Orders the `accept`, `data` and `end` segments of one direction. */
+  readonly sequence: number;
+  /** One Latin-1 character per byte. */
+  readonly data: string;
+  /** What the writer calls the data, such as `POST /vote`, and a short form of it. */
+  readonly label?: string | undefined;
+  readonly summary?: string | undefined;
+}
+
+/** If both plug-ins of a run use TCP, the store's kind has a prefix. */
+export function isSegmentKind(kind: string): boolean {
+  return kind === SEGMENT_KIND || kind === `store.${SEGMENT_KIND}`;
+}
+
+export function isSegment(message: Message): message is Segment {
+  return isSegmentKind(message.kind);
+}
+
+/** Returns the name that faults, schedules and reports use for a message. */
+export function messageName(message: Message): string {
+  if (!isSegment(message)) return message.kind;
+  return message.label ?? `tcp ${message.data === '' ? message.type : 'data'}`;
+}
+
+/** Whether a name is one of `kinds`, or could be that of a segment, which only a run can tell. */
+export function isMessageName(name: string, kinds: readonly string[]): boolean {
+  return kinds.includes(name) || (name.includes(' ') && kinds.some(isSegmentKind));
+}
+
+/** Whether a segment only opens a connection or its window. A schedule needs no step for those. */
+export function isAutomatic({ type }: Segment): boolean {
+  return type === 'connect' || type === 'accept' || type === 'refuse' || type === 'window';
+}
+
+/** Returns what a machine answers to a segment for which it has no socket. */
+export function rejectionOf(segment: Segment): Segment | undefined {
+  const { kind, type, connection, port: sourcePort, sourcePort: port } = segment;
+  if (type === 'refuse' || type === 'reset' || type === 'window') return undefined;
+  const answer = type === 'connect' ? 'refuse' : 'reset';
+  return { kind, type: answer, connection, port, sourcePort, sequence: 0, data: '' };
+}
