@@ -215,7 +215,11 @@ export class Application {
     }
     this.schedule = scenario.schedule && extensions!.runSchedule(this, scenario.schedule);
     if (this.monitors) this.monitors.schedule = this.schedule;
-    if (usesTcp) new extensions!.PluginTcp(this.kernel, this.schedule?.send ?? this.kernel.send.bind(this.kernel));
+    if (usesTcp)
+      new extensions!.PluginTcp(
+        this.kernel,
+        this.schedule?.send ?? this.kernel.send.bind(this.kernel),
+      );
   }
 
   get now(): number {

@@ -10,7 +10,15 @@ import { TcpMachines } from '../simulation/network/tcp-machines';
 const RETRANSMIT_TICKS = 200;
 
 export class PluginTcp implements EventSink {
-  readonly kinds = ['sent', 'delivered', 'lost', 'dropped', 'started', 'crashed', 'stopped'] as const;
+  readonly kinds = [
+    'sent',
+    'delivered',
+    'lost',
+    'dropped',
+    'started',
+    'crashed',
+    'stopped',
+  ] as const;
   private readonly machines: TcpMachines;
   /** By the ID of the `sent` event. */
   private readonly inFlight = new Map<number, [from: Address, to: Address, segment: Segment]>();

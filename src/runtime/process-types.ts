@@ -163,7 +163,10 @@ export interface SocketEvents {
   drained(): void;
   /** The peer has sent FIN. */
   ended(): void;
-  failed(code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'EPIPE', syscall?: 'read' | 'write'): void;
+  failed(
+    code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'EPIPE',
+    syscall?: 'read' | 'write',
+  ): void;
 }
 
 /**

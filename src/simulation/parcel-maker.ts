@@ -5,6 +5,7 @@
 
 import { Digest } from '../host/base/fields';
 import type { Catalog, Message } from '../host/base/message';
+import { messageName } from '../host/base/segment';
 import { unwrap } from './envelope';
 import type { Parcel } from './network/emulnet';
 import type { MutationDetector } from './mutation-detector';
@@ -21,6 +22,7 @@ export class ParcelMaker {
    */
   private readonly parcel: Mutable<Parcel> = {
     kind: '',
+    name: '',
     isDivisible: false,
     isRequest: false,
     content: undefined,
@@ -56,6 +58,7 @@ export class ParcelMaker {
       this.messages.digest(message, digest, kind);
     }
     parcel.kind = message.kind;
+    parcel.name = kind.isRequest ? messageName(message) : message.kind;
     parcel.isDivisible = kind.isDivisible;
     parcel.isRequest = kind.isRequest;
     this.latest = message;

@@ -151,7 +151,14 @@ export class Stepper {
   send(from: Address, to: Address, kind: string, ref: unknown, segment?: Segment): void {
     const { now, schedule, settings } = this;
     const latency = max(settings.latencyTicks, settings.firstArrivals[to - 1]! - now);
-    const message = this.pending('message', to, latency, ref, from, segment ? messageName(segment) : kind);
+    const message = this.pending(
+      'message',
+      to,
+      latency,
+      ref,
+      from,
+      segment ? messageName(segment) : kind,
+    );
     message.isSegment = segment !== undefined;
     this.nodes[from]!.hasActed = true;
     const needsStep = segment === undefined || !isAutomatic(segment);
@@ -352,8 +359,7 @@ export class Stepper {
   private flush(message: Pending): void {
     remove(this.waiting, message);
     const isReliable = this.settings.reliable || message.isSegment;
-    if (isReliable || message.runsAt >= 0 || message.from === message.node)
-      this.release(message);
+    if (isReliable || message.runsAt >= 0 || message.from === message.node) this.release(message);
     else this.cluster.onLost?.(message);
   }
 

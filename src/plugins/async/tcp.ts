@@ -1,6 +1,5 @@
 /** The connections behind a plug-in's module `net`. Their segments are the plug-in's messages. */
 
-import { Buffer } from 'buffer';
 import { rejectionOf, SEGMENT_KIND, type Segment } from '../../host/base/segment';
 import type {
   HostListener,
@@ -8,12 +7,14 @@ import type {
   SocketEvents,
   WriteLabel,
 } from '../../runtime/process-types';
+import { program } from '../../runtime/process/current-realm';
 import { callHost } from '../../runtime/process/execution';
 import { type Timeout, timerFunctions } from '../../runtime/process/timers';
 import { type Boot, current, lastJobs } from './boot';
 import { addressOf, ipOf } from './dgram';
 
 const SEGMENT_BYTES_MAX = 0xffff;
+const ARGUMENTS_MAX = 8192;
 const LABEL_LENGTH_MAX = 200;
 /** A writer waits while more than `WINDOW_BYTES` are unread. A `window` segment frees half of them. */
 const WINDOW_BYTES = 1 << 20;
@@ -53,6 +54,8 @@ class TcpStack {
     const isLoopback = LOOPBACK.test(name);
     const peer = isLoopback ? self : addressOf(name);
     if (peer === undefined) return undefined;
+    if (peer !== self && program.plugin?.importsTcp !== true)
+      throw new TypeError(`to connect to ${name}, add an import of node:net to the plug-in`);
     const sourcePort = this.freePort();
     const end = new End(this, `n${self}.${boot}.${this.portsUsed}`, sourcePort, peer, port);
     end.events = events;
@@ -132,7 +135,10 @@ class End implements HostSocket {
       this.events?.failed(this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET', 'write');
       return;
     }
-    const data = Buffer.from(bytes).toString('latin1');
+    let data = '';
+    // Several times faster than the `Buffer` of the runtime.
+    for (let i = 0; i < bytes.length; i += ARGUMENTS_MAX)
+      data += String.fromCharCode.apply(null, bytes.subarray(i, i + ARGUMENTS_MAX) as never);
     this.bytesUnread += data.length;
     const previous = label === undefined ? this.outbox.pop() : undefined;
     this.enqueue({
@@ -241,7 +247,9 @@ class End implements HostSocket {
     const available = Math.min(inbox.length, SEGMENT_BYTES_MAX);
     const length = random.below(SPLIT_ODDS) === 0 ? 1 + random.below(available) : available;
     this.inbox = inbox.slice(length);
-    events.data(Buffer.from(inbox.slice(0, length), 'latin1'));
+    const bytes = new Uint8Array(length);
+    for (let i = 0; i < length; i++) bytes[i] = inbox.charCodeAt(i);
+    events.data(bytes);
     for (this.bytesRead += length; this.bytesRead >= CREDIT_BYTES; this.bytesRead -= CREDIT_BYTES)
       this.send({ type: 'window' });
     lastJobs.add(this.read);
@@ -257,7 +265,8 @@ class End implements HostSocket {
       let start = 0;
       for (; data.length - start > SEGMENT_BYTES_MAX; start += SEGMENT_BYTES_MAX)
         this.send({ ...content, type: 'data', data: data.slice(start, start + SEGMENT_BYTES_MAX) });
-      if (data !== '' || content.type !== 'data') this.send({ ...content, data: data.slice(start) });
+      if (data !== '' || content.type !== 'data')
+        this.send({ ...content, data: data.slice(start) });
     }
   };
 

@@ -31,7 +31,10 @@ export function isAsync(definition: unknown): definition is Members {
 }
 
 /** @throws InputError if a declaration is invalid */
-export function withWireMessages(definition: object, { importsDgram, importsTcp }: Transports = {}): object {
+export function withWireMessages(
+  definition: object,
+  { importsDgram, importsTcp }: Transports = {},
+): object {
   if (!isAsync(definition)) return definition;
   const { requests = {}, datagrams, ...rest } = definition;
   const reject: Reject = rejecter(String(rest['name']));

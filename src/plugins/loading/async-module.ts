@@ -61,10 +61,7 @@ export function asyncDefinition(
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, wrap(each, false)]));
   };
   const declared = imported ?? definition;
-  const result = withWireMessages(declared, program.plugin) as Record<
-    string,
-    unknown
-  >;
+  const result = withWireMessages(declared, program.plugin) as Record<string, unknown>;
   if (imported === undefined)
     for (const key in result) result[key] = wrap(result[key], CONDITIONS.includes(key));
   // Only compiled properties report the module variables that they use.

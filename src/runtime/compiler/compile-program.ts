@@ -19,6 +19,9 @@ import { bundleProgram, installedPackages } from './bundle-program';
 import { instrument, type Origin } from './instrument';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
 
+/** Matches `fetch` unless it is a method, a key or a string. The bundler renames local ones. */
+const GLOBAL_FETCH = /\b(globalThis|global|self)\.fetch\b|(?<![\w$.'"])fetch\b(?!:|\([^()]*\) \{)/;
+
 /** Matches the directory of the installed package that a path is in. */
 const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 
@@ -136,7 +139,7 @@ function compile(
   );
   const importsDgram = imported.some((name) => /^(node:)?dgram$/.test(name));
   const importsTcp =
-    imported.some((name) => /^(node:)?(net|http)$/.test(name)) || /\bfetch\b/.test(bundle);
+    imported.some((name) => /^(node:)?(net|http)$/.test(name)) || GLOBAL_FETCH.test(bundle);
   const missing = imported.filter((name) => !isBuiltin(name));
   const files = Object.keys(metafile.inputs)
     .map((input) => resolve(input))

@@ -251,7 +251,10 @@ export class Socket extends Duplex {
   override _destroy(error: Error | null, done: Done): void {
     const canceled = this.#isConnected
       ? systemError('write', 'ECANCELED')
-      : failure('ERR_SOCKET_CLOSED_BEFORE_CONNECTION', 'Socket closed before the connection was established');
+      : failure(
+          'ERR_SOCKET_CLOSED_BEFORE_CONNECTION',
+          'Socket closed before the connection was established',
+        );
     this.connecting = this.#isConnected = false;
     this.#idleTimer?.close();
     callHost(() => this.#connection?.close());
@@ -282,6 +285,14 @@ export class Socket extends Duplex {
   }
 
   setTimeout(delayMs: number, listener?: () => void): this {
+    if (typeof delayMs !== 'number')
+      throw failure(
+        'ERR_INVALID_ARG_TYPE',
+        'The "msecs" argument must be of type number.',
+        TypeError,
+      );
+    if (!(delayMs >= 0 && delayMs < Infinity))
+      throw failure('ERR_OUT_OF_RANGE', 'The value of "msecs" is out of range.', RangeError);
     this.timeout = delayMs;
     this.#idleTimer?.close();
     if (delayMs === 0 || this.destroyed) return listener ? this.off('timeout', listener) : this;

@@ -9,6 +9,7 @@ import {
   eventNamesOf,
 } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
+import { isMessageName, messageName } from '../../host/base/segment';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import { APP_EVENT_KINDS } from './app-events';
 
@@ -49,7 +50,8 @@ export function matchesPattern({ kind, node, data }: EventView, pattern: EventPa
   const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
   if (pattern.node !== undefined && pattern.node !== node) return false;
   if (pattern.key !== undefined && pattern.key !== key) return false;
-  if (pattern.messages?.includes((data as Message).kind) === false) return false;
+  if (pattern.messages && !isMessageName(messageName(data as Message), pattern.messages))
+    return false;
   if (kind !== 'storeEvent') return pattern.member === undefined || pattern.member === member;
   const { name, fields } = data;
   return (

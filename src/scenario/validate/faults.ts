@@ -11,6 +11,7 @@ import { type Action, type FaultStep, type Target, targetsOf } from '../model/fa
 import { hasEffect, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepOf } from '../model/step-ids';
 import { type Address, nodeName } from '../../host/base/address';
+import { isMessageName } from '../../host/base/segment';
 import { RING_SIZE } from '../../hash-table/ring/placement/course-hash';
 import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
 import { hasWal, type StorageOptions } from '../../hash-table/storage/storage-options';
@@ -193,7 +194,7 @@ function requireMessages(
   const own = plugins.flatMap((catalog) => catalog?.kinds() ?? []);
   const builtIn = preset === undefined ? nodeMessages : clusterNodeMessages;
   const known = [...builtIn.kinds(), ...own].map(({ name }) => name);
-  const unknown = named.find((name) => !known.includes(name));
+  const unknown = named.find((name) => !isMessageName(name, known));
   if (unknown === undefined) return;
   const asked = JSON.stringify(truncateInput(unknown));
   throw new InputError(place, `unknown message kind ${asked}, ${suggestName(unknown, known)}`);

@@ -23,6 +23,7 @@ import { type Explored, mergeExplored, NOTHING_EXPLORED } from './explored';
 import { Explorer } from './explorer';
 import { OrderRun } from './order-run';
 import { type ScheduleSource, scheduleSourceOf, withSteps } from './schedule-source';
+import { isSegmentKind } from '../../host/base/segment';
 
 /** Starting and checking a run in the simulator costs about as much as this many events. */
 const SETUP_EVENTS = 1000;
@@ -154,7 +155,9 @@ class OrderSearch {
   }
 
   private add(counts: Partial<Explored>, arrived?: ReadonlySet<string>): void {
-    const neverArrived = this.source.limits.kinds.filter((kind) => !arrived?.has(kind));
+    const neverArrived = this.source.limits.kinds.filter(
+      (kind) => !arrived?.has(kind) && !isSegmentKind(kind),
+    );
     this.explored = mergeExplored(this.explored, { ...NOTHING_EXPLORED, ...counts, neverArrived });
   }
 }

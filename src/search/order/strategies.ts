@@ -3,10 +3,11 @@
 import type { Pending } from '../../application/schedule/stepper';
 import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
 import { Strategy } from './strategy';
+import { isSegmentKind } from '../../host/base/segment';
 
 /** Selects messages. An empty field matches all. */
 interface Gate {
-  readonly kind: string;
+  kind: string;
   readonly from: number;
   readonly to: number;
   /** The sender or the receiver. */
@@ -42,6 +43,8 @@ class Gates extends Strategy {
     const { kind, from, node } = message;
     if (this.isLeftOver(message)) return this.chance(0.8);
     for (const gate of this.gates) {
+      // Only a run shows which names segments have, so such a gate adopts one that it meets.
+      if (message.isSegment && isSegmentKind(gate.kind) && this.chance(0.3)) gate.kind = kind;
       const isOnLink = (gate.from || from) === from && (gate.to || node) === node;
       const isOfKind = gate.kind === '' ? from !== node : gate.kind === kind;
       if (isOnLink && isOfKind && ((gate.end || from) === from || gate.end === node)) return true;

@@ -3,6 +3,8 @@
  * fault injection and the `explain` command need no changes.
  */
 
+import { isMessageName } from '../../host/base/segment';
+
 /** Criteria for selecting messages. A message must match every criterion that is set. */
 export interface MessageFilter {
   /** The message kinds to match. Default: all. */
@@ -12,6 +14,8 @@ export interface MessageFilter {
 /** The message properties that a filter can test. */
 export interface FilteredMessage {
   readonly kind: string;
+  /** See `messageName`. Default: the kind. */
+  readonly name?: string;
 }
 
 /** Extracts the message filter from a scenario's fault or from a link rule. */
@@ -24,13 +28,13 @@ export function filterOf({ messages }: MessageFilter): MessageFilter {
  * everything.
  */
 export function matchesFilter(
-  { kind }: Partial<FilteredMessage>,
+  { kind, name = kind }: Partial<FilteredMessage>,
   { messages }: MessageFilter,
 ): boolean {
   if (messages === undefined) return true;
-  if (kind === undefined) return false;
+  if (name === undefined) return false;
   // A plug-in's `store.heartbeat` also matches the name that the plug-in gave it.
-  return messages.includes(kind) || messages.includes(kind.slice(kind.indexOf('.') + 1));
+  return isMessageName(name, messages) || messages.includes(name.slice(name.indexOf('.') + 1));
 }
 
 /**

@@ -5,7 +5,7 @@ import {
   quoteValue,
   splitDescription,
 } from '../../analysis/explain/format/describe-event';
-import { formatMessage } from '../../analysis/explain/format/message-fields';
+import { formatMessage, nameOfMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import type { SequenceNote } from './protocol';
@@ -36,7 +36,7 @@ export function labelOfMessage({ type, message = {} }: SentEvent, hasFields: boo
     return describeRequest(operation, typeof value === 'string' ? value : '');
   return hasFields && type !== 'answer'
     ? formatMessage(type, message)
-    : (MESSAGE_NAMES[type] ?? type);
+    : (MESSAGE_NAMES[type] ?? nameOfMessage(type, message));
 }
 
 export function labelOfEvent(event: SimulationEvent, plan: TimedPlan): string {

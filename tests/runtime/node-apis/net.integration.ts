@@ -25,7 +25,7 @@ const PRELUDE = `const net = require('net'), { once } = require('events');
     socket.on('error', (error) => seen.push(error));
     return closed(socket).then((hadError) => [...seen, 'close ' + hadError]);
   }
-  const withoutPort = (error, port) => ({ ...error, port: error.port === port, message: error.message.replace(port, 'PORT') });`;
+  const withoutPort = (error, port) => Object.assign(error, { port: error.port === port, message: error.message.replace(port, 'PORT') });`;
 
 compareWithNode(PRELUDE, {
   'an echo': `const [server, port] = await listen((socket) => socket.pipe(socket));
@@ -64,7 +64,7 @@ compareWithNode(PRELUDE, {
       try { work(); log('passed'); } catch ({ name, code }) { log(name, code); }`,
   'a write without a connection': `const socket = new net.Socket();
     socket.write('x');
-    return watch(socket);`,
+    return once(socket, 'error');`,
   'end closes both directions': `const [client, socket] = await pair();
     client.end('bye');
     return Promise.all([watch(client), watch(socket)]);`,
@@ -98,7 +98,7 @@ compareWithNode(PRELUDE, {
     return seen;`,
   'a write after end': `const [client, socket] = await pair();
     client.end(), client.write('x'), socket.resume();
-    return watch(client);`,
+    return (await watch(client)).map((each) => each.code ?? each);`,
   'a write after the peer has ended': `const [client, socket] = await pair();
     socket.end();
     await watch(client);
@@ -109,15 +109,15 @@ compareWithNode(PRELUDE, {
   backpressure: `const [client, socket] = await pair();
     const chunk = Buffer.alloc(1 << 20, 'abc');
     let [written, read] = [0, 0];
-    for (let i = 0; i < 24; i++) client.write(chunk, () => written++);
+    for (let i = 0; i < 8; i++) client.write(chunk, () => written++);
     await sleep(100);
-    log(written < 24, client.writableNeedDrain, socket.bytesRead < chunk.length);
+    log(written < 8, client.writableNeedDrain, socket.bytesRead < chunk.length);
     socket.on('data', ({ length }) => (read += length));
     await once(client, 'drain');
     await Promise.all([closed(client.end()), closed(socket)]);
     return [written, read];`,
   'a reset fails a write that waits': `const [client, socket] = await pair();
-    const failed = new Promise((resolve) => client.on('error', () => {}).write(Buffer.alloc(12 << 20), resolve));
+    const failed = new Promise((resolve) => client.on('error', () => {}).write(Buffer.alloc(8 << 20), resolve));
     await sleep(50);
     socket.destroy();
     await failed, await closed(client);

@@ -4,6 +4,8 @@ import { toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
 import { nodeName } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
+import type { Message } from '../../../host/base/message';
+import { isAutomatic, isSegment } from '../../../host/base/segment';
 import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
 import {
   isUntimed,
@@ -15,7 +17,7 @@ import {
 } from '../../../scenario/parts/schedule';
 import { abridge } from '../format/abridge';
 import { describeOperation, describeResult, quoteValue } from '../format/describe-event';
-import { formatMessage } from '../format/message-fields';
+import { formatMessage, nameOfMessage } from '../format/message-fields';
 import { timeOf } from '../times';
 import type { Passes } from '../passes';
 import type { Explanation } from '../types';
@@ -47,7 +49,10 @@ export function* withScheduleSteps(
   const { pause = false, maxDelayTicks, until = Infinity } = schedule;
   const isStepwise = pause && maxDelayTicks === undefined;
   const kinds = pluginMessagesOf(cluster);
-  const sent = new Map<number, { kind: string; from: number; text: string; row?: Row }>();
+  const sent = new Map<
+    number,
+    { kind: string; from: number; text: string; isAutomatic: boolean; row?: Row }
+  >();
   let handling: Row | undefined;
   let seen = 0;
   const on = (view: EventView) => {
@@ -61,7 +66,9 @@ export function* withScheduleSteps(
       current.findLast(({ step }) => step.deliver === input.kind && step.from === input.from);
     if (delivery) delivery.text = `received ${input.text}`;
     // In a timed schedule, a message from a node to itself continues the step that sent it.
-    if (kind === 'delivered') handling = isTimed && input?.from === node ? input.row : delivery;
+    // So does a TCP handshake, which has no step of its own.
+    const continues = input?.isAutomatic === true || (isTimed && input?.from === node);
+    if (kind === 'delivered') handling = continues ? input.row : delivery;
     else if (kind === 'timer' && isTimed) handling = (isStepwise ? own : current).at(-1);
     else if (kind === 'timer') handling = timerRow(rows, view, schedule);
     else if (['command', 'crashed', 'started', 'stored'].includes(kind))
@@ -73,8 +80,22 @@ export function* withScheduleSteps(
     const event = toSimulationEvent(view);
     if (event.kind === 'sent' && kinds.includes(event.type)) {
       const text = `${formatMessage(event.type, event.message ?? {})} from ${event.node}, sent at ${timeOf(time, scenario)}`;
-      sent.set(id, { kind: event.type, from: node, text, ...(handling && { row: handling }) });
-      if (!isTimed || event.to !== event.node) handling?.effects.add(`sent ${event.type}`);
+      const message = view.data as Message;
+      const needsNoStep = isSegment(message) && isAutomatic(message);
+      const name = nameOfMessage(event.type, event.message);
+      sent.set(id, {
+        kind: name,
+        from: node,
+        text,
+        isAutomatic: needsNoStep,
+        ...(handling && { row: handling }),
+      });
+      const isShown = needsNoStep ? message.type === 'refuse' : !isTimed || event.to !== event.node;
+      const sender =
+        handling && nodeOfStep(handling.step) !== node && isSegment(message)
+          ? `${event.node} `
+          : '';
+      if (isShown) handling?.effects.add(`${sender}sent ${name}`);
     } else if (event.kind === 'storeEvent')
       handling?.effects.add(formatMessage(event.name, event.fields));
     else if (event.kind === 'invariantViolated') handling?.effects.add(`violated ${event.name}`);

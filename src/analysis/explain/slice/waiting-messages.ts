@@ -8,6 +8,7 @@ import { timeOf } from '../times';
 import { describeFateCause } from '../network/message-fates';
 import type { ExplainContext, Section } from '../types';
 import type { CallGraph, Message } from './call-graph';
+import { isMessageName } from '../../../host/base/segment';
 
 const LINES_MAX = 6;
 
@@ -25,7 +26,9 @@ export function waitingMessages(
   const waiting = graph.calls
     .filter((call) => call !== graph.callOf.get(event.id))
     .flatMap(({ outputs }) => outputs)
-    .filter(({ id, fate, type }) => id < event.id && fate === 'under way' && kinds.includes(type))
+    .filter(
+      ({ id, fate, type }) => id < event.id && fate === 'under way' && isMessageName(type, kinds),
+    )
     .filter(({ fields }) => !('key' in event) || (fields()['key'] ?? event.key) === event.key);
   const outsiders = ({ from, to }: Message) =>
     [from, to].filter((end) => !nodes.includes(end)).length;

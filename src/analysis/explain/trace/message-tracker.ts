@@ -3,6 +3,7 @@
 import { messageTypeOf } from '../../../history/event';
 import { nodeName, type NodeName } from '../../../host/base/address';
 import type { DropReason, EventView } from '../../../host/base/events';
+import { isSegment, messageName } from '../../../host/base/segment';
 
 /** A tracked message and its state at the current point of the replay. */
 export interface TrackedMessage {
@@ -40,7 +41,7 @@ export class MessageTracker {
       id,
       from: nodeName(node),
       to: nodeName(to),
-      type: messageTypeOf(event),
+      type: event.data && isSegment(event.data) ? messageName(event.data) : messageTypeOf(event),
       order,
       sentAt: time,
       fate: 'under way',
