@@ -68,3 +68,7 @@ test.each(['heartbeat', 'swim'] as const)('a store that follows the views of %s'
 test('an async store', () => {
   expectAgreement(loadScenario('examples/chord/churn.yaml'));
 });
+
+test('a protocol with TCP connections', () => {
+  expectAgreement(loadScenario('tests/search/order/protocols/tcp-lock.yaml'));
+});

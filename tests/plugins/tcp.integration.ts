@@ -1,0 +1,130 @@
+import { loadScenario, runScenario } from '../../src';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+/** n2 serves `server` on port 7. At 20 ms, n1 connects to it, and runs `client`. */
+function load(client: string, server: string, yaml = '', port = 7) {
+  a.here.write(
+    'mine.js',
+    `const { fields } = require('ringsim'), net = require('node:net');
+    module.exports = { name: 'mine', async: true, ownsNode: true,
+      events: { noted: { fields: { value: fields.json() } } },
+      create(host) {
+        const note = (value) => host.record({ kind: 'noted', value });
+        const watch = (socket) => socket.on('error', ({ code }) => note(code)).on('end', () => note('end'));
+        if (host.self === 2) net.createServer((socket) => { watch(socket); ${server} }).listen(7);
+        else if (host.boot === 1) setTimeout(() => {
+          const socket = watch(net.connect(${port}, 'n2', () => note('connect')));
+          ${client}
+        }, 20);
+        return {};
+      } };`,
+  );
+  a.here.write('x.yaml', `protocol: mine.js\nduration: 10s\ncluster: { nodes: 2 }\n${yaml}`);
+  return loadScenario(a.here.at('x.yaml'));
+}
+
+function notesOf(scenario: ReturnType<typeof load>, node = 'n1', seed = 1): string[] {
+  const events = runScenario(scenario, { seed }).events.where({ kind: 'storeEvent', node });
+  return events.map(({ time, fields }) => `${time} ${String(fields['value'])}`);
+}
+
+const ECHO = 'socket.pipe(socket);';
+const READ = `socket.on('data', (chunk) => note(String(chunk)));`;
+const WRITE_LATER = `${READ} setTimeout(() => socket.write('x'), 480);`;
+
+test('a connection has the addresses of its nodes', () => {
+  const scenario = load('', 'note([socket.remoteAddress, socket.localAddress, socket.localPort]);');
+  expect(notesOf(scenario, 'n2')).toEqual(['21 10.0.0.1,10.0.0.2,7']);
+});
+
+test('bytes arrive once and in order, despite loss, duplication and reordering', () => {
+  const scenario = load(
+    `for (let i = 0; i < 40; i++) setTimeout(() => socket.write(i + ','), i);
+    setTimeout(() => socket.end('x'.repeat(70000)), 40); ${READ}`,
+    ECHO,
+    'network: { loss: 20%, duplicate: 30%, latency: { distribution: uniform, min: 1ms, max: 30ms } }',
+  );
+  const written = Array.from({ length: 40 }, (_, i) => `${i},`).join('') + 'x'.repeat(70000);
+  for (const seed of [1, 2, 3]) {
+    const values = notesOf(scenario, 'n1', seed).map((note) => note.split(' ')[1]);
+    expect(values.join('')).toBe(`connect${written}end`);
+  }
+});
+
+test('the seed splits and joins writes', () => {
+  const scenario = load(`socket.write('ab'); socket.write('cd');`, READ);
+  const seeds = Array.from({ length: 12 }, (_, i) => i + 1);
+  const chunks = new Set(seeds.map((seed) => notesOf(scenario, 'n2', seed).join()));
+  expect(chunks).toContain('23 abcd');
+  expect(chunks.size).toBeGreaterThan(1);
+});
+
+test('a closed port refuses', () => {
+  expect(notesOf(load('', '', '', 8))).toEqual(['22 ECONNREFUSED']);
+});
+
+test.each([
+  ['{ at: 10ms, crash: { nodes: n2 } }', '22 ECONNREFUSED'],
+  ['{ at: 100ms, crash: { nodes: n2 } }', '22 connect,101 ECONNRESET'],
+  ['{ at: 100ms, crash: { nodes: n2, unsynced: lost } }', '22 connect'],
+  [
+    '{ at: 100ms, crash: { nodes: n2, unsynced: lost, restartAfter: 10ms } }',
+    '22 connect,502 ECONNRESET',
+  ],
+  [
+    '{ at: 100ms, crash: { nodes: n2, unsynced: lost, restartAfter: 900ms } }',
+    '22 connect,1002 ECONNRESET',
+  ],
+  ['{ at: 10ms, crash: { nodes: n2, unsynced: lost, restartAfter: 90ms } }', '102 connect,502 x'],
+  ['{ at: 100ms, for: 900ms, partition: [[n1], [n2]] }', '22 connect,1002 x'],
+  ['{ at: 100ms, for: 500ms, link: { loss: 100% }, messages: [tcp data] }', '22 connect,702 x'],
+  ['{ when: { kind: sent, node: n2, messages: [tcp data] }, crash: { nodes: n2 } }', /x,50\d ECONNRESET$/],
+])('a client sees %s', (fault, expected) => {
+  const notes = notesOf(load(WRITE_LATER, ECHO, `faults: [${fault}]`)).join();
+  expect(notes).toEqual(typeof expected === 'string' ? expected : expect.stringMatching(expected));
+});
+
+test('keep-alive probes reveal a peer that lost power and restarted', () => {
+  const yaml = 'faults: [{ at: 100ms, crash: { nodes: n2, unsynced: lost, restartAfter: 10ms } }]';
+  const scenario = load('socket.setKeepAlive(true, 2000);', '', yaml);
+  expect(notesOf(scenario)).toEqual(['22 connect', '2024 ECONNRESET']);
+});
+
+test('a write waits for a peer that does not read', () => {
+  const scenario = load(
+    `socket.write(Buffer.alloc(1200000), () => note('written'));`,
+    'setTimeout(() => socket.resume(), 979);',
+  );
+  expect(notesOf(scenario)).toEqual(['22 connect', '1001 written']);
+});
+
+test.each([
+  ['stepwise', '{ deliver: tcp data, from: n1, to: n2, duplicate: true }, { deliver: tcp data, from: n2, to: n1 }'],
+  ['timed', '{ at: 30ms, deliver: tcp data, from: n1, to: n2, duplicate: true }'],
+])('a %s schedule neither loses nor duplicates a segment', (form, steps) => {
+  const all = form === 'timed' ? steps : `{ wait: 25ms }, ${steps}`;
+  const schedule = `schedule: { from: 5ms, until: 100ms, steps: [${all}] }`;
+  const notes = notesOf(load(`socket.write('x'); ${READ}`, ECHO, schedule));
+  expect(notes).toEqual(['22 connect', expect.stringMatching(/ x$/)]);
+});
+
+test('an unused import of net keeps the fingerprint', () => {
+  const fingerprints = ['', `require('node:net');`].map((line, i) => {
+    a.here.write(
+      `p${i}.js`,
+      `${line} module.exports = { name: 'p', async: true, ownsNode: true, requests: { ping: {} },
+        create: (host) => (host.call(2, { kind: 'ping' }).catch(() => {}), { onRequest: { ping: () => 1 } }) };`,
+    );
+    a.here.write('x.yaml', `protocol: p${i}.js\nduration: 2s\ncluster: { nodes: 2 }`);
+    return runScenario(loadScenario(a.here.at('x.yaml'))).fingerprint;
+  });
+  expect(fingerprints[1]).toBe(fingerprints[0]);
+});
+
+test('a search shrinks a race between connections to the data that matters', async () => {
+  const { stdout } = await runCli(['search', 'tests/search/order/protocols/tcp-lock.yaml', '--seeds', '1', '--jobs', '1']);
+  expect(stdout).toContain('XXXX');
+});

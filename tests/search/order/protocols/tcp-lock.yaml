@@ -1,0 +1,3 @@
+protocol: ./tcp-lock.js
+duration: 3s
+cluster: { nodes: 3 }
