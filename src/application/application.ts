@@ -26,7 +26,6 @@ import {
   pluginMessagesOf,
 } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../host/base/events';
-import { isSegmentKind } from '../host/base/segment';
 import { Kernel } from '../simulation/kernel';
 import { type CourseTimeline, courseTimeline } from '../course/timeline';
 import type { clientReactor, ClientSetting } from './workload/client-reactors';
@@ -47,7 +46,7 @@ import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
 import type { CustomStoreNode } from '../plugins/running/custom-store-node';
 import type { PluginMonitors } from './plugin-monitors';
 import { LinkGuarantees } from '../simulation/network/link-guarantees';
-import { linksOf, pluginsIn, serves } from '../scenario/model/cluster-plugins';
+import { linksOf, pluginsIn, serves, usesTcp } from '../scenario/model/cluster-plugins';
 import type { ProposedFault } from '../plugins/running/plugin-api';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
@@ -148,12 +147,11 @@ export class Application {
     // never mutates them.
     const checkMessages = origin !== undefined;
     const links = linksOf(cluster);
-    const usesTcp = pluginMessagesOf(cluster).some(isSegmentKind);
     this.kernel = new Kernel({
       seed,
       network,
       guarantees:
-        links.fifo || links.reliable || usesTcp
+        links.fifo || links.reliable || usesTcp(cluster)
           ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links, (node) =>
               startTick(scenario, node),
             )
@@ -215,7 +213,7 @@ export class Application {
     }
     this.schedule = scenario.schedule && extensions!.runSchedule(this, scenario.schedule);
     if (this.monitors) this.monitors.schedule = this.schedule;
-    if (usesTcp)
+    if (usesTcp(cluster))
       new extensions!.PluginTcp(
         this.kernel,
         this.schedule?.send ?? this.kernel.send.bind(this.kernel),

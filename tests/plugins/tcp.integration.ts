@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { loadScenario, runScenario } from '../../src';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -79,9 +80,15 @@ test.each([
     '22 connect,1002 ECONNRESET',
   ],
   ['{ at: 10ms, crash: { nodes: n2, unsynced: lost, restartAfter: 90ms } }', '102 connect,502 x'],
-  ['{ at: 100ms, for: 900ms, partition: [[n1], [n2]] }', '22 connect,1002 x'],
-  ['{ at: 100ms, for: 500ms, link: { loss: 100% }, messages: [tcp data] }', '22 connect,702 x'],
-  ['{ when: { kind: sent, node: n2, messages: [tcp data] }, crash: { nodes: n2 } }', /x,50\d ECONNRESET$/],
+  ['{ at: 100ms, partition: { groups: [[n1], [n2]], for: 900ms } }', '22 connect,1002 x'],
+  [
+    '{ at: 100ms, link: { from: n1, loss: 100%, messages: [tcp data], for: 500ms } }',
+    '22 connect,702 x',
+  ],
+  [
+    '{ when: { event: sent, node: n2, messages: [tcp data] }, crash: { nodes: n2 } }',
+    /x,50\d ECONNRESET$/,
+  ],
 ])('a client sees %s', (fault, expected) => {
   const notes = notesOf(load(WRITE_LATER, ECHO, `faults: [${fault}]`)).join();
   expect(notes).toEqual(typeof expected === 'string' ? expected : expect.stringMatching(expected));
@@ -102,7 +109,10 @@ test('a write waits for a peer that does not read', () => {
 });
 
 test.each([
-  ['stepwise', '{ deliver: tcp data, from: n1, to: n2, duplicate: true }, { deliver: tcp data, from: n2, to: n1 }'],
+  [
+    'stepwise',
+    '{ deliver: tcp data, from: n1, to: n2, duplicate: true }, { deliver: tcp data, from: n2, to: n1 }',
+  ],
   ['timed', '{ at: 30ms, deliver: tcp data, from: n1, to: n2, duplicate: true }'],
 ])('a %s schedule neither loses nor duplicates a segment', (form, steps) => {
   const all = form === 'timed' ? steps : `{ wait: 25ms }, ${steps}`;
@@ -124,7 +134,9 @@ test('an unused import of net keeps the fingerprint', () => {
   expect(fingerprints[1]).toBe(fingerprints[0]);
 });
 
-test('a search shrinks a race between connections to the data that matters', async () => {
-  const { stdout } = await runCli(['search', 'tests/search/order/protocols/tcp-lock.yaml', '--seeds', '1', '--jobs', '1']);
-  expect(stdout).toContain('XXXX');
+test('a search shrinks a race to the steps that deliver data, and names them', async () => {
+  const file = resolve('tests/search/order/protocols/tcp-lock.yaml');
+  const { stdout } = await runCli(a.here, 'search', file, '--faults', '--seeds=1', '--jobs=1');
+  expect(stdout.match(/deliver: [^,]+/g)).toEqual(Array(4).fill('deliver: tcp data'));
+  expect(stdout).toContain('n1 received tcp data "lock" from n2');
 });

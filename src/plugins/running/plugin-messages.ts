@@ -2,6 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { Catalog, Message } from '../../host/base/message';
+import { SEGMENT_KIND } from '../../host/base/segment';
 import { catalogOf, Declarations, type DeclarationTable, describeProblems } from './declarations';
 import { describe } from './field-types';
 
@@ -10,6 +11,8 @@ export class PluginMessages {
   readonly catalog: Catalog;
   /** Non-fatal plug-in errors. Each is added once, and the caller removes it after reporting it. */
   readonly warnings: Error[] = [];
+  /** Whether the plug-in may open TCP connections. */
+  readonly hasSegments: boolean;
   private readonly own: Declarations;
   private readonly qualified = new Map<string, string>();
   private readonly unqualified = new Map<string, string>();
@@ -21,6 +24,7 @@ export class PluginMessages {
    */
   constructor(prefix: string, table: DeclarationTable, others: readonly Catalog[]) {
     this.own = new Declarations('message', table);
+    this.hasSegments = SEGMENT_KIND in table;
     for (const name of this.own.names) {
       if (!others.some((catalog) => catalog.has(name))) continue;
       this.qualified.set(name, `${prefix}.${name}`);

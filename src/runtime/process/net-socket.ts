@@ -25,7 +25,7 @@ interface Target {
 }
 
 /** The options that would make a socket behave differently. */
-const UNSUPPORTED_OPTIONS = ['fd', 'onread', 'blockList'];
+const UNSUPPORTED_OPTIONS = ['fd', 'onread', 'localPort', 'blockList'];
 const ERRNOS = {
   EPIPE: -32,
   EADDRINUSE: -98,
@@ -357,7 +357,7 @@ export function targetOf([first, second]: unknown[]): Target {
   else if (typeof first === 'string' && Number.isNaN(Number(first))) target = { path: first };
   if (target.path) refuse(`the Unix socket ${target.path} is not available in the simulation`);
   for (const option of UNSUPPORTED_OPTIONS)
-    if (Reflect.get(target, option) !== undefined)
+    if (Reflect.get(target, option))
       refuse(`the option ${option} of net is not available in the simulation`);
   return target;
 }

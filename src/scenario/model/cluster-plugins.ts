@@ -64,6 +64,10 @@ export function faultBoundsOf({ cluster, tickMicros }: TimedCluster): FaultBound
   return { clockStepTicks: least('clockStepTicks'), diskDelayTicks: least('diskDelayTicks') };
 }
 
+export function usesTcp(cluster: Selection): boolean {
+  return pluginsIn(cluster).some(({ messages }) => messages.hasSegments);
+}
+
 export function hasPluginDisk(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ records }) => records !== undefined);
 }

@@ -29,7 +29,7 @@ import { requireInteger, type Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import { TICKS_MAX } from '../../common/quantities';
-import { hasPluginDisk, pluginEventsOf } from '../model/cluster-plugins';
+import { hasPluginDisk, pluginEventsOf, usesTcp } from '../model/cluster-plugins';
 
 interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
@@ -230,7 +230,10 @@ function requireFiles(
           slowSyncTicks: step.slowSyncTicks,
           fails: step.fails?.find((error) => error === 'sync'),
         };
-  const asked = Object.entries(ofFiles).find(([, value]) => value !== undefined);
+  const asked = Object.entries(ofFiles).find(
+    // A power failure also differs from a crash in that it resets no connection.
+    ([key, value]) => value !== undefined && !(key === 'unsynced' && usesTcp(limits)),
+  );
   if (customStore !== undefined || (hasPluginDisk(limits) && !hasWal(storage))) {
     if (asked?.[0] === 'rot')
       throw new InputError(withDetail(place, 'rot'), 'applies only to the built-in store');

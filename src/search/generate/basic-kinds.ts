@@ -294,7 +294,7 @@ export const BASIC_KINDS: FaultKinds = {
   },
   'power failure': {
     needs: ['power-failure'],
-    appliesTo: ({ hasLog }) => hasLog,
+    appliesTo: ({ hasLog, usesTcp }) => hasLog || usesTcp,
     steps: (draw, span, { nodes }) => {
       const unsynced = oneOf(draw, ['lost', 'torn'] as const);
       return crashes(draw, span, { crash: someNodes(draw, nodes), unsynced });

@@ -54,6 +54,8 @@ export interface FaultTargets {
   /** Whether `slow-disk` is among the selected kinds. */
   readonly maySlowDisks: boolean;
   readonly hasLog: boolean;
+  /** Whether a power failure can leave a plug-in's connections half open. */
+  readonly usesTcp: boolean;
   /** Whether that log is the built-in store's. */
   readonly hasWal: boolean;
   /** Whether the nodes use `lsm` storage. */

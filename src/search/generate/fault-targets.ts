@@ -24,6 +24,7 @@ import { oneOf, someOf } from './random-choice';
 import {
   faultBoundsOf,
   hasPluginDisk,
+  usesTcp,
   noticeTicksOf,
   pluginEventsOf,
   pluginsIn,
@@ -116,6 +117,7 @@ export function faultTargetsOf(
     testsStore: store !== undefined && scenario.apps === undefined,
     writeQuorum: store?.writeQuorum ?? 0,
     maySlowDisks: kinds?.includes('slow-disk') !== false,
+    usesTcp: usesTcp(cluster),
     hasLog: hasWal(cluster.storage) || hasPluginDisk(cluster),
     hasWal: hasWal(cluster.storage),
     hasTable: cluster.storage?.kind === 'lsm',

@@ -78,7 +78,7 @@ export function orderLimitsOf(
     duplicates: !hasAssumptions && allows('duplicate'),
     // A message that outlives a restart is a delayed one.
     restarts: allows('restart', 'delay'),
-    powerFailures: hasLog && allows('power-failure', 'delay'),
+    powerFailures: (hasLog || targets.usesTcp) && allows('power-failure', 'delay'),
     tears: true,
     // A store would need time to re-replicate before a second crash.
     expendable: allows('crash') ? expendable.slice(0, spacing ? 1 : nodes) : [],
