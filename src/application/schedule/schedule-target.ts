@@ -55,7 +55,7 @@ export function inject(target: ScheduleTarget, step: TimedStep, id: string): voi
   const { at, unsynced } = step;
   const node = { nodes: [nodeOfStep(step)] };
   const crash = { id, at, crash: node, ...(unsynced && { unsynced }) };
-  if ('operation' in step) target.addOperation(toOperation(step, id)!);
+  if (step.operation !== undefined) target.addOperation(toOperation(step, id));
   else if ('start' in step) target.addFault({ id, at, start: node });
   else target.addFault('restart' in step ? { ...crash, restartAfter: 1 } : crash);
 }

@@ -7,7 +7,14 @@ import { type Address, allNodes } from '../../host/base/address';
 import { isAutomatic, messageName, type Segment } from '../../host/base/segment';
 import { linksOf } from '../../scenario/model/cluster-plugins';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
-import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
+import {
+  type Delivery,
+  type Invocation,
+  nodeOfStep,
+  type Schedule,
+  type Step,
+  stepsOf,
+} from '../../scenario/parts/schedule';
 import { typicalTicks } from '../../simulation/network/delay';
 import { Stream } from '../../simulation/random';
 import type { IdleReason } from '../faults/idle-steps';
@@ -55,7 +62,7 @@ interface SteppedNode {
 export interface SteppedCluster {
   run(event: Pending): void;
   /** Performs an operation, restart, crash or start. */
-  act(step: ScheduleStep): void;
+  act(step: Step): void;
   onLost?(message: Pending): void;
   onCopied?(message: Pending): void;
   /** The current step acts at `tick`, or is skipped for a reason. */
@@ -64,7 +71,7 @@ export interface SteppedCluster {
 
 export interface StepSource {
   /** Returns undefined after the last step. */
-  next(): ScheduleStep | undefined;
+  next(): Step | undefined;
 }
 
 export function stepperSettingsOf(scenario: Scenario) {
@@ -85,10 +92,10 @@ export function stepperSettingsOf(scenario: Scenario) {
 
 export class Stepper {
   now = 0;
-  source: StepSource = { next: () => this.schedule.steps[this.steps.length] };
+  source: StepSource = { next: () => stepsOf(this.schedule)[this.steps.length] };
   /** The steps that have begun, and those of them that started an operation. */
-  readonly steps: ScheduleStep[] = [];
-  readonly operations: ScheduleStep[] = [];
+  readonly steps: Step[] = [];
+  readonly operations: Invocation[] = [];
   /** The messages that a step can deliver, oldest first. */
   waiting: Pending[] = [];
   /** Indexed by address. */
@@ -100,7 +107,7 @@ export class Stepper {
   isDone = false;
   /** The events that need no further step, the next one last. */
   private queue: Pending[] = [];
-  private step: ScheduleStep | undefined;
+  private step: Step | undefined;
   private stepAt: number;
   private timersAwaited = 0;
   private hasEnded = false;
@@ -219,7 +226,7 @@ export class Stepper {
   }
 
   /** Returns the waiting message that a step names. */
-  messageOf({ deliver, from, to, skip = 0 }: ScheduleStep): Pending | undefined {
+  messageOf({ deliver, from, to, skip = 0 }: Delivery): Pending | undefined {
     for (let i = this.waiting.length - 1, left = skip; i >= 0; i--) {
       const each = this.waiting[i]!;
       if (each.node === to && each.from === from && each.kind === deliver && left-- === 0)
@@ -228,7 +235,7 @@ export class Stepper {
     return undefined;
   }
 
-  stepFor(message: Pending, duplicate = false): ScheduleStep {
+  stepFor(message: Pending, duplicate = false): Delivery {
     const { kind: deliver, from, node: to } = message;
     let skip = 0;
     for (let i = this.waiting.length - 1; this.waiting[i] !== message; i--) {
@@ -272,7 +279,7 @@ export class Stepper {
       if (timers[i]!.runsAt < 0) this.release(timers[i]!);
   }
 
-  private begin(step: ScheduleStep | undefined): void {
+  private begin(step: Step | undefined): void {
     this.isDone = step === undefined;
     if (step === undefined) return;
     this.steps.push((this.step = step));
@@ -281,7 +288,7 @@ export class Stepper {
   }
 
   /** Performs the step, or arranges another attempt. */
-  private attempt(step: ScheduleStep): void {
+  private attempt(step: Step): void {
     const { now } = this;
     const address = nodeOfStep(step);
     const node = this.nodes[address]!;
@@ -307,10 +314,10 @@ export class Stepper {
     }
   }
 
-  private deliver(step: ScheduleStep): void {
+  private deliver(step: Delivery): void {
     const message = this.messageOf(step);
     if (message === undefined) {
-      const sender = this.nodes[step.from!]!;
+      const sender = this.nodes[step.from]!;
       const runs = sender.isWoken || this.schedule.pause !== true;
       if (!runs || !this.awaitTimer(sender)) this.finish(this.now, 'no such message');
       return;

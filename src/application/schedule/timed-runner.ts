@@ -3,7 +3,7 @@
 import {
   nodeOfStep,
   type Schedule,
-  type ScheduleStep,
+  type Delivery,
   stepId,
   type TimedStep,
 } from '../../scenario/parts/schedule';
@@ -44,15 +44,15 @@ export class TimedRunner {
     const node = nodeOfStep(step);
     if ((step.start ?? step.restart ?? step.crash) !== undefined) inject(target, step, id);
     else if (!target.kernel.isUp(node)) return 'no node to act on';
-    else if ('operation' in step) inject(target, step, id);
-    else if ('stall' in step) held.stall(node);
-    else if ('sync' in step) {
+    else if (step.operation !== undefined) inject(target, step, id);
+    else if (step.stall !== undefined) held.stall(node);
+    else if (step.sync !== undefined) {
       if (!held.isStalled(node)) return 'the disk was not stalled';
       held.sync(node);
-    } else if ('wake' in step) {
+    } else if (step.wake !== undefined) {
       if (!held.hasDueTimers(node)) return 'no timer was due';
       held.wake(node);
-    } else {
+    } else if (step.deliver !== undefined) {
       const message = this.matches(step)[step.skip ?? 0];
       if (message === undefined) return 'no such message';
       held.deliver(message, step.duplicate);
@@ -61,7 +61,7 @@ export class TimedRunner {
   }
 
   /** Latest first. */
-  private matches({ deliver, from, to, sentBy = Infinity }: ScheduleStep): HeldMessage[] {
+  private matches({ deliver, from, to, sentBy = Infinity }: Delivery): HeldMessage[] {
     return this.held.messages
       .filter((each) => each.to === to && each.from === from)
       .filter(({ kind, sentAt }) => kind === deliver && sentAt <= sentBy)

@@ -5,12 +5,7 @@ import type { EventSink, ViewFor } from '../../host/base/events';
 import type { Message } from '../../host/base/message';
 import { isSegment } from '../../host/base/segment';
 import type { Host } from '../../host/host';
-import {
-  nodeOfStep,
-  type Schedule,
-  type ScheduleStep,
-  stepId,
-} from '../../scenario/parts/schedule';
+import { nodeOfStep, type Schedule, type Step, stepId } from '../../scenario/parts/schedule';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deferred } from '../../simulation/machine';
 import { ENTRY, LANE } from '../../simulation/simulated-host';
@@ -149,7 +144,7 @@ export class UntimedRunner implements SteppedCluster, EventSink {
     }
   }
 
-  act(step: ScheduleStep): void {
+  act(step: Step): void {
     inject(this.target, { ...step, at: this.kernel.now }, stepId(this.stepper.steps.length - 1));
   }
 

@@ -25,7 +25,7 @@ export interface Schedule {
   readonly steps: readonly ScheduleStep[];
 }
 
-/** One action with its options. The scenario reference describes them. */
+/** One action with its options, as it is saved. The scenario reference describes them. */
 export interface ScheduleStep {
   /** Undefined in an untimed schedule. */
   readonly at?: number;
@@ -50,7 +50,35 @@ export interface ScheduleStep {
   readonly start?: Address;
 }
 
-export type TimedStep = ScheduleStep & { readonly at: number };
+/** The other keys are absent, so a test for `undefined` narrows a `Step` to one action. */
+type StepWith<
+  Needs extends keyof ScheduleStep,
+  Allows extends keyof ScheduleStep = never,
+> = Required<Pick<ScheduleStep, Needs>> &
+  Pick<ScheduleStep, Allows | 'at'> &
+  Partial<Record<Exclude<keyof ScheduleStep, Needs | Allows | 'at'>, never>>;
+
+export type Delivery = StepWith<'deliver' | 'from' | 'to', 'sentBy' | 'skip' | 'duplicate'>;
+export type Invocation = StepWith<'operation' | 'key' | 'to', 'value' | 'expected'>;
+
+/** A valid step. */
+export type Step =
+  | Delivery
+  | Invocation
+  | StepWith<'wake', 'once'>
+  | StepWith<'waitTicks'>
+  | StepWith<'stall'>
+  | StepWith<'sync'>
+  | StepWith<'restart', 'unsynced'>
+  | StepWith<'crash', 'unsynced'>
+  | StepWith<'start'>;
+
+export type TimedStep = Step & { readonly at: number };
+
+/** @param schedule must have been validated */
+export function stepsOf(schedule: Schedule): readonly Step[] {
+  return schedule.steps as readonly Step[];
+}
 
 /** Whether each step follows the previous one, instead of having a time. */
 export function isUntimed({ seed, steps: [first] }: Schedule): boolean {
@@ -75,8 +103,8 @@ export function nodeOfStep(step: ScheduleStep): Address {
   );
 }
 
-export function toOperation(step: ScheduleStep, id: string): OperationStep | undefined {
+export function toOperation(step: Invocation, id: string): OperationStep {
   const { at = 0, operation, key, value = '', expected, to } = step;
   const condition = expected !== undefined && { expected };
-  return operation && { id, at, operation, key: key!, value, coordinator: to!, ...condition };
+  return { id, at, operation, key, value, coordinator: to, ...condition };
 }

@@ -5,7 +5,13 @@ import { InputError, quoteInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import { serves } from '../model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../model/scenario';
-import { isUntimed, nodeOfStep, type ScheduleStep, toOperation } from '../parts/schedule';
+import {
+  isUntimed,
+  nodeOfStep,
+  type ScheduleStep,
+  type Step,
+  toOperation,
+} from '../parts/schedule';
 import { NEEDS_STORE, requireNodes } from './assertions';
 import { requireOperation } from './operations';
 import { isMessageName } from '../../host/base/segment';
@@ -58,11 +64,11 @@ export function requireSchedule({ schedule, cluster }: Scenario): void {
       const problem = `unknown message kind ${quoteInput(deliver)}, ${suggestName(deliver, kinds)}`;
       throw new InputError(fieldAt(place, 'deliver'), problem);
     }
-    const operation = toOperation(step, '');
-    if (operation && cluster.store === undefined) throw new InputError(place, NEEDS_STORE);
-    if (operation && !serves(cluster, operation.operation))
+    if (step.operation === undefined) continue;
+    if (cluster.store === undefined) throw new InputError(place, NEEDS_STORE);
+    if (!serves(cluster, step.operation))
       throw new InputError(fieldAt(place, 'operation'), "is not among the store's `operations`");
-    if (operation) requireOperation(place, operation, cluster);
+    requireOperation(place, toOperation(step, ''), cluster);
   }
   if (until < (steps.at(-1)?.at ?? from))
     throw new InputError(
@@ -82,7 +88,7 @@ function keysOf(part: object): string[] {
   return Object.keys(part).map((key) => key.replace(/Ticks$/, ''));
 }
 
-function requireKeys(place: ErrorLocation, step: ScheduleStep): void {
+function requireKeys(place: ErrorLocation, step: ScheduleStep): asserts step is Step {
   const keys = keysOf(step);
   const action = keys.find((key) => key in ACTIONS);
   if (action === undefined)

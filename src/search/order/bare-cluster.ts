@@ -10,7 +10,7 @@ import type { Message } from '../../host/base/message';
 import { isSegment, type Segment } from '../../host/base/segment';
 import type { RunContext } from '../../plugins/running/plugin-api';
 import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monitor';
-import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Schedule, type Step } from '../../scenario/parts/schedule';
 import { TcpMachines } from '../../simulation/network/tcp-machines';
 import { crashOf, type FailureIdentity } from '../failure-identity';
 import { BareHistory } from './bare-history';
@@ -86,7 +86,7 @@ export class BareCluster implements SteppedCluster {
     this.afterHandler(node!);
   }
 
-  act(step: ScheduleStep): void {
+  act(step: Step): void {
     const { stepper, monitor, now } = this;
     const address = nodeOfStep(step);
     const node = this.nodes[address]!;

@@ -9,7 +9,7 @@ import type { Operation } from '../../hash-table/messages/store-messages';
 import type { AdaptedStore } from '../../plugins/running/attached-store';
 import { resultFieldsOf, toStoreOperation } from '../../plugins/running/operation-events';
 import type { AtomicResult, StoreNode } from '../../plugins/running/store-api';
-import type { ScheduleStep } from '../../scenario/parts/schedule';
+import type { Invocation } from '../../scenario/parts/schedule';
 import type { FailureIdentity } from '../failure-identity';
 import type { BareSetup } from './bare-setup';
 
@@ -31,10 +31,7 @@ export class BareHistory {
   }
 
   /** @param node undefined if it is still recovering */
-  invoke(
-    node: StoreNode | undefined,
-    { operation, key, value = '', expected }: ScheduleStep,
-  ): void {
+  invoke(node: StoreNode | undefined, { operation, key, value = '', expected }: Invocation): void {
     const { stepper, observed } = this;
     const request = stepper.operations.length;
     const asked = { client: 0, request, operation, key, value, options: { expected } } as Operation;

@@ -2,7 +2,7 @@
 
 import type { Stepper } from '../../application/schedule/stepper';
 import type { Scenario } from '../../scenario/model/scenario';
-import { nodeOfStep, type Schedule, type ScheduleStep } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Schedule, type Step, stepsOf } from '../../scenario/parts/schedule';
 import { type FailureIdentity, identityKey } from '../failure-identity';
 import { endingAt } from '../times';
 import { BareCluster } from './bare-cluster';
@@ -16,7 +16,7 @@ const SEEDS_MAX = 300;
 /** A step with an identity, so that a delivery keeps its message when other steps are removed. */
 interface Item {
   readonly id: number;
-  readonly step: ScheduleStep;
+  readonly step: Step;
   /** The ID of the step in which the message was sent. */
   readonly sender?: number | undefined;
 }
@@ -37,7 +37,7 @@ export class BareShrinker {
   ) {
     this.setup = new BareSetup(original, seed);
     this.schedule = { seed: 0, ...original.schedule! };
-    this.items = this.schedule.steps.map((step) => ({ id: this.ids++, step }));
+    this.items = stepsOf(this.schedule).map((step) => ({ id: this.ids++, step }));
     this.lastTick = original.durationTicks - 1;
   }
 
@@ -134,29 +134,32 @@ export class BareShrinker {
   private attempt(
     items: readonly Item[],
     schedule = this.schedule,
-    insert?: (stepper: Stepper) => ScheduleStep | undefined,
+    insert?: (stepper: Stepper) => Step | undefined,
   ): boolean {
     if (this.work >= WORK_MAX) return false;
     const cluster = new BareCluster(this.setup, schedule);
     const { stepper } = cluster;
     const ran: Item[] = [];
     let index = 0;
-    const next = (): ScheduleStep | undefined => {
+    const next = (): Step | undefined => {
       const inserted = insert?.(stepper);
       if (inserted === undefined && index === items.length) return undefined;
       const { id, step, sender }: Item = inserted
         ? { id: this.ids++, step: inserted }
         : items[index++]!;
-      const { deliver, from, to, duplicate } = step;
+      if (step.deliver === undefined) {
+        ran.push({ id, step });
+        return step;
+      }
       const all = stepper.waiting.filter(
-        (each) => each.node === to && each.from === from && each.kind === deliver,
+        (each) => each.node === step.to && each.from === step.from && each.kind === step.deliver,
       );
       const same = all.filter(({ origin }) => sender !== undefined && ran[origin]?.id === sender);
       const named = stepper.messageOf(step) ?? all[0];
       const message = same.length === 0 || same.includes(named!) ? named : same[0];
-      if (deliver !== undefined && message === undefined) return next();
-      const exact = message ? stepper.stepFor(message, duplicate) : step;
-      ran.push({ id, step: exact, sender: message && ran[message.origin]?.id });
+      if (message === undefined) return next();
+      const exact = stepper.stepFor(message, step.duplicate);
+      ran.push({ id, step: exact, sender: ran[message.origin]?.id });
       return exact;
     };
     stepper.source = { next };
@@ -169,7 +172,7 @@ export class BareShrinker {
 }
 
 /** Returns what would happen next without a schedule, until a tick. */
-function normalStep(stepper: Stepper, endTick: number): ScheduleStep | undefined {
+function normalStep(stepper: Stepper, endTick: number): Step | undefined {
   const { now, waiting, nodes } = stepper;
   if (now >= endTick) return undefined;
   if (waiting.length > 0) return stepper.stepFor(waiting[0]!);
@@ -180,7 +183,7 @@ function normalStep(stepper: Stepper, endTick: number): ScheduleStep | undefined
 }
 
 /** Fires a timer that was due when its node ran in the previous step. */
-function overdueStep({ steps, nodes, now }: Stepper): ScheduleStep | undefined {
+function overdueStep({ steps, nodes, now }: Stepper): Step | undefined {
   const last = steps.at(-1) ?? {};
   const [timer] = 'stall' in last ? [] : nodes[nodeOfStep(last)]!.timers;
   return timer && timer.readyAt < now ? { wake: timer.node, once: true } : undefined;

@@ -1,7 +1,7 @@
 /** The strategies that choose the order of messages. Each finds bugs that the other is slow to find. */
 
 import type { Pending } from '../../application/schedule/stepper';
-import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Step } from '../../scenario/parts/schedule';
 import { Strategy } from './strategy';
 import { isSegmentKind } from '../../host/base/segment';
 
@@ -23,7 +23,7 @@ class Gates extends Strategy {
   private readonly gates = [this.gate(), this.gate(), this.gate()].slice(this.below(4));
   private round = 0;
 
-  protected choose(): ScheduleStep | undefined {
+  protected choose(): Step | undefined {
     const { gates, round } = this;
     let chosen: Pending | undefined;
     let ready = 0;
@@ -75,7 +75,7 @@ class Quorums extends Strategy {
   /** A bit for each node that is left out. */
   private excluded = 0;
 
-  protected choose(): ScheduleStep | undefined {
+  protected choose(): Step | undefined {
     const { waiting, steps } = this.stepper;
     const last = steps.length > 0 ? nodeOfStep(steps[steps.length - 1]!) : 0;
     if (this.chance(this.regroup)) this.exclude(last);

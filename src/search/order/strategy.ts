@@ -2,7 +2,7 @@
 
 import type { Pending, Stepper, StepSource } from '../../application/schedule/stepper';
 import type { Address } from '../../host/base/address';
-import { nodeOfStep, type ScheduleStep } from '../../scenario/parts/schedule';
+import { nodeOfStep, type Step } from '../../scenario/parts/schedule';
 import { isWithoutValue } from '../../scenario/parts/workload';
 import type { Stream } from '../../simulation/random';
 import type { OrderLimits } from './order-limits';
@@ -22,7 +22,7 @@ export abstract class Strategy implements StepSource {
   private readonly keys: number;
   private readonly firstStep: number;
   /** The second half of a choice that takes two steps. */
-  private planned: ScheduleStep | undefined;
+  private planned: Step | undefined;
 
   constructor(
     protected readonly stepper: Stepper,
@@ -49,7 +49,7 @@ export abstract class Strategy implements StepSource {
     this.firstStep = stepper.steps.length;
   }
 
-  next(): ScheduleStep | undefined {
+  next(): Step | undefined {
     const { stepper, limits, planned } = this;
     if (this.stepsLeft-- <= 0 || stepper.now >= limits.lastTick) return undefined;
     // Only a restart or a new node can revive a protocol that has finished.
@@ -62,10 +62,10 @@ export abstract class Strategy implements StepSource {
   }
 
   /** Returns undefined to be asked again. */
-  protected abstract choose(): ScheduleStep | undefined;
+  protected abstract choose(): Step | undefined;
 
   /** Returns a step other than a delivery, if the chosen one is possible. */
-  protected stimulus(): ScheduleStep | undefined {
+  protected stimulus(): Step | undefined {
     const { stepper, limits, rates } = this;
     const { up, now } = stepper;
     if (!up.includes(this.focus) || this.chance(rates.refocus)) this.focus = this.oneOf(up);
@@ -84,7 +84,7 @@ export abstract class Strategy implements StepSource {
     return this.withStall(node, { wake: node, once: this.chance(0.1) });
   }
 
-  protected deliver(chosen: Pending): ScheduleStep | undefined {
+  protected deliver(chosen: Pending): Step | undefined {
     const { stepper } = this;
     const { from, node } = chosen;
     if (!stepper.up.includes(node)) return undefined;
@@ -127,7 +127,7 @@ export abstract class Strategy implements StepSource {
   }
 
   /** A node that has just acted may forget what it promised, above all if it has not synced that. */
-  private afterLastStep(): ScheduleStep | undefined {
+  private afterLastStep(): Step | undefined {
     const { steps, nodes, up } = this.stepper;
     if (this.rates.forget === 0 || steps.length === 0) return undefined;
     const node = nodeOfStep(steps[steps.length - 1]!);
@@ -136,13 +136,13 @@ export abstract class Strategy implements StepSource {
   }
 
   /** A stall matters only if the node is about to write. */
-  private withStall(node: Address, step: ScheduleStep): ScheduleStep {
+  private withStall(node: Address, step: Step): Step {
     if (!this.chance(this.rates.stall) || this.stepper.nodes[node]!.stalled) return step;
     this.planned = step;
     return { stall: node };
   }
 
-  private restart(node: Address): ScheduleStep {
+  private restart(node: Address): Step {
     const { restarts, powerFailures } = this.limits;
     // The new boot should get going before it meets the messages of the old one.
     this.focus = node;
@@ -151,7 +151,7 @@ export abstract class Strategy implements StepSource {
     return { restart: node, unsynced: this.limits.tears && this.chance(0.5) ? 'torn' : 'lost' };
   }
 
-  private wait(): ScheduleStep {
+  private wait(): Step {
     const { timeoutTicks, lastTick } = this.limits;
     return {
       waitTicks: min(ceil(this.rate(1 / 64, 1) * timeoutTicks) || 1, lastTick - this.stepper.now),
@@ -159,7 +159,7 @@ export abstract class Strategy implements StepSource {
   }
 
   /** Returns an operation that the scenario's clients could have sent. */
-  private operation(node: Address): ScheduleStep | undefined {
+  private operation(node: Address): Step | undefined {
     const { operations, now, clientReadyAt, up } = this.stepper;
     const { clients, operations: names, servesCreate } = this.limits;
     const isBusy = operations.length > 0 && now < clientReadyAt;
@@ -168,7 +168,7 @@ export abstract class Strategy implements StepSource {
     // A scenario with one client may rely on having one coordinator.
     const to = clients!.count === 1 ? min(...up) : node;
     const expected = operations.findLast(
-      (each) => each.key === key && !isWithoutValue(each.operation!),
+      (each) => each.key === key && !isWithoutValue(each.operation),
     )?.value;
     let operation = this.oneOf(names);
     if ((operation === 'read') !== this.chance(this.rates.read)) operation = this.oneOf(names);

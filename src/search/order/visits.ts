@@ -1,7 +1,7 @@
 /** Counts how often the explorer has seen each hash, and keeps a short way back to it. */
 
 import type { Stepper } from '../../application/schedule/stepper';
-import type { Schedule, ScheduleStep } from '../../scenario/parts/schedule';
+import type { Schedule, Step } from '../../scenario/parts/schedule';
 import type { Stream } from '../../simulation/random';
 import { oneOf } from '../generate/random-choice';
 
@@ -14,7 +14,7 @@ const HASHES_MAX = 20_000;
 /** A node cannot be copied, so a state is reached by replaying the first steps of a run. */
 interface Path {
   readonly schedule: Schedule;
-  readonly steps: readonly ScheduleStep[];
+  readonly steps: readonly Step[];
   readonly length: number;
 }
 

@@ -11,8 +11,9 @@ import {
   isUntimed,
   nodeOfStep,
   type Schedule,
-  type ScheduleStep,
+  type Step,
   stepId,
+  stepsOf,
   type TimedStep,
 } from '../../../scenario/parts/schedule';
 import { abridge } from '../format/abridge';
@@ -126,15 +127,15 @@ export function* withScheduleSteps(
 }
 
 /** Returns the steps that acted by an event, each with the time at which it last did. */
-function* withTimes({ steps, from }: Schedule, lastId: number): Passes<TimedStep[]> {
+function* withTimes(schedule: Schedule, lastId: number): Passes<TimedStep[]> {
   const times = new Map<string, number>();
   let seen = 0;
   const on = ({ id, time, data }: EventView<'note'>) => {
     if ((seen = id) <= lastId) times.set(data.text, time);
   };
   yield { sinks: [{ kinds: ['note'], on }], isEnough: () => seen >= lastId };
-  let at = from - 1;
-  return steps.map((step, i) => {
+  let at = schedule.from - 1;
+  return stepsOf(schedule).map((step, i) => {
     at = times.get(stepId(i)) ?? at + 1 + (step.waitTicks ?? Infinity);
     return { ...step, at };
   });
@@ -156,9 +157,9 @@ function timerRow(
 }
 
 /** A delivery keeps this text only if it does not happen. */
-function describeStep(step: ScheduleStep): string {
-  const { deliver, operation, key, value, unsynced } = step;
-  if (deliver !== undefined) return `did not receive ${deliver} from ${nodeName(step.from!)}`;
+function describeStep(step: Step): string {
+  const { deliver, from, operation, key, value, unsynced } = step;
+  if (deliver !== undefined) return `did not receive ${deliver} from ${nodeName(from)}`;
   if (operation !== undefined)
     return `was asked to ${operation} ${quoteValue(key)}${value === undefined ? '' : ` ${quoteValue(value)}`}`;
   if ('wake' in step) return 'ran its timers';
