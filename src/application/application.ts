@@ -1,52 +1,38 @@
 /**
  * The Application layer: builds one run of a scenario, advances its virtual clock, and publishes its
  * events to listeners. It imports only the code that course scenarios need, so that they start
- * quickly. `createApplication` supplies the rest.
+ * quickly. `createApplication` adds the `Extensions`.
  */
 
 import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector, type FaultLane } from './faults/injector';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { allNodes, isClient } from '../host/base/address';
 import type { Host } from '../host/host';
 import type { ViewStore } from '../membership/core/membership-protocol';
 import { protocolOf } from '../membership/protocols';
 import { Catalog } from '../host/base/message';
-import { clusterNodeEvents, clusterNodeMessages } from '../node/cluster/catalogs';
-import { Node, nodeMessages } from '../node/node';
+import { clusterNodeEvents } from '../node/cluster/catalogs';
+import { Node, nodeMessages, type NodeOptions } from '../node/node';
 import { ringOf } from '../hash-table/ring/placement/initial-ring';
 import { hasHybridTime } from '../hash-table/clock/hybrid-clock';
-import type { RingOptions } from '../hash-table/ring/ring-policy';
-import {
-  appMachines,
-  ringPlan,
-  type Scenario,
-  startingNodes,
-  startTick,
-  pluginMessagesOf,
-} from '../scenario/model/scenario';
+import { ringPlan, type Scenario, startingNodes, startTick } from '../scenario/model/scenario';
 import type { EventSink, EventView } from '../host/base/events';
-import { Kernel } from '../simulation/kernel';
+import { Kernel, type KernelOptions } from '../simulation/kernel';
 import { type CourseTimeline, courseTimeline } from '../course/timeline';
-import type { clientReactor, ClientSetting } from './workload/client-reactors';
-import type { ClientRunner } from './workload/client-runner';
-import { clientsOf, COORDINATOR } from '../scenario/parts/clients';
+import { COORDINATOR } from '../scenario/parts/clients';
 import { ScriptRunner } from './workload/script-runner';
 import type { OperationStep } from '../scenario/parts/workload';
 import { appEvents } from '../scenario/model/app-events';
 import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
+import type { Extensions } from './extensions';
 import { advanceUserCode } from './run-limits';
-import type { Schedule } from '../scenario/parts/schedule';
-import type { PluginTcp } from './plugin-tcp';
 import type { ScheduleRunner } from './schedule/schedule-target';
 import { LastHandled } from './last-handled';
 import { type RunRecord, RUN_VERSION } from '../history/run';
 import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
-import type { CustomStoreNode } from '../plugins/running/custom-store-node';
 import type { PluginMonitors } from './plugin-monitors';
-import { LinkGuarantees } from '../simulation/network/link-guarantees';
-import { linksOf, pluginsIn, serves, usesTcp } from '../scenario/model/cluster-plugins';
+import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { ProposedFault } from '../plugins/running/plugin-api';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
@@ -63,19 +49,6 @@ export interface ApplicationOptions {
    * is faster.
    */
   readonly hasFingerprint?: boolean;
-}
-
-/** The code for the production preset, apps, plug-ins and clients. */
-export interface Extensions {
-  readonly Deployment: typeof Deployment;
-  readonly Apps: typeof Apps;
-  readonly tcpMessages: Catalog;
-  readonly CustomStoreNode: typeof CustomStoreNode;
-  readonly PluginMonitors: typeof PluginMonitors;
-  readonly ClientRunner: typeof ClientRunner;
-  readonly PluginTcp: typeof PluginTcp;
-  readonly runSchedule: (target: Application, schedule: Schedule) => ScheduleRunner;
-  readonly clientReactor: typeof clientReactor;
 }
 
 export class Application {
@@ -100,124 +73,52 @@ export class Application {
   private readonly faults: FaultInjector;
   private handled: LastHandled | undefined;
 
-  /** @param extensions may be omitted only for a course scenario */
+  /** @param Extension may be omitted only for a course scenario */
   constructor(
     readonly scenario: Scenario,
     private readonly seed: string,
     sinks: readonly EventSink[] = [],
     private readonly options: ApplicationOptions = {},
-    extensions?: Extensions,
+    Extension?: typeof Extensions,
   ) {
-    const { cluster, network, disk } = withFreshModules(scenario);
-    const plan = ringPlan(cluster);
-    const initial = ringOf(plan.space, plan.owners ?? []);
+    const { cluster } = withFreshModules(scenario);
+    const extensions = Extension && new Extension(this, cluster);
+    const ring = ringPlan(cluster);
+    const initial = ringOf(ring.space, ring.owners ?? []);
     const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
     const views = this.viewStore();
-    const clientSetting = clientSettingOf(scenario, nodeOptions.ring);
-    const plugins = pluginsIn(cluster);
-    const builtIn = cluster.preset === undefined ? nodeMessages : clusterNodeMessages;
-    this.warnings = plugins.map(({ messages }) => messages.warnings);
-    this.messages = [
-      scenario.apps && extensions!.tcpMessages,
-      ...plugins.map(({ messages }) => messages.catalog),
-    ].reduce<Catalog>(
-      (all, plugin) => (plugin === undefined ? all : all.withPlugin(plugin)),
-      builtIn,
-    );
-    const createNode = (host: Host) => {
-      const store = this.monitors?.of('store');
-      const shared = this.monitors?.of('protocol') ?? views;
-      return store === undefined
-        ? new Node(host, nodeOptions, shared)
-        : new extensions!.CustomStoreNode(host, store, nodeOptions, shared);
-    };
-    const reactor = {
-      messages: this.messages,
-      events: EVENTS,
-      bytesOf: protocolOf(cluster.membership).bytesOf?.(cluster.membership),
-      create: (host: Host) =>
-        isClient(host.self)
-          ? (this.apps?.createReactor(host) ??
-            extensions!.clientReactor(host, clientSetting!, this.deployment))
-          : (this.deployment?.createReactor(host) ?? createNode(host)),
-    };
-    const { nodes, nodeOrder } = cluster;
+    const plain = this.kernelOptions(nodeOptions, views);
+    const kernelOptions = extensions?.extendKernel(plain, nodeOptions, views) ?? plain;
+    this.messages = kernelOptions.reactor.messages;
+    this.warnings = pluginsIn(cluster).map(({ messages }) => messages.warnings);
+
+    // The order of the rest decides the order of events within a tick.
+    this.kernel = new Kernel(kernelOptions);
+    this.deployment = extensions?.deploy();
     const origin = describePlugins(scenario);
-    // Verify that nodes do not mutate messages, but only if they run user code. The built-in code
-    // never mutates them.
-    const checkMessages = origin !== undefined;
-    const links = linksOf(cluster);
-    this.kernel = new Kernel({
-      seed,
-      network,
-      guarantees:
-        links.fifo || links.reliable || usesTcp(cluster)
-          ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links, (node) =>
-              startTick(scenario, node),
-            )
-          : undefined,
-      disk,
-      reactor,
-      nodes,
-      nodeOrder,
-      checkMessages,
-      hasFingerprint:
-        options.hasFingerprint !== false ||
-        [...scenario.expect, ...scenario.expectFailure].some(({ check }) => check === 'assertion'),
-      ...(clientSetting === undefined
-        ? {}
-        : { clients: (clientSetting.clients?.count ?? 0) + appMachines(scenario).length }),
-    });
-    this.deployment = cluster.preset && new extensions!.Deployment(this.kernel, scenario);
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
-    if (plugins.length > 0)
-      this.monitors = new extensions!.PluginMonitors(
-        this.kernel,
-        cluster,
-        this.trackHandlers(),
-        scenario.tickMicros,
-      );
-    if (views !== undefined) {
-      const on = ({ node }: EventView) => {
-        views.discardView(node);
-      };
-      this.kernel.subscribe({ kinds: ['crashed', 'stopped'], on });
-    }
+    this.monitors = extensions?.monitorPlugins();
+    if (views !== undefined) this.discardViewsOfDownNodes(views);
     for (const sink of sinks) this.kernel.subscribe(sink);
     this.queueStarts();
-    this.apps = scenario.apps && new extensions!.Apps(this.kernel, this.deployment!, scenario);
+    this.apps = extensions?.startApps();
     this.timeline = this.resolveTimeline();
-    const { introducers } = cluster.membership;
-    const known = {
+    const {
       nodes,
-      introducers,
-      ring: plan,
-      deployment: this.deployment,
-      apps: this.apps,
-      assumptions: this.monitors,
-    };
+      membership: { introducers },
+      coordinator = 'node',
+      store = {},
+    } = cluster;
+    const { deployment, apps, monitors: assumptions } = this;
+    const known = { nodes, introducers, ring, deployment, apps, assumptions };
     this.faults = new FaultInjector(this.kernel, known, this.timeline.faults);
-    const { coordinator = 'node' } = cluster;
     this.script = new ScriptRunner(this.kernel, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
-      sendsSeenTime: hasHybridTime(cluster.store ?? {}),
+      sendsSeenTime: hasHybridTime(store),
     });
-    const { clients } = this.timeline;
-    if (clients !== undefined)
-      new extensions!.ClientRunner(this.kernel, clients, serves(cluster, 'create'));
-    for (const client of clientsOf(coordinator, clients)) {
-      this.kernel.at(0, 'application', () => {
-        // Skip a client that a fault step has already started.
-        if (!this.kernel.isUp(client)) this.kernel.start(client);
-      });
-    }
-    this.schedule = scenario.schedule && extensions!.runSchedule(this, scenario.schedule);
-    if (this.monitors) this.monitors.schedule = this.schedule;
-    if (usesTcp(cluster))
-      new extensions!.PluginTcp(
-        this.kernel,
-        this.schedule?.send ?? this.kernel.send.bind(this.kernel),
-      );
+    extensions?.startClients(this.timeline.clients);
+    this.schedule = extensions?.runSchedule();
+    extensions?.serveTcp();
   }
 
   get now(): number {
@@ -308,6 +209,39 @@ export class Application {
     };
   }
 
+  /** Returns the options for a cluster of plain nodes, without clients. */
+  private kernelOptions(nodeOptions: NodeOptions, views: ViewStore | undefined): KernelOptions {
+    const { cluster, network, disk, expect, expectFailure } = this.scenario;
+    const { nodes, nodeOrder, store } = cluster;
+    const reactor = {
+      messages: nodeMessages,
+      events: EVENTS,
+      bytesOf: protocolOf(nodeOptions.membership).bytesOf?.(nodeOptions.membership),
+      create: (host: Host) => new Node(host, nodeOptions, views),
+    };
+    const hasFingerprint =
+      this.options.hasFingerprint !== false ||
+      [...expect, ...expectFailure].some(({ check }) => check === 'assertion');
+    const clients = store && { clients: 0 };
+    return {
+      seed: this.seed,
+      network,
+      disk,
+      reactor,
+      nodes,
+      nodeOrder,
+      hasFingerprint,
+      ...clients,
+    };
+  }
+
+  private discardViewsOfDownNodes(views: ViewStore): void {
+    const on = ({ node }: EventView) => {
+      views.discardView(node);
+    };
+    this.kernel.subscribe({ kinds: ['crashed', 'stopped'], on });
+  }
+
   private resolveTimeline(): CourseTimeline {
     const { workload, faults } = this.scenario;
     if (!('course' in workload)) return { ...workload, faults };
@@ -344,20 +278,4 @@ export class Application {
       if (kernel.isUp(1)) kernel.note(1, `@@time=${TIME_NOTE_TICK}`);
     });
   }
-}
-
-/** Returns the settings for simulated clients, or undefined if the scenario has no store. */
-function clientSettingOf(
-  { cluster, workload }: Scenario,
-  ring: RingOptions,
-): ClientSetting | undefined {
-  const { store, coordinator = 'node', nodes } = cluster;
-  if (store === undefined) return undefined;
-  const starting = startingNodes(cluster);
-  return {
-    coordinator,
-    standalone: { store, ring },
-    nodes: starting.length === 0 ? allNodes(nodes) : starting,
-    clients: 'course' in workload ? undefined : workload.clients,
-  };
 }

@@ -1,0 +1,140 @@
+/** What a run needs beyond a course scenario: plug-ins, clients, servers, apps and schedules. */
+
+import { allNodes, isClient } from '../host/base/address';
+import type { Host } from '../host/host';
+import type { ViewStore } from '../membership/core/membership-protocol';
+import { clusterNodeMessages } from '../node/cluster/catalogs';
+import { Node, type NodeOptions } from '../node/node';
+import { CustomStoreNode } from '../plugins/running/custom-store-node';
+import { describePlugins } from '../scenario/builder/plugins';
+import { linksOf, pluginsIn, serves, usesTcp } from '../scenario/model/cluster-plugins';
+import {
+  appMachines,
+  pluginMessagesOf,
+  type Scenario,
+  startingNodes,
+  startTick,
+  workloadClientsOf,
+} from '../scenario/model/scenario';
+import { type ClientsOptions, clientsOf } from '../scenario/parts/clients';
+import { isUntimed } from '../scenario/parts/schedule';
+import type { KernelOptions } from '../simulation/kernel';
+import { LinkGuarantees } from '../simulation/network/link-guarantees';
+import type { Application } from './application';
+import { Apps } from './apps/apps';
+import { PluginMonitors } from './plugin-monitors';
+import { PluginTcp } from './plugin-tcp';
+import { Deployment } from './production/deployment';
+import { tcpMessages } from './production/tcp';
+import type { ScheduleRunner } from './schedule/schedule-target';
+import { TimedRunner } from './schedule/timed-runner';
+import { UntimedRunner } from './schedule/untimed-runner';
+import { clientReactor } from './workload/client-reactors';
+import { ClientRunner } from './workload/client-runner';
+
+/** The constructor of `Application` calls each method once, in this order. */
+export class Extensions {
+  private readonly plugins;
+
+  /** @param cluster has this run's instances of the plug-ins */
+  constructor(
+    private readonly application: Application,
+    private readonly cluster: Scenario['cluster'],
+  ) {
+    this.plugins = pluginsIn(cluster);
+  }
+
+  extendKernel(
+    plain: KernelOptions,
+    options: NodeOptions,
+    views: ViewStore | undefined,
+  ): KernelOptions {
+    const { application, cluster, plugins } = this;
+    const { scenario } = application;
+    let messages = cluster.preset === undefined ? plain.reactor.messages : clusterNodeMessages;
+    if (scenario.apps) messages = messages.withPlugin(tcpMessages);
+    for (const plugin of plugins) messages = messages.withPlugin(plugin.messages.catalog);
+    const { store, coordinator = 'node' } = cluster;
+    const starting = startingNodes(cluster);
+    const clients = workloadClientsOf(scenario);
+    const setting = store && {
+      coordinator,
+      standalone: { store, ring: options.ring },
+      nodes: starting.length === 0 ? allNodes(cluster.nodes) : starting,
+      clients,
+    };
+    const create = (host: Host) => {
+      const { apps, deployment, monitors } = application;
+      if (isClient(host.self))
+        return apps?.createReactor(host) ?? clientReactor(host, setting!, deployment);
+      if (deployment !== undefined) return deployment.createReactor(host);
+      const customStore = monitors?.of('store');
+      const shared = monitors?.of('protocol') ?? views;
+      return customStore === undefined
+        ? new Node(host, options, shared)
+        : new CustomStoreNode(host, customStore, options, shared);
+    };
+    const links = linksOf(cluster);
+    return {
+      ...plain,
+      reactor: { ...plain.reactor, messages, create },
+      guarantees:
+        links.fifo || links.reliable || usesTcp(cluster)
+          ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links, (node) =>
+              startTick(scenario, node),
+            )
+          : undefined,
+      // The built-in code never mutates a message.
+      checkMessages: describePlugins(scenario) !== undefined,
+      ...(store && { clients: (clients?.count ?? 0) + appMachines(scenario).length }),
+    };
+  }
+
+  deploy(): Deployment | undefined {
+    const { kernel, scenario } = this.application;
+    return this.cluster.preset && new Deployment(kernel, scenario);
+  }
+
+  monitorPlugins(): PluginMonitors | undefined {
+    const { application, cluster, plugins } = this;
+    if (plugins.length === 0) return undefined;
+    const { kernel, scenario } = application;
+    return new PluginMonitors(kernel, cluster, application.trackHandlers(), scenario.tickMicros);
+  }
+
+  startApps(): Apps | undefined {
+    const { kernel, deployment, scenario } = this.application;
+    return scenario.apps && new Apps(kernel, deployment!, scenario);
+  }
+
+  startClients(clients: ClientsOptions | undefined): void {
+    const {
+      application: { kernel },
+      cluster,
+    } = this;
+    if (clients !== undefined) new ClientRunner(kernel, clients, serves(cluster, 'create'));
+    for (const client of clientsOf(cluster.coordinator ?? 'node', clients)) {
+      kernel.at(0, 'application', () => {
+        // Skip a client that a fault step has already started.
+        if (!kernel.isUp(client)) kernel.start(client);
+      });
+    }
+  }
+
+  runSchedule(): ScheduleRunner | undefined {
+    const { application } = this;
+    const {
+      scenario: { schedule },
+      monitors,
+    } = application;
+    const runner =
+      schedule && new (isUntimed(schedule) ? UntimedRunner : TimedRunner)(application, schedule);
+    if (monitors) monitors.schedule = runner;
+    return runner;
+  }
+
+  serveTcp(): void {
+    const { kernel, schedule } = this.application;
+    if (usesTcp(this.cluster)) new PluginTcp(kernel, schedule?.send ?? kernel.send.bind(kernel));
+  }
+}
