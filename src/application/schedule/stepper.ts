@@ -24,6 +24,7 @@ const { min, max, ceil } = Math;
 export const NEVER = Infinity;
 /** The number of timers for which one step waits. */
 const TIMERS_MAX = 50;
+const UNMARKED = -1;
 /** The next step waits for a TCP handshake, which has this many segments. */
 const HANDSHAKE_SEGMENTS = 2;
 
@@ -44,7 +45,7 @@ export interface Pending {
   isSegment: boolean;
   /** The index of the step during which it was created. */
   readonly origin: number;
-  /** A note that the source of the steps may keep on a message; -1 at first. */
+  /** How the source of the steps has classified a message. */
   mark: number;
 }
 
@@ -395,7 +396,7 @@ export class Stepper {
   ): Pending {
     const origin = this.steps.length - 1;
     const readyAt = this.now + delay;
-    return { type, node, ref, readyAt, runsAt: -1, from, kind, isSegment: false, origin, mark: -1 };
+    return { type, node, ref, readyAt, runsAt: -1, from, kind, isSegment: false, origin, mark: UNMARKED };
   }
 }
 

@@ -14,10 +14,20 @@ interface Gate {
   readonly end: number;
 }
 
-/** Messages arrive in random order, except that up to three kinds or links wait for some stimuli. */
+/** The bits that say which fields of a gate are set. A gate with none of them has an `end`. */
+const FIELD = { kind: 1, from: 2, to: 4, all: 7 };
+const CHANCE = { holdLeftOver: 0.8, gateOnNode: 0.25, adoptSegment: 0.3, recallForLastNode: 0.5, excludeAny: 0.3 };
+/** A message from a node to itself strays this much less often. */
+const SELF_STRAY_FACTOR = 0.25;
+
+/**
+ * Finds bugs that need one kind of message, or one link, to be slow while the rest goes on. Messages
+ * arrive in random order, except that those at up to three gates wait for some rounds of stimuli.
+ */
 class Gates extends Strategy {
-  private readonly busy = this.rate(0.005, 0.32);
-  private readonly change = this.rate(0.04, 0.64);
+  private readonly interrupt = this.rate(0.005, 0.32);
+  private readonly replaceGate = this.rate(0.04, 0.64);
+  /** How often a message waits although no gate selects it. */
   private readonly stray = this.rate(0.0125, 0.4);
   private readonly roundsMax = this.rate(2, 32);
   private readonly gates = [this.gate(), this.gate(), this.gate()].slice(this.below(4));
@@ -27,38 +37,43 @@ class Gates extends Strategy {
     const { gates, round } = this;
     let chosen: Pending | undefined;
     let ready = 0;
-    // A message's mark is the round from which it may arrive.
     for (const each of this.stepper.waiting) {
-      if (each.mark < 0) each.mark = this.waits(each) ? round + 1 + this.below(this.roundsMax) : 0;
-      if (each.mark <= round && (ready++ === 0 || this.below(ready) === 0)) chosen = each;
+      const readyRound = this.markOf(each);
+      if (readyRound <= round && (ready++ === 0 || this.below(ready) === 0)) chosen = each;
     }
-    const delivery = chosen && !this.chance(this.busy) ? this.deliver(chosen) : undefined;
+    const delivery = chosen && !this.chance(this.interrupt) ? this.deliver(chosen) : undefined;
     if (delivery !== undefined) return delivery;
     this.round++;
-    if (gates.length > 0 && this.chance(this.change)) gates[this.below(gates.length)] = this.gate();
+    if (gates.length > 0 && this.chance(this.replaceGate))
+      gates[this.below(gates.length)] = this.gate();
     return this.stimulus();
+  }
+
+  /** Returns the round from which a message may arrive. */
+  protected classify(message: Pending): number {
+    return this.waits(message) ? this.round + 1 + this.below(this.roundsMax) : 0;
   }
 
   private waits(message: Pending): boolean {
     const { kind, from, node } = message;
-    if (this.isLeftOver(message)) return this.chance(0.8);
+    if (this.isLeftOver(message)) return this.chance(CHANCE.holdLeftOver);
     for (const gate of this.gates) {
       // Only a run shows which names segments have, so such a gate adopts one that it meets.
-      if (message.isSegment && isSegmentKind(gate.kind) && this.chance(0.3)) gate.kind = kind;
+      if (message.isSegment && isSegmentKind(gate.kind) && this.chance(CHANCE.adoptSegment)) gate.kind = kind;
       const isOnLink = (gate.from || from) === from && (gate.to || node) === node;
       const isOfKind = gate.kind === '' ? from !== node : gate.kind === kind;
       if (isOnLink && isOfKind && ((gate.end || from) === from || gate.end === node)) return true;
     }
-    return this.chance(from === node ? this.stray * 0.25 : this.stray);
+    return this.chance(from === node ? this.stray * SELF_STRAY_FACTOR : this.stray);
   }
 
   private gate(): Gate {
     const node = () => 1 + this.below(this.stepper.settings.nodes);
-    const fields = this.chance(0.25) ? 0 : 1 + this.below(7);
+    const fields = this.chance(CHANCE.gateOnNode) ? 0 : 1 + this.below(FIELD.all);
     return {
-      kind: fields & 1 ? this.oneOf(this.limits.kinds) : '',
-      from: fields & 2 ? node() : 0,
-      to: fields & 4 ? node() : 0,
+      kind: fields & FIELD.kind ? this.oneOf(this.limits.kinds) : '',
+      from: fields & FIELD.from ? node() : 0,
+      to: fields & FIELD.to ? node() : 0,
       end: fields === 0 ? node() : 0,
     };
   }
@@ -66,7 +81,10 @@ class Gates extends Strategy {
 
 const [CURRENT, OLD] = [0, 1];
 
-/** Lets only a bare majority react to each stimulus. The other messages arrive much later, if at all. */
+/**
+ * Finds bugs that need majorities which barely overlap, or a stale reply. Only a bare majority reacts
+ * to each stimulus, and the other messages arrive much later, if at all.
+ */
 class Quorums extends Strategy {
   private readonly interrupt = this.rate(0.02, 0.32);
   private readonly regroup = this.rate(0.02, 0.32);
@@ -81,13 +99,11 @@ class Quorums extends Strategy {
     if (this.chance(this.regroup)) this.exclude(last);
     const wanted = this.chance(this.recall) ? OLD : CURRENT;
     // An old message is most easily mistaken for the reply that a node is waiting for.
-    const receiver = wanted === OLD && this.chance(0.5) ? last : 0;
+    const receiver = wanted === OLD && this.chance(CHANCE.recallForLastNode) ? last : 0;
     let chosen: Pending | undefined;
     let count = 0;
     for (const each of waiting) {
-      if (each.mark < 0)
-        each.mark = this.isLeftOver(each) || this.excluded & (1 << each.node) ? OLD : CURRENT;
-      if (each.mark !== wanted || (receiver || each.node) !== each.node) continue;
+      if (this.markOf(each) !== wanted || (receiver || each.node) !== each.node) continue;
       if (count++ === 0 || this.below(count) === 0) chosen = each;
     }
     if (wanted === OLD || (chosen && !this.chance(this.interrupt)))
@@ -98,12 +114,16 @@ class Quorums extends Strategy {
     return step;
   }
 
+  protected classify(message: Pending): number {
+    return this.isLeftOver(message) || this.excluded & (1 << message.node) ? OLD : CURRENT;
+  }
+
   /** Leaves out a minority, which only rarely includes the active node. */
   private exclude(active: number): void {
     const { nodes } = this.stepper.settings;
     this.excluded = 0;
     for (let i = 0; i < (nodes - 1) >> 1; i++) {
-      const offset = this.below(this.chance(0.3) ? nodes + 1 : nodes - 1);
+      const offset = this.below(this.chance(CHANCE.excludeAny) ? nodes + 1 : nodes - 1);
       if (offset < nodes) this.excluded |= 2 << ((active + offset) % nodes);
     }
   }
