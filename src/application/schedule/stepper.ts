@@ -25,6 +25,9 @@ export const NEVER = Infinity;
 /** The number of timers for which one step waits. */
 const TIMERS_MAX = 50;
 const UNMARKED = -1;
+const NOT_QUEUED = -1;
+/** An event's place among those that are queued for the same tick. */
+const [LAST, FIRST] = [0, 1];
 /** The next step waits for a TCP handshake, which has this many segments. */
 const HANDSHAKE_SEGMENTS = 2;
 
@@ -36,7 +39,7 @@ export interface Pending {
   readonly ref: unknown;
   /** The earliest tick at which it can run. */
   readonly readyAt: number;
-  /** The tick for which it is queued; -1 if it is not. */
+  /** The tick for which it is queued, or `NOT_QUEUED`. */
   runsAt: number;
   /** The sender and the name of a message. */
   readonly from: Address;
@@ -193,7 +196,7 @@ export class Stepper {
   cancel(timer: Pending | undefined): void {
     if (timer === undefined) return;
     remove(this.nodes[timer.node]!.timers, timer);
-    if (timer.runsAt >= 0) remove(this.queue, timer);
+    if (timer.runsAt !== NOT_QUEUED) remove(this.queue, timer);
   }
 
   sync(node: Address, ref: unknown): void {
@@ -203,7 +206,7 @@ export class Stepper {
 
   /** Calls a function at a tick, before the other events that are queued for it. */
   at(tick: number, action: () => void): void {
-    this.release(this.pending('action', 0, 0, action), tick, 1);
+    this.release(this.pending('action', 0, 0, action), tick, FIRST);
   }
 
   onStarted(node: Address): void {
@@ -264,7 +267,7 @@ export class Stepper {
   private run(event: Pending): void {
     const { type } = event;
     const node = this.nodes[event.node]!;
-    event.runsAt = -1;
+    event.runsAt = NOT_QUEUED;
     if (type === 'timer') remove(node.timers, event);
     else if (this.schedule.maxDelayTicks !== undefined) remove(this.waiting, event);
     this.resume(node);
@@ -277,7 +280,7 @@ export class Stepper {
   private resume({ timers }: SteppedNode): void {
     if (this.schedule.wakeOnly === true) return;
     for (let i = 0; i < timers.length && timers[i]!.readyAt <= this.now; i++)
-      if (timers[i]!.runsAt < 0) this.release(timers[i]!);
+      if (timers[i]!.runsAt === NOT_QUEUED) this.release(timers[i]!);
   }
 
   private begin(step: Step | undefined): void {
@@ -330,7 +333,7 @@ export class Stepper {
     }
     if (step.duplicate === true && !message.isSegment) {
       this.cluster.onCopied?.(message);
-      this.release({ ...message, runsAt: -1 });
+      this.release({ ...message, runsAt: NOT_QUEUED });
     } else {
       remove(this.waiting, message);
       this.release(message);
@@ -351,7 +354,7 @@ export class Stepper {
   private awaitTimer({ timers }: SteppedNode): boolean {
     if (timers.length === 0 || this.timersAwaited++ === TIMERS_MAX) return false;
     const timer = timers[0]!;
-    if (timer.runsAt < 0) this.release(timer);
+    if (timer.runsAt === NOT_QUEUED) this.release(timer);
     this.cluster.onStep?.(timer.runsAt);
     this.stepAt = timer.runsAt;
     return true;
@@ -367,19 +370,19 @@ export class Stepper {
   private flush(message: Pending): void {
     remove(this.waiting, message);
     const isReliable = this.settings.reliable || message.isSegment;
-    if (isReliable || message.runsAt >= 0 || message.from === message.node) this.release(message);
+    if (isReliable || message.runsAt !== NOT_QUEUED || message.from === message.node)
+      this.release(message);
     else this.cluster.onLost?.(message);
   }
 
   private endStall(node: SteppedNode): void {
-    for (const sync of node.stalled?.reverse() ?? []) this.release(sync, this.now, 1);
+    for (const sync of node.stalled?.reverse() ?? []) this.release(sync, this.now, FIRST);
     node.stalled = undefined;
   }
 
-  /** @param lead 1 to run before the other events of that tick */
-  private release(event: Pending, tick = this.now, lead = 0): void {
+  private release(event: Pending, tick = this.now, lead = LAST): void {
     const { queue } = this;
-    if (event.runsAt >= 0) remove(queue, event);
+    if (event.runsAt !== NOT_QUEUED) remove(queue, event);
     event.runsAt = max(tick, event.readyAt);
     let i = queue.length;
     for (; i > 0 && queue[i - 1]!.runsAt + lead <= event.runsAt; i--) queue[i] = queue[i - 1]!;
@@ -396,7 +399,18 @@ export class Stepper {
   ): Pending {
     const origin = this.steps.length - 1;
     const readyAt = this.now + delay;
-    return { type, node, ref, readyAt, runsAt: -1, from, kind, isSegment: false, origin, mark: UNMARKED };
+    return {
+      type,
+      node,
+      ref,
+      readyAt,
+      runsAt: NOT_QUEUED,
+      from,
+      kind,
+      isSegment: false,
+      origin,
+      mark: UNMARKED,
+    };
   }
 }
 

@@ -38,6 +38,9 @@ import { format } from '../../runtime/process/util';
 /** The boot whose code is running. */
 export let current: Boot;
 
+/** No line of the program is responsible for the turn. */
+const NO_SITE = -1;
+
 const immediates = new Set<Timeout>();
 /** Each of these runs, in order, when the turn has nothing else left to do. */
 export const lastJobs = new Set<() => void>();
@@ -95,12 +98,17 @@ export class Boot implements TimerQueue {
     return typeof callback === 'function' ? () => void this.turn(callback, site) : callback;
   }
 
+  /** Runs the turn in which the module loads. */
+  firstTurn(callback: () => unknown): void {
+    this.turn(callback, NO_SITE, true);
+  }
+
   /**
    * Runs a callback and all jobs that follow from it, and throws any error that they leave unhandled.
    * @param isGuarded whether to notice changes that `Object.assign` and the like make to built-ins.
    *   That is slow, and polyfills make them while they load.
    */
-  turn<T>(callback: () => T, site = -1, isGuarded = false): T {
+  turn<T>(callback: () => T, site = NO_SITE, isGuarded = false): T {
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- the globals follow this variable
     timers.queue = current = this;
     execution.site = site;

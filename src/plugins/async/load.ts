@@ -18,6 +18,9 @@ import { tcp } from './tcp';
 import { VariableWatch } from './variable-watch';
 
 const WORD = 0x1_0000_0000;
+const PIDS_PER_NODE = 1000;
+/** Its multiples spread evenly over a word. */
+const GOLDEN_RATIO = 0x9e3779b9;
 
 /** Points the runtime at whichever boot is running. */
 function followCurrentBoot(): void {
@@ -28,7 +31,7 @@ function followCurrentBoot(): void {
   host.listen = (port, accept) => tcp().listen(port, accept);
   Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
   Object.defineProperty(virtualProcess, 'pid', {
-    get: () => 1000 * current.host.self + current.host.boot,
+    get: () => PIDS_PER_NODE * current.host.self + current.host.boot,
   });
   // A node gets no signals, and a listener must neither hide an error nor outlive its boot.
   for (const name of ['on', 'addListener', 'prependListener'])
@@ -43,7 +46,7 @@ function followCurrentBoot(): void {
 function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unknown {
   const results: unknown[] = [];
   const keep = (value: unknown) => results.push(value);
-  boot.turn(() => VirtualPromise.resolve(main()).then(next).then(keep), -1, true);
+  boot.firstTurn(() => VirtualPromise.resolve(main()).then(next).then(keep));
   if (results.length > 0) return results[0];
   throw new TypeError(
     'top-level code and create cannot wait for a timer, a message or the disk; move that work to an async function, and call it without await',
@@ -77,7 +80,7 @@ export const loadPlugin: PluginLoader = (api) => {
     const clocks = { wallNow: idle, monotonicNow: idle, setTimer: idle, cancel: idle };
     // The numbers vary, because a library may draw until it gets a new one.
     let draws = 0;
-    const random = { below: () => idle() + (Math.imul(++draws, 0x9e3779b9) >>> 0) };
+    const random = { below: () => idle() + (Math.imul(++draws, GOLDEN_RATIO) >>> 0) };
     const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
     const boot = new Boot(nowhere as unknown as PluginHost, [], {});
     const definition = instantiate(boot, main, () => select(exports));

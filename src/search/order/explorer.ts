@@ -17,6 +17,12 @@ const BYTES_PER_CALL = 4096;
 /** The runs that are repeated with a fresh instance of the module. */
 const PROBES = [4, 64];
 const EARLY_SCHEDULES = 300;
+/** Guidance pays more as it learns. Some runs stay unguided, because `inspect` may omit what matters. */
+const UNGUIDED_EVERY = { early: 2, late: 8 };
+/** Of the guided runs, one in this many starts afresh, and one prefers a rare state to a rare change. */
+const ONE_IN = { fresh: 8, rareState: 4 };
+/** One schedule in this many checks what the plug-in sends and records. */
+const VALIDATE_EVERY = 4;
 /** One schedule in this many looks for variation in what the properties read. */
 const TRACE_EVERY = 7;
 
@@ -50,10 +56,11 @@ export class Explorer {
   explore(): boolean {
     const { setup, source } = this;
     const { views } = setup;
-    // Guidance pays more as it learns. Some runs stay unguided, because `inspect` may omit what matters.
-    const isGuided = this.schedules % (this.schedules < EARLY_SCHEDULES ? 2 : 8) !== 1;
-    const visits = source.draw.below(4) === 0 ? this.states : this.changes;
-    const start = isGuided && source.draw.below(8) > 0 ? visits.rare(source.draw) : undefined;
+    const { early, late } = UNGUIDED_EVERY;
+    const isGuided = this.schedules % (this.schedules < EARLY_SCHEDULES ? early : late) !== 1;
+    const { draw } = source;
+    const visits = draw.below(ONE_IN.rareState) === 0 ? this.states : this.changes;
+    const start = isGuided && draw.below(ONE_IN.fresh) > 0 ? visits.rare(draw) : undefined;
     const cluster = this.begin(start?.schedule ?? source.begin(), this.needsReload);
     const { stepper } = cluster;
     this.cover(cluster);
@@ -106,11 +113,8 @@ export class Explorer {
   private begin(schedule: Schedule, reloads: boolean): BareCluster {
     if (reloads) this.setup.reload();
     this.work += reloads ? COST.reload : 0;
-    return (this.cluster = new BareCluster(
-      this.setup,
-      schedule,
-      reloads || this.schedules % 4 === 1,
-    ));
+    const validates = reloads || this.schedules % VALIDATE_EVERY === 1;
+    return (this.cluster = new BareCluster(this.setup, schedule, validates));
   }
 
   private observe({ nodes, stepper }: BareCluster): void {

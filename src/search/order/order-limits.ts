@@ -19,6 +19,8 @@ import { withGeneratedWorkload } from '../generate/workload';
 
 /** In a larger cluster, a few hundred steps achieve nothing. */
 const NODES_MAX = 16;
+/** The rest of the run is left for the cluster to converge. */
+const SCHEDULED_SHARE = 0.75;
 const OPERATIONS = ['read', 'put', 'update', 'delete', ...ATOMIC_OPERATIONS] as const;
 
 export interface OrderLimits {
@@ -61,7 +63,7 @@ export function orderLimitsOf(
   // Without delay faults, only the range of the scenario's own latency leaves a choice.
   const latency = allows('delay') && !hasAssumptions ? undefined : scenario.network.delay;
   if (nodes > NODES_MAX || (latency && latency.distribution !== 'uniform')) return undefined;
-  const lastTick = Math.floor(0.75 * durationTicks);
+  const lastTick = Math.floor(SCHEDULED_SHARE * durationTicks);
   const targets = faultTargetsOf(scenario, random, tolerance, { firstTick: 0, lastTick });
   const { mildDelayTicks, hasLog, expendable, spacing, bounds } = targets;
   // A stall has no limit, but neither has a pause, which holds up a sync as well.

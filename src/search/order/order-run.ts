@@ -11,6 +11,11 @@ import type { SearchEvaluation } from '../generated-run';
 import { endingAt } from '../times';
 import { type ScheduleSource, withSteps } from './schedule-source';
 
+/** The steps may take this much longer once a timeout is edited. */
+const SPARE_FACTOR = 2;
+/** How often a run asks whether it has converged, in each settle time. */
+const SETTLE_CHECKS = 4;
+
 export class OrderRun {
   readonly sinks: readonly EventSink[];
   runner: UntimedRunner | undefined;
@@ -47,8 +52,7 @@ export class OrderRun {
       next: () => {
         const step = this.isViolated ? undefined : strategy.next();
         if (step !== undefined || until === undefined) return step;
-        // The steps may take longer once a timeout is edited.
-        stepper.endAt((until = Math.min(until, 2 * stepper.now + 1)));
+        stepper.endAt((until = Math.min(until, SPARE_FACTOR * stepper.now + 1)));
         this.planned = { ...this.planned, schedule: { ...schedule, until } };
         return undefined;
       },
@@ -62,7 +66,7 @@ export class OrderRun {
     const run = () => ({ ...application.run(), scenario: this.planned });
     const isOpen = () => !this.isViolated && !evaluator.isSettled(run(), tick);
     while (until !== undefined && tick < durationTicks && isOpen())
-      yield after(settleTicksOf(this.planned) / 4);
+      yield after(settleTicksOf(this.planned) / SETTLE_CHECKS);
     // Liveness can fail only after the cluster has had all the time to converge.
     const unmet = evaluator
       .finish(run(), tick)

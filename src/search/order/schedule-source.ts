@@ -19,6 +19,10 @@ import { STRATEGIES } from './strategies';
 import type { Strategy } from './strategy';
 
 const SEEDS = 100_000;
+/** The schedules that begin once the cluster has formed, instead of at its boot. */
+const LATE_START_PERCENT = 12;
+/** For a new schedule, and for the continuation of an earlier one. */
+const STEPS_PER_NODE = { fresh: [12, 60], continued: [3, 20] } as const;
 
 /** Returns undefined if the order of events cannot be searched. */
 export function scheduleSourceOf(
@@ -88,14 +92,16 @@ export class ScheduleSource {
   /** Returns a schedule without steps. */
   begin(): Schedule {
     const { draw, latestStart, settings } = this;
-    const from = draw.below(100) < 12 ? latestStart : 0;
+    const from = draw.below(100) < LATE_START_PERCENT ? latestStart : 0;
     return { from, seed: draw.below(SEEDS), steps: [], ...settings };
   }
 
   /** Returns a strategy that adds to the steps so far. */
   strategy(stepper: Stepper, host: keyof ScheduleSource['limitsOf']): Strategy {
     const { draw } = this;
-    const perNode = stepper.steps.length > 0 ? draw.integer(3, 20) : logUniform(draw, 12, 60);
+    const { fresh, continued } = STEPS_PER_NODE;
+    const perNode =
+      stepper.steps.length > 0 ? draw.integer(...continued) : logUniform(draw, ...fresh);
     const steps = perNode * stepper.settings.nodes;
     return new (oneOf(draw, STRATEGIES))(stepper, this.limitsOf[host], draw, steps);
   }

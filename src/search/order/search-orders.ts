@@ -29,6 +29,11 @@ import { isSegmentKind } from '../../host/base/segment';
 const SETUP_EVENTS = 1000;
 /** The explorer's share of a seed, in calls of a handler for each event of the timed run. */
 const WORK_PER_EVENT = 2.5;
+/**
+ * Returning to rare states pays only in a long exploration, and seeds must stay independent. So one
+ * seed in 8 gets 8 shares, and one in 64 gets 64.
+ */
+const LONG_SHARES = [64, 8];
 /** Later seeds are reported only after this one, so it must end within a few seconds. */
 const WORK_MAX = 500_000;
 /** The work between two restarts of the time limit. */
@@ -61,12 +66,8 @@ export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Step
   return { ...(run ?? timed), result: { ...result, ...found, bounds, caveats, coverage } };
 }
 
-/**
- * Returning to rare states pays only in a long exploration, and seeds must stay independent. So one
- * seed in 8 gets 8 shares, and one in 64 gets 64.
- */
 function workOf(seed: string, events: number): number {
-  const shares = [64, 8].find((each) => Number(seed) % each === 0) ?? 1;
+  const shares = LONG_SHARES.find((each) => Number(seed) % each === 0) ?? 1;
   return Math.min(WORK_MAX, shares * WORK_PER_EVENT * (events + SETUP_EVENTS));
 }
 

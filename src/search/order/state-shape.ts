@@ -11,6 +11,11 @@ const { isArray } = Array;
 const DEPTH_MAX = 3;
 /** Bounds the work for a state that is keyed by data, such as request IDs. */
 const PLACES_MAX = 64;
+/** A leaf is 0 if its value is falsy, positive if it has a size, and otherwise negative. */
+const TRUTHY = -1;
+const STRING_BITS = -0x4000_0000;
+const [RISEN, FALLEN] = [1, 2];
+const [HIGHEST, LOWER] = [0, 1];
 
 type Nodes = readonly (BareNode | undefined)[];
 
@@ -37,7 +42,7 @@ export class StateShapes {
       for (let i = 0; i < before.length; i++) {
         const value = leaves[i]!;
         if (value !== before[i])
-          change = mix(change + i, value < 0 ? value : value > before[i]! ? 1 : 2);
+          change = mix(change + i, value < 0 ? value : value > before[i]! ? RISEN : FALLEN);
       }
     }
     return change;
@@ -52,8 +57,9 @@ export class StateShapes {
       for (let i = 0; i < node.leaves.length; i++) {
         const value = node.leaves[i]!;
         if (value === 0) continue;
-        let rank = value < 0 ? value : 0;
-        if (value > 0) for (const other of nodes) if (other && other.leaves[i]! > value) rank = 1;
+        let rank = value < 0 ? value : HIGHEST;
+        if (value > 0)
+          for (const other of nodes) if (other && other.leaves[i]! > value) rank = LOWER;
         hash = (hash + mix(this.places[i]!.hash, rank)) | 0;
       }
       state = (state + mix(hash, 0)) & (STATE_HASHES - 1);
@@ -66,10 +72,10 @@ export class StateShapes {
     if (place === undefined) return;
     if (place.index === leaves.length) leaves.push(0);
     if (!value) return;
-    if (typeof value === 'number') leaves[place.index] = value > 0 ? value : -1;
+    if (typeof value === 'number') leaves[place.index] = value > 0 ? value : TRUTHY;
     else if (typeof value === 'string' && depth <= 1)
-      leaves[place.index] = hashOf(0, value) | -0x4000_0000;
-    else if (typeof value !== 'object') leaves[place.index] = -1;
+      leaves[place.index] = hashOf(0, value) | STRING_BITS;
+    else if (typeof value !== 'object') leaves[place.index] = TRUTHY;
     else if (depth > DEPTH_MAX) return;
     else if (isArray(value)) {
       leaves[place.index] = value.length;

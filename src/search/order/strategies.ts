@@ -16,7 +16,13 @@ interface Gate {
 
 /** The bits that say which fields of a gate are set. A gate with none of them has an `end`. */
 const FIELD = { kind: 1, from: 2, to: 4, all: 7 };
-const CHANCE = { holdLeftOver: 0.8, gateOnNode: 0.25, adoptSegment: 0.3, recallForLastNode: 0.5, excludeAny: 0.3 };
+const CHANCE = {
+  holdLeftOver: 0.8,
+  gateOnNode: 0.25,
+  adoptSegment: 0.3,
+  recallForLastNode: 0.5,
+  excludeAny: 0.3,
+};
 /** A message from a node to itself strays this much less often. */
 const SELF_STRAY_FACTOR = 0.25;
 
@@ -59,7 +65,8 @@ class Gates extends Strategy {
     if (this.isLeftOver(message)) return this.chance(CHANCE.holdLeftOver);
     for (const gate of this.gates) {
       // Only a run shows which names segments have, so such a gate adopts one that it meets.
-      if (message.isSegment && isSegmentKind(gate.kind) && this.chance(CHANCE.adoptSegment)) gate.kind = kind;
+      if (message.isSegment && isSegmentKind(gate.kind) && this.chance(CHANCE.adoptSegment))
+        gate.kind = kind;
       const isOnLink = (gate.from || from) === from && (gate.to || node) === node;
       const isOfKind = gate.kind === '' ? from !== node : gate.kind === kind;
       if (isOnLink && isOfKind && ((gate.end || from) === from || gate.end === node)) return true;
