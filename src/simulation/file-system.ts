@@ -21,19 +21,27 @@ export interface ByteRange {
   readonly length: number;
 }
 
-type Names = ReadonlyMap<string, SimulatedFile>;
+export type Entry = SimulatedFile | Directory;
+
+export class Directory {
+  /** What processes see, and what is durable. */
+  names = new Map<string, Entry>();
+  readonly durable = new Map<string, Entry>();
+}
+
+/** Gives a name in a directory to an entry, or removes the name. */
+type Naming = readonly [directory: Directory, name: string, entry?: Entry];
 
 /** A file with more unsynced bytes than this is flushed automatically, as by the OS. */
 const UNSYNCED_BYTES_MAX = 4_194_304;
 /** If more directory changes than this are unsynced, the oldest is flushed automatically. */
-const UNSYNCED_NAMES_MAX = 64;
+const UNSYNCED_NAMES_MAX = 63;
 
+/** The methods that take a name act on the files of the root directory. */
 export class Files {
-  /**
-   * Successive versions of the directory since its last fsync. The first version is durable, and
-   * the last is the one that processes see. A power failure can leave any of them.
-   */
-  private states: Names[] = [new Map()];
+  readonly root = new Directory();
+  /** The unsynced changes to directories, oldest first. Each is atomic. */
+  private journal: (readonly Naming[])[] = [];
 
   append(name: string, bytes: Uint8Array): void {
     this.fileToWrite(name).append(bytes);
@@ -57,7 +65,7 @@ export class Files {
 
   /** The content of every file, as a process would read it now. */
   copy(): ReadonlyMap<string, Uint8Array> {
-    return new Map(Array.from(this.names, ([name, file]) => [name, file.read()]));
+    return new Map(Array.from(this.root.names.keys(), (name) => [name, this.read(name)!]));
   }
 
   sync(name: string): void {
@@ -87,31 +95,48 @@ export class Files {
   /** Renames a file, atomically replacing any existing file with the new name. */
   rename(from: string, to: string): void {
     const file = this.file(from);
-    if (file === undefined) return;
-    this.changeNames((names) => {
-      names.delete(from);
-      names.set(to, file);
-    });
+    if (file !== undefined) this.changeNames([this.root, from], [this.root, to, file]);
   }
 
   unlink(name: string): void {
-    this.changeNames((names) => names.delete(name));
+    this.changeNames([this.root, name]);
   }
 
-  /** Fsyncs the directory, which makes all file creations, renames and deletions durable. */
-  syncDirectory(): void {
-    this.states = [this.names];
+  changeNames(...change: Naming[]): void {
+    applyNames(change, 'names');
+    this.journal.push(change);
+    if (this.journal.length > UNSYNCED_NAMES_MAX) applyNames(this.journal.shift()!, 'durable');
   }
 
   /**
-   * Simulates a power failure. The directory and each file lose their unsynced changes
+   * Fsyncs a directory, which makes its file creations, renames and deletions durable. A rename
+   * between two directories also needs the earlier changes of the other one.
+   */
+  syncDirectory(directory = this.root): void {
+    const needed = new Set([directory]);
+    const synced = this.journal.toReversed().filter((change) => {
+      const isNeeded = change.some(([each]) => needed.has(each));
+      if (isNeeded) for (const [each] of change) needed.add(each);
+      return isNeeded;
+    });
+    for (const change of synced.reverse()) applyNames(change, 'durable');
+    this.journal = this.journal.filter((change) => !synced.includes(change));
+  }
+
+  /**
+   * Simulates a power failure. The directories and each file lose their unsynced changes
    * independently.
    */
   losePower(unsynced: Unsynced, draws: RandomSource): void {
-    const kept = unsynced === 'torn' ? draws.below(this.states.length) : 0;
-    const names = this.states[kept]!;
-    for (const file of new Set(names.values())) file.losePower(unsynced, draws);
-    this.states = [names];
+    const kept = unsynced === 'torn' ? draws.below(this.journal.length + 1) : 0;
+    for (const change of this.journal.splice(0).slice(0, kept)) applyNames(change, 'durable');
+    const entries = new Set<Entry>([this.root]);
+    for (const entry of entries) {
+      if ('names' in entry) {
+        entry.names = new Map(entry.durable);
+        for (const child of entry.names.values()) entries.add(child);
+      } else entry.losePower(unsynced, draws);
+    }
   }
 
   /**
@@ -122,47 +147,55 @@ export class Files {
     return this.file(name)?.rot(range, draws);
   }
 
-  private get names(): Names {
-    return this.states.at(-1)!;
-  }
-
   private file(name: string): SimulatedFile | undefined {
-    return this.names.get(name);
+    return this.root.names.get(name) as SimulatedFile | undefined;
   }
 
   private fileToWrite(name: string): SimulatedFile {
     const known = this.file(name);
     if (known !== undefined) return known;
     const file = new SimulatedFile();
-    this.changeNames((names) => names.set(name, file));
+    this.changeNames([this.root, name, file]);
     return file;
-  }
-
-  private changeNames(change: (names: Map<string, SimulatedFile>) => void): void {
-    const names = new Map(this.names);
-    change(names);
-    this.states.push(names);
-    if (this.states.length > UNSYNCED_NAMES_MAX) this.states.shift();
   }
 }
 
-/** A change to a file: bytes to append, or a size to truncate to. */
-type Change = Uint8Array | number;
+function applyNames(change: readonly Naming[], version: keyof Directory): void {
+  for (const [directory, name, entry] of change) {
+    if (entry === undefined) directory[version].delete(name);
+    else directory[version].set(name, entry);
+  }
+}
+
+interface Write {
+  readonly at: number;
+  readonly bytes: Uint8Array;
+}
+
+/** A change to a file: a write, or a size to truncate to. */
+type Change = Write | number;
 
 const NO_BYTES = new Uint8Array(0);
 
-class SimulatedFile {
-  /** A buffer whose first `size` bytes are the file's durable content. */
+export class SimulatedFile {
+  /** The size including unsynced changes. */
+  visibleSize = 0;
+  /** A buffer whose first `size` bytes are the file's durable content. The rest are zeros. */
   private disk = NO_BYTES;
   private size = 0;
   /** Unsynced changes, in order. */
   private changes: Change[] = [];
-  /** Writes whose fsync failed. They stay readable, but reach the disk as zeros. */
+  /** Writes whose fsync failed. They stay readable, but only the file's size reaches the disk. */
   private readonly failed = new Set<Change>();
   private weight = 0;
 
   append(bytes: Uint8Array): void {
-    this.change(bytes);
+    this.write(this.visibleSize, bytes);
+  }
+
+  /** A gap before `at` reads as zeros. */
+  write(at: number, bytes: Uint8Array): void {
+    this.change({ at, bytes });
   }
 
   truncate(size: number): void {
@@ -170,7 +203,7 @@ class SimulatedFile {
   }
 
   sync(): void {
-    for (const change of this.takeChanges()) this.persist(this.onDisk(change));
+    for (const change of this.takeChanges()) this.persist(change);
     if (this.failed.size > 0) this.failed.clear();
   }
 
@@ -182,22 +215,14 @@ class SimulatedFile {
     this.failed.clear();
   }
 
-  /** The size including unsynced changes. */
-  get visibleSize(): number {
-    return this.changes.reduce(sizeAfter, this.size);
-  }
-
   read({ offset, length }: ByteRange = { offset: 0, length: Infinity }): Uint8Array {
     const seen = new Uint8Array(Math.max(0, Math.min(length, this.visibleSize - offset)));
-    let size = 0;
-    for (const change of [this.disk.subarray(0, this.size), ...this.changes]) {
-      // Truncations can be ignored here, because truncated bytes are either past the end of the
-      // file or overwritten by a later append.
-      const at = size - offset;
-      if (typeof change !== 'number' && at < seen.length) {
-        seen.set(change.subarray(Math.max(0, -at), seen.length - at), Math.max(0, at));
+    for (const change of [{ at: 0, bytes: this.disk.subarray(0, this.size) }, ...this.changes]) {
+      if (typeof change === 'number') seen.fill(0, Math.max(0, change - offset));
+      else if (change.at - offset < seen.length) {
+        const at = change.at - offset;
+        seen.set(change.bytes.subarray(Math.max(0, -at), seen.length - at), Math.max(0, at));
       }
-      size = sizeAfter(size, change);
     }
     return seen;
   }
@@ -205,18 +230,9 @@ class SimulatedFile {
   losePower(unsynced: Unsynced, draws: RandomSource): void {
     const { weight } = this;
     const changes = this.takeChanges();
-    if (unsynced === 'lost') return;
     // Choose a random byte at which the power fails, and persist only the writes before it.
-    let left = draws.below(weight + 1);
-    for (const change of changes) {
-      if (left < weightOf(change)) {
-        const torn = this.onDisk(change);
-        if (typeof torn !== 'number') this.tear(torn, left, draws);
-        return;
-      }
-      left -= weightOf(change);
-      this.persist(this.onDisk(change));
-    }
+    if (unsynced === 'torn') this.persistPrefix(changes, draws.below(weight + 1), draws);
+    this.visibleSize = this.size;
   }
 
   rot([from, to]: readonly [number, number], draws: RandomSource): number | undefined {
@@ -227,23 +243,30 @@ class SimulatedFile {
     return offset;
   }
 
-  /**
-   * Simulates a torn write by keeping only a prefix of an append. The file may still grow past that
-   * prefix, in which case the rest reads as zeros.
-   */
-  private tear(bytes: Uint8Array, keptBytes: number, draws: RandomSource): void {
-    this.add(bytes.subarray(0, keptBytes));
-    if (draws.below(2) === 1) this.add(new Uint8Array(bytes.length - keptBytes));
+  private persistPrefix(changes: readonly Change[], weight: number, draws: RandomSource): void {
+    let left = weight;
+    for (const change of changes) {
+      if (left < weightOf(change)) {
+        if (typeof change !== 'number') this.tear(change, left, draws);
+        return;
+      }
+      left -= weightOf(change);
+      this.persist(change);
+    }
   }
 
-  private onDisk(change: Change): Change {
-    return this.failed.has(change) && typeof change !== 'number'
-      ? new Uint8Array(change.length)
-      : change;
+  /**
+   * Simulates a torn write by keeping only a prefix of it. The file may still grow past that
+   * prefix, in which case the rest reads as zeros.
+   */
+  private tear(write: Write, keptBytes: number, draws: RandomSource): void {
+    this.persist(write, keptBytes);
+    if (draws.below(2) === 1) this.resize(sizeAfter(this.size, write));
   }
 
   private change(change: Change): void {
     this.changes.push(change);
+    this.visibleSize = sizeAfter(this.visibleSize, change);
     this.weight += weightOf(change);
     if (this.weight > UNSYNCED_BYTES_MAX) this.sync();
   }
@@ -255,31 +278,34 @@ class SimulatedFile {
     return changes;
   }
 
-  private persist(change: Change): void {
-    if (typeof change === 'number') this.size = Math.min(this.size, change);
-    else this.add(change);
+  private persist(change: Change, keptBytes = Infinity): void {
+    if (typeof change === 'number') this.resize(sizeAfter(this.size, change));
+    else {
+      const bytes = change.bytes.subarray(0, keptBytes);
+      this.resize(Math.max(this.size, change.at + bytes.length));
+      if (!this.failed.has(change)) this.disk.set(bytes, change.at);
+    }
   }
 
-  private add(bytes: Uint8Array): void {
-    const size = this.size + bytes.length;
+  private resize(size: number): void {
     if (size > this.disk.length) {
       const larger = new Uint8Array(Math.max(size, 2 * this.disk.length));
       larger.set(this.disk);
       this.disk = larger;
     }
-    this.disk.set(bytes, this.size);
+    if (size < this.size) this.disk.fill(0, size, this.size);
     this.size = size;
   }
 }
 
 /**
- * Returns the number of points at which a power failure can interrupt a change. An append can be
+ * Returns the number of points at which a power failure can interrupt a change. A write can be
  * torn at any byte, whereas a truncation is atomic.
  */
 function weightOf(change: Change): number {
-  return typeof change === 'number' ? 1 : change.length;
+  return typeof change === 'number' ? 1 : change.bytes.length;
 }
 
 function sizeAfter(size: number, change: Change): number {
-  return typeof change === 'number' ? Math.min(size, change) : size + change.length;
+  return typeof change === 'number' ? Math.min(size, change) : Math.max(size, change.at + change.bytes.length);
 }
