@@ -9,6 +9,7 @@ import type { PluginKind } from '../scenario/builder/plugins';
 import { optionsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import { ReactorError } from '../simulation/execution-context';
+import type { SimulatedDisk } from '../simulation/disk';
 import type { Kernel } from '../simulation/kernel';
 import { ChangeDetector } from './change-detector';
 import type { LastHandled } from './last-handled';
@@ -51,6 +52,10 @@ export class PluginMonitors {
     this.deadlines = new Deadlines({ cluster, tickMicros });
     kernel.subscribe(this.deadlines);
     this.sampleEvery(this.deadlines.times.sampleTicks);
+  }
+
+  diskOf(node: Address): SimulatedDisk {
+    return this.kernel.machineOf(node).disk;
   }
 
   get now(): number {

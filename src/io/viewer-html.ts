@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { runToEnd } from '../application/create-application';
 import type { ViewerRun } from '../viewer/worker/protocol';
 import { InputError } from '../common/input-error';
 import { readBundledScenarios } from './bundled-scenarios';
@@ -72,7 +73,18 @@ function withModules(run: ViewerRun): ViewerRun {
         isAsync ? compileAsyncPlugin(resolveModule(path!)) : compileModule(path!, 'browser'),
       ] as const,
   );
+  if (compiled.some(([, each]) => 'plugin' in each && each.plugin.fileUse !== 'none'))
+    readProjectFiles(run);
   return compiled.length === 0 ? run : { ...run, modules: Object.fromEntries(compiled) };
+}
+
+/** A page holds only those of a project's files that have been read, which takes a run. */
+function readProjectFiles({ scenario, seed }: ViewerRun): void {
+  try {
+    runToEnd(scenario, seed);
+  } catch {
+    // The page's own run reports the error.
+  }
 }
 
 function withPrograms(run: ViewerRun): ViewerRun {

@@ -60,7 +60,23 @@ export interface CompiledProgram {
   /** The bundle of `src/runtime/process`, which every boot evaluates before the program. */
   readonly runtime: string;
   /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
-  readonly plugin?: Transports & { readonly sourceBytes: number };
+  readonly plugin?: Transports & {
+    readonly sourceBytes: number;
+    /** What the program may do with `fs`, to judge by its text. */
+    readonly fileUse: 'none' | 'reads' | 'writes';
+    readonly project: ProjectFiles;
+  };
+}
+
+/**
+ * The real files that are on a plug-in's disk from the start, by their paths there. A file's content
+ * is in Base64. That of a directory is its names, separated by NUL. A directory's name ends in `/`.
+ */
+export interface ProjectFiles {
+  /** What has been read so far. */
+  readonly known: Record<string, string>;
+  /** Undefined in the viewer. */
+  readonly read: ((path: string) => string) | undefined;
 }
 
 /** Why a process ended. `site` is the last position that it reached in the user's files. */

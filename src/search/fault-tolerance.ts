@@ -57,14 +57,14 @@ export function isTolerated(
   return isNamed && allows(faultClass) && needs.every((name) => allows(CLASS_OF[name]));
 }
 
-/** Returns the plug-ins with records, unless the power can fail while one of their syncs is pending. */
+/** Returns the plug-ins with a disk, unless the power can fail while one of their syncs is pending. */
 export function untestedSyncs(scenario: Scenario): string[] {
   const { cluster, disk } = scenario;
   const allows = (kind: FaultKindName) =>
     isTolerated({ needs: [kind] }, faultToleranceOf(scenario));
   const takesTime = disk.latencyTicks + (disk.fsyncTicks ?? 0) > 0;
-  return pluginsIn(cluster).flatMap(({ name, records }) =>
-    !records || (allows('power-failure') && (takesTime || allows('slow-disk'))) ? [] : name,
+  return pluginsIn(cluster).flatMap(({ name, usesDisk }) =>
+    !usesDisk || (allows('power-failure') && (takesTime || allows('slow-disk'))) ? [] : name,
   );
 }
 

@@ -72,6 +72,12 @@ export interface DiskImage {
   readonly table?: readonly TableRow[];
 }
 
+/**
+ * The calls of a program's `fs` act on `filesOf` directly. An asynchronous one first takes its time
+ * as an operation on this file, which never exists.
+ */
+export const PROGRAM_FILE = 'fs';
+
 const DONE: StorageResult = { ok: true, entries: [] };
 const FULL: StorageResult = { ok: false, reason: 'full' };
 const FAILED: StorageResult = { ok: false, reason: 'failed' };
@@ -92,6 +98,7 @@ export class SimulatedDisk {
   errors: readonly DiskError[] = [];
   private records = new Map<string, unknown>();
   private files = new Files();
+  private programFiles: Map<string, Files> | undefined;
   private wipes = 0;
 
   constructor(
@@ -153,6 +160,31 @@ export class SimulatedDisk {
   /** Simulates a power failure: discards unsynced writes, or all but a random prefix of them. */
   losePower(unsynced: Unsynced, draws: RandomSource): void {
     this.files.losePower(unsynced, draws);
+    this.programFiles?.forEach((files) => {
+      files.losePower(unsynced, draws);
+    });
+  }
+
+  /** Returns the files of a program that uses `fs`. It cannot see any others. */
+  filesOf(program: string): Files {
+    this.programFiles ??= new Map();
+    if (!this.programFiles.has(program)) this.programFiles.set(program, new Files());
+    return this.programFiles.get(program)!;
+  }
+
+  /** Decides whether faults let an operation on files succeed, unless it writes data. */
+  attempt(operation: DiskError): StorageResult {
+    if (this.errors.includes(operation)) return FAILED;
+    const mayFail = operation !== 'read' && this.isFull && this.options.copyOnWrite === true;
+    return mayFail && this.draws.below(2) === 0 ? FULL : DONE;
+  }
+
+  /** Calls `store` with as much of the data as faults allow. */
+  attemptWrite(bytes: Uint8Array, store: (written: Uint8Array) => void): StorageResult {
+    const fails = this.errors.includes('write');
+    const isCut = this.isFull || fails;
+    store(isCut ? bytes.subarray(0, this.draws.below(Math.max(1, bytes.length))) : bytes);
+    return fails ? FAILED : isCut ? FULL : DONE;
   }
 
   /** Simulates bit rot by flipping a random bit of a file; see `Files.rot` and `SimulatedTable.rot`. */
@@ -184,6 +216,7 @@ export class SimulatedDisk {
   wipe(): void {
     this.records.clear();
     this.files = new Files();
+    this.programFiles = undefined;
     this.table.restore([]);
     this.wipes++;
   }
@@ -204,17 +237,12 @@ export class SimulatedDisk {
         };
       default: {
         const isSync = operation.kind === 'fsync' || operation.kind === 'fsyncNames';
-        const result = errors.includes(isSync ? 'sync' : 'write') ? FAILED : this.findSpace();
+        const result = this.attempt(isSync ? 'sync' : 'write');
         if (result.ok) this.changeInPlace(operation);
         else if (operation.kind === 'fsync') files.failToSync(operation.file);
         return result;
       }
     }
-  }
-
-  private findSpace(): StorageResult {
-    const mayFail = this.isFull && this.options.copyOnWrite === true;
-    return mayFail && this.draws.below(2) === 0 ? FULL : DONE;
   }
 
   private changeInPlace(operation: Exclude<FileOperation, FileWrite | { kind: 'readFile' }>): void {
@@ -227,12 +255,10 @@ export class SimulatedDisk {
   }
 
   private writeToFile({ kind, file, bytes }: FileWrite): StorageResult {
-    const fails = this.errors.includes('write');
-    const isCut = this.isFull || fails;
-    const written = isCut ? bytes.subarray(0, this.draws.below(Math.max(1, bytes.length))) : bytes;
-    if (kind === 'append') this.files.append(file, written);
-    else this.files.write(file, written);
-    return fails ? FAILED : isCut ? FULL : DONE;
+    return this.attemptWrite(bytes, (written) => {
+      if (kind === 'append') this.files.append(file, written);
+      else this.files.write(file, written);
+    });
   }
 
   private fits(key: string): boolean {

@@ -30,7 +30,7 @@ export class Directory {
 }
 
 /** Gives a name in a directory to an entry, or removes the name. */
-type Naming = readonly [directory: Directory, name: string, entry?: Entry];
+type Naming = readonly [directory: Directory, name: string, entry?: Entry | undefined];
 
 /** A file with more unsynced bytes than this is flushed automatically, as by the OS. */
 const UNSYNCED_BYTES_MAX = 4_194_304;
@@ -307,5 +307,7 @@ function weightOf(change: Change): number {
 }
 
 function sizeAfter(size: number, change: Change): number {
-  return typeof change === 'number' ? Math.min(size, change) : Math.max(size, change.at + change.bytes.length);
+  return typeof change === 'number'
+    ? Math.min(size, change)
+    : Math.max(size, change.at + change.bytes.length);
 }

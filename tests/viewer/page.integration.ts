@@ -63,6 +63,26 @@ describeInBrowser('the viewer in a browser', () => {
     await tab.page.getByText(`The expected fingerprint is ${fingerprint}.`).waitFor();
   });
 
+  test('has the files of the project that the run reads, and no others', async () => {
+    a.here.write('s.yaml', 'protocol: ./reader.js\nduration: 1s\ncluster: { nodes: 1 }');
+    a.here.write('delay.txt', '77');
+    a.here.write('unread.txt', 'a secret');
+    a.here.write(
+      'reader.js',
+      `module.exports = { name: 'reader', async: true, ownsNode: true, create() {
+        require('fs').readFile('delay.txt', 'utf8', (_, text) => setTimeout(() => {}, +text));
+        return {}; } };`,
+    );
+    await open('s.yaml');
+    const { fingerprint } = await runCli(a.here, 'run', 's.yaml', '--no-logs');
+    expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
+    const html = await tab.page.content();
+    expect([btoa('77'), btoa('a secret')].map((each) => html.includes(`"${each}"`))).toEqual([
+      true,
+      false,
+    ]);
+  });
+
   test('runs Lua scripts as the CLI does', async () => {
     const args = ['testcases/scripts.yaml', '--seed', '1'];
     await open(...args);

@@ -58,6 +58,8 @@ interface SteppedNode {
   timers: Pending[];
   /** The syncs that would have completed; undefined unless the disk is stalled. */
   stalled: Pending[] | undefined;
+  /** When its latest disk operation can complete. They complete in order. */
+  diskBusyUntil: number;
   /** Whether its latest step was a `wake`, and whether it has sent or synced since that began. */
   isWoken: boolean;
   hasActed: boolean;
@@ -90,6 +92,7 @@ export function stepperSettingsOf(scenario: Scenario) {
     ),
     nodes: cluster.nodes,
     latencyTicks: ceil(typicalTicks(network.delay)),
+    diskTicks: disk.latencyTicks,
     syncTicks: disk.latencyTicks + (disk.fsyncTicks ?? 0),
   };
 }
@@ -131,7 +134,14 @@ export class Stepper {
     const keys = new Stream(0, seed);
     for (let node = 0; node <= settings.nodes; node++) {
       const random = new Stream(keys.next() | 0, keys.next() | 0);
-      this.nodes.push({ random, timers: [], stalled: undefined, isWoken: false, hasActed: false });
+      this.nodes.push({
+        random,
+        timers: [],
+        stalled: undefined,
+        diskBusyUntil: 0,
+        isWoken: false,
+        hasActed: false,
+      });
     }
     if (until !== undefined) this.endAt(until);
   }
@@ -199,9 +209,14 @@ export class Stepper {
     if (timer.runsAt !== NOT_QUEUED) remove(this.queue, timer);
   }
 
-  sync(node: Address, ref: unknown): void {
-    this.nodes[node]!.hasActed = true;
-    this.release(this.pending('sync', node, this.settings.syncTicks, ref));
+  /** @param isFlush false for another operation of `fs`, which is held like a sync but is faster */
+  sync(node: Address, ref: unknown, isFlush = true): void {
+    const { now, settings } = this;
+    const state = this.nodes[node]!;
+    const ticks = isFlush ? settings.syncTicks : settings.diskTicks;
+    state.hasActed = true;
+    state.diskBusyUntil = max(state.diskBusyUntil, now + ticks);
+    this.release(this.pending('sync', node, state.diskBusyUntil - now, ref));
   }
 
   /** Calls a function at a tick, before the other events that are queued for it. */
@@ -217,6 +232,7 @@ export class Stepper {
   onCrashed(node: Address): void {
     const state = this.nodes[node]!;
     state.timers = [];
+    state.diskBusyUntil = 0;
     state.stalled = undefined;
     remove(this.up, node);
     const survives = (event: Pending) => event.node !== node || event.from !== node;

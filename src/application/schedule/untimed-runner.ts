@@ -6,6 +6,7 @@ import type { Message } from '../../host/base/message';
 import { isSegment } from '../../host/base/segment';
 import type { Host } from '../../host/host';
 import { nodeOfStep, type Schedule, type Step, stepId } from '../../scenario/parts/schedule';
+import { PROGRAM_FILE } from '../../simulation/disk';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deferred } from '../../simulation/machine';
 import { ENTRY, LANE } from '../../simulation/simulated-host';
@@ -87,9 +88,10 @@ export class UntimedRunner implements SteppedCluster, EventSink {
       disk: {
         ...disk,
         submit: (operation) => {
-          if (operation.kind === 'fsync') {
+          const isFlush = operation.kind === 'fsync';
+          if (isFlush || ('file' in operation && operation.file === PROGRAM_FILE)) {
             this.heldSyncs.set(operation, self);
-            this.current().sync(self, operation);
+            this.current().sync(self, operation, isFlush);
           }
           return disk.submit(operation);
         },

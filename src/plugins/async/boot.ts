@@ -41,6 +41,9 @@ export let current: Boot;
 /** No line of the program is responsible for the turn. */
 const NO_SITE = -1;
 
+/** A node exits if it does not handle one of these errors, which disk faults have caused. */
+export const fatalErrors = new WeakMap<object, () => void>();
+
 const immediates = new Set<Timeout>();
 /** Each of these runs, in order, when the turn has nothing else left to do. */
 export const lastJobs = new Set<() => void>();
@@ -62,6 +65,8 @@ export class Boot implements TimerQueue {
   readonly responders = new WeakMap<object, Respond<AtomicResult>>();
   /** Each function returns the variables of a module. */
   readonly scopes = new Map<number, () => Record<string, unknown>>();
+  /** The steps of `fs` calls that wait for the disk. Each removes itself when it runs. */
+  readonly diskSteps = new Set<() => void>();
   private readonly changes: Changes = new Map();
 
   constructor(
@@ -124,6 +129,7 @@ export class Boot implements TimerQueue {
     } catch (thrown) {
       const error = failureOf(thrown);
       abortTurn();
+      fatalErrors.get(error as object)?.();
       throw error;
     } finally {
       openTurn.abort = undefined;

@@ -7,10 +7,11 @@ import { share } from '../../runtime/process/built-in-changes';
 import { host, program, realm } from '../../runtime/process/current-realm';
 import { events } from '../../runtime/process/events';
 import { unsupported } from '../../runtime/process/execution';
-import { externals, loaded } from '../../runtime/process/modules';
+import { externals, loaded, PARTIAL, requireModule } from '../../runtime/process/modules';
 import { probes } from '../../runtime/process/probes';
 import { virtualProcess } from '../../runtime/process/process';
 import { VirtualPromise } from '../../runtime/process/promise';
+import { Files } from '../../simulation/file-system';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
 import { asyncHost, type Handlers, synchronousNode } from './node';
@@ -21,6 +22,9 @@ const WORD = 0x1_0000_0000;
 const PIDS_PER_NODE = 1000;
 /** Its multiples spread evenly over a word. */
 const GOLDEN_RATIO = 0x9e3779b9;
+const DISK_STEPS_AT_BOOT_MAX = 10_000;
+
+const files = () => require('./fs') as typeof import('./fs');
 
 /** Points the runtime at whichever boot is running. */
 function followCurrentBoot(): void {
@@ -42,14 +46,19 @@ function followCurrentBoot(): void {
   share(globalThis, 'globalThis');
 }
 
-/** Evaluates the module and then calls `next`, in one turn, within which both must settle. */
+/** Evaluates the module and then calls `next`. No time passes, even if they wait for files. */
 function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unknown {
   const results: unknown[] = [];
   const keep = (value: unknown) => results.push(value);
   boot.firstTurn(() => VirtualPromise.resolve(main()).then(next).then(keep));
+  for (let i = 0; results.length === 0 && i < DISK_STEPS_AT_BOOT_MAX; i++) {
+    const [step] = boot.diskSteps;
+    if (step === undefined) break;
+    boot.firstTurn(step);
+  }
   if (results.length > 0) return results[0];
   throw new TypeError(
-    'top-level code and create cannot wait for a timer, a message or the disk; move that work to an async function, and call it without await',
+    'top-level code and create cannot wait for a timer, a message or host.disk; move that work to an async function, and call it without await',
   );
 }
 
@@ -68,6 +77,8 @@ export const loadPlugin: PluginLoader = (api) => {
   }) as () => unknown;
   externals.builtIn = ['ringsim', ...externals.builtIn];
   loaded.set('ringsim', api).set('dgram', share(dgram, 'dgram'));
+  PARTIAL['fs'] = () => ({ ...files().fs, promises: requireModule('fs/promises') });
+  PARTIAL['fs/promises'] = () => files().fsPromises;
   return (select) => {
     // This instance is on no node, so whatever its top-level code starts has no effect.
     let isLoading = true;
@@ -81,7 +92,12 @@ export const loadPlugin: PluginLoader = (api) => {
     // The numbers vary, because a library may draw until it gets a new one.
     let draws = 0;
     const random = { below: () => idle() + (Math.imul(++draws, GOLDEN_RATIO) >>> 0) };
-    const nowhere = { ...clocks, self: 0, boot: 0, send: idle, random };
+    const scratch = { files: new Files(), wait: idle };
+    const programDisk = () =>
+      isLoading
+        ? scratch
+        : unsupported('only a node has files; let inspect() return what a property needs');
+    const nowhere = { programDisk, ...clocks, self: 0, boot: 0, send: idle, random };
     const boot = new Boot(nowhere as unknown as PluginHost, [], {});
     const definition = instantiate(boot, main, () => select(exports));
     isLoading = false;

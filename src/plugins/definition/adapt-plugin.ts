@@ -116,6 +116,8 @@ export function adaptPlugin(
     ...{ kind, name, path, ownsNode, isPlain },
     bootBytes: (code.create as { readonly sourceBytes?: number }).sourceBytes ?? 0,
     isAsync: isAsync(members),
+    usesDisk:
+      records !== undefined || (code.create as { readonly fileUse?: string }).fileUse === 'writes',
     isLegacy: firstNumber === undefined,
     definedAt: callSiteOf(given),
     messages: new PluginMessages(kind, table('messages'), [nodeMessages, ...others]),

@@ -34,6 +34,8 @@ export interface AdaptedPlugin {
   readonly isAsync: boolean;
   /** The size of the source code that each boot evaluates; 0 unless the plug-in is async. */
   readonly bootBytes: number;
+  /** Whether it has records, or may write files. */
+  readonly usesDisk: boolean;
   readonly ownsNode: boolean;
   /** Whether `protocol` defined it. */
   readonly isPlain: boolean;

@@ -1,16 +1,19 @@
 /** Runs a custom protocol or store on one node: provides its host, and calls its handlers. */
 
 import type { Address } from '../../host/base/address';
+import { recordEvent } from '../../host/base/events';
 import type { Kinded, Message } from '../../host/base/message';
 import { isSegment, rejectionOf } from '../../host/base/segment';
 import type { DiskResult, DiskToken, Host, TimerId, TimerKind } from '../../host/host';
 import { requireSynchronous } from '../../membership/checked-membership';
 import type { View } from '../../membership/core/membership';
+import { PROGRAM_FILE } from '../../simulation/disk';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedStoreEvent } from '../../node/custom-store-events';
 import { describe } from './field-types';
 import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
 import { PluginView } from './plugin-view';
+import type { ProgramDisk } from './program-disk';
 import type { PropertyMonitor } from './property-monitor';
 import { RecordLog } from './record-log';
 
@@ -20,6 +23,15 @@ const TIMERS: Readonly<Record<AdaptedPlugin['kind'], TimerKind>> = {
   store: { name: 'store', layer: 'store' },
 };
 const FILES = { protocol: 'protocol-log', store: 'log' };
+
+/** The operations whose time the calls of `fs` take. */
+const DISK_OPERATIONS = {
+  read: { kind: 'readFile', file: PROGRAM_FILE },
+  write: { kind: 'truncate', file: PROGRAM_FILE, size: 0 },
+  sync: { kind: 'fsync', file: PROGRAM_FILE },
+} as const;
+/** An event has 100 bytes for a path. */
+const PATH_CHARACTERS_MAX = 33;
 
 function rejectAsync(): never {
   throw new TypeError('host.call and host.sleep need `async: true` in the definition');
@@ -41,6 +53,7 @@ export class PluginRuntime<Extra = unknown> {
   /** The pending timers, by the number that the plug-in cancels them with. */
   private readonly timers = new Map<number, { id: TimerId; callback: () => unknown }>();
   private timersSet = 0;
+  private fileSteps: Map<DiskToken, () => void> | undefined;
 
   constructor(
     protected readonly host: Host,
@@ -60,6 +73,7 @@ export class PluginRuntime<Extra = unknown> {
     const create = (recovered: readonly Kinded[]) => {
       const { tickMicros } = this.monitor.run;
       const host = { ...this.pluginHost(recovered), ...extras, ...ASYNC_ONLY, tickMicros };
+      if (this.plugin.isAsync) Object.assign(host, { programDisk: this.programDisk.bind(this) });
       this.node = this.plugin.create(host, { ...this.monitor.options }) as typeof this.node;
       this.afterHandler('create', undefined);
       onCreated?.();
@@ -96,6 +110,13 @@ export class PluginRuntime<Extra = unknown> {
 
   /** Returns false if the disk operation is not the plug-in's. */
   onDisk(token: DiskToken, result: DiskResult): boolean {
+    const step = this.fileSteps?.get(token);
+    if (step !== undefined) {
+      this.fileSteps!.delete(token);
+      step();
+      this.afterHandler('a callback of fs', undefined);
+      return true;
+    }
     if (this.log?.isWaitingFor(token) !== true) return false;
     this.log.onDisk(token, result);
     return true;
@@ -127,6 +148,25 @@ export class PluginRuntime<Extra = unknown> {
         openLog().sync(() => {
           this.afterHandler('a sync callback', callback());
         });
+      },
+    };
+  }
+
+  private programDisk(): ProgramDisk {
+    const { host, monitor, plugin } = this;
+    const faults = monitor.run.diskOf!(host.self);
+    return {
+      faults,
+      files: faults.filesOf(plugin.kind),
+      wait: (operation, done) => {
+        // A schedule tells operations apart by their identity.
+        const token = host.disk.submit({ ...DISK_OPERATIONS[operation] });
+        (this.fileSteps ??= new Map()).set(token, done);
+      },
+      exit: (failed, path) => {
+        const [operation, file] = [DISK_OPERATIONS[failed].kind, path.slice(-PATH_CHARACTERS_MAX)];
+        recordEvent(host, { kind: 'diskFailed', operation, file });
+        return host.abort();
       },
     };
   }

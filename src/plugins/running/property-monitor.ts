@@ -3,6 +3,7 @@
 import { type Address, nodeName, type NodeName } from '../../host/base/address';
 import type { Host } from '../../host/host';
 import type { ViewStore } from '../../membership/core/membership-protocol';
+import type { SimulatedDisk } from '../../simulation/disk';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedPropertyChange, RecordedViolation } from '../../node/custom-store-events';
 import type { Assumption, PluginNode, Property, ProposedFault, RunContext } from './plugin-api';
@@ -44,6 +45,7 @@ export class PropertyMonitor implements ViewStore {
     readonly run: Pick<RunContext, 'now' | 'faults'> & {
       readonly tickMicros?: number | undefined;
       readonly schedule?: { hostFor?(host: Host): Host } | undefined;
+      diskOf?(node: Address): SimulatedDisk;
       afterUpdate?(monitor: PropertyMonitor, node: Address, state: unknown): void;
     },
   ) {

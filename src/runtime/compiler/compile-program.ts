@@ -17,6 +17,7 @@ import { compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { bundleProgram, installedPackages } from './bundle-program';
 import { instrument, type Origin } from './instrument';
+import { projectFiles } from './project-files';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
 
 /** Matches `fetch` unless it is a method, a key or a string. The bundler renames local ones. */
@@ -29,6 +30,10 @@ const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 const LEXICAL = /^(export\s+(default\s+)?)?(const(?!\s+enum\b)|let|class)\b/;
 
 const REPLACEABLE = /^(?!ringsim([/:]|$))[@#]?\w[\w.:-]*(\/[\w.-]+)*$/;
+
+/** Matches a call of `fs` that can create a file, but not the event named `open`. */
+const CREATES_FILES =
+  /\b(writeFile|appendFile|copyFile|mkdir|mkdtemp|createWriteStream|(?<!tty\d*\.)WriteStream|open(?!["']))(Sync)?\b/;
 
 interface SourceMap {
   readonly sources: string[];
@@ -75,6 +80,8 @@ export function compileProgram(
     }
     compilations.set(key, known);
   }
+  const { known: contents = {}, read } = known.program.plugin?.project ?? {};
+  for (const file in contents) contents[file] = read!(file);
   return known.program;
 }
 
@@ -148,7 +155,10 @@ function compile(
   const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
   const sourceBytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
-  const program = {
+  const importsFs = imported.some((name) => /^(node:)?fs(\/promises)?$/.test(name));
+  const fileUse = !importsFs ? 'none' : CREATES_FILES.test(code) ? 'writes' : 'reads';
+  const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))]);
+  const program: CompiledProgram = {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
     code: `Object.assign($sim.externals, ${externals});${code}
@@ -160,7 +170,7 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
-    ...(isPlugin && { plugin: { importsDgram, importsTcp, sourceBytes } }),
+    ...(isPlugin && { plugin: { importsDgram, importsTcp, sourceBytes, fileUse, project } }),
   };
   return { program, inputs: files, versions: versionsOf(files) };
 }

@@ -93,7 +93,7 @@ const COMPLETE: Record<string, () => unknown> = {
 };
 
 /** Modules whose other members stop the run. */
-const PARTIAL: Record<string, () => object> = {
+export const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ AsyncResource }),
   buffer: () => ({ ...(require('buffer') as object), atob, btoa }),
   crypto: () => nodeCrypto,

@@ -69,7 +69,7 @@ export function usesTcp(cluster: Selection): boolean {
 }
 
 export function hasPluginDisk(cluster: Selection): boolean {
-  return pluginsIn(cluster).some(({ records }) => records !== undefined);
+  return pluginsIn(cluster).some(({ usesDisk }) => usesDisk);
 }
 
 /** Whether clients may send an operation to the cluster's store. */

@@ -238,7 +238,7 @@ function requireFiles(
     if (asked?.[0] === 'rot')
       throw new InputError(withDetail(place, 'rot'), 'applies only to the built-in store');
     if (asked !== undefined && !hasPluginDisk(limits)) {
-      const why = `needs a disk, but the custom store ${customStore!.name} declares no \`records\``;
+      const why = `needs a disk, but the custom store ${customStore!.name} declares no \`records\` and writes no files`;
       throw new InputError(withDetail(place, asked[0]), why);
     }
   } else if (asked !== undefined && !hasWal(storage)) {

@@ -1,5 +1,5 @@
 /**
- * Runs an untimed schedule without the simulator: no event log, network or files.
+ * Runs an untimed schedule without the simulator: no event log, network or disk faults.
  * It checks invariants, exceptions and linearizability.
  */
 

@@ -6,8 +6,10 @@ import type { Message } from '../../host/base/message';
 import type { Host } from '../../host/host';
 import type { MembershipListener } from '../../membership/core/membership';
 import { PluginView } from '../../plugins/running/plugin-view';
+import type { HostWithFiles, ProgramDisk } from '../../plugins/running/program-disk';
 import type { PropertyMonitor } from '../../plugins/running/property-monitor';
 import type { StoreHost, StoreNode } from '../../plugins/running/store-api';
+import { Files } from '../../simulation/file-system';
 import type { BareSetup, View } from './bare-setup';
 
 const ignore = () => undefined;
@@ -30,8 +32,9 @@ export class BareNode {
   leaves: readonly number[];
   hasRun = false;
   private readonly log: Uint8Array[];
-  /** The length of the log at the latest completed sync, and at each pending one. */
+  /** The length of the log at the latest completed sync, and at each pending operation. */
   private readonly synced: number[];
+  private files: Files | undefined;
   private ownView: PluginView | undefined;
   /** The view of a built-in membership protocol. */
   private members: readonly Address[] | undefined;
@@ -44,6 +47,7 @@ export class BareNode {
     this.boot = (previous?.boot ?? 0) + 1;
     this.leaves = previous?.leaves ?? [];
     this.log = previous?.log ?? [];
+    this.files = previous?.files;
     this.synced = [previous?.synced[0] ?? 0];
   }
 
@@ -56,6 +60,7 @@ export class BareNode {
   crash(losesPower: boolean): void {
     this.code = undefined;
     this.log.length = this.synced[losesPower ? 0 : 1] ?? this.log.length;
+    if (losesPower) this.files?.losePower('lost', { below: () => 0 });
   }
 
   changeView({ members, change }: View): void {
@@ -80,6 +85,18 @@ export class BareNode {
     });
   }
 
+  private programDisk(): ProgramDisk {
+    const wait: ProgramDisk['wait'] = (operation, done) => {
+      const complete = () => {
+        this.synced.splice(1, 1);
+        done();
+      };
+      this.synced.push(this.log.length);
+      this.cluster.stepper.sync(this.self, complete, operation === 'sync');
+    };
+    return { files: (this.files ??= new Files()), wait };
+  }
+
   private get view(): PluginView {
     if (this.ownView !== undefined) return this.ownView;
     const host: Partial<Host> = { self: this.self, boot: this.boot, record: ignore };
@@ -88,7 +105,7 @@ export class BareNode {
     return this.ownView;
   }
 
-  private host(): StoreHost & { tickMicros: number | undefined } {
+  private host(): StoreHost & HostWithFiles & { tickMicros: number | undefined } {
     const { self, boot, log } = this;
     const { setup, stepper, monitor, validates } = this.cluster;
     const { random } = stepper.nodes[self]!;
@@ -126,6 +143,7 @@ export class BareNode {
         },
         sync: this.sync.bind(this),
       },
+      programDisk: () => this.programDisk(),
       record: validates ? events.require.bind(events) : ignore,
       recordServed: ignore,
       measure: ignore,

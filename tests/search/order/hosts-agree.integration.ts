@@ -1,5 +1,6 @@
 /** The explorer and the simulator take each node through the same states, at the same ticks. */
 
+import { resolve } from 'node:path';
 import { cluster, type FaultKindName, loadScenario } from 'ringsim';
 import quorum from '../../../examples/quorum-store';
 import raft from '../../../examples/raft-store';
@@ -64,6 +65,16 @@ test.each(['heartbeat', 'swim'] as const)('a store that follows the views of %s'
   const options = { nodes: 4, duration: '30s', membership, replication: {}, workload } as const;
   expectAgreement(cluster(options, { store: quorum }));
 });
+
+test.each(['{}', '{ latency: 1ms, fsync: 5ms }'])(
+  'a plug-in with files, on the disk %s',
+  (disk) => {
+    const protocol = resolve('tests/plugins/file-election.js');
+    const nodes = 'cluster: { nodes: 3, membership: { form: promises } }';
+    a.here.write('x.yaml', `protocol: ${protocol}\nduration: 10s\n${nodes}\ndisk: ${disk}`);
+    expectAgreement(loadScenario(a.here.at('x.yaml')));
+  },
+);
 
 test('an async store', () => {
   expectAgreement(loadScenario('examples/chord/churn.yaml'));
