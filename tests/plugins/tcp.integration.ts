@@ -23,7 +23,7 @@ function load(client: string, server: string, yaml = '', port = 7) {
         return {};
       } };`,
   );
-  a.here.write('x.yaml', `protocol: mine.js\nduration: 10s\ncluster: { nodes: 2 }\n${yaml}`);
+  a.here.write('x.yaml', `protocol: mine.js\nduration: 15s\ncluster: { nodes: 2 }\n${yaml}`);
   return loadScenario(a.here.at('x.yaml'));
 }
 
@@ -94,10 +94,13 @@ test.each([
   expect(notes).toEqual(typeof expected === 'string' ? expected : expect.stringMatching(expected));
 });
 
-test('keep-alive probes reveal a peer that lost power and restarted', () => {
-  const yaml = 'faults: [{ at: 100ms, crash: { nodes: n2, unsynced: lost, restartAfter: 10ms } }]';
-  const scenario = load('socket.setKeepAlive(true, 2000);', '', yaml);
-  expect(notesOf(scenario)).toEqual(['22 connect', '2024 ECONNRESET']);
+test.each([
+  ['', ''],
+  ['{ at: 100ms, crash: { nodes: n2, unsynced: lost, restartAfter: 10ms } }', ',2024 ECONNRESET'],
+  ['{ at: 100ms, crash: { nodes: n2, unsynced: lost } }', ',12022 ETIMEDOUT'],
+])('keep-alive probes with the faults [%s]', (fault, expected) => {
+  const scenario = load('socket.setKeepAlive(true, 2000);', '', `faults: [${fault}]`);
+  expect(notesOf(scenario).join()).toBe(`22 connect${expected}`);
 });
 
 test('a write waits for a peer that does not read', () => {

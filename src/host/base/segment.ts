@@ -7,13 +7,18 @@ import type { Message } from './message';
 
 /** The space keeps it apart from the kinds that plug-ins declare. */
 export const SEGMENT_KIND = 'tcp segment';
+/** If both plug-ins of a run use TCP, the store's kind has a prefix. */
+const STORE_SEGMENT_KIND = `store.${SEGMENT_KIND}`;
 export const SEGMENT_TYPES = [
   ...(['connect', 'accept', 'refuse'] as const),
-  ...(['data', 'end', 'reset', 'window', 'probe'] as const),
+  ...(['data', 'end', 'reset', 'window', 'probe', 'alive'] as const),
 ];
 
 export interface Segment extends Message {
-  /** An `end` may carry the last data. A `window` lets the receiver write more. */
+  /**
+   * An `end` may carry the last data. A `window` lets the receiver write more, and `alive` answers
+   * a keep-alive `probe`.
+   */
   readonly type: (typeof SEGMENT_TYPES)[number];
   /** Unique in a run. */
   readonly connection: string;
@@ -28,9 +33,8 @@ export interface Segment extends Message {
   readonly summary?: string | undefined;
 }
 
-/** If both plug-ins of a run use TCP, the store's kind has a prefix. */
 export function isSegmentKind(kind: string): boolean {
-  return kind === SEGMENT_KIND || kind === `store.${SEGMENT_KIND}`;
+  return kind === SEGMENT_KIND || kind === STORE_SEGMENT_KIND;
 }
 
 export function isSegment(message: Message): message is Segment {
@@ -48,15 +52,15 @@ export function isMessageName(name: string, kinds: readonly string[]): boolean {
   return kinds.includes(name) || (name.includes(' ') && kinds.some(isSegmentKind));
 }
 
-/** Whether a segment only opens a connection or its window. A schedule needs no step for those. */
+/** Whether a segment only opens or maintains a connection. A schedule needs no step for those. */
 export function isAutomatic({ type }: Segment): boolean {
-  return type === 'connect' || type === 'accept' || type === 'refuse' || type === 'window';
+  return type !== 'data' && type !== 'end' && type !== 'reset';
 }
 
 /** Returns what a machine answers to a segment for which it has no socket. */
 export function rejectionOf(segment: Segment): Segment | undefined {
   const { kind, type, connection, port: sourcePort, sourcePort: port } = segment;
-  if (type === 'refuse' || type === 'reset' || type === 'window') return undefined;
+  if (['refuse', 'reset', 'window', 'alive'].includes(type)) return undefined;
   const answer = type === 'connect' ? 'refuse' : 'reset';
   return { kind, type: answer, connection, port, sourcePort, sequence: 0, data: '' };
 }

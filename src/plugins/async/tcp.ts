@@ -21,11 +21,14 @@ const WINDOW_BYTES = 1 << 20;
 const CREDIT_BYTES = WINDOW_BYTES / 2;
 /** One in this many reads returns only a part of the bytes that have arrived. */
 const SPLIT_ODDS = 4;
+/** Node.js has Linux send ten keep-alive probes, a second apart. */
+const PROBE_TIMEOUT_MS = 10_000;
 /** The range of Linux. */
 const EPHEMERAL_PORTS = { first: 32768, count: 28232 };
 const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 
 type Accept = (socket: HostSocket) => SocketEvents;
+type Failure = Parameters<SocketEvents['failed']>[0];
 type Content = Pick<Segment, 'type'> & Partial<Pick<Segment, 'data' | 'label' | 'summary'>>;
 
 const stacks = new WeakMap<Boot, TcpStack>();
@@ -96,7 +99,9 @@ class End implements HostSocket {
   private hasSentEnd = false;
   private hasReceivedEnd = false;
   private isReset = false;
+  private isForgotten = false;
   private isPaused = false;
+  private keepAliveMs: number | undefined;
   private keepAliveTimer: Timeout | undefined;
   /** What this turn has written. It leaves when the turn ends, in as few segments as possible. */
   private readonly outbox: Content[] = [];
@@ -107,7 +112,7 @@ class End implements HostSocket {
   private received = 0;
   /** What has arrived for the socket: bytes, and then perhaps the end of the stream. */
   private inbox = '';
-  private last: 'end' | 'reset' | 'reported' | undefined;
+  private last: 'end' | Failure | 'reported' | undefined;
   private bytesRead = 0;
 
   constructor(
@@ -164,7 +169,7 @@ class End implements HostSocket {
 
   close(): void {
     this.events = undefined;
-    this.keepAliveTimer?.close();
+    this.setKeepAlive(undefined);
     if (this.inbox === '') this.end();
     else this.reset();
   }
@@ -183,9 +188,13 @@ class End implements HostSocket {
 
   setKeepAlive(periodMs: number | undefined): void {
     this.keepAliveTimer?.close();
-    if (periodMs === undefined || this.peer === current.host.self || this.isReset) return;
-    const probe = this.send.bind(this, { type: 'probe' });
-    this.keepAliveTimer = timerFunctions.setInterval(probe, periodMs);
+    this.keepAliveMs = periodMs;
+    if (periodMs === undefined || this.peer === current.host.self || this.isForgotten) return;
+    const expire = this.fail.bind(this, 'ETIMEDOUT');
+    this.keepAliveTimer = timerFunctions.setTimeout(() => {
+      this.send({ type: 'probe' });
+      this.keepAliveTimer = timerFunctions.setTimeout(expire, PROBE_TIMEOUT_MS);
+    }, periodMs);
   }
 
   send(content: Content): void {
@@ -197,8 +206,8 @@ class End implements HostSocket {
 
   receive(segment: Segment): void {
     const { type } = segment;
+    this.setKeepAlive(this.keepAliveMs);
     if (isOrdered(segment)) {
-      this.keepAliveTimer?.refresh();
       this.early.set(segment.sequence, segment);
       for (let next; (next = this.early.get(this.received)) !== undefined;) {
         this.early.delete(this.received++);
@@ -207,7 +216,8 @@ class End implements HostSocket {
     } else if (type === 'window') {
       this.bytesUnread -= CREDIT_BYTES;
       if (!this.isFull) this.events?.drained();
-    } else if (type !== 'probe') this.onReset(type === 'refuse' ? 'ECONNREFUSED' : 'ECONNRESET');
+    } else if (type === 'probe') this.send({ type: 'alive' });
+    else if (type !== 'alive') this.fail(type === 'refuse' ? 'ECONNREFUSED' : 'ECONNRESET');
     lastJobs.add(this.read);
   }
 
@@ -224,13 +234,14 @@ class End implements HostSocket {
     if (this.hasSentEnd) this.forget();
   }
 
-  /** A socket learns of a reset when it next reads or writes. */
-  private onReset(code: 'ECONNREFUSED' | 'ECONNRESET'): void {
+  /** A socket learns of a failure when it next reads or writes. */
+  private fail(code: Failure): void {
     if (!this.isEstablished) this.events?.failed(code);
     else if (this.isFull) this.events?.failed(code, 'write');
-    else this.last ??= 'reset';
+    else this.last ??= code;
     this.isReset = true;
     this.forget();
+    lastJobs.add(this.read);
   }
 
   /** Hands over one chunk, so that the jobs which it causes run before the next one. */
@@ -239,7 +250,7 @@ class End implements HostSocket {
     if (events === undefined || this.isPaused) return;
     if (inbox === '') {
       if (last === 'end') events.ended();
-      if (last === 'reset') events.failed('ECONNRESET');
+      else if (last !== undefined && last !== 'reported') events.failed(last);
       this.last &&= 'reported';
       return;
     }
@@ -271,6 +282,7 @@ class End implements HostSocket {
   };
 
   private forget(): void {
+    this.isForgotten = true;
     this.keepAliveTimer?.close();
     this.stack.ends.delete(`${this.connection} ${this.localPort}`);
   }

@@ -49,7 +49,7 @@ export class Server extends EventEmitter {
     this.#listener = host.listen!(port, this.#accept.bind(this, execution.site));
     signal?.addEventListener('abort', () => this.close());
     if (signal?.aborted) nextTick(() => this.close());
-    if (this.listening) nextTick(() => this.listening && this.emit('listening'));
+    if (this.#listener) nextTick(() => this.listening && this.emit('listening'));
     else {
       const error = systemError('listen', 'EADDRINUSE', { address, port });
       error.message = `listen EADDRINUSE: address already in use ${address}:${port}`;

@@ -1,6 +1,7 @@
 /** n1 grants a lock over TCP. Its bug: a holder may not know yet that n1 has restarted. */
 
 const net = require('node:net');
+const { setTimeout } = require('node:timers');
 
 module.exports = {
   name: 'tcp-lock',
