@@ -137,6 +137,19 @@ test('an unused import of net keeps the fingerprint', () => {
   expect(fingerprints[1]).toBe(fingerprints[0]);
 });
 
+test('an explanation follows a lost segment to the handler that wrote it', async () => {
+  const yaml = 'faults: [{ at: 22ms, link: { from: n1, loss: 100%, for: 5ms } }]';
+  const scenario = load(`socket.write('x');`, READ, yaml);
+  const [note] = runScenario(scenario, { seed: 1 }).events.where({
+    kind: 'storeEvent',
+    node: 'n2',
+  });
+  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed=1', `--event=${note!.id}`);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(
+    /on tcp accept.*sent tcp data "x" to n2 \(not received.* and n2/,
+  );
+});
+
 test('a search shrinks a race to the steps that deliver data, and names them', async () => {
   const file = resolve('tests/search/order/protocols/tcp-lock.yaml');
   const { stdout } = await runCli(a.here, 'search', file, '--faults', '--seeds=1', '--jobs=1');

@@ -2,6 +2,7 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { parseAddress } from '../../../host/base/address';
+import { isMessageName, isSegmentKind, SEGMENT_KIND } from '../../../host/base/segment';
 import { abridge } from '../format/abridge';
 import {
   describeAction,
@@ -117,6 +118,9 @@ export class ThreadDescriber {
   }
 
   private describeEffects({ trigger, effects, outputs }: Call): string {
+    // Only a machine's TCP sends a message outside a handler.
+    if (trigger.kind === 'sent' && isSegmentKind(trigger.type))
+      return `${outputs[0]!.type}, because its process was down`;
     const parts: { text: string; to: string[] }[] = [];
     for (const effect of effects) {
       const message = outputs.find(({ id }) => id === effect.id);
@@ -144,7 +148,8 @@ export class ThreadDescriber {
   private describeFate(message: Message): string {
     if (message.fate === 'arrived') return '';
     const cause = describeFateCause(message, this.context);
-    const fate = message.fate === 'under way' ? 'not yet received' : 'never received';
+    const lost = isMessageName(message.type, [SEGMENT_KIND]) ? 'not received' : 'never received';
+    const fate = message.fate === 'under way' ? 'not yet received' : lost;
     return ` (${fate}${cause === '' ? '' : `: ${cause}`})`;
   }
 
