@@ -2,6 +2,7 @@
 
 import { type SimulationEvent, toSimulationEvent } from '../../../history/event';
 import type { EventView } from '../../../host/base/events';
+import { nameOfMessage } from '../format/message-fields';
 import { describeEvent, describeEventWithTime } from '../format/describe-event';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import type { DiagramMark } from '../diagram/model';
@@ -54,7 +55,11 @@ export class StoreEventExplainer implements Explainer {
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    const cause = context.trace.causes.get(this.event.cause);
+    const { causes } = context.trace;
+    let cause = causes.get(this.event.cause);
+    const sent = cause && causes.get(cause.cause);
+    if (cause?.kind === 'delivered' && sent?.kind === 'sent')
+      cause = { ...cause, type: nameOfMessage(sent.type, sent.message) };
     const why =
       cause === undefined || cause.kind === 'stored'
         ? ''
