@@ -1,5 +1,6 @@
 // An election that keeps its vote in a file. `omits` names the sync that it forgets.
 const fs = require('node:fs');
+const { setTimeout } = require('node:timers');
 const { membershipProtocol } = require('ringsim');
 
 const FILE = 'votes/vote.json';
@@ -59,7 +60,7 @@ module.exports = membershipProtocol({
       // With its own vote, one more is a majority of three.
       const count = (isGranted) => (leadsTerm = isGranted ? asked : leadsTerm);
       for (const peer of nodes.filter((node) => node !== host.self))
-        host.call(peer, { kind: 'vote', asked }, 500).then(count, () => {});
+        host.call(peer, { kind: 'vote', asked }, 500).then(count, () => undefined);
     }
     setTimeout(campaign, Math.random() * 1000);
     return {

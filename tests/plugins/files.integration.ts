@@ -102,7 +102,8 @@ test('asynchronous calls take the time of the disk, unless top-level code waits 
 });
 
 describe('a disk fault', () => {
-  const fault = (what: string) => `faults: [{ at: 10ms, disk: { nodes: n1, ${what} } }, { at: 30ms, disk: { nodes: n1, fails: [] } }]`;
+  const fault = (what: string) =>
+    `faults: [{ at: 10ms, disk: { nodes: n1, ${what} } }, { at: 30ms, disk: { nodes: n1, fails: [] } }]`;
   const WORK = `fs.writeFileSync('f', 'old'); const fd = fs.openSync('f', 'a+'); await host.sleep(20);`;
 
   test.each([

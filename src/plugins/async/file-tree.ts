@@ -50,7 +50,9 @@ export function requireDisk(
   if (result?.ok !== false) return;
   const error = systemError(result.reason === 'full' ? 'ENOSPC' : 'EIO', call);
   const failed = disk();
-  fatalErrors.set(error, () => failed.exit?.(operation, file));
+  fatalErrors.set(error, () => {
+    failed.exit?.(operation, file);
+  });
   throw error;
 }
 

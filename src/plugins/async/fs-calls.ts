@@ -332,8 +332,8 @@ function* readdir(given: unknown, givenOptions?: unknown): Steps<unknown[]> {
     for (const name of [...names.keys()].sort()) {
       const entry = names.get(name)!;
       const fields = { name: encodeName(name, options), parentPath, path: parentPath };
-      const dirent = options.withFileTypes && Object.assign(new Dirent(entry), fields);
-      found.push(dirent || encodeName(prefix + name, options));
+      if (options.withFileTypes) found.push(Object.assign(new Dirent(entry), fields));
+      else found.push(encodeName(prefix + name, options));
       if (options.recursive && isDirectory(entry))
         directories.push([`${prefix}${name}/`, filled(entry)]);
     }

@@ -44,13 +44,19 @@ function attach(
     ...options,
     autoDestroy: autoClose,
     construct(done: Done) {
-      if (fd !== null) return done();
+      if (fd !== null) {
+        done();
+        return;
+      }
       calls.open(
         path,
         options.flags ?? flags,
         options.mode,
         (error: Error | null, opened: number) => {
-          if (error) return done(error);
+          if (error) {
+            done(error);
+            return;
+          }
           stream.fd = opened;
           done();
           stream.emit('open', opened);
@@ -59,7 +65,11 @@ function attach(
       );
     },
     destroy(cause: Error | null, done: Done) {
-      const finish: Done = (error) => close((last) => done(cause ?? error ?? last));
+      const finish: Done = (error) => {
+        close((last) => {
+          done(cause ?? error ?? last);
+        });
+      };
       if (stream.fd === null) done(cause);
       else if (options.flush) calls.fsync(stream.fd, finish);
       else finish();

@@ -38,7 +38,7 @@ export interface PluginHost<
   Host<M>,
   'self' | 'boot' | 'monotonicNow' | 'wallNow' | 'random' | 'send' | 'cancel'
 > {
-  /** The only state that survives a restart. The plug-in must declare its `records`. */
+  /** Holds records that survive a restart. The plug-in must declare its `records`. */
   readonly disk: StoreDisk<R>;
   /** Adds one of the plug-in's declared `events` to the run's history, as a `storeEvent`. */
   record(event: E): void;
