@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { loadScenario, runScenario } from '../../src';
+import { cluster, loadScenario, runScenario } from '../../src';
 import { pluginsIn } from '../../src/scenario/model/cluster-plugins';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -174,6 +174,15 @@ test.each([
   [`fs.appendFileSync('f', '')`, true],
 ])('whether a search gives %s disk faults: %s', (body, expected) => {
   expect(pluginsIn(load(body).cluster)[0]!.usesDisk).toBe(expected);
+});
+
+test('a definition that a test imports has files and disk faults too', () => {
+  const protocol = jest.requireActual<never>('./file-election.js');
+  const scenario = cluster({ nodes: 3, duration: '3s' }, { protocol });
+  expect(pluginsIn(scenario.cluster)[0]!.usesDisk).toBe(true);
+  const run = (form: string) =>
+    runScenario(cluster({ nodes: 3, duration: '3s', membership: { form } as never }, { protocol }));
+  expect(run('promises').fingerprint).not.toBe(run('synchronous').fingerprint);
 });
 
 describe('a search', () => {
