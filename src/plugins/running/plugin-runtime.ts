@@ -200,6 +200,7 @@ export class PluginRuntime<Extra = unknown> {
       setTimer: (delay, callback) => {
         if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
         if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
+        monitor.onTimerSet?.(delay);
         const timer = ++this.timersSet;
         timers.set(timer, { id: host.setTimer(delay, TIMERS[plugin.kind], timer), callback });
         return timer;

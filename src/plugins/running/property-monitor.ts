@@ -25,6 +25,7 @@ export class PropertyMonitor implements ViewStore {
   /** The `sometimes` properties that have not held yet. */
   readonly unreached: Map<string, Property>;
   onReached: ((name: string) => void) | undefined;
+  onTimerSet: ((delayTicks: number) => void) | undefined;
   /** Called with each new state, after the invariants have seen it. */
   onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
   private readonly states = new Map<NodeName, unknown>();

@@ -76,6 +76,9 @@ export interface FaultTargets {
   readonly shortTicks: number;
   /** The sizes that plug-ins state, which replace `shortTicks` for clock steps and disk delays. */
   readonly bounds: FaultBounds;
+  /** Returns the size that replaces a bound that a `protocol` does not state. It may be slow. */
+  readonly timeoutScale: (() => number) | undefined;
+  readonly durationTicks: number;
   /** The typical round-trip time of a request, including the replica's disk write. */
   readonly roundTripTicks: number;
   /** The most that faults may add to a round trip without excusing errors; at least 1. */

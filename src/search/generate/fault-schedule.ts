@@ -124,7 +124,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const deferred: DeferredFault[] = [];
   const steps: FaultStep[] = [];
   const kinds = new Map<string, readonly string[]>();
-  for (const [name, kind] of Object.entries(withinBounds(table, targets.bounds))) {
+  for (const [name, kind] of Object.entries(withinBounds(table, targets))) {
     const { focuses = [], conflicts } = kind;
     if (!isPossible(kind, tolerance, targets)) continue;
     const draw = random.stream(`search: ${name}`);
@@ -155,7 +155,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     kinds.set(name, ids);
   }
   // A kind that only this run's shape lacks must not be reported as ruled out by the scenario.
-  for (const [name, kind] of Object.entries(withinBounds(KINDS, targets.bounds)))
+  for (const [name, kind] of Object.entries(withinBounds(KINDS, targets)))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
   const last = isSingle ? [] : blackout(random, settings);
   deferred.sort((a, b) => a.at - b.at);

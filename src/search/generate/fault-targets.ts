@@ -20,12 +20,14 @@ import type { FaultTolerance } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
 import { survivesClockJumps } from './clock-jump';
 import type { FaultTargets } from './fault-kind';
+import { timeoutScaleOf } from './own-timeouts';
 import { oneOf, someOf } from './random-choice';
 import {
   faultBoundsOf,
   hasPluginDisk,
   usesTcp,
   noticeTicksOf,
+  ownerOf,
   pluginEventsOf,
   pluginsIn,
 } from '../../scenario/model/cluster-plugins';
@@ -132,6 +134,8 @@ export function faultTargetsOf(
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
     bounds: faultBoundsOf(scenario),
+    timeoutScale: ownerOf(cluster)?.isPlain ? () => timeoutScaleOf(scenario) : undefined,
+    durationTicks: scenario.durationTicks,
     roundTripTicks: roundTripTicksOf(scenario),
     healthyBandwidth: healthyBandwidthOf(cluster),
     spareTicks: {

@@ -1,21 +1,31 @@
-/** Sizes clock and disk faults by the bounds that a plug-in states, instead of by the latency. */
+/** Sizes clock and disk faults by a plug-in's bounds or timeouts, instead of by the latency. */
 
-import type { FaultBounds } from '../../plugins/running/adapted-plugin';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
-import { type FaultKind, type FaultKinds, oneNode, someNodes } from './fault-kind';
+import {
+  type FaultKind,
+  type FaultKinds,
+  type FaultTargets,
+  oneNode,
+  someNodes,
+} from './fault-kind';
 import { logUniform, oneOf } from './random-choice';
 
-/** Returns kinds that reach the bounds and never exceed them. Without bounds, nothing changes. */
-export function withinBounds(kinds: FaultKinds, bounds: FaultBounds): FaultKinds {
+/** Returns kinds that reach the bounds and never exceed them. Without any sizes, nothing changes. */
+export function withinBounds(
+  kinds: FaultKinds,
+  { bounds, timeoutScale }: FaultTargets,
+): FaultKinds {
   const { clockStepTicks, diskDelayTicks } = bounds;
+  const largestStep = clockStepTicks === undefined ? timeoutScale : () => clockStepTicks;
   const bounded = (name: string, kind: FaultKind): FaultKind => {
     // Steps add up, so only one kind may make them.
-    if (clockStepTicks !== undefined && kind.needs.includes('clock') && name !== 'clock drift')
-      return name === 'clock step'
-        ? clockSteps(clockStepTicks)
-        : { ...kind, appliesTo: () => false };
-    if (diskDelayTicks === undefined) return kind;
+    if (largestStep !== undefined && kind.needs.includes('clock') && name !== 'clock drift')
+      return name === 'clock step' ? clockSteps(largestStep) : { ...kind, appliesTo: () => false };
+    if (diskDelayTicks === undefined)
+      return name === 'slow disk' && timeoutScale
+        ? { ...kind, steps: drainedSyncs(timeoutScale) }
+        : kind;
     if (name === 'slow disk') return { ...kind, steps: slowSyncs(diskDelayTicks) };
     const limit = (step: FaultStep) => withDiskDelayUpTo(diskDelayTicks, step);
     return { ...kind, steps: (...args) => kind.steps(...args).map(limit) };
@@ -31,14 +41,14 @@ function sizeUpTo(draw: Stream, most: number): number {
 }
 
 /** One clock is off at a time, so no two clocks differ by more than `most`, apart from drift. */
-function clockSteps(most: number): FaultKind {
+function clockSteps(most: () => number): FaultKind {
   return {
     needs: ['clock'],
     faultClass: 'largeSkew',
     timing: 'consecutive',
     steps: (draw, { id, at, ticks }, { nodes }) => {
       const clock = oneNode(draw, nodes);
-      const stepTicks = sizeUpTo(draw, most) * oneOf(draw, [-1, 1]);
+      const stepTicks = sizeUpTo(draw, most()) * oneOf(draw, [-1, 1]);
       return [
         { id, at, clock, stepTicks },
         { id: `${id} ends`, at: at + ticks, clock, stepTicks: -stepTicks },
@@ -53,6 +63,23 @@ function slowSyncs(most: number): FaultKind['steps'] {
     return [
       { id, at, disk, slowSyncTicks: sizeUpTo(draw, most) },
       { id: `${id} ends`, at: at + ticks, disk, slowSyncTicks: 0 },
+    ];
+  };
+}
+
+/**
+ * Only a stated bound is added to the settle time, but a slow sync can outlast its fault. The last
+ * step changes nothing: it restarts the wait for eventual properties once all such syncs are done.
+ */
+function drainedSyncs(most: () => number): FaultKind['steps'] {
+  return (draw, { id, at, ticks }, { nodes, durationTicks }) => {
+    const disk = someNodes(draw, nodes);
+    const end = at + ticks;
+    const slowSyncTicks = Math.min(sizeUpTo(draw, most()), durationTicks - 1 - end);
+    return [
+      { id, at, disk, slowSyncTicks },
+      { id: `${id} ends`, at: end, disk, slowSyncTicks: 0 },
+      { id: `${id} has drained`, at: end + slowSyncTicks, disk, slowTicks: 0 },
     ];
   };
 }

@@ -27,6 +27,7 @@ function write(name: string, bug: string, members = ''): string {
 
 const search = (...flags: string[]) => runCli(a.here, 'search', '--no-shrink', ...flags);
 const SEARCH = ['x.yaml', '--faults', '--seeds', '12'];
+const SEEDS = Array.from({ length: 20 }, (_, i) => String(i + 1));
 async function report(...flags: string[]): Promise<Report> {
   return JSON.parse((await search(...flags, '--json')).stdout) as Report;
 }
@@ -60,6 +61,69 @@ describe.each([
     expect(() => loadScenario(write(name, bug, `${member}: '2s'`))).toThrow(
       new RegExp(`${member}: .*an integer from 1 to`),
     );
+  });
+});
+
+describe('protocol() without stated bounds', () => {
+  /** Like `write`, but the definition goes through `protocol`. */
+  function writePlain(name: string, bug: string, edit = (source: string) => source): string {
+    const file = write(name, bug);
+    const source = readFileSync(a.here.at('plugin.js'), 'utf8')
+      .replaceAll('membershipProtocol', 'protocol')
+      .replace(/ *(async|ownsNode): true,\n/g, '')
+      .replace(
+        'module.exports = ({ fields: { counter } }) => (',
+        "const { fields, protocol } = require('ringsim');\nconst { counter } = fields;\nmodule.exports = protocol(",
+      );
+    a.here.write('plugin.js', edit(source));
+    return file;
+  }
+  const adding = (members: string) => (source: string) => source.replace(/}\);$/, `${members}});`);
+
+  test.each([
+    ['lease', 'wallClock', 'oneHolder'],
+    ['ledger', 'lateDedupe', 'paidOnce'],
+  ])('catches the bug of %s, and passes once it is fixed', async (name, bug, site) => {
+    writePlain(name, bug);
+    expect((await report(...SEARCH, '--fail-fast')).failures).toMatchObject([{ site }]);
+    writePlain(name, 'none');
+    expect((await report(...SEARCH)).failures).toEqual([]);
+  });
+
+  test('follows the longest timeout, whichever scenario was generated before', () => {
+    const longestDelay = (timeout: string) => {
+      const edit = (source: string) => source.replace('[500, 200]', `['${timeout}', 200]`);
+      const scenario = loadScenario(writePlain('ledger', 'none', edit));
+      const steps = SEEDS.flatMap((seed) => generateScenario(scenario, seed).faults);
+      return Math.max(...steps.map((step) => ('disk' in step && step.slowSyncTicks) || 0));
+    };
+    expect(['2s', '100ms', '1500ms'].map(longestDelay)).toEqual([4000, 1000, 3000]);
+  });
+
+  test('keeps its settle time, and the stalls of schedules', () => {
+    const members = "settleTime: '100ms', tolerates: ['delay', 'partition', 'slow-disk']";
+    const scenario = loadScenario(writePlain('ledger', 'none', adding(members)));
+    expect(eventualTimesOf(scenario).settleTicks).toBe(100);
+    expect(scheduleSourceOf({ scenario, seed: '1' }, 'survivable')!.limits.stalls).toBe(true);
+  });
+
+  test('does not blame an eventual property for a sync that outlasts its fault', async () => {
+    const members = `settleTime: '100ms', tolerates: ['slow-disk'],
+    eventually: { prompt: (nodes) => [...nodes.values()].every(({ waited }) => waited < 50) },
+    create(host) {
+      let since = 0;
+      host.setTimer('1s', () => {});
+      async function write() {
+        await host.disk.sync();
+        since = host.monotonicNow();
+        host.setTimer(20, write);
+      }
+      write();
+      return { onRequest: { pay() {} }, inspect: () => ({ waited: host.monotonicNow() - since }) };
+    }`;
+    writePlain('ledger', 'none', adding(members));
+    const { code, stdout } = await search(...SEARCH, '--json');
+    expect([code, (JSON.parse(stdout) as Report).bounds.diskDelayTicks]).toEqual([0, 2000]);
   });
 });
 
