@@ -4,6 +4,7 @@ import { fields, membershipProtocol } from 'ringsim';
 
 export default membershipProtocol({
   name: 'mine',
+  async: true,
   messages: { heartbeat: { fields: { beat: fields.counter } } },
   // `inCourse` is the default, in ticks, for the course's scenarios.
   parameters: {
@@ -17,17 +18,20 @@ export default membershipProtocol({
   create(host, { introducers, periodTicks }) {
     let beat = 0;
 
-    function gossip() {
-      host.setTimer(periodTicks, gossip);
-      beat++;
-      for (const introducer of introducers) {
-        if (introducer !== host.self) host.send(introducer, { kind: 'heartbeat', beat });
+    async function gossip() {
+      for (;;) {
+        beat++;
+        for (const introducer of introducers) {
+          if (introducer !== host.self) host.send(introducer, { kind: 'heartbeat', beat });
+        }
+        // TODO: Send heartbeats to host.members() too. If a member was silent for removeTicks, call
+        // host.updateView(member, 'removed').
+        await host.sleep(periodTicks);
       }
-      // TODO: Send heartbeats to host.members() too. If a member was silent for removeTicks, call
-      // host.updateView(member, 'removed').
     }
 
-    gossip();
+    // The loop runs until the node stops, so do not await it.
+    void gossip();
     return {
       onMessage(_from, _message) {
         // TODO: Call host.updateView(from, 'alive'), and spread what you know about other members.
