@@ -183,3 +183,33 @@ describe('a node whose fsync hangs', () => {
     expect(await terminate()).toEqual([null, 'SIGTERM']);
   });
 });
+
+test('a node is killed if a write to its WAL hangs, but not if it is busy or suspended', async () => {
+  const code = `const fs = require('fs'), { writeSync } = fs;
+    fs.writeSync = (...args) =>
+      fs.existsSync(${quoted('stalled')}) ? fs.openSync(${quoted('fifo')}) : writeSync(...args);`;
+  const busy = `process.on('SIGUSR2', () => { while (!require('fs').existsSync(${quoted('done')})); });`;
+  const suspended = new ServeProcess('n3');
+  try {
+    await start({ nodeFlags: preload(code) });
+    await start({ nodeFlags: preload(busy) }, peer);
+    await start({}, suspended);
+    peer.child!.kill('SIGUSR2');
+    suspended.child!.kill('SIGSTOP');
+    // Their time would be up first.
+    await pause(3000);
+    a.here.write('stalled', '');
+    await expect(set()).rejects.toThrow();
+    await until(() => node.child!.signalCode === 'SIGKILL');
+    expect(node.log).toContain('n1 hangs in a system call');
+    a.here.write('done', '');
+    suspended.child!.kill('SIGCONT');
+    for (const spared of [peer, suspended]) {
+      await spared.kill('SIGTERM');
+      expect(spared.child!.exitCode).toBe(0);
+      expect(spared.log).not.toContain('hangs');
+    }
+  } finally {
+    await suspended.remove();
+  }
+}, 90_000);

@@ -14,6 +14,7 @@ import { keepHeapCompact } from '../../process/compact-heap';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { onStopSignal } from '../../process/stop-signals';
 import { isolatedLookup } from '../../process/isolated-lookup';
+import { killIfStuck } from '../../process/watchdog';
 import { readServerCredentials } from '../../flags/credentials';
 import { serveFlags } from './serve-flags';
 import { redisCliCommand, ServeLog } from './serve-log';
@@ -123,6 +124,7 @@ export const serve = command({
         });
       };
       onStopSignal(['SIGINT', 'SIGTERM'], stop);
+      killIfStuck(STOP_MS_MAX, `${nodeId} hangs in a system call and must end; check the disk\n`);
       node.started.then(() => {
         const client = redisCliCommand(port, access);
         if (grpc !== undefined) log.write('grpc', `${nodeId} serves gRPC on ${host}:${grpc.port}`);
