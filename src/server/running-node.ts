@@ -137,11 +137,13 @@ export class RunningNode {
   ): Promise<SessionExit | undefined> {
     if (this.isStopping) return undefined;
     const stored = loadIdentity(this.options);
-    const passwordKeys =
-      this.options.secret === undefined ? loadPasswordKeys(this.options, stored) : undefined;
     const ended = new Promise<SessionExit | undefined>((resolve) => {
       this.endSession = resolve;
     });
+    const passwordKeys =
+      this.options.secret === undefined
+        ? await loadPasswordKeys(this.options, stored, guard)
+        : undefined;
     const table = this.rocksDb && new RocksTable(this.rocksDb, guard.lock.path);
     guard.table = table;
     if (table !== undefined)
@@ -164,6 +166,7 @@ export class RunningNode {
     const exit = await ended;
     this.server = undefined;
     await server.close();
+    await passwordKeys?.retirement;
     await guard.checkAfterSession(server.watermark());
     return exit;
   }

@@ -1,10 +1,12 @@
 /** A `serve` process, and the commands around it, on a machine that misbehaves. */
 
 import { execFileSync } from 'node:child_process';
-import { statSync } from 'node:fs';
+import { once } from 'node:events';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { describeLostFiles } from './support/lost-files';
+import { TAMPERING } from './support/tampering';
 import { ServeProcess, type StartOptions } from './lsm/serve-process';
 
 const a = tempDirectoryPerTest();
@@ -44,6 +46,26 @@ test('with its data and its log on a full disk, a node reports that and serves r
 });
 
 describeLostFiles('log', ['log', 'snapshot', 'node.json']);
+
+test('without fsync, a node stops if its WAL is shortened, and then reports the loss', async () => {
+  const options = { storage: 'kind: log, fsync: never', timeout: '2s' };
+  await node.start(options);
+  await send('SET', 'k', 'v'.repeat(10_000));
+  TAMPERING.shortened(join(node.directory, 'log'));
+  expect(await once(node.child!, 'close')).toEqual([1, null]);
+  await node.spawn(options);
+  await node.until(() => node.log.includes('ready for clients'));
+  expect(node.log).toContain('"log" is damaged');
+});
+
+test('a node stops if its peer keys are removed', async () => {
+  const file = join(node.folder, 'password');
+  writeFileSync(file, 'a long enough password', { mode: 0o600 });
+  await node.start({ storage: 'kind: log', serveFlags: ['--password-file', file] });
+  TAMPERING.removed(join(node.directory, 'peer-keys.json'));
+  expect(await once(node.child!, 'close')).toEqual([1, null]);
+  expect(node.log).toContain('the file peer-keys.json was removed');
+});
 
 test('a node that restarts on a full disk waits for space', async () => {
   await start();

@@ -108,9 +108,8 @@ export class WalStorage<S extends WalState = WalState> implements Storage {
     makeState: StateFactory<S>,
   ) {
     this.disk = new DiskTaskRunner(host);
-    // Without fsync, a power loss could leave the watermark ahead of the WAL.
-    if (options.guardsFiles && options.fsync !== 'never')
-      this.watermark = new WatermarkWriter(host, this.disk);
+    if (options.guardsFiles)
+      this.watermark = new WatermarkWriter(host, this.disk, options.fsync !== 'never');
     this.state = makeState(this.disk, () => {
       this.flush();
     });

@@ -24,17 +24,20 @@ export class WatermarkWriter {
   private durable = 0;
   private isScheduled = false;
 
+  /** @param isWalSynced if not, only `content` is kept, because a power loss could shorten the WAL */
   constructor(
     private readonly host: Host,
     private readonly disk: DiskTaskRunner,
+    private readonly isWalSynced: boolean,
   ) {}
 
   /**
-   * Notes that the WAL has been synced up to a sequence number.
+   * Notes that the WAL has reached a sequence number.
    * @param isNewFile whether the watermark does not cover the current WAL file yet
    */
   advance(number: number, isNewFile: boolean): void {
     this.durable = number;
+    if (!this.isWalSynced) return;
     if (isNewFile) this.write();
     else if (!this.isScheduled) {
       this.isScheduled = true;

@@ -1,15 +1,16 @@
 /** Keeps the keys that a node without a cluster secret accepts from peers in `peer-keys.json`. */
 
 import { scryptSync } from 'node:crypto';
-import { closeSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
 import { InputError } from '../../common/input-error';
 import type { StoredIdentity } from '../../node/cluster/identity';
 import type { ServeOptions } from '../config/serve-options';
+import type { DirectoryGuard } from '../host/directory-guard';
+import { PEER_KEYS_FILE, replaceFile } from '../host/identity-file';
 import { NO_KEY, PasswordKeys } from '../net/password-keys';
 
-const FILE = 'peer-keys.json';
 /** While a member is down, every password change adds a key. The oldest are then dropped. */
 const KEYS_MAX = 8;
 const PASSWORD_REMOVED =
@@ -26,17 +27,18 @@ const schema = z.object({
  * nor needs a key.
  * @throws InputError if the file is damaged or cannot be written
  */
-export function loadPasswordKeys(
+export async function loadPasswordKeys(
   { directory, password, onNotice }: Pick<ServeOptions, 'directory' | 'password' | 'onNotice'>,
   identity: StoredIdentity | undefined,
-): PasswordKeys | undefined {
+  guard: DirectoryGuard,
+): Promise<PasswordKeys | undefined> {
   const stored = readKeys(directory);
   // Passwords may be weak, so make each guess against a proof or this file expensive.
   const current =
     password === undefined ? NO_KEY : scryptSync(password, 'ringsim peers', 32).toString('hex');
   const hasPeers = identity !== undefined && 'cluster' in identity && identity.peers.length > 0;
   const all = [...new Set([current, ...(hasPeers ? stored : [])])].slice(0, KEYS_MAX);
-  if (all.join() !== stored.join()) writeKeys(directory, all);
+  if (all.join() !== stored.join()) await writeKeys(guard, all);
   // A forgotten flag or a wrong file looks like an intended change, and the peers accept both.
   if (stored[0] !== NO_KEY && stored[0] !== current) {
     onNotice?.('passwordDiffers', password === undefined ? PASSWORD_REMOVED : PASSWORD_REPLACED);
@@ -44,12 +46,10 @@ export function loadPasswordKeys(
   if (all.join() === NO_KEY) return undefined;
   const keys = new PasswordKeys(all, () => {
     onNotice?.('passwordChanged', 'every member now uses the same password setting as this node');
-    try {
-      writeKeys(directory, [current]);
-    } catch (error) {
+    return writeKeys(guard, [current]).catch((error: unknown) => {
       // The next start retires the previous keys again.
       onNotice?.('saveFailed', (error as Error).message);
-    }
+    });
   });
   keys.observe(identity);
   if (password !== undefined && keys.awaited.length > 0) {
@@ -62,7 +62,7 @@ export function loadPasswordKeys(
 }
 
 function readKeys(directory: string): readonly string[] {
-  const path = join(directory, FILE);
+  const path = join(directory, PEER_KEYS_FILE);
   try {
     return schema.parse(JSON.parse(readFileSync(path, 'utf8'))).keys;
   } catch (error) {
@@ -76,18 +76,7 @@ function readKeys(directory: string): readonly string[] {
   }
 }
 
-function writeKeys(directory: string, keys: readonly string[]): void {
-  const path = join(directory, FILE);
-  try {
-    writeFileSync(`${path}.new`, JSON.stringify({ format: 1, keys }), { mode: 0o600, flush: true });
-    renameSync(`${path}.new`, path);
-    const descriptor = openSync(directory, 'r');
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
-  } catch (error) {
-    throw new InputError(path, `cannot be written: ${(error as Error).message}`);
-  }
+function writeKeys(guard: DirectoryGuard, keys: readonly string[]): Promise<void> {
+  const text = JSON.stringify({ format: 1, keys });
+  return guard.change([PEER_KEYS_FILE], (path) => replaceFile(path, PEER_KEYS_FILE, text));
 }

@@ -15,14 +15,14 @@ import {
 } from '../../hash-table/storage/file-names';
 import { type DirectoryLock, isSameFile } from './directory-lock';
 import { PRIVATE_FILE } from './file-modes';
-import { IDENTITY_FILE } from './identity-file';
+import { IDENTITY_FILE, PEER_KEYS_FILE } from './identity-file';
 import type { RocksTable } from './rocks-table';
 
 const CHECK_INTERVAL_MS = 250;
 /** A table can have thousands of files, so they take turns. */
 const TABLE_FILES_PER_CHECK = 16;
 
-export const DURABLE_FILES: readonly string[] = [IDENTITY_FILE, ...STORAGE_FILES];
+export const DURABLE_FILES: readonly string[] = [IDENTITY_FILE, PEER_KEYS_FILE, ...STORAGE_FILES];
 /** Files that were set aside are not guarded, because the operator may delete them. */
 const GUARDED_FILES = [...DURABLE_FILES, NEW_SNAPSHOT, NEW_WAL];
 

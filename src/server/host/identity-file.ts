@@ -11,6 +11,7 @@ import { identitySchema, legacyIdentitySchema } from '../cluster-schemas';
 import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 
 export const IDENTITY_FILE = 'node.json';
+export const PEER_KEYS_FILE = 'peer-keys.json';
 const DATA_FILES = [TABLE, ...STORAGE_FILES];
 const FORMAT = 3;
 /**
@@ -91,15 +92,16 @@ function readJson(path: string): unknown {
   }
 }
 
-/**
- * Replaces `node.json` atomically. On failure, rejects with an InputError and leaves the old file
- * in place.
- */
-export async function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
-  const path = join(directory, IDENTITY_FILE);
+export function writeIdentity(directory: string, identity: StoredIdentity): Promise<void> {
   const format =
     'cluster' in identity && identity.isAtomic === true ? FORMAT : FORMAT_BEFORE_ATOMIC;
   const text = `${JSON.stringify({ format, ...identity }, undefined, 2)}\n`;
+  return replaceFile(directory, IDENTITY_FILE, text);
+}
+
+/** Atomic. On failure, rejects with an InputError and leaves the old file in place. */
+export async function replaceFile(directory: string, name: string, text: string): Promise<void> {
+  const path = join(directory, name);
   try {
     const file = await open(`${path}.new`, 'w', PRIVATE_FILE);
     try {

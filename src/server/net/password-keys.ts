@@ -19,6 +19,8 @@ export const NO_KEY = '';
 export class PasswordKeys implements PeerAuthentication {
   /** Older releases ignore this field, and nodes with a secret do not mistake it for theirs. */
   readonly nonceField = 'passwordNonce';
+  /** Resolves once `onRetired` has finished, if it was called. */
+  retirement: Promise<void> | undefined;
   /** The IDs of the peers whose latest handshake used the current key. */
   private readonly upToDate = new Set<string>();
   /** The open connections that were authenticated with a previous key. */
@@ -28,7 +30,7 @@ export class PasswordKeys implements PeerAuthentication {
   /** @param keys the current key, and then the previous ones */
   constructor(
     private keys: readonly string[],
-    private readonly onRetired: () => void,
+    private readonly onRetired: () => Promise<void>,
   ) {}
 
   /** The IDs of the members that keep the previous keys from being retired. */
@@ -85,7 +87,7 @@ export class PasswordKeys implements PeerAuthentication {
     if (this.keys.length === 1 || this.awaited.length > 0) return;
     this.keys = this.keys.slice(0, 1);
     for (const socket of this.outdated) socket.destroy();
-    this.onRetired();
+    this.retirement = this.onRetired();
   }
 }
 
