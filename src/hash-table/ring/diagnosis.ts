@@ -40,6 +40,8 @@ export interface RingFacts {
   readonly writeQuorum: number;
   /** Nodes that have not finished streaming for the active ring change. */
   readonly awaited: readonly Address[];
+  /** The cluster's members, which include the owners even if every node has lost the ring. */
+  readonly members?: readonly Address[];
   readonly isUp: (node: Address) => boolean;
   readonly conditionsOf: (node: Address) => readonly (RingCondition | NodeCondition)[];
 }
@@ -86,7 +88,8 @@ export function diagnose(facts: RingFacts): DiagnosedProblem[] {
   const down = participantsOf(state).filter((node) => !isUp(node));
   const areVotesLost = down.length === 0 && !canDecide(facts);
   const hasShrunk = state.forced !== undefined && !isMoving(state) && countOwners(state) < replicas;
-  const damaged = nodesWith(facts, 'needsSalvage');
+  const known = new Set([...participantsOf(state), ...(facts.members ?? [])]);
+  const damaged = nodesWith(facts, 'needsSalvage', [...known]);
   const rebuilding = nodesWith(facts, 'rebuilding').filter((node) => !damaged.includes(node));
   const problems: DiagnosedProblem[] = [
     { cause: 'needsSalvage', nodes: damaged },
@@ -175,10 +178,9 @@ function isRebuildStuck(facts: RingFacts): boolean {
 function nodesWith(
   { state, isUp, conditionsOf }: RingFacts,
   condition: RingCondition | NodeCondition,
+  among = participantsOf(state),
 ): Address[] {
-  return participantsOf(state).filter(
-    (node) => isUp(node) && conditionsOf(node).includes(condition),
-  );
+  return among.filter((node) => isUp(node) && conditionsOf(node).includes(condition));
 }
 
 function isServing({ state, isUp }: RingFacts, node: Address): boolean {

@@ -189,6 +189,7 @@ export class ActiveNode {
     const facts = this.node.ringFacts()!;
     return {
       ...facts,
+      members: [this.host.self, ...this.identityStore.peers.present.map(({ number }) => number)],
       conditionsOf: (each) => [...facts.conditionsOf(each), ...this.conditionsOf(each)],
     };
   }

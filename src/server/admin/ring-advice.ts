@@ -154,7 +154,9 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       if (participantsOf(facts.state).length === 1) {
         return [
           `Data on ${ids} is damaged or missing, and there is no other replica to rebuild it from.`,
-          `Stop ${ids} and run the salvage command on its data directory.`,
+          (facts.members?.length ?? 1) === 1
+            ? `Stop ${ids} and run the salvage command on its data directory.`
+            : 'Start any node that is down, and salvage any that is damaged. If the problem remains, every copy of the ring is lost: stop all nodes, and run fork and then salvage on each data directory to read what is left.',
         ];
       }
       return [

@@ -2,6 +2,7 @@ import { queriesOf } from '../../../src/node/cluster/queries';
 import { diagnose } from '../../../src/hash-table/ring/diagnosis';
 import { LOG_DEFAULTS } from '../../../src/hash-table/storage/storage-options';
 import type { Action } from '../../../src/scenario/model/fault-plan';
+import { diagnosisFields } from '../../../src/server/admin/ring-advice';
 import { findHealthProblem } from '../../../src/server/metrics/health';
 import { ProductionCluster } from '../../support/production-cluster';
 
@@ -95,4 +96,18 @@ test.each([
   expect(cluster.request(3, 'read', 'a')).toBe(result);
   for (const node of damaged)
     expect(health(cluster, node)?.includes('salvage')).toBe(result === 'v' ? undefined : true);
+});
+
+test('a cluster that has grown from one node and lost its ring names every damaged node', () => {
+  const cluster = new ProductionCluster({ nodes: 3 }, '1', {
+    flags: (node) => ({ bootstrapExpect: undefined, ...(node === 1 && { join: [] }) }),
+    lookup: (_, name) => [name],
+  });
+  filled(cluster.wait(12)).inject({ crash: { nodes: [1, 2, 3] } });
+  for (const node of [2, 3]) cluster.directory(node).disk.perform({ kind: 'unlink', file: 'log' });
+  cluster.inject({ start: { nodes: [1] }, wipe: true }, { start: { nodes: [2, 3] } });
+  const facts = queriesOf(cluster.wait(REBUILD_SECONDS).active(1)!, 0).ringFacts();
+  const fields = diagnosisFields(facts, (nodes) => nodes.join());
+  expect(fields['problem_1']).toContain('Data on 2,3 is damaged');
+  expect(fields['fix_2']).toContain('run fork');
 });
