@@ -159,8 +159,9 @@ function prepareSearch(
     const { hasPassed, lines } = summarize(first, results.results(), list, running());
     if (!hasPassed) throw errorOf(lines);
     if (watched?.isVacuous() === true && !isReplay()) throw errorOf(prose(NOTHING_ASSERTED));
+    // A pass without notes needs the title most: it may have run without its plug-in.
     const title = prose(`${name}: ${describeSubject(first)}`);
-    if (lines.length > 0) console.info([...title, ...lines].join('\n'));
+    console.info([...title, ...lines].join('\n'));
   };
   return { name, search };
 }

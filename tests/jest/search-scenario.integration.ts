@@ -41,7 +41,10 @@ describe('an assertion', () => {
     const report = reportOf(scenarioOf(THREE), { seeds: 3, events: 'messages' }, (run) => {
       if (run.events.where({ kind: 'sent' }).length > 0) seeds.push(run.seed);
     });
-    expect([report, seeds]).toEqual(['passed', ['1', '2', '3']]);
+    expect([report, seeds]).toEqual([
+      'passed x: built-in protocol heartbeat, no store, 3 nodes',
+      ['1', '2', '3'],
+    ]);
   });
 
   test('gets the settings, workload and duration as written', () => {
