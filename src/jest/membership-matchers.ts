@@ -4,9 +4,12 @@ import type { MatcherContext, MatcherResult } from './matcher';
 import { JoinTracker } from '../analysis/checks/membership/join-tracker';
 import { RemovalTracker } from '../analysis/checks/membership/removal-tracker';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
+import { runAsWritten } from '../application/run-scenario';
+import { replayScenario } from '../history/replay-scenario';
 import { nodeName } from '../host/base/address';
 import {
   addressOf,
+  asRecorded,
   formatRunDuration,
   formatRunTime,
   names,
@@ -19,6 +22,9 @@ import { checkObservers, type By, formatNodeTimes } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
 import { findCheckToExplain } from './evaluate-check';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
+
+/** Bounds the time that a longer replay adds, as a multiple of the run's length. */
+const EXTENSION_MAX = 10;
 
 /** Options that select which nodes must observe a join or a removal, and how soon. */
 export interface Observers {
@@ -44,10 +50,11 @@ export function toHaveJoined(
 ): MatcherResult {
   const run = requireRun(received, 'toHaveJoined');
   requireOptions(observers, ['by', 'within']);
-  const finding =
+  const finding = decide(this, run, observers, (each) =>
     node === undefined
-      ? checkAllJoined(run, observers)
-      : checkJoined(run, node, observers, this.isNot === true);
+      ? checkAllJoined(each, observers)
+      : checkJoined(each, node, observers, this.isNot === true),
+  );
   const args = node === undefined ? [] : [node, isEmpty(observers) ? undefined : observers];
   const toExplain = () => {
     if (this.isNot === true) return undefined;
@@ -127,8 +134,20 @@ export function toHaveRemoved(
 ): MatcherResult {
   const run = requireRun(received, 'toHaveRemoved');
   requireOptions(observers, ['by', 'within']);
-  const { by } = observers;
-  const within = ticksWithin(observers.within, run);
+  const finding = decide(this, run, observers, (each) =>
+    checkRemoved(each, node, observers, this.isNot === true),
+  );
+  const args = [node, isEmpty(observers) ? undefined : observers];
+  return buildResult(this, run, 'toHaveRemoved', args, finding);
+}
+
+function checkRemoved(
+  run: ObservedRun,
+  node: string,
+  { by, within: limit }: Observers,
+  isNot: boolean,
+): MatcherFinding {
+  const within = ticksWithin(limit, run);
   const subject = addressOf(node, run);
   const removal = run.events.replayInto(new RemovalTracker(subject));
   const { failedAt, observers: all, removedAt } = removal;
@@ -141,7 +160,7 @@ export function toHaveRemoved(
     failedAt !== undefined && within !== undefined && failedAt + within > run.now;
   // Under `.not`, `by` defaults to `any`, so the assertion is that no node removed the member.
   const { pass, isUndecided, who, whoNegated } = checkObservers(
-    by ?? (this.isNot === true ? 'any' : 'all'),
+    by ?? (isNot ? 'any' : 'all'),
     run,
     all,
     inTime,
@@ -151,7 +170,7 @@ export function toHaveRemoved(
   const missing = [...all].filter((other) => !removedAt.has(other));
   const late = [...removedAt].filter(([other]) => all.has(other) && !inTime(other));
   const claim = `to have removed ${name}${formatTimeLimit(within, run)}`;
-  const finding = {
+  return {
     pass,
     isUndecided,
     expected: `${who} ${claim}`,
@@ -165,7 +184,7 @@ export function toHaveRemoved(
       ...(late.length === 0 ? [] : [`removed too late by ${formatNodeTimes(late, run)}`]),
     ],
     toExplain: () => {
-      if (this.isNot !== true && missing.length > 0) {
+      if (!isNot && missing.length > 0) {
         return findCheckToExplain({ check: 'failedRemoved', withinTicks: 0 }, run, subject);
       }
       // The removal was unexpected or late, so explain the last removal event.
@@ -173,8 +192,23 @@ export function toHaveRemoved(
       return removals.findLast(({ member }) => member === name)?.id;
     },
   };
-  const args = [node, isEmpty(observers) ? undefined : observers];
-  return buildResult(this, run, 'toHaveRemoved', args, finding);
+}
+
+/** If the run ends before the time limit, a negated matcher passes only if it also does in a longer replay. */
+function decide(
+  { isNot }: MatcherContext,
+  run: ObservedRun,
+  { within }: Observers,
+  check: (run: ObservedRun) => MatcherFinding,
+): MatcherFinding {
+  const finding = check(run);
+  if (isNot !== true || finding.isUndecided !== true || asRecorded(run) !== undefined)
+    return finding;
+  const durationTicks = run.now + Math.min(ticksWithin(within, run)!, EXTENSION_MAX * run.now);
+  const longer = check(
+    runAsWritten({ ...replayScenario(run.record()), durationTicks }, { seed: run.seed }),
+  );
+  return { ...finding, isUndecided: longer.pass || longer.isUndecided === true };
 }
 
 export function toHaveFalseRemovals(this: MatcherContext, received: unknown): MatcherResult {

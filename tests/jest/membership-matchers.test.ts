@@ -1,5 +1,5 @@
 import '../../src/jest';
-import { cluster, simulation } from '../../src/index';
+import { cluster, runScenario, simulation } from '../../src/index';
 import { history, messageOf, observation } from './support/observations';
 
 /**
@@ -276,26 +276,31 @@ describe('toHaveRemoved', () => {
 });
 
 describe('a time limit after the end of the run', () => {
-  const crashed = observation(history().startsTogether(1, 2, 3).at(50).crashes(3).at(60));
-
   const UNDECIDED = 'undecided: the run ended before the time limit';
+  // A removal takes about 21 s.
+  const crashed = runScenario(cluster({ duration: '15s', nodes: 3 }).at('10s').crash('n3'));
+  const starting = runScenario(cluster({ duration: '1ms', nodes: 3 }));
 
   test('leaves a removal undecided, with or without `.not`', () => {
     for (const assertion of [expect(crashed), expect(crashed).not])
       expect(() => {
-        assertion.toHaveRemoved('n3', { within: 30 });
+        assertion.toHaveRemoved('n3', { within: '30s' });
       }).toThrow(UNDECIDED);
   });
 
-  test.each(['n4', undefined])('leaves the join of %s undecided', (node) => {
+  test.each(['n1', undefined])('leaves the join of %s undecided', (node) => {
     expect(() => {
-      expect(untold).not.toHaveJoined(node, { by: 'all', within: 30 });
+      expect(starting).not.toHaveJoined(node, { by: 'all', within: '30s' });
     }).toThrow(UNDECIDED);
+  });
+
+  test('passes a negated matcher that holds in a longer run', () => {
+    expect(crashed).not.toHaveRemoved('n3', { within: '10s' });
   });
 
   test('does not matter once the result is known', () => {
     expect(untold).toHaveJoined('n4', { by: 'any', within: 30 });
-    expect(crashed).not.toHaveRemoved('n3', { within: 10 });
+    expect(crashed).not.toHaveRemoved('n3', { within: '5s' });
   });
 });
 
