@@ -29,3 +29,11 @@ test.each<[string, unknown]>([
   expect(adaptStore(store).messages.warnings.join()).toContain(`${key} is ignored`);
   expect(() => adaptStore({ ...store, ownsNode: true })).toThrow(key);
 });
+
+test.each([0.5, () => true])(
+  'a store with eventual properties can keep %p as sometimes',
+  (helper) => {
+    const store = { ...STORE, eventually: {}, settleTicks: () => 1, sometimes: helper };
+    expect(adaptStore(store).messages.warnings.join()).toContain('sometimes is ignored');
+  },
+);

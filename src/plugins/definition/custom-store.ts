@@ -119,10 +119,12 @@ const FORMERLY_FREE: Readonly<Record<string, (value: unknown) => boolean>> = {
 };
 
 function helperKeysOf(members: Members): string[] {
-  if ('ownsNode' in members || 'eventually' in members) return [];
+  if (members['ownsNode'] === true) return [];
+  // A store with either member is from after release 0.5, when only `sometimes` was still free.
+  const isLater = 'ownsNode' in members || 'eventually' in members;
   return Object.keys(members).filter(
     (key) =>
-      Object.hasOwn(FORMERLY_FREE, key) &&
+      (isLater ? key === 'sometimes' : Object.hasOwn(FORMERLY_FREE, key)) &&
       members[key] !== undefined &&
       !FORMERLY_FREE[key]!(members[key]),
   );
