@@ -19,6 +19,17 @@ export class ChangeDetector {
   }
 }
 
+/** Returns a node of `before` whose state differs in `after`, or else its first. */
+export function changedNode(
+  before: ReadonlyMap<Address, unknown>,
+  after: ReadonlyMap<Address, unknown>,
+): Address {
+  const detector = new ChangeDetector();
+  for (const [node, state] of before) detector.hasChanged(node, state);
+  const nodes = [...before.keys()];
+  return nodes.findLast((node) => detector.hasChanged(node, after.get(node))) ?? nodes[0]!;
+}
+
 /** Returns false if the value could hide a part of its state, as a function or an instance can. */
 function flatten(value: unknown, values: unknown[]): boolean {
   if (typeof value === 'function' || values.length > VALUES_MAX) return false;

@@ -11,12 +11,14 @@ import type { Scenario } from '../scenario/model/scenario';
 import { ReactorError } from '../simulation/execution-context';
 import type { SimulatedDisk } from '../simulation/disk';
 import type { Kernel } from '../simulation/kernel';
-import { ChangeDetector } from './change-detector';
+import { ChangeDetector, changedNode } from './change-detector';
 import type { LastHandled } from './last-handled';
 import type { ScheduleRunner } from './schedule/schedule-target';
 
 /** Bounds the cost of following the clock if ticks are short. */
 const CLOCK_POLLS_PER_SETTLE_TIME = 5000;
+/** The interval between rechecks grows with the run's age, which bounds their cost in a long run. */
+const RECHECK = { minTicks: 10, shareOfAge: 0.001 };
 /** With more nodes, it is cheaper to look for a change in one than to evaluate a property of all. */
 const FEW_NODES = 16;
 
@@ -30,6 +32,8 @@ export class PluginMonitors {
   private readonly deadlines: Deadlines | undefined;
   /** The monitors whose next poll of the clock is scheduled. */
   private readonly polled = new Set<PropertyMonitor>();
+  /** The monitors whose next recheck of the invariants is scheduled. */
+  private readonly rechecked = new Set<PropertyMonitor>();
   /** A detector is valid only while it sees every update. */
   private readonly detectors = new Map<PropertyMonitor, ChangeDetector>();
 
@@ -78,6 +82,7 @@ export class PluginMonitors {
 
   afterUpdate(monitor: PropertyMonitor, node: Address, state: unknown): void {
     const { detectors } = this;
+    if (monitor.needsRecheck && !this.rechecked.has(monitor)) this.scheduleRecheck(monitor);
     if (!this.isDue(monitor)) {
       detectors.delete(monitor);
       return;
@@ -104,6 +109,22 @@ export class PluginMonitors {
     } catch (error) {
       throw ReactorError.wrap(error, where);
     }
+  }
+
+  /** Time alone can violate an invariant, as when a step of the clock revives a lease. */
+  private scheduleRecheck(monitor: PropertyMonitor): void {
+    const ticks = Math.max(RECHECK.minTicks, Math.ceil(this.now * RECHECK.shareOfAge));
+    this.rechecked.add(monitor);
+    this.kernel.at(this.now + ticks, 'application', () => {
+      this.rechecked.delete(monitor);
+      if (!monitor.needsRecheck) return;
+      const before = monitor.timedStates();
+      for (const event of this.evaluate('a property', () => monitor.recheck())) {
+        const node = changedNode(before, monitor.timedStates());
+        this.kernel.log.emit(customStoreEvents.numberOf(event.kind), node, 0, 0, 0, event, 0, 0);
+      }
+      this.scheduleRecheck(monitor);
+    });
   }
 
   private sampleEvery(ticks: number): void {

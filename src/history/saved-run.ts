@@ -123,6 +123,7 @@ const verdict = object<Verdict>({
   assertions: optional(list(object({ source: text, wasReached: flag }))),
   milestones: optional(list(object({ name: text, wasReached: flag }))),
   waiting: optional(list(text)),
+  isSampled: optional(flag),
 });
 const anything: Validator = () => undefined;
 const savedRunValidator = (protocols: Protocols): Validator =>

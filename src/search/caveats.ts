@@ -12,6 +12,7 @@ export const CAVEAT_KINDS = [
   'noOrderRuns',
   'unconfirmed',
   'untestedSyncs',
+  'sampled',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -30,6 +31,7 @@ export function caveatsOf(kind: CaveatKind, subjects: readonly string[] = ['']):
 const FOR_ORDER_RUNS =
   'most need `delay` under `tolerates`; see docs/reference/generated-faults.md';
 const FOR_SYNCS = 'add `power-failure` to `tolerates`, and set `disk.fsync`';
+const FOR_CHANGES = 'stop the clients earlier to see every change';
 
 /** @param all the number of runs in the search */
 export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
@@ -46,6 +48,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Checks that a search with an assertion requires only if you list them', 'notAdded'),
     ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
+    ...line(`Checks that only took samples (${FOR_CHANGES})`, 'sampled', all),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(

@@ -109,7 +109,11 @@ export function seedResultOf(
     return [{ goal: formatGoal(expectation), isCondition: true, runs }];
   });
   const waiting = expected.flatMap(({ verdict }) => verdict.waiting ?? []);
-  const caveats = expected.length === 0 ? caveatsOf('noChecks') : caveatsOf('waiting', waiting);
+  const sampled = expected.flatMap(({ verdict }) => (verdict.isSampled ? verdict.check : []));
+  const caveats =
+    expected.length === 0
+      ? caveatsOf('noChecks')
+      : [...caveatsOf('waiting', waiting), ...caveatsOf('sampled', sampled)];
   const failed = unmet.find(({ isUndecided }) => !isUndecided);
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
   const open = unmet.filter((each) => each.isUndecided && failureOf(each).code !== UNREACHED);

@@ -20,7 +20,7 @@ describe.each(['monotonicNow', 'wallNow'] as const)('a lease on %s', (clock) => 
     };
     return cluster(SIZE, { protocol: { ...BASE, create, ...properties } });
   };
-  const invariants = { one: (nodes: Map<string, unknown>) => holders(nodes) <= 1 };
+  const invariants = { one: (nodes: ReadonlyMap<string, unknown>) => holders(nodes) <= 1 };
 
   test.each([
     [50, true],
@@ -30,6 +30,18 @@ describe.each(['monotonicNow', 'wallNow'] as const)('a lease on %s', (clock) => 
     expect(verdictOf(runScenario(scenario))).toMatch(overlaps ? /^fail/ : /^pass/);
     const bare = new BareCluster(new BareSetup(scenario, '1'), { from: 1000, seed: 0, steps: [] });
     expect(bare.play(1000)?.site).toBe(overlaps ? 'one' : undefined);
+  });
+
+  test.each([
+    [150, /^fail: n2 violated one at 1[56]\d ms/],
+    [200, /^pass/],
+  ])('is checked between handlers, if the second starts by itself at %i', (start, verdict) => {
+    const create = (host: PluginHost) => {
+      const [from, until] = host.self === 1 ? [0, 200] : [start, 300];
+      return { onMessage: ignore, inspect: () => host[clock]() >= from && host[clock]() < until };
+    };
+    const protocol = { ...BASE, create, invariants };
+    expect(verdictOf(runScenario(cluster(SIZE, { protocol })))).toMatch(verdict);
   });
 
   test('is current in an assumption', () => {
@@ -94,7 +106,7 @@ describe('an eventual property with 400 ticks to settle', () => {
   test.each<[string, number[], number[], RegExp]>([
     ['between two samples', [1005, 1010], [], /^fail: calm did not hold at 1.005 s/],
     ['within one tick', [1005, 1005], [], /^fail: calm did not hold at 1.005 s/],
-    ['after an operation', [1005, 1400], [1000], /^pass: calm held from 1.4 s on/],
+    ['after an operation', [1005, 1400], [1000], /^pass: calm held from 1.4 s on$/],
     ['too long after it', [1005, 1401], [1000], /^fail: .* 1.4 s, .* last operation was at 1 s/],
     ['while operations continue', [1005, 1600], [1000, 1300], /^pass/],
     ['before an operation', [995, 1100], [1000], /^fail: calm did not hold at 995 ms/],
@@ -102,7 +114,13 @@ describe('an eventual property with 400 ticks to settle', () => {
     ['for good after one', [1005], [1000], /^fail: calm did not hold at the end/],
     ['after a late operation', [1905], [1900], /^unknown: .*stop the clients earlier/],
     ['long before the last operation', [1005, 1100], [1000, 1300, 1600, 1900], /^pass/],
-    ['never, although clients work to the end', [], [300, 600, 900, 1200, 1500, 1900], /^pass/],
+    [
+      'never, although clients work to the end',
+      [],
+      [300, 600, 900, 1200, 1500, 1900],
+      /^pass.*only samples/,
+    ],
+    ['never, and clients rest once', [], [300, 1200, 1500, 1900], /^pass: .* on$/],
   ])('is violated %s', (_, flips, puts, verdict) => {
     expect(verdictWith(flips, puts)).toMatch(verdict);
   });

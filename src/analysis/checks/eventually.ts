@@ -42,6 +42,8 @@ export class Eventually implements EventSink {
   /** The latest that outlasted the deadline of its action, which no later action excuses. */
   private readonly overdue = new Map<string, Violation>();
   private readonly ofStore: readonly string[];
+  /** The latest tick at which the store's properties were evaluated at every change. */
+  private lastWatched = 0;
   /** The running nodes, and whether each is paused. */
   private readonly up = new Map<Address, boolean>();
 
@@ -54,6 +56,7 @@ export class Eventually implements EventSink {
 
   on(event: EventView): void {
     const { kind, id, time, node } = event;
+    if (time > this.deadlines.of('store')) this.lastWatched = time;
     if (kind !== 'propertyChanged') this.deadlines.on(event);
     for (const violation of this.latest.values()) {
       if (violation.until !== Infinity) continue;
@@ -110,7 +113,14 @@ export class Eventually implements EventSink {
     const excused = [...this.latest.values()].filter(({ until }) => until > deadlines.after(since));
     const start = Math.max(since, ...excused.map(startOf));
     const deadline = deadlines.after(start);
-    if (deadline < now) return pass(CHECK, `${names.join(', ')} held from ${time(deadline)} on`);
+    if (deadline < now) {
+      const held = `${names.join(', ')} held from ${time(deadline)} on`;
+      const wasWatched = this.lastWatched > deadline || now > deadlines.of('store');
+      if (wasWatched || this.ofStore.length === 0) return pass(CHECK, held);
+      const rest = `stop the clients more than ${time(deadlines.times.settleTicks)} before the end`;
+      const reason = `${held}, but only samples were taken; to see every change, ${rest}`;
+      return { ...pass(CHECK, reason), isSampled: true };
+    }
     const advice = start > since ? ', so stop the clients earlier' : '';
     const why = isFaulty ? 'a fault has not ended' : lastOf(start) + advice;
     return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };

@@ -73,16 +73,25 @@ export class PropertyMonitor implements ViewStore {
     if (dueNow + this.eventually.size + this.assumptions.size === 0) return [];
     this.inspect(address, node);
     if (dueNow > 0) this.refresh(address);
-    const violations: RecordedViolation[] = [];
-    for (const [name, invariant] of this.holding) {
-      const detail = this.evaluate('invariant', name, invariant);
-      if (detail === true) continue;
-      this.holding.delete(name);
-      violations.push({ kind: 'invariantViolated', name, detail });
-    }
-    this.reportCoverage();
+    const violations = this.check();
     this.run.afterUpdate?.(this, address, this.byAddress.get(address));
     return violations;
+  }
+
+  /** Whether time alone could violate an invariant, or reach a `sometimes` property. */
+  get needsRecheck(): boolean {
+    return this.timed.size > 0 && this.holding.size + this.unreached.size > 0;
+  }
+
+  /** Returns the invariants that the passing of time has violated. */
+  recheck(): RecordedViolation[] {
+    this.refresh();
+    return this.check();
+  }
+
+  /** Returns the states that depend on a clock, as of their latest `inspect`. */
+  timedStates(): Map<Address, unknown> {
+    return new Map(Array.from(this.timed.keys(), (node) => [node, this.byAddress.get(node)]));
   }
 
   /**
@@ -94,8 +103,9 @@ export class PropertyMonitor implements ViewStore {
     this.refresh();
     this.hasReadClock = this.timed.size > 0;
     const changes: RecordedPropertyChange[] = [];
+    const context = this.watchedContext();
     for (const [name, property] of this.eventually) {
-      const result = this.evaluate('property', name, property, this.watchedContext());
+      const result = this.evaluate('property', name, property, context);
       const previous = this.sampled.get(name);
       const holds = result === true;
       if (result === previous || (ignoresDetail && !holds && typeof previous === 'string'))
@@ -118,13 +128,25 @@ export class PropertyMonitor implements ViewStore {
     return undefined;
   }
 
-  private reportCoverage(): void {
+  private check(): RecordedViolation[] {
+    const violations: RecordedViolation[] = [];
+    for (const [name, invariant] of this.holding) {
+      const detail = this.evaluate('invariant', name, invariant);
+      if (detail === true) continue;
+      this.holding.delete(name);
+      violations.push({ kind: 'invariantViolated', name, detail });
+    }
+    if (this.unreached.size > 0) this.reportReached();
+    this.onUpdate?.(this.states, this.context());
+    return violations;
+  }
+
+  private reportReached(): void {
     for (const [name, property] of this.unreached) {
       if (this.evaluate('property', name, property) !== true) continue;
       this.unreached.delete(name);
       this.onReached?.(name);
     }
-    this.onUpdate?.(this.states, this.context());
   }
 
   private inspect(address: Address, node: PluginNode): void {

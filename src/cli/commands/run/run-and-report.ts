@@ -253,9 +253,11 @@ async function printReport(
     const { run, operations, wallSeconds, measures } = report;
     const figures = summaryLines(run, operations, wallSeconds, measures);
     for (const line of [...figures, ...randomValueLines(report.drawn), ...written]) printLine(line);
-    for (const { verdict, result } of report.evaluation.expected ?? [])
-      if (verdict.check === 'appsPass' && verdict.verdict === 'pass' && result === 'pass')
-        printLine(escapeControlCharacters(`appsPass: passed: ${verdict.reason}`));
+    for (const { verdict, result } of report.evaluation.expected ?? []) {
+      const hasLimits = verdict.check === 'appsPass' || verdict.isSampled === true;
+      if (hasLimits && verdict.verdict === 'pass' && result === 'pass')
+        printLine(escapeControlCharacters(`${verdict.check}: passed: ${verdict.reason}`));
+    }
   }
   for (const line of ineffectiveStepLines(report.idleSteps))
     printLine(escapeControlCharacters(line));
