@@ -10,7 +10,12 @@ import {
 } from '../../history/verdict';
 import { type Address, isClient } from '../../host/base/address';
 import type { EventSink, EventView } from '../../host/base/events';
-import { eventualPropertiesOfStore, propertiesOf } from '../../scenario/model/cluster-plugins';
+import {
+  eventualPropertiesOfStore,
+  faultBoundsOf,
+  ownerOf,
+  propertiesOf,
+} from '../../scenario/model/cluster-plugins';
 import { hasEffect } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { Deadlines } from '../state/deadlines';
@@ -85,7 +90,7 @@ export class Eventually implements EventSink {
       this.up.size === 0 ||
       [...this.up.values()].includes(true) ||
       faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && hasEffect(step, 'links'));
-    const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd);
+    const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd, this.drainedAt(plan));
     const time = (tick: number) => formatTime(tick, this.scenario.tickMicros);
     const lastOf = (tick: number) =>
       `the last ${tick > since ? 'operation' : 'fault or start'} was at ${time(tick)}`;
@@ -124,6 +129,16 @@ export class Eventually implements EventSink {
     const advice = start > since ? ', so stop the clients earlier' : '';
     const why = isFaulty ? 'a fault has not ended' : lastOf(start) + advice;
     return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };
+  }
+
+  /** A slow sync can outlast its fault. A stated bound adds that time to the settle time instead. */
+  private drainedAt({ faults }: RunRecord['plan']): number {
+    const { scenario } = this;
+    if (!ownerOf(scenario.cluster)?.isPlain || faultBoundsOf(scenario).diskDelayTicks) return 0;
+    return faultTimeline(faults).reduce((latest, { step, endedBy }) => {
+      if (!endedBy || !('disk' in step)) return latest;
+      return Math.max(latest, endedBy.at + (step.slowSyncTicks ?? step.slowTicks ?? 0));
+    }, 0);
   }
 
   private lastActionOn(property: string): number {

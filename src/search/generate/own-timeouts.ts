@@ -6,6 +6,7 @@ import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ReactorError } from '../../simulation/execution-context';
 import { HangError } from '../../simulation/hang-error';
+import { silenceConsole, withLeakGuard } from '../../simulation/leak-guard';
 
 /** A fault must be able to outlast a timeout, and the retry that follows it. */
 const TIMEOUTS = 2;
@@ -34,7 +35,10 @@ function longestTimerOf(written: Scenario): number {
     if (ticks < scenario.durationTicks) longest = Math.max(longest, ticks);
   };
   try {
-    application.advance();
+    withLeakGuard(() => {
+      silenceConsole();
+      application.advance();
+    });
   } catch (error) {
     // The search reports the protocol's errors, each with a seed that reproduces it.
     if (!(error instanceof ReactorError || error instanceof HangError)) throw error;

@@ -14,7 +14,7 @@ import { logUniform, oneOf } from './random-choice';
 /** Returns kinds that reach the bounds and never exceed them. Without any sizes, nothing changes. */
 export function withinBounds(
   kinds: FaultKinds,
-  { bounds, timeoutScale }: FaultTargets,
+  { bounds, timeoutScale, durationTicks }: FaultTargets,
 ): FaultKinds {
   const { clockStepTicks, diskDelayTicks } = bounds;
   const largestStep = clockStepTicks === undefined ? timeoutScale : () => clockStepTicks;
@@ -22,11 +22,12 @@ export function withinBounds(
     // Steps add up, so only one kind may make them.
     if (largestStep !== undefined && kind.needs.includes('clock') && name !== 'clock drift')
       return name === 'clock step' ? clockSteps(largestStep) : { ...kind, appliesTo: () => false };
+    // Only a stated bound lengthens the run.
     if (diskDelayTicks === undefined)
       return name === 'slow disk' && timeoutScale
-        ? { ...kind, steps: drainedSyncs(timeoutScale) }
+        ? { ...kind, steps: slowSyncs(timeoutScale, durationTicks - 1) }
         : kind;
-    if (name === 'slow disk') return { ...kind, steps: slowSyncs(diskDelayTicks) };
+    if (name === 'slow disk') return { ...kind, steps: slowSyncs(() => diskDelayTicks) };
     const limit = (step: FaultStep) => withDiskDelayUpTo(diskDelayTicks, step);
     return { ...kind, steps: (...args) => kind.steps(...args).map(limit) };
   };
@@ -57,29 +58,14 @@ function clockSteps(most: () => number): FaultKind {
   };
 }
 
-function slowSyncs(most: number): FaultKind['steps'] {
+/** @param lastTick the tick by which the slow syncs must have finished */
+function slowSyncs(most: () => number, lastTick = Infinity): FaultKind['steps'] {
   return (draw, { id, at, ticks }, { nodes }) => {
     const disk = someNodes(draw, nodes);
-    return [
-      { id, at, disk, slowSyncTicks: sizeUpTo(draw, most) },
-      { id: `${id} ends`, at: at + ticks, disk, slowSyncTicks: 0 },
-    ];
-  };
-}
-
-/**
- * Only a stated bound is added to the settle time, but a slow sync can outlast its fault. The last
- * step changes nothing: it restarts the wait for eventual properties once all such syncs are done.
- */
-function drainedSyncs(most: () => number): FaultKind['steps'] {
-  return (draw, { id, at, ticks }, { nodes, durationTicks }) => {
-    const disk = someNodes(draw, nodes);
     const end = at + ticks;
-    const slowSyncTicks = Math.min(sizeUpTo(draw, most()), durationTicks - 1 - end);
     return [
-      { id, at, disk, slowSyncTicks },
+      { id, at, disk, slowSyncTicks: Math.min(sizeUpTo(draw, most()), lastTick - end) },
       { id: `${id} ends`, at: end, disk, slowSyncTicks: 0 },
-      { id: `${id} has drained`, at: end + slowSyncTicks, disk, slowTicks: 0 },
     ];
   };
 }

@@ -124,6 +124,22 @@ describe('protocol() without stated bounds', () => {
     writePlain('ledger', 'none', adding(members));
     const { code, stdout } = await search(...SEARCH, '--json');
     expect([code, (JSON.parse(stdout) as Report).bounds.diskDelayTicks]).toEqual([0, 2000]);
+
+    // Shrinking can drop or move any step, so the wait must follow from the fault itself.
+    const faults = `[{ at: 1s, disk: { nodes: n1, slowSync: 2s } },
+      { at: 1100ms, disk: { nodes: n1, slowSync: 0s } }]`;
+    a.here.write('x.yaml', `${readFileSync(a.here.at('x.yaml'), 'utf8')}\nfaults: ${faults}`);
+    expect((await runCli(a.here, 'run', 'x.yaml')).code).toBe(0);
+  });
+
+  test('prints nothing while it looks for the longest timeout', () => {
+    const create = "create() { console.log('booted'); return { onRequest: { pay() {} } }; }";
+    const members = `tolerates: ['clock'], invariants: undefined, sometimes: undefined, ${create}`;
+    const scenario = loadScenario(writePlain('ledger', 'none', adding(members)));
+    const log = jest.spyOn(console, 'log').mockImplementation();
+    const steps = SEEDS.flatMap((seed) => generateScenario(scenario, seed).faults);
+    expect(steps.some((step) => 'stepTicks' in step)).toBe(true);
+    expect(log).not.toHaveBeenCalled();
   });
 });
 
