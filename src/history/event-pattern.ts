@@ -85,6 +85,8 @@ export function pluginEventPattern(filter: Pattern, scenario: Scenario | undefin
   const { event, kind, node, time, fields, ...own } = filter;
   if (typeof event !== 'string' || kind !== undefined)
     throw new InputError(PLACE, "`event` takes one name and no `kind`, as in { event: 'elected' }");
+  if (fields !== undefined && (!isObject(fields) || isAsymmetric(fields)))
+    throw new InputError(PLACE, 'with `event`, give each of the `fields` its own value or matcher');
   const plugins = scenario === undefined ? [] : pluginsIn(scenario.cluster);
   const events = plugins.find((each) => each.events.names.includes(event))?.events;
   if (scenario !== undefined && events === undefined) {
@@ -93,18 +95,16 @@ export function pluginEventPattern(filter: Pattern, scenario: Scenario | undefin
     throw new InputError(PLACE, `no plug-in declares the event ${quoteInput(event)}, ${hint}`);
   }
   const { fieldNames = [], fieldTypes = [] } = events?.catalog.kindOf({ kind: event }) ?? {};
-  const wanted = Object.entries({ ...own, ...(fields as Pattern | undefined) }).map(
-    ([name, value]) => {
-      const type = fieldTypes[fieldNames.indexOf(name)];
-      // `resolvePattern` reports an undeclared field.
-      if (type === undefined || isAsymmetric(value)) return [name, value];
-      const sample = type.read(new ByteReader(ZEROS));
-      const isNode = typeof sample === 'number' && typeof plainValue(type, sample) === 'string';
-      const problem = problemOf(value, type, isNode);
-      if (problem !== undefined) throw new InputError(PLACE, `${event}.${name}: ${problem}`);
-      return [name, isNode ? resolveNodes(name, value, scenario) : value];
-    },
-  );
+  const wanted = Object.entries({ ...own, ...fields }).map(([name, value]) => {
+    const type = fieldTypes[fieldNames.indexOf(name)];
+    // `resolvePattern` reports an undeclared field.
+    if (type === undefined || isAsymmetric(value)) return [name, value];
+    const sample = type.read(new ByteReader(ZEROS));
+    const isNode = typeof sample === 'number' && typeof plainValue(type, sample) === 'string';
+    const problem = problemOf(value, type, isNode);
+    if (problem !== undefined) throw new InputError(PLACE, `${event}.${name}: ${problem}`);
+    return [name, isNode ? resolveNodes(name, value, scenario) : value];
+  });
   const place = omitUndefined({ node, time });
   return { kind: 'storeEvent', name: event, ...place, fields: Object.fromEntries(wanted) };
 }

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { fields, loadScenario, protocol, runScenario } from 'ringsim';
+import { declaresAsync } from '../../src/plugins/loading/async-plugin';
 import { eventualTimesOf, faultBoundsOf } from '../../src/scenario/model/cluster-plugins';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -72,7 +73,7 @@ test.each([
   ['ownsNode: false', 'ownsNode: is always true in `protocol`'],
   ['async: false', 'async: is always true in `protocol`'],
   ['invariant: {}', 'did you mean invariants?'],
-  ['events: { elected: { term: 1 } }', 'events.elected.fields: must be an object'],
+  ['events: { elected: { term: 1 } }', 'events.elected.fields: must be an object, as in { fields'],
 ])('a definition with %s is rejected', (member, error) => {
   expect(() => loadScenario(write(`create: () => ({}), ${member}`))).toThrow(error);
 });
@@ -80,6 +81,8 @@ test.each([
 test.each([
   ['plugin.js', COMMONJS],
   ['plugin.js', "module.exports = require('ringsim')."],
+  ['plugin.js', "const sim = require('ringsim');\nmodule.exports = sim."],
+  ['plugin.ts', "import * as sim from 'ringsim';\nexport default sim."],
   [
     'plugin.mjs',
     "import { protocol as define, fields } from 'ringsim';\nconst protocol = define;\nexport default ",
@@ -88,6 +91,14 @@ test.each([
   const effect = "process.env.RINGSIM_EXECUTED = 'yes';\n";
   loadScenario(write('create: () => ({})', '', file, effect + head));
   expect(process.env['RINGSIM_EXECUTED']).toBeUndefined();
+});
+
+test.each([
+  "const { membershipProtocol: protocol } = require('ringsim');",
+  "import { membershipProtocol as protocol } from 'ringsim';",
+  "import * as sim from 'ringsim'; const name = options.protocol;",
+])('%s does not make a module async', (source) => {
+  expect(declaresAsync(source)).toBe(false);
 });
 
 describe('`{}`', () => {
@@ -146,6 +157,7 @@ describe('where({ event })', () => {
     [{ id: '7' }, 'heard.id: expected a number, but got a string'],
     [{ fields: { peer: 1 } }, 'heard.peer: expected a string, but got a number'],
     [{ peer: 'n9' }, 'n9'],
+    [{ fields: expect.objectContaining({ id: 7 }) as unknown }, 'its own value or matcher'],
   ])('rejects %j', (filter, error) => {
     expect(() => runDiary().events.where({ event: 'heard', ...filter })).toThrow(error);
   });

@@ -195,6 +195,8 @@ export function requireDeclarations(
     const { fields } = (declared as Partial<CustomMessage> | null) ?? {};
     const part = `${member}.${kind}`;
     if (/^(store|protocol)\./.test(kind)) reject(part, 'this prefix is reserved; remove it');
+    if (fields === undefined)
+      reject(`${part}.fields`, 'must be an object, as in { fields: { term: fields.counter } }');
     for (const [field, type] of Object.entries(tableOf(fields, `${part}.fields`, reject))) {
       const { size, digest, write, read } = (type as Partial<Field<unknown>> | null) ?? {};
       const isFieldType = [size, digest, write, read].every((each) => typeof each === 'function');

@@ -15,9 +15,12 @@ import { childrenOf } from '../../runtime/compiler/module-variables';
 
 /** A comment, because a module cannot be evaluated until its native add-ons have been replaced. */
 const REPLACEMENT = /^\/\/ @ringsim-replace +(\S+) +(.*\S)/gm;
-/** An `import` or `require` of `protocol`, which implies `async: true`. */
-const USES_PROTOCOL =
-  /\bprotocol\b[^{}]*\}\s*(from|=\s*require\()\s*['"]ringsim['"]|\bringsim(['"]\))?\.protocol\b/;
+/** The ways to import `protocol`, which implies `async: true`: by name, directly, or in a namespace. */
+const USES_PROTOCOL = [
+  /\bprotocol\b(?<!(\bas|:)\s*protocol)[^{}]*\}\s*(from|=\s*require\()\s*['"]ringsim['"]/,
+  /['"]ringsim['"]\)\.protocol\b/,
+  /\b(\w+)\s*(from|=\s*require\()\s*['"]ringsim['"].*\b\1\.protocol\b/s,
+];
 const TEST_FILE = /\.(test|spec)\.\w+$/;
 
 /**
@@ -25,7 +28,7 @@ const TEST_FILE = /\.(test|spec)\.\w+$/;
  * must not execute such a module, whose imports may start timers or open sockets.
  */
 export function declaresAsync(source: string): boolean {
-  if (USES_PROTOCOL.test(source)) return true;
+  if (USES_PROTOCOL.some((form) => form.test(source))) return true;
   if (!/\basync['"]?\s*:\s*true\b/.test(source)) return false;
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
   const { parse } = require('acorn') as typeof import('acorn');
