@@ -162,10 +162,13 @@ export default tseslint.config(
     ...tseslint.configs.disableTypeChecked,
   },
   {
-    files: ['examples/apps/**/*.mjs', 'examples/existing-code/*.js'],
+    files: ['examples/apps/**/*.mjs', 'examples/{existing-code,http-server}/*.js'],
     languageOptions: {
       globals: {
+        AbortSignal: 'readonly',
+        Buffer: 'readonly',
         console: 'readonly',
+        fetch: 'readonly',
         performance: 'readonly',
         process: 'readonly',
         setInterval: 'readonly',

@@ -54,6 +54,7 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     program,
     NativeDate,
     NativePromise,
+    nativeEval: globalThis.eval,
     sharedObjects,
     openTurn,
     evaluate,

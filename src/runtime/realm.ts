@@ -13,6 +13,7 @@ export interface Realm {
   readonly program: CompiledProgram;
   readonly NativeDate: DateConstructor;
   readonly NativePromise: PromiseConstructor;
+  readonly nativeEval: typeof eval;
   /** The built-in objects and functions that all processes share with the simulator. */
   readonly sharedObjects: Map<unknown, string>;
   readonly openTurn: { abort: (() => void) | undefined };
@@ -51,6 +52,8 @@ export interface Probes {
   readonly watchPromise: (executor: never) => unknown;
   /** Returns an object whose property is about to be assigned or deleted. */
   readonly changing: (target: unknown) => unknown;
+  /** Precedes a direct call of `eval`. Returns a function that gives the call's argument. */
+  readonly beginEval: (code: unknown) => () => unknown;
   /** Returns `owner`, unless its method is a built-in one that cannot be simulated. */
   readonly checkMethod: (owner: unknown, method: string) => unknown;
   /** Returns a prototype that is about to receive a method with a computed name. */

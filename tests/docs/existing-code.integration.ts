@@ -4,44 +4,53 @@ import { once } from 'node:events';
 import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { loadScenario, runScenario } from '../../src';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf } from '../support/documents';
+import { runCli } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
 const EXAMPLE = join(ROOT, 'examples/existing-code');
-const [adapter, search, transport] = codeBlocksOf('docs/guides/existing-code.md')
+const BANK = join(ROOT, 'examples/http-server');
+const [adapter, search] = codeBlocksOf('docs/guides/existing-code.md')
   .filter(({ info }) => info === 'javascript')
   .map(({ content }) => content);
 
 test("the guide's Jest test finds the bug, and passes with the fix", () => {
-  cpSync(EXAMPLE, a.here.path, { recursive: true });
+  cpSync(BANK, a.here.path, { recursive: true });
   expect(adapter!.trim()).toBe(a.here.read('adapter.js').trim());
   mkdirSync(a.here.at('node_modules'));
   symlinkSync(ROOT, a.here.at('node_modules/ringsim'));
-  a.here.write('gossip.test.js', search!);
+  a.here.write('bank.test.js', search!);
   a.here.write('jest.config.json', '{ "transform": {} }');
   const runJest = () => a.here.shell(`'${ROOT}/node_modules/.bin/jest' 2>&1`).stdout;
-  expect(runJest()).toMatch(/protocol: \.\.\/adapter\.js.*restartAfter.*listsLiveNodes.*1 failed/s);
-  a.here.write('gossip.js', a.here.read('gossip.js').replace('[self]: 0', '[self]: Date.now()'));
+  expect(runJest()).toMatch(/protocol: \.\.\/adapter\.js.*noCoinIsCreated.*1 failed/s);
+  a.here.write(
+    'bank.js',
+    a.here.read('bank.js').replace('add(1)', `if (error.cause?.code === 'ECONNREFUSED') $&`),
+  );
   expect(runJest()).toMatch(/^Tests: +1 passed/m);
 }, 180_000);
 
-test("the guide's transport carries requests", () => {
-  a.here.write('adapter.js', transport!);
-  a.here.write(
-    'replica.js',
-    `exports.Replica = class {
-      constructor({ peers, post }) { setTimeout(async () => (this.reply = await post(peers[0], '/double', 2)), 1); }
-      async handle(path, body) { return 2 * body; }
-      status() { return this.reply; }
-    };`,
-  );
-  a.here.write('x.yaml', 'protocol: adapter.js\nduration: 2s\ncluster: { nodes: 2 }');
-  expect(runScenario(loadScenario(a.here.at('x.yaml'))).counts.network.sent).toBe(4);
+test.each([
+  [
+    'a file',
+    `return { inspect: () => ({ balance: Number(fs.existsSync('balance.txt') && fs.readFileSync('balance.txt')) }) };`,
+  ],
+  [
+    'a route',
+    `let balance = 0;
+    setInterval(async () => (balance = await (await fetch('http://localhost:4000/status')).json()), 100);
+    return { inspect: () => ({ balance }) };`,
+  ],
+])('a property can read the state from %s', async (_, inspect) => {
+  cpSync(BANK, a.here.path, { recursive: true });
+  const start = `require('./bank'); const fs = require('fs'); ${inspect}`;
+  a.here.write('adapter.js', adapter!.replace(/return \{ inspect.*/, start));
+  const { stdout } = await runCli(a.here, 'run', 'late-reply.yaml', '--no-logs');
+  expect(stdout).toMatch(/invariants\s+failed\s+as\s+expected/);
 });
 
-test('the same file forms a group of three real processes, and notices a crash', async () => {
+test('the gossip example forms a group of three real processes, and notices a crash', async () => {
   const sockets = [1, 2, 3].map(() => createSocket('udp4').bind(0, '127.0.0.1'));
   await Promise.all(sockets.map((socket) => once(socket, 'listening')));
   const endpoints = sockets.map((socket) => `127.0.0.1:${socket.address().port}`);

@@ -178,6 +178,10 @@ class Rewriter implements Editor {
           const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
           return this.wrap(start, end, '$sim.module(', `, ${module})`);
         }
+        if (this.isDirectEval(node)) {
+          this.replace(node.callee, '(($code) => eval($code()))($sim.beginEval');
+          return this.wrap(node.end, node.end, '', ')');
+        }
         // The site is set after the arguments are evaluated, because they may contain calls.
         const { callee } = node;
         const site = this.siteOf(callee.type === 'MemberExpression' ? callee.property : node);
@@ -301,6 +305,15 @@ class Rewriter implements Editor {
       hoisted += `var ${id.name} = $sim.named(${id.name}$${id.start}, "${id.name}");`;
     }
     return hoisted;
+  }
+
+  /** The bundler may rename the variables of an ES module, so `eval` could not find them. */
+  private isDirectEval(call: CallExpression | NewExpression): boolean {
+    const [outermost] = this.functions;
+    const isInCommonJs = this.moduleBodies.has(outermost) && outermost!.params.length > 0;
+    return (
+      isInCommonJs && this.code.startsWith('eval(', call.start) && call.callee.type === 'Identifier'
+    );
   }
 
   /** Recognizes the calls with which the bundler defines a module that is evaluated on demand. */

@@ -12,12 +12,7 @@ const ASYNCHRONOUS = /\basync\s*(function\b|\*|\(|[\w$]+\s*(=>|\())|\bimport\s*\
 export function VirtualFunction(...parts: unknown[]): unknown {
   const body = String(parts.length === 0 ? '' : parts.pop());
   const code = `return function anonymous(${parts.join()}\n) {\n${body}\n}`;
-  if (ASYNCHRONOUS.test(code)) {
-    refuseFeature(
-      'asynchronous code in new Function() would create a native promise; move it to a file',
-    );
-  }
-  const generated = realm.evaluate(reportChanges(code), '$changing', changing) as (
+  const generated = realm.evaluate(prepare(code, 'new Function()'), '$changing', changing) as (
     ...args: unknown[]
   ) => unknown;
   // `Function('return this')()` is a common way to find the global object.
@@ -26,8 +21,26 @@ export function VirtualFunction(...parts: unknown[]): unknown {
   });
 }
 
+/**
+ * Code sees its caller's variables only if the name `eval` refers to the engine's function. It does
+ * so until the result is called, and the compiler puts nothing but that name in between.
+ */
+export function beginEval(code: unknown): () => unknown {
+  const prepared = typeof code === 'string' ? prepare(code, 'eval()') : code;
+  const standIn = globalThis.eval;
+  globalThis.eval = realm.nativeEval;
+  return () => {
+    globalThis.eval = standIn;
+    return prepared;
+  };
+}
+
 /** Passes each object that the code changes through `$changing`, as the compiler does. */
-function reportChanges(code: string): string {
+function prepare(code: string, origin: string): string {
+  if (ASYNCHRONOUS.test(code))
+    refuseFeature(
+      `asynchronous code in ${origin} would create a native promise; move it to a file`,
+    );
   const { parse } = require('acorn') as typeof import('acorn');
   const characters = code.split('');
   const visit = (node: unknown) => {

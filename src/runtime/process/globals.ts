@@ -3,6 +3,7 @@
 import { Buffer } from 'buffer';
 import { AbortController, AbortSignal, DOMException, Event, EventTarget } from './abort';
 import { addBase64Url } from './base64url';
+import { share } from './built-in-changes';
 import { virtualConsole } from './console';
 import { random, webCrypto } from './crypto';
 import { DateTimeFormat, VirtualDate } from './date';
@@ -17,8 +18,11 @@ import { timerFunctions } from './timers';
 import { partialApi, unsupportedApi, withStandIns } from './unsupported';
 
 const UNSUPPORTED = `Atomics Blob BroadcastChannel CompressionStream DecompressionStream EventSource
-  File FormData Headers MessageChannel PerformanceObserver ReadableStream Request Response
-  TransformStream WebAssembly WebSocket WritableStream eval fetch`.split(/\s+/);
+  File FormData MessageChannel PerformanceObserver ReadableStream TransformStream WebAssembly
+  WebSocket WritableStream eval`.split(/\s+/);
+
+/** These globals are evaluated when the program first reads one of them. */
+const OF_FETCH = ['fetch', 'Headers', 'Request', 'Response'] as const;
 
 /** Garbage collection is not deterministic, so nothing is ever collected. */
 class WeakRef {
@@ -42,6 +46,13 @@ export function installGlobals(): void {
   addBase64Url();
   Object.assign(Math, portableMath, { random });
   for (const name of UNSUPPORTED) Reflect.set(globalThis, name, unsupportedApi(name));
+  for (const name of OF_FETCH) {
+    Object.defineProperty(globalThis, name, {
+      configurable: true,
+      get: () => share((require('./fetch') as typeof import('./fetch'))[name], name),
+      set: (value: unknown) => Object.defineProperty(globalThis, name, { value, writable: true }),
+    });
+  }
   Object.assign(globalThis, timerFunctions, {
     ...{ AbortController, AbortSignal, DOMException, Event, EventTarget },
     ...{ Buffer, FinalizationRegistry, WeakRef, queueMicrotask, structuredClone },

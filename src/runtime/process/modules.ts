@@ -40,6 +40,11 @@ const link: ProcessLink = {
 /** Nothing can subscribe, so clients skip their tracing. */
 const channel = () =>
   withStandIns('diagnostics_channel', { hasSubscribers: false, publish: () => undefined });
+const tracingChannel = () =>
+  Object.assign(
+    channel(),
+    ...['start', 'end', 'asyncStart', 'asyncEnd', 'error'].map((name) => ({ [name]: channel() })),
+  ) as object;
 
 /** There is no `AsyncLocalStorage`, so a resource has no context to restore. */
 class AsyncResource {
@@ -77,6 +82,10 @@ function lazyAssert(load: () => AnyFunction): unknown {
   });
 }
 
+/** Decoding replaces whatever is invalid. */
+const isUtf8 = (bytes: Uint8Array) =>
+  Buffer.from(Buffer.from(bytes).toString()).equals(Buffer.from(bytes));
+
 const assert = () => (require('./assert') as typeof import('./assert')).assert;
 const files = () => require('./fs') as typeof import('./fs');
 const stream = () => require('stream') as { promises: object };
@@ -95,33 +104,30 @@ const COMPLETE: Record<string, () => unknown> = {
 /** Modules whose other members stop the run. */
 export const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ AsyncResource }),
-  buffer: () => ({ ...(require('buffer') as object), atob, btoa }),
+  buffer: () => ({ ...(require('buffer') as object), atob, btoa, isUtf8 }),
   crypto: () => nodeCrypto,
-  diagnostics_channel: () => ({ channel, tracingChannel: channel }),
+  diagnostics_channel: () => ({ channel, tracingChannel }),
   dns: () => ({ promises: requireBuiltIn('dns/promises') }),
   'dns/promises': () => dnsPromises,
   events: () => events,
   fs: () => ({ ...files().fs, promises: requireBuiltIn('fs/promises') }),
   'fs/promises': () => files().fsPromises,
+  http: () => (require('./http') as typeof import('./http')).http,
   module: () => ({ createRequire: () => requireModule }),
   net: () => (require('./net') as typeof import('./net')).net,
   os: () => os,
   path: () => require('path-browserify') as object,
   'path/posix': () => require('path-browserify') as object,
   perf_hooks: () => ({ performance }),
+  querystring: () => (require('./querystring') as typeof import('./querystring')).querystring,
   stream,
   timers: () => ({ ...timerFunctions, promises: timerPromises }),
   'timers/promises': () => timerPromises,
   tty: () => ({ isatty: () => false }),
-  url: () => ({
-    URL,
-    URLSearchParams,
-    parse: (...args: unknown[]) => (require('url') as { parse: AnyFunction }).parse(...args),
-    fileURLToPath: (url: string | URL) => decodeURIComponent(new URL(url).pathname),
-    pathToFileURL: (path: string) => new URL(path, `file://${virtualProcess.cwd()}/`),
-  }),
+  url: () => (require('./url') as typeof import('./url')).url,
   util: () => util,
   'util/types': () => util.types,
+  zlib: () => (require('./zlib') as typeof import('./zlib')).zlib,
 };
 
 export const loaded = new Map<string, unknown>();

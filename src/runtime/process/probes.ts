@@ -7,6 +7,7 @@ import { changing } from './built-in-changes';
 import { commandCreated, commandEncoded } from './command-sites';
 import { commandSent } from './dropped-commands';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
+import { beginEval } from './function';
 import { externals, importModule, moduleFields, requireModule } from './modules';
 import { virtualPath } from './process';
 import { watchPromise } from './stuck-promises';
@@ -37,6 +38,7 @@ export const probes: Probes = {
   commandSent,
   watchPromise,
   changing,
+  beginEval,
   checkMethod(owner, method) {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
     const isBuiltIn =

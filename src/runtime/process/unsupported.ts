@@ -36,14 +36,15 @@ export function refuseFeature(problem: string): never {
 
 export function rejectApi(name: string): never {
   const reject = REACHES_OUTSIDE.test(name) ? refuse : refuseFeature;
-  return reject(`${name} is not available in the simulation`);
+  const fix = /^(https|http2|tls)\b/.test(name) ? ', which has HTTP/1.1 but no TLS or HTTP/2' : '';
+  return reject(`${name} is not available in the simulation${fix}`);
 }
 
 /** Returns a function that stops the run, as do all of its properties. */
 export function unsupportedApi(name: string): unknown {
   // Not an arrow function, so that it also works with `new` and `extends`.
   function reject(this: object): object {
-    // Packages create objects, such as an `http.Agent`, that the program may never use.
+    // Packages create objects, such as an `https.Agent`, that the program may never use.
     const isNew = (new.target as unknown) !== undefined;
     if (!isNew || !loading.isPackage || REACHES_OUTSIDE.test(name)) rejectApi(name);
     return withStandIns(name, this);

@@ -60,7 +60,7 @@ test('shrink keeps one fault, names its command, and writes paths that resolve',
 test.each(['run', 'search', 'shrink'])(
   '%s exits with code 2 on an unsupported API',
   async (name) => {
-    writeProject(`try { await fetch('http://example.invalid'); } catch {}`);
+    writeProject(`try { await fetch('https://example.invalid'); } catch {}`);
     const { code, stderr } = await runCli(temp.here, name, SCENARIO);
     expect([code, stderr]).toEqual([2, expect.stringMatching(/project\/app.mjs:1: .*fetch/)]);
   },

@@ -114,7 +114,7 @@ test('a program that must finish fails with its last calls', () => {
 });
 
 test.each([
-  ['await fetch("http://example.invalid")', /app\.mjs:5: .*fetch/],
+  ['await fetch("https://example.invalid")', /app\.mjs:5: .*fetch/],
   ['await new Redis(6379, "elsewhere.invalid").get("k")', /elsewhere\.invalid/],
   ['always(redis.exists("k"), "k")', /app\.mjs:5: always\(condition, name\) needs a value/],
 ])('%s stops the run, even inside try', (source, message) => {

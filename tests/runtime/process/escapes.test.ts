@@ -1,20 +1,27 @@
 import { compile, outputOf, run, TestMachine } from './test-machine';
 
 test.each([
-  [`await fetch('http://service.invalid')`, 'fetch is not available'],
-  [`await globalThis['fet' + 'ch']('http://service.invalid')`, 'fetch is not available'],
-  [`Function('return this')().fetch()`, 'fetch is not available'],
-  [`(() => {}).constructor('fetch()')()`, 'fetch is not available'],
+  [`await fetch('http://service.invalid')`, 'service.invalid:80 is not an address'],
+  [
+    `await globalThis['fet' + 'ch']('http://service.invalid')`,
+    'service.invalid:80 is not an address',
+  ],
+  [`await fetch('https://service.invalid')`, 'has HTTP/1.1 but no TLS or HTTP/2'],
+  [`require('http2').connect('http://service.invalid')`, 'has HTTP/1.1 but no TLS or HTTP/2'],
+  [`require('http').createServer()`, 'Server is not available'],
+  [`Function('return this')().WebSocket()`, 'WebSocket is not available'],
+  [`(() => {}).constructor('WebSocket()')()`, 'WebSocket is not available'],
   [`new WebSocket('ws://service.invalid')`, 'WebSocket is not available'],
   [`require('fs').watch('.')`, 'fs.watch is not available'],
   [`(async () => {}).constructor('')`, 'AsyncFunction is not available'],
-  [`process.getBuiltinModule('http').get()`, 'http.get is not available'],
+  [`process.getBuiltinModule('https').get()`, 'https.get is not available'],
   [`require('net').createServer()`, 'net.createServer is not available'],
   [`require('tls').connect(6379, 'redis')`, 'tls.connect is not available'],
   [`require('net').connect('redis.sock')`, 'Unix socket redis.sock is not available'],
   [`require('net').connect(80, 'service.invalid')`, 'service.invalid:80 is not an address'],
   [`require('crypto').createHash('sha3-256')`, 'sha3-256 is not available'],
   [`require(['io', 'redis'].join(''))`, 'module ioredis was not compiled into the program'],
+  [`require('zlib').brotliCompressSync('')`, 'zlib.brotliCompressSync is not available'],
   [`eval('1')`, 'eval is not available'],
   [`new Function('return async () => 1')`, 'native promise'],
   [`await Array.fromAsync([])`, 'Array.fromAsync is not available'],
@@ -84,6 +91,17 @@ test('the file system is empty and read-only, and later versions of Node.js add 
       console.log(await fs.readdir('.'), await fs.writeFile('a', '').catch((error) => error.code));
       console.log(fs.glob, require('util').getCallSites, typeof navigator);`),
   ).toEqual(['[] EROFS', 'undefined undefined undefined']);
+});
+
+test('eval in a CommonJS module sees its variables, and stays inside the process', () => {
+  const { output, end } = run({
+    'main.js': `const run = require('runner');
+      console.log(run('hidden + 1'), run('typeof expect'), run('Date') === Date, run(7));
+      run('async () => 1');`,
+    'node_modules/runner/index.js': `const hidden = 1; module.exports = (code) => eval(code);`,
+  });
+  expect(output).toEqual(['2 undefined true 7']);
+  expect(end).toMatchObject({ message: expect.stringContaining('code in eval()') as unknown });
 });
 
 test('a native promise that reaches the program stops the run', () => {

@@ -42,7 +42,7 @@ test.each([`import axios from 'axios'`, `const axios = require('axios')`])(
     expect(end).toMatchObject({
       kind: 'unsupported',
       message: expect.stringMatching(
-        /^http\.request is not .* called by axios.*`replace`/,
+        /^service\.invalid:80 is not an address .* called by axios.*`replace`/,
       ) as unknown,
       site: { line: 2 },
     });

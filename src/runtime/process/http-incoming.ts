@@ -1,0 +1,160 @@
+/** Turns the bytes of a socket into HTTP requests or responses. */
+
+import type { Socket } from 'node:net';
+import { HTTPParser } from 'http-parser-js';
+import { Readable } from 'stream';
+import { failure } from './net-socket';
+
+export const MAX_HEADER_SIZE = 16_384;
+
+// The parser counts a body toward its limit if a chunk ends with it, so `headError` checks the size.
+Object.assign(HTTPParser, { encoding: 'latin1', maxHeaderSize: Infinity });
+
+/** Node.js keeps only the first of several headers with one of these names. */
+const SINGLE =
+  /^(age|(proxy-)?authorization|content-(length|type)|etag|expires|from|host|if-(un)?modified-since|last-modified|location|max-forwards|referer|retry-after|server|user-agent)$/;
+
+export type Pairs<T = string> = (readonly [string, T])[];
+
+export function pairsOf<T>(flat: readonly T[]): Pairs<T> {
+  return flat.flatMap((name, i) => (i % 2 === 0 ? [[String(name), flat[i + 1]!] as const] : []));
+}
+
+function distinct(raw: readonly string[]): Record<string, string[]> {
+  const headers = Object.create(null) as Record<string, string[]>;
+  for (const [name, value] of pairsOf(raw)) (headers[name.toLowerCase()] ??= []).push(value);
+  return headers;
+}
+
+function joined(raw: readonly string[]): Record<string, string> {
+  const join = (name: string, values: string[]) =>
+    SINGLE.test(name) ? values[0] : values.join(name === 'cookie' ? '; ' : ', ');
+  return Object.fromEntries(
+    Object.entries(distinct(raw)).map(([name, values]) => [
+      name,
+      (name === 'set-cookie' ? values : join(name, values)) as string,
+    ]),
+  );
+}
+
+export class IncomingMessage extends Readable {
+  httpVersion = '';
+  method: string | null = null;
+  url = '';
+  statusCode: number | null = null;
+  statusMessage: string | null = null;
+  rawHeaders: string[] = [];
+  headers: Record<string, string> = {};
+  rawTrailers: string[] = [];
+  trailers: Record<string, string> = {};
+  upgrade = false;
+  complete = false;
+  aborted = false;
+
+  constructor(public socket: Socket) {
+    super();
+  }
+
+  get connection(): Socket {
+    return this.socket;
+  }
+
+  get headersDistinct(): object {
+    return distinct(this.rawHeaders);
+  }
+
+  setTimeout(delayMs: number, listener?: () => void): this {
+    this.socket.setTimeout(delayMs);
+    return listener ? this.on('timeout', listener) : this;
+  }
+
+  override _read(): void {
+    if (!this.complete) this.socket.resume();
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    if (!this.readableEnded || !this.complete) {
+      this.aborted = true;
+      this.emit('aborted');
+      this.socket.destroy(error ?? undefined);
+    }
+    done(this.listenerCount('error') > 0 ? error : null);
+  }
+}
+
+/** What follows a head, as the parser numbers it. After an upgrade, the bytes are not HTTP. */
+export const NEXT = { body: 0, noBody: 1, upgrade: 2 } as const;
+
+interface Reader {
+  readonly Message: typeof IncomingMessage;
+  readonly maxHeaderSize: number;
+  onHead(message: IncomingMessage, keepsAlive: boolean): number;
+  onUpgrade(message: IncomingMessage, rest: Buffer): void;
+  onError(error: Error): void;
+}
+
+const parseError = (code: string, reason: string) => failure(code, `Parse Error: ${reason}`);
+
+/** Makes the checks of Node.js that the parser omits. */
+function headError({ headers, rawHeaders, url }: IncomingMessage, limit: number) {
+  const length = headers['content-length'];
+  if (url.length + rawHeaders.join('').length >= limit)
+    return parseError('HPE_HEADER_OVERFLOW', 'Header overflow');
+  const isValid = length === undefined || (/^\d+$/.test(length) && !headers['transfer-encoding']);
+  return isValid ? undefined : parseError('HPE_INVALID_CONTENT_LENGTH', 'Invalid Content-Length');
+}
+
+/** Returns a function that stops reading. */
+export function readMessages(socket: Socket, type: 'REQUEST' | 'RESPONSE', reader: Reader) {
+  const parser = new HTTPParser(type);
+  let message: IncomingMessage;
+  let error: Error | undefined;
+  parser[HTTPParser.kOnHeadersComplete] = (info) => {
+    const { versionMajor, versionMinor, headers, url, statusCode, statusMessage } = info;
+    const httpVersion = `${versionMajor}.${versionMinor}`;
+    message = Object.assign(
+      new reader.Message(socket),
+      { httpVersionMajor: versionMajor, httpVersionMinor: versionMinor, httpVersion },
+      { rawHeaders: headers, headers: joined(headers), upgrade: info.upgrade },
+      type === 'REQUEST'
+        ? { method: HTTPParser.methods[info.method], url }
+        : { statusCode, statusMessage },
+    );
+    error = headError(message, reader.maxHeaderSize);
+    const next = error ? NEXT.upgrade : reader.onHead(message, info.shouldKeepAlive);
+    message.upgrade = info.upgrade = next === NEXT.upgrade;
+    return next;
+  };
+  parser[HTTPParser.kOnBody] = (chunk) => {
+    if (!message.push(chunk)) socket.pause();
+  };
+  parser[HTTPParser.kOnHeaders] = (rawTrailers) => {
+    Object.assign(message, { rawTrailers, trailers: joined(rawTrailers) });
+  };
+  parser[HTTPParser.kOnMessageComplete] = () => {
+    message.complete = true;
+    message.push(null);
+    socket.resume();
+  };
+  const onData = (chunk: Buffer) => {
+    const used = parser.execute(chunk);
+    if (typeof used !== 'number')
+      error = parseError((used as { code?: string }).code ?? 'HPE_INVALID_METHOD', 'Not HTTP');
+    if (error) {
+      stop();
+      reader.onError(error);
+    } else if ((message as IncomingMessage | undefined)?.upgrade) {
+      stop();
+      Reflect.set(socket, 'readableFlowing', null);
+      reader.onUpgrade(message, chunk.subarray(used as number));
+    }
+  };
+  // The end of the connection completes a response that has no length.
+  const onEnd = () => {
+    if (parser.finish() && type === 'REQUEST')
+      reader.onError(failure('HPE_INVALID_EOF_STATE', 'Parse Error'));
+  };
+  const stop = () => void socket.off('data', onData).off('end', onEnd);
+  socket.on('data', onData).on('end', onEnd).resume();
+  return stop;
+}

@@ -1,0 +1,53 @@
+/** HTTP between nodes, under faults. */
+
+import { loadScenario, runScenario } from '../../src';
+import { tempDirectoryPerTest } from '../support/cli-program';
+
+const a = tempDirectoryPerTest();
+
+/** Every node counts the requests that it serves, and n1 makes one each second. */
+const PLUGIN = `const { fields } = require('ringsim'), http = require('node:http');
+  module.exports = { name: 'counter', async: true, ownsNode: true,
+    events: { logged: { fields: { line: fields.json() } } },
+    create(host) {
+      const log = (line) => host.record({ kind: 'logged', line });
+      let count = 0;
+      http.createServer((_, response) => { log('served'); response.end(String(++count)); }).listen(80);
+      if (host.self === 1) setInterval(() => SEND.then(log, (error) => log(error.cause?.code ?? error.name)), 1000);
+      return {};
+    } };`;
+const FETCH = `fetch('http://n2/vote?id=7', { method: 'POST', body: '{ "term":\\n3 }', signal: AbortSignal.timeout(100) })
+  .then((response) => response.text())`;
+const GET = `new Promise((resolve) => {
+  const request = http.get('http://n2/', (response) => response.resume().on('end', () => resolve(request.reusedSocket)));
+})`;
+
+function run(send: string, faults: string) {
+  a.here.write('plugin.js', PLUGIN.replace('SEND', send));
+  a.here.write(
+    'x.yaml',
+    `protocol: ./plugin.js\nduration: 3500ms\ncluster: { nodes: 2 }\nfaults: [${faults}]`,
+  );
+  const { events } = runScenario(loadScenario(a.here.at('x.yaml')), { seed: 1 });
+  return events.where({ kind: 'storeEvent' }).map(({ fields }) => fields['line']);
+}
+
+test.each([
+  ['POST /vote', ['TimeoutError', 'served', 'served', '2', 'served', '3']],
+  ['200 POST /vote', ['served', 'TimeoutError', 'served', '2', 'served', '3']],
+])('a client times out in the same way if "%s" is late', (name, expected) => {
+  expect(
+    run(FETCH, `{ at: 500ms, link: { for: 700ms, messages: [${name}], hold: true } }`),
+  ).toEqual(expected);
+});
+
+test('a server that is down refuses, and its next boot serves again', () => {
+  expect(run(FETCH, '{ at: 1500ms, crash: { nodes: n2, restartAfter: 1s } }')).toEqual([
+    ...['served', '1', 'ECONNREFUSED', 'served', '1'],
+  ]);
+});
+
+test("a boot does not inherit the connections of the last one's agent", () => {
+  const lines = run(GET, '{ at: 2200ms, crash: { nodes: n1, restartAfter: 10ms } }');
+  expect(lines.filter((line) => line !== 'served')).toEqual([false, true, false]);
+});
