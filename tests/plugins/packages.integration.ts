@@ -39,3 +39,21 @@ cluster: { nodes: 2, membership: { protocol: democracy, fixedId: ${fixedId} } }
 faults: [{ at: 10s, crash: { nodes: n2, restartAfter: 5s } }]`;
   expect(await run('democracy', yaml, 'run x.yaml --seed 2 --no-logs')).toMatch(expected);
 });
+
+test.each([
+  ['1.0.0-beta.27', false, /^exit 1.*violated sameVersionSameData/],
+  ['1.0.0', true, /^exit 0/],
+])('sharedb %s over ws', async (_, fixed, expected) => {
+  const yaml = `duration: 5s\ncluster: { nodes: 3, membership: { fixed: ${fixed} } }`;
+  const kinds = 'loss,delay,partition';
+  expect(await run('sharedb', yaml, `${SEARCH} 4 --fault-kinds ${kinds}`)).toMatch(expected);
+});
+
+test.each([
+  ['1.3.7', false, /^exit 1.*clientsSeeEachOther did not hold/],
+  ['1.3.9', true, /^exit 0/],
+])('y-websocket %s over ws', async (_, fixed, expected) => {
+  const yaml = `duration: 90s\ncluster: { nodes: 3, membership: { fixed: ${fixed} } }`;
+  const kinds = 'delay,restart';
+  expect(await run('y-websocket', yaml, `${SEARCH} 4 --fault-kinds ${kinds}`)).toMatch(expected);
+});
