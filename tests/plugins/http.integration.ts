@@ -2,6 +2,7 @@
 
 import { loadScenario, runScenario } from '../../src';
 import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
@@ -14,9 +15,10 @@ const PLUGIN = `const { fields } = require('ringsim'), http = require('node:http
       let count = 0;
       http.createServer((_, response) => { log('served'); response.end(String(++count)); }).listen(80);
       if (host.self === 1) setInterval(() => SEND.then(log, (error) => log(error.cause?.code ?? error.name)), 1000);
-      return {};
-    } };`;
-const FETCH = `fetch('http://n2/vote?id=7', { method: 'POST', body: '{ "term":\\n3 }', signal: AbortSignal.timeout(100) })
+      return { inspect: () => ({ count }) };
+    },
+    invariants: { unused: (nodes) => nodes.get('n2')?.count !== 1 } };`;
+const FETCH = `fetch('http://n2/vote?id=7', { method: 'POST', signal: AbortSignal.timeout(100) })
   .then((response) => response.text())`;
 const GET = `new Promise((resolve) => {
   const request = http.get('http://n2/', (response) => response.resume().on('end', () => resolve(request.reusedSocket)));
@@ -50,4 +52,14 @@ test('a server that is down refuses, and its next boot serves again', () => {
 test("a boot does not inherit the connections of the last one's agent", () => {
   const lines = run(GET, '{ at: 2200ms, crash: { nodes: n1, restartAfter: 10ms } }');
   expect(lines.filter((line) => line !== 'served')).toEqual([false, true, false]);
+});
+
+test.each([
+  [JSON.stringify('{ "term":\n3 }'), 'POST /vote { "term": 3 }'],
+  [`'x'.repeat(100)`, `POST /vote ${'x'.repeat(60)}...`],
+  ['Buffer.from([0, 255])', 'POST /vote 2 bytes'],
+])('an explanation shows a short form of the body %s', async (body, expected) => {
+  run(`fetch('http://n2/vote?id=7', { method: 'POST', body: ${body} }).then(String)`, '');
+  const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed', '1');
+  expect(stdout.replace(/\s+/g, ' ')).toContain(expected);
 });
