@@ -25,7 +25,6 @@ import type { OperationStep } from '../scenario/parts/workload';
 import { appEvents } from '../scenario/model/app-events';
 import type { Apps } from './apps/apps';
 import type { Deployment } from './production/deployment';
-import type { Extensions } from './extensions';
 import { advanceUserCode } from './run-limits';
 import type { ScheduleRunner } from './schedule/schedule-target';
 import { LastHandled } from './last-handled';
@@ -49,6 +48,17 @@ export interface ApplicationOptions {
    * is faster.
    */
   readonly hasFingerprint?: boolean;
+}
+
+/** What a run needs beyond a course scenario. The constructor calls each method once, in this order. */
+export interface RunExtensions {
+  extendKernel(plain: KernelOptions, options: NodeOptions, views?: ViewStore): KernelOptions;
+  deploy(): Deployment | undefined;
+  monitorPlugins(): PluginMonitors | undefined;
+  startApps(): Apps | undefined;
+  startClients(clients: CourseTimeline['clients']): void;
+  runSchedule(): ScheduleRunner | undefined;
+  serveTcp(): void;
 }
 
 export class Application {
@@ -79,7 +89,7 @@ export class Application {
     private readonly seed: string,
     sinks: readonly EventSink[] = [],
     private readonly options: ApplicationOptions = {},
-    Extension?: typeof Extensions,
+    Extension?: new (application: Application, cluster: Scenario['cluster']) => RunExtensions,
   ) {
     const { cluster } = withFreshModules(scenario);
     const extensions = Extension && new Extension(this, cluster);

@@ -20,7 +20,7 @@ import { type ClientsOptions, clientsOf } from '../scenario/parts/clients';
 import { isUntimed } from '../scenario/parts/schedule';
 import type { KernelOptions } from '../simulation/kernel';
 import { LinkGuarantees } from '../simulation/network/link-guarantees';
-import type { Application } from './application';
+import type { Application, RunExtensions } from './application';
 import { Apps } from './apps/apps';
 import { PluginMonitors } from './plugin-monitors';
 import { PluginTcp } from './plugin-tcp';
@@ -32,8 +32,7 @@ import { UntimedRunner } from './schedule/untimed-runner';
 import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
 
-/** The constructor of `Application` calls each method once, in this order. */
-export class Extensions {
+export class Extensions implements RunExtensions {
   private readonly plugins;
 
   /** @param cluster has this run's instances of the plug-ins */

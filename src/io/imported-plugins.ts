@@ -13,8 +13,8 @@ export function importedPlugins({ protocol, store, protocols = [] }: PluginOptio
 
 function prepare(given: unknown): unknown {
   if (given === undefined) return undefined;
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
   const loader =
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
     require('../plugins/loading/load-plugin') as typeof import('../plugins/loading/load-plugin');
   return () => loader.loadImported(definitionIn(given));
 }

@@ -122,11 +122,12 @@ export function parseYamlFile(
 ): ParsedScenarioFile {
   const directory = dirname(resolveScenarioPath(file));
   const loadProgram = programLoader(directory);
-  const loadModule = (path: string) =>
-    // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
-    (
-      require('../plugins/loading/load-plugin') as typeof import('../plugins/loading/load-plugin')
-    ).loadPlugin(directory, path);
+  const loadModule = (path: string) => {
+    const loader =
+      // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
+      require('../plugins/loading/load-plugin') as typeof import('../plugins/loading/load-plugin');
+    return loader.loadPlugin(directory, path);
+  };
   return loadYamlReader().readYaml(file, bytes, settings, { ...plugins, loadProgram, loadModule });
 }
 

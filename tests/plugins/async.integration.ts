@@ -153,7 +153,7 @@ test.each([
   [`try { await host.call(1, { kind: 'typo' }); } catch {}`, 'typo is not declared'],
   [`try { host.record({ kind: 'noted', value: new Set() }); } catch {}`, 'must be a JSON value'],
   [`try { await host.call('n1', { kind: 'echo' }); } catch {}`, 'an address such as 1'],
-  [`await host.call(1, { kind: 'echo' }, '3ms');`, 'a timeout in ticks'],
+  [`await host.call(1, { kind: 'echo' }, null);`, "a timeout such as '500ms'"],
   ['for (;;);', 'endless loop'],
   ['process.exit(0);', 'ended its process'],
   [`require('net').connect(7, 'no node');`, 'not an address in the simulation; use host.ipOf'],

@@ -24,8 +24,8 @@ interface Target {
   readonly timeout?: number;
 }
 
-/** The options that would make a socket behave differently. */
-const UNSUPPORTED_OPTIONS = ['fd', 'onread', 'localPort', 'blockList'];
+/** The options that would make a socket behave differently. Released apps may pass them. */
+const UNSUPPORTED_OPTIONS = program.plugin ? ['fd', 'onread', 'localPort', 'blockList'] : [];
 const ERRNOS = {
   EPIPE: -32,
   EADDRINUSE: -98,

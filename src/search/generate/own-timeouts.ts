@@ -14,16 +14,17 @@ const TIMEOUTS = 2;
 const PROBE_SEED = '1';
 
 /** The seeds of a search usually share one scenario, and therefore one probe. */
-let latest: { definitions: unknown; settings: string; ticks: number } | undefined;
+const latestProbes = new WeakMap<object, { settings: string; ticks: number }>();
 
 /** `noticeTicks` covers the timeouts that a protocol measures with a clock instead of a timer. */
 export function timeoutScaleOf(scenario: Scenario): number {
   const { cluster, network, disk, tickMicros, durationTicks } = scenario;
   const [definitions] = pluginSourcesOf(scenario)[0]!.inputs!;
   const settings = JSON.stringify([cluster, network, disk, tickMicros, durationTicks]);
-  if (latest?.definitions !== definitions || latest.settings !== settings)
-    latest = { definitions, settings, ticks: longestTimerOf(scenario) };
-  return Math.max(1, noticeTicksOf(scenario), TIMEOUTS * latest.ticks);
+  const latest = latestProbes.get(definitions);
+  const ticks = latest?.settings === settings ? latest.ticks : longestTimerOf(scenario);
+  latestProbes.set(definitions, { settings, ticks });
+  return Math.max(1, noticeTicksOf(scenario), TIMEOUTS * ticks);
 }
 
 /** Runs the scenario without faults. A timer that is longer than the run cannot matter. */

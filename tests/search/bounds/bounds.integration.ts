@@ -95,7 +95,7 @@ describe('protocol() without stated bounds', () => {
       const edit = (source: string) => source.replace('[500, 200]', `['${timeout}', 200]`);
       const scenario = loadScenario(writePlain('ledger', 'none', edit));
       const steps = SEEDS.flatMap((seed) => generateScenario(scenario, seed).faults);
-      return Math.max(...steps.map((step) => ('disk' in step && step.slowSyncTicks) || 0));
+      return Math.max(...steps.map((step) => ('disk' in step ? (step.slowSyncTicks ?? 0) : 0)));
     };
     expect(['2s', '100ms', '1500ms'].map(longestDelay)).toEqual([4000, 1000, 3000]);
   });
