@@ -11,7 +11,7 @@ function failReads(message: string): void {
   };
   jest
     .spyOn(rocksdb, 'loadRocksDb')
-    .mockResolvedValue({ open: () => ({ getBinarySync }) as never });
+    .mockResolvedValue({ open: () => ({ getBinarySync, getDBProperty: () => '' }) as never });
 }
 
 afterEach(() => jest.restoreAllMocks());
