@@ -83,10 +83,13 @@ export class WalReader {
     // Before scanning byte by byte, try the offset that the damaged entry's length field points to.
     // A scan could mistake bytes inside that entry's value for a real entry.
     const after = end + (this.sizeAt(end) ?? 0);
+    // Binary values often resemble a length field, and checksumming them all would exhaust the
+    // budget. A file has fewer entries than bytes, which rules out most by their sequence number.
+    const numberMax = this.last === undefined ? undefined : this.last + limit;
     const found =
       (yield* this.search(end, end + 1)) ??
       (yield* this.search(after, after + 1)) ??
-      (yield* this.search(end, limit));
+      (yield* this.search(end, limit, numberMax));
     if (found === undefined) return false;
     this.end = found;
     this.next = undefined;

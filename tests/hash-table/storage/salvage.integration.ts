@@ -165,3 +165,13 @@ test('a full disk changes nothing', () => {
   expect(runTask(disk, applySalvage(planOf(disk)))).toBe(false);
   expect(Object.fromEntries(disk.copy().files)).toEqual(DAMAGED);
 });
+
+test('damaged binary values that resemble entries do not hide the records after them', () => {
+  // Each repetition reads as the header of a long entry with a very high sequence number.
+  const lookalike = '\x01\x08\0\0sum!number\x01\0'.repeat(100);
+  const entries = [put(1, 'a'), put(2, 'b', lookalike), put(3, 'c', lookalike)];
+  const later = Array.from({ length: 50 }, (_, i) => put(4 + i, `k${i}`));
+  const ends = [2, 3].map((count) => log(...entries.slice(0, count)).length - 1);
+  const damaged = ends.reduce(flipped, log(...entries, ...later));
+  expect(planOf(diskWith({ log: damaged })).reports).toMatchObject([{ readable: 51, lost: 2 }]);
+});
