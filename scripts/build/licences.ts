@@ -20,14 +20,21 @@ const inputs = readdirSync(METAFILES).flatMap((file) => {
 });
 const folders = new Set(inputs.flatMap((path) => LIBRARY.exec(path) ?? []));
 
-/** Library names by license text, so that each text appears once. */
-const libraries = new Map<string, string[]>();
+/** A paragraph of copyright notices, which is all that differs between most licenses. */
+const COPYRIGHT = /^ *Copyright \(?(?:[cC©]\)|\d{4}).*(?:\n.+)*/gm;
+
+/** The libraries and their notices by the words of their terms, so that each text appears once. */
+const licences = new Map<string, { terms: string; libraries: string[] }>();
 for (const folder of [...folders].sort()) {
-  const licence = licenceIn(folder);
-  libraries.set(licence, [
-    ...(libraries.get(licence) ?? []),
-    folder.replace(/^.*node_modules\//, ''),
-  ]);
+  const text = licenceIn(folder);
+  const terms = text
+    .replace(COPYRIGHT, '')
+    .replace(/\n{3,}/g, '\n\n')
+    .trim();
+  const words = terms.replace(/\s+/g, ' ');
+  const name = folder.replace(/^.*node_modules\//, '');
+  if (!licences.has(words)) licences.set(words, { terms, libraries: [] });
+  licences.get(words)!.libraries.push([name, ...(text.match(COPYRIGHT) ?? [])].join('\n'));
 }
 // The Lua engine is not an input of any bundle. Its notices omit the interpreter and the C library.
 const luaLicences = [
@@ -36,8 +43,10 @@ const luaLicences = [
     'authors) and musl (Copyright (c) Rich Felker, et al.), each under the MIT license above.',
   readFileSync('dist/lua/THIRD_PARTY_NOTICES.md', 'utf8').trim(),
 ];
-libraries.set(luaLicences.join('\n\n'), ['lua-redis-wasm']);
-const texts = Array.from(libraries, ([licence, names]) => `${names.join(', ')}\n\n${licence}\n`);
+const texts = [
+  ...Array.from(licences.values(), ({ terms, libraries }) => [...libraries, terms]),
+  ['lua-redis-wasm', ...luaLicences],
+].map((paragraphs) => `${paragraphs.join('\n\n')}\n`);
 writeFileSync('dist/licences.txt', texts.join(`\n${'-'.repeat(72)}\n\n`));
 
 function licenceIn(folder: string): string {
