@@ -110,7 +110,8 @@ test('a cluster whose replicas are all damaged merges what each of them salvages
   await nodes.stop();
   for (const n of [1, 2, 3]) {
     const log = readFileSync(a.here.at(`data/${n}/log`));
-    log[log.indexOf(`value ${n}`)]! ^= 1;
+    // A retry or a repair can log a value more than once.
+    for (let at; (at = log.indexOf(`value ${n}`)) >= 0;) log[at]! ^= 1;
     a.here.write(`data/${n}/log`, log);
   }
   const damaged = await startAll();
