@@ -4,7 +4,7 @@ import { buildSync } from 'esbuild';
 
 /** Runs a script in a separate process, because CPU time and signals are per process. */
 function runScript(contents: string, thread = 'main'): { status: number | null; output: string } {
-  const stdin = { contents, resolveDir: resolve('src/cli/workers') };
+  const stdin = { contents, resolveDir: resolve('src/cli/process') };
   const bundle = buildSync({ stdin, bundle: true, platform: 'node', write: false });
   const [file] = bundle.outputFiles;
   const onWorker = `new (require('node:worker_threads').Worker)(${JSON.stringify(file!.text)}, { eval: true })`;
