@@ -12,7 +12,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { PRIVATE_DIRECTORY, PRIVATE_FILE } from './file-modes';
 import { DamagedTable, isEnvironmental } from './rocks-errors';
@@ -135,6 +135,16 @@ export async function liveMetadataFiles(path: string): Promise<TableFile[]> {
     // Other errors, such as a lack of descriptors, say nothing about the files.
     return (error as NodeJS.ErrnoException).code === 'ENOENT' ? [badCurrent] : [];
   }
+}
+
+/** The present sizes of the manifest and the options. Leaves out a file that cannot be examined. */
+export async function measureMetadataFiles(path: string): Promise<TableFile[]> {
+  const measured: TableFile[] = [];
+  for (const [name] of await liveMetadataFiles(path)) {
+    const stats = await stat(join(path, name)).catch(() => undefined);
+    if (stats !== undefined) measured.push([name, stats.size]);
+  }
+  return measured;
 }
 
 function newestOf(names: string[]): string | undefined {

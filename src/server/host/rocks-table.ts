@@ -21,6 +21,7 @@ import {
   hasDataFiles,
   liveDataFiles,
   liveMetadataFiles,
+  measureMetadataFiles,
   openForReading,
   openForWriting,
   restoreCurrent,
@@ -58,6 +59,8 @@ export class RocksTable implements Table {
   private isWritable = false;
   /** The data files at startup. Damage to those may be old, and leads to a rebuild once it is read. */
   private inherited = new Map<string, number>();
+  /** The sizes of the metadata files when the table last changed them. They never shrink. */
+  private readonly metadataSizes = new Map<string, number>();
   private pendingFlushes = 0;
   /** The latest batch. The binding would commit concurrent batches in any order. */
   private lastWrite: Promise<unknown> = Promise.resolve();
@@ -124,7 +127,10 @@ export class RocksTable implements Table {
     const metadata = this.database === undefined ? [] : await liveMetadataFiles(this.path);
     const files = this.database === undefined ? [] : [...metadata, ...liveDataFiles(this.database)];
     return new Map(
-      files.map(([name, size]) => [join(TABLE, name), this.inherited.has(name) ? 0 : size]),
+      files.map(([name, size]) => [
+        join(TABLE, name),
+        this.inherited.has(name) ? 0 : Math.max(size, this.metadataSizes.get(name) ?? 0),
+      ]),
     );
   }
 
@@ -176,6 +182,7 @@ export class RocksTable implements Table {
     this.database = undefined;
     this.generation = {};
     this.inherited.clear();
+    this.metadataSizes.clear();
     this.isWritable = false;
     this.full = undefined;
     try {
@@ -195,13 +202,24 @@ export class RocksTable implements Table {
         return { ok: false, reason: 'full', code: 'ENOSPC' };
       if (full !== undefined && this.isWritable) this.resume();
       this.full = undefined;
+      const changesMetadata = operation.kind !== 'tableWrite' || !this.isWritable;
       await this.execute(operation);
+      if (changesMetadata) await this.measureMetadata();
       return { ok: true, entries: [] };
     } catch (error) {
       const result = this.resultOf(error);
       if (result.reason === 'full') this.full = { error, at: performance.now() };
       return result;
     }
+  }
+
+  /** RocksDB does not list these sizes, and a later look could already see a shortened file. */
+  private async measureMetadata(): Promise<void> {
+    const { generation } = this;
+    const sizes = await measureMetadataFiles(this.path);
+    if (generation !== this.generation) return;
+    for (const [name, size] of sizes)
+      this.metadataSizes.set(name, Math.max(size, this.metadataSizes.get(name) ?? 0));
   }
 
   private resultOf(error: unknown): DiskResult & { ok: false } {

@@ -15,7 +15,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { RocksTable } from '../../../src/server/host/rocks-table';
 import {
   loadRocksDb,
@@ -114,6 +114,29 @@ describe('the table', () => {
     const path = join(subject.directory, 'table');
     return readdirSync(path).flatMap((name) => (pattern.test(name) ? [join(path, name)] : []));
   }
+
+  test.each([
+    ['is created', () => Promise.resolve()],
+    ['is flushed', () => writeAndFlush('a', 10)],
+    [
+      'is first written after a restart',
+      async () => {
+        await writeAndFlush('a', 10);
+        await subject.crash();
+        await subject.perform({ kind: 'tableOpen' });
+        await subject.perform({ kind: 'tableWrite', changes: [['a', undefined]] });
+      },
+    ],
+  ])('knows the sizes of its metadata as soon as it %s', async (_, prepare) => {
+    await prepare();
+    for (const pattern of [/^MANIFEST/, /^OPTIONS/]) {
+      const path = pathsOf(pattern).at(-1)!;
+      const bytes = readFileSync(path);
+      writeFileSync(path, bytes.subarray(0, -1));
+      const sizes = await subject.table.filesInUse();
+      expect(sizes.get(relative(subject.directory, path))).toBe(bytes.length);
+    }
+  });
 
   test('opening a table changes no file, wherever its manifest was truncated', async () => {
     for (const key of 'abc') await writeAndFlush(key, 4_000);
