@@ -54,6 +54,23 @@ export function* shorterSchedule(trials: Trials): ShrinkStep<void> {
     yield* trials.search(bisect(whole.schedule!.from, whole.durationTicks), cutAt);
 }
 
+/**
+ * Without its step, a message waits for the end of the schedule. The end must therefore come as
+ * early as it can before steps are removed, or a short delay would turn into a long blackout.
+ */
+export function* earlierEnd(trials: Trials): ShrinkStep<void> {
+  const whole = trials.smallest;
+  const { from, until, steps } = whole.schedule!;
+  const endAt = (tick: number) => {
+    const kept = steps.filter(({ at = 0 }) => at <= tick);
+    return { ...whole, schedule: { ...whole.schedule!, until: tick, steps: kept } };
+  };
+  if (until === undefined || until <= from || !(yield* trials.attempt(() => endAt(until - 1))))
+    return;
+  yield* trials.search(bisect(from - 1, until - 1), endAt);
+  yield* withoutIdleSteps(trials);
+}
+
 export function* fewerScheduleSteps(trials: Trials): ShrinkStep<void> {
   for (let size = stepsOf(trials).length >> 1; size > 1; size >>= 1)
     yield* withoutGroups(trials, size, size);
@@ -72,15 +89,14 @@ export function* fewerScheduleSteps(trials: Trials): ShrinkStep<void> {
 
 /** Works backward, because a step can go only after those that depend on it. */
 function* withoutGroups(trials: Trials, size: number, stride: number): ShrinkStep<void> {
-  for (let i = stepsOf(trials).length - size; i >= 0; i -= stride) {
-    if (!(yield* attempt(trials, stepsOf(trials).toSpliced(i, size)))) continue;
-    const { idle } = trials.result;
-    if (idle?.size)
-      yield* attempt(
-        trials,
-        stepsOf(trials).filter((_, index) => !idle.has(stepId(index))),
-      );
-  }
+  for (let i = stepsOf(trials).length - size; i >= 0; i -= stride)
+    if (yield* attempt(trials, stepsOf(trials).toSpliced(i, size))) yield* withoutIdleSteps(trials);
+}
+
+function* withoutIdleSteps(trials: Trials): ShrinkStep<void> {
+  const { idle } = trials.result;
+  const kept = stepsOf(trials).filter((_, index) => !idle?.has(stepId(index)));
+  if (idle?.size) yield* attempt(trials, kept);
 }
 
 function stepsOf({ smallest }: Trials): readonly ScheduleStep[] {

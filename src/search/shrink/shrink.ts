@@ -23,7 +23,13 @@ import {
 } from '../times';
 import { runAndCheck, Trials, type ShrinkStep } from './trials';
 import { namedCalls, oneLongPause, withoutAudits } from './apps';
-import { fewerScheduleSteps, inExplorer, shorterSchedule, withSpareTime } from './schedule';
+import {
+  earlierEnd,
+  fewerScheduleSteps,
+  inExplorer,
+  shorterSchedule,
+  withSpareTime,
+} from './schedule';
 import { withNodes } from './remove-nodes';
 
 /** The effort that a search spends on shrinking. Unlike a time limit, it is reproducible. */
@@ -130,7 +136,13 @@ const PASSES = [
   shorter,
 ];
 /** The other passes would move the times and rename the nodes that a schedule's steps refer to. */
-const SCHEDULE_PASSES = [shorterSchedule, fewerScheduleSteps, fewerSteps, fewerOperations];
+const SCHEDULE_PASSES = [
+  shorterSchedule,
+  earlierEnd,
+  fewerScheduleSteps,
+  fewerSteps,
+  fewerOperations,
+];
 
 /**
  * An episode run has hundreds of keys and steps, which are too many to try one by one. A failure
