@@ -183,3 +183,16 @@ expect: [storageKeepsAcknowledged]`;
     expect(text).not.toMatch(/wiped|empty disk/);
   });
 });
+
+test('names the traffic that filled a link', () => {
+  const text = explanationOf(
+    `duration: 12s
+cluster: { nodes: 3, replication: { n: 3, r: 2, w: 2 }, membership: { protocol: phi, distribution: normal, remove: 2s } }
+workload: { operations: [{ at: 4s, operation: put, key: k, value: ${'x'.repeat(20_000)}, coordinator: n1 }] }
+faults: [{ id: thin, at: 1s, link: { bandwidth: 2000B } }]
+expect: [noFalseRemovals]`,
+    'noFalseRemovals',
+  );
+  expect(text).toContain('still in flight (bandwidth limited by step "thin")');
+  expect(text).toMatch(/From [34].*s, n1 filled its link, mostly with replicaRequest messages/);
+});

@@ -78,7 +78,7 @@ const FATE_LABELS: Readonly<Record<string, string>> = {
  */
 export function describeFateCause(message: TrackedMessage, context: ExplainContext): string {
   const { changes, scenario } = context;
-  const deciding = (setting: 'cut' | 'loss' | 'capacity') => {
+  const deciding = (setting: 'cut' | 'loss' | 'capacity' | 'bandwidth') => {
     return changes.findLinkRule(setting, linkOf(message), message.id);
   };
   switch (message.fate) {
@@ -87,14 +87,18 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
     case 'under way': {
       if (isUnrecorded(message, context)) return `the recordings of ${message.to} are incomplete`;
       const isPaused = lifecycleOf(message.to, context).at(-1)?.kind === 'paused';
-      return isPaused ? `${message.to} was paused` : describeDelay(message, context);
+      if (isPaused) return `${message.to} was paused`;
+      const limit = deciding('bandwidth');
+      const limited = limit ? `bandwidth limited by ${formatStepName(limit.step)}` : '';
+      return describeDelay(message, context) || limited;
     }
     case 'lost':
       if (scenario.cluster.recorded !== undefined) return 'no working connection';
       return describeLossCause(message, context, deciding('loss'));
     case 'cut': {
       const cut = deciding('cut');
-      return cut === undefined ? '' : `link cut by ${formatStepName(cut.step)}`;
+      if (cut !== undefined) return `link cut by ${formatStepName(cut.step)}`;
+      return scenario.schedule === undefined ? '' : 'held by the schedule, and never delivered';
     }
     case 'link full': {
       const room = deciding('capacity');
