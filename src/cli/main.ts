@@ -9,6 +9,10 @@ import { handleWriteErrors } from './terminal/terminal';
 // Only plug-ins use the console, and their output must not mix with the JSON.
 if (process.argv.includes('--json')) globalThis.console = new console.Console(process.stderr);
 
+// A command calls esbuild only a few times, and its thread takes longer to start than those calls.
+process.env['ESBUILD_WORKER_THREADS'] ??= '0';
+process.env['ESBUILD_MAX_BUFFER'] ??= String(2 ** 30);
+
 /** How long a server that has stopped waits for its output to be read. */
 const EXIT_GRACE_MS = 1000;
 

@@ -11,6 +11,7 @@ import { isAsync, originOf } from '../definition/async-definition';
 import { callSiteOf, type Members, noteCallSite } from '../definition/plugin-definition';
 import { loadEsbuild } from '../../runtime/compiler/esbuild';
 import { compileProgram } from '../../runtime/compiler/compile-program';
+import { cached } from '../../runtime/compiler/disk-cache';
 import { childrenOf } from '../../runtime/compiler/module-variables';
 
 /** A comment, because a module cannot be evaluated until its native add-ons have been replaced. */
@@ -29,7 +30,10 @@ const TEST_FILE = /\.(test|spec)\.\w+$/;
  */
 export function declaresAsync(source: string): boolean {
   if (USES_PROTOCOL.some((form) => form.test(source))) return true;
-  if (!/\basync['"]?\s*:\s*true\b/.test(source)) return false;
+  return /\basync['"]?\s*:\s*true\b/.test(source) && cached(hasAsyncObject, source);
+}
+
+function hasAsyncObject(source: string): boolean {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
   const { parse } = require('acorn') as typeof import('acorn');
   try {
@@ -45,9 +49,10 @@ export function declaresAsync(source: string): boolean {
       (has(node, /^"?async"?: true$/) && has(node, /^(async )?"?create\b/)) ||
       childrenOf(node).some(search);
     return search(parse(code, { ecmaVersion: 'latest', sourceType: 'module' }));
-  } catch {
-    // Loading the module reports its syntax errors.
-    return false;
+  } catch (error) {
+    // Loading the module reports its syntax errors. Any other failure must not be cached.
+    if ((error as Error).name === 'SyntaxError' || 'errors' in (error as Error)) return false;
+    throw error;
   }
 }
 

@@ -1,6 +1,5 @@
 /** Compiles a user's program, with its dependencies, so that it can run as a virtual process. */
 
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
 import { relative, resolve, sep } from 'node:path';
@@ -16,6 +15,7 @@ import { InputError } from '../../common/input-error';
 import { compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { bundleProgram, installedPackages } from './bundle-program';
+import { cached, sha256 } from './disk-cache';
 import { instrument, type Origin } from './instrument';
 import { projectFiles } from './project-files';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
@@ -107,13 +107,11 @@ function compile(
   replacements: Replacements,
   isPlugin: boolean,
 ): Compilation {
-  const esbuild = loadEsbuild();
   // Only an ES module can have a top-level await, and only a function's await can be lowered.
   // The program is therefore bundled first, and lowered once it is a function.
   const { outputFiles, metafile } = bundleProgram(entry, base, replacements, isPlugin);
   const [mapText, bundle] = outputFiles.map(({ text }) => text) as [string, string];
   const map = JSON.parse(mapText) as SourceMap;
-  const sites: SourceSite[] = [];
   const [misplaced] = importersOf('ringsim', metafile);
   if (misplaced !== undefined && !isPlugin)
     throw new InputError(
@@ -130,16 +128,10 @@ function compile(
   const marked = lines.map((line, i) =>
     owners[i] === owners[i - 1] ? `${line}\n` : marker(packageOf(owners[i]!, entry)),
   );
-  const { script, assertions } = instrument(
-    marked.join('') + marker(''),
-    locator(map, owners, entry, base, sites, checking, isPlugin),
-    isPlugin,
-  );
-  const { code } = esbuild.transformSync(script, {
-    supported: LOWERED,
-    minifyWhitespace: true,
-    legalComments: 'inline',
-    logLevel: 'silent',
+  const { code, sites, assertions } = cached(lower, {
+    text: marked.join('') + marker(''),
+    sources: userSources(map, entry, base, isPlugin),
+    ...{ map, owners, entry, base, checking, isPlugin },
   });
   const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
     imports.map(({ path }) => path),
@@ -175,6 +167,30 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
   return { program, inputs: files, versions: versionsOf(files) };
 }
 
+/** Everything that `lower` depends on. It must read no file, because its result is cached. */
+interface Bundle {
+  readonly text: string;
+  readonly map: SourceMap;
+  readonly sources: ReturnType<typeof userSources>;
+  readonly owners: readonly (string | undefined)[];
+  readonly entry: string;
+  readonly base: string;
+  readonly checking: readonly string[];
+  readonly isPlugin: boolean;
+}
+
+function lower(bundle: Bundle) {
+  const sites: SourceSite[] = [];
+  const { script, assertions } = instrument(bundle.text, locator(bundle, sites), bundle.isPlugin);
+  const { code } = loadEsbuild().transformSync(script, {
+    supported: LOWERED,
+    minifyWhitespace: true,
+    legalComments: 'inline',
+    logLevel: 'silent',
+  });
+  return { code, sites, assertions };
+}
+
 function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
   // A source map can name files that do not exist.
   const files = [...new Set(sites.map(({ file }) => file))].filter((file) =>
@@ -206,27 +222,25 @@ function packageOf(file: string, entry: string): string {
   return directory === PACKAGE.exec(entry)?.[0] ? '' : name.replace(sep, '/');
 }
 
-/** Returns a function that maps positions in the bundle to files, and adds sites on demand. */
-function locator(
-  map: SourceMap,
-  owners: readonly (string | undefined)[],
-  entry: string,
-  base: string,
-  sites: SourceSite[],
-  checking: readonly string[],
-  isPlugin: boolean,
-) {
-  const { TraceMap, traceSegment } =
-    // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
-    require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
-  const trace = new TraceMap(map as never);
-  const sources = map.sources.map((source) => {
+/** Reads each file of a source map that is the user's own. */
+function userSources(map: SourceMap, entry: string, base: string, isPlugin: boolean) {
+  return map.sources.map((source) => {
     const path = resolve(base, decodeURIComponent(source));
     // A library's own source map can name files that do not exist.
     if (packageOf(path, entry) !== '' || isOwn(path) || !existsSync(path)) return undefined;
     const lines = readFileSync(path, 'utf8').split('\n');
-    return { file: isPlugin ? path : displayPath(base, path), lines, ids: [] as number[] };
+    return { file: isPlugin ? path : displayPath(base, path), lines };
   });
+}
+
+/** Returns a function that maps positions in the bundle to files, and adds sites on demand. */
+function locator(bundle: Bundle, sites: SourceSite[]) {
+  const { map, owners, entry, base, checking, isPlugin } = bundle;
+  const { TraceMap, traceSegment } =
+    // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
+    require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
+  const trace = new TraceMap(map as never);
+  const sources = bundle.sources.map((source) => source && { ...source, ids: [] as number[] });
   const origins: Record<string, Origin> = {};
   return (line: number, column: number): Origin | undefined => {
     const owner = owners[line - 1];
@@ -251,8 +265,4 @@ function isOwn(path: string): boolean {
 
 function displayPath(base: string, path: string): string {
   return relative(base, path).replaceAll(sep, '/');
-}
-
-function sha256(text: string | Buffer): string {
-  return createHash('sha256').update(text).digest('hex');
 }
