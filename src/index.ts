@@ -193,6 +193,7 @@ export type { Delay } from './simulation/network/delay';
 export type { DiskOptions } from './simulation/disk';
 export type { DropReason } from './host/base/events';
 export type {
+  ActedEvent,
   AnsweredEvent,
   RetriedEvent,
   AskedEvent,

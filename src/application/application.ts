@@ -120,7 +120,8 @@ export class Application {
       store = {},
     } = cluster;
     const { deployment, apps, monitors: assumptions } = this;
-    const known = { nodes, introducers, ring, deployment, apps, assumptions };
+    const actions = this.monitors?.of('protocol')?.actions;
+    const known = { nodes, introducers, ring, deployment, apps, assumptions, actions };
     this.faults = new FaultInjector(this.kernel, known, this.timeline.faults);
     this.script = new ScriptRunner(this.kernel, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,

@@ -5,7 +5,14 @@ import type { Catalog } from '../host/base/message';
 import { type EventSink, type EventView, createView, type PackedEvent } from '../host/base/events';
 
 /** The kinds of event for which a node's handler is called. */
-export const HANDLER_KINDS = ['started', 'delivered', 'timer', 'stored', 'command'] as const;
+export const HANDLER_KINDS = [
+  'started',
+  'delivered',
+  'timer',
+  'stored',
+  'command',
+  'acted',
+] as const;
 
 export class LastHandled implements EventSink {
   readonly kinds = HANDLER_KINDS;
@@ -47,6 +54,8 @@ export class LastHandled implements EventSink {
         return `received ${this.messages.nameOf(last.messageType)} from ${nodeName(last.from)}`;
       case 'timer':
         return `ran its timer ${last.data}`;
+      case 'acted':
+        return `ran its action ${last.data.name}`;
       case 'started':
         return `started, boot ${last.boot}`;
       default:

@@ -169,6 +169,16 @@ export class Simulation implements Observation {
   }
 
   /**
+   * Runs one of the protocol's `actions` on a node in the current tick.
+   * @param value the number that the action receives; by default, one more than the highest so far
+   * @throws InputError if the node or the action does not exist, the node is down, or the run has ended
+   */
+  act(name: string, action: string, value?: number): void {
+    const node = this.nodeIn('act', name, ['up', 'paused']);
+    this.addFault({ act: action, to: { nodes: [node] }, ...(value !== undefined && { value }) });
+  }
+
+  /**
    * Crashes a node in the current tick. The node still handles that tick's messages and timers, but
    * not its client operations.
    * @throws InputError if the node does not exist or is down, or the run has ended

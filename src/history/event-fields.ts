@@ -34,6 +34,7 @@ const UNDECLARED: Readonly<Record<string, EventFields>> = {
   clientCrashed: LIFECYCLE,
   note: { text: string },
   changed: { step: string, text: string },
+  acted: { name: string, value: counter },
   timer: { timer: string, number: counter },
   stored: { token: counter },
   sent: { to: address, type: string, bytes: counter, message: details },

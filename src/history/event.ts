@@ -663,6 +663,14 @@ export interface PropertyChangedEvent extends EventBase {
   readonly detail: string;
 }
 
+/** A node began one of its protocol's `actions`. */
+export interface ActedEvent extends NodeEvent {
+  readonly kind: 'acted';
+  readonly name: string;
+  /** The number that the action received. */
+  readonly value: number;
+}
+
 /** A plug-in called `host.measure`. */
 export interface MeasuredEvent extends NodeEvent {
   readonly kind: 'measured';
@@ -795,6 +803,7 @@ export type SimulationEvent =
   | InvariantViolatedEvent
   | PropertyChangedEvent
   | MeasuredEvent
+  | ActedEvent
   | SnapshotEvent
   | AppEvent;
 

@@ -62,7 +62,7 @@ export interface PluginEventFilter extends Pick<EventFilter, 'node' | 'time'> {
 
 const OUTCOMES: EventName[] = [
   ...(['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed', 'note'] as const),
-  ...(['clientStarted', 'clientCrashed'] as const),
+  ...(['clientStarted', 'clientCrashed', 'acted'] as const),
   // `diskFull` serves only the log of a real node.
   ...eventNamesOf(clusterNodeEvents).filter((kind) => kind !== 'diskFull' && kind !== 'tombstoned'),
   ...APP_EVENT_KINDS,

@@ -28,6 +28,7 @@ import {
 } from './generate/generate-scenario';
 import { endingAt } from './times';
 import {
+  actionsOf,
   eventualPropertiesOfStore,
   eventualTimesOf,
   serves,
@@ -119,9 +120,9 @@ export class GeneratedRun {
       ? []
       : [this.readAllKeys.bind(this), this.probe.bind(this)];
     let wasSettled = false;
-    // A store's eventual properties are only sampled until the last operation has settled.
+    // Eventual properties are only sampled until the last operation or action has settled.
     const quietTicks =
-      eventualPropertiesOfStore(cluster).length > 0
+      eventualPropertiesOfStore(cluster).length + actionsOf(cluster).length > 0
         ? eventualTimesOf(this.scenario).settleTicks
         : 0;
     let tick = this.written.durationTicks + quietTicks + pollTicks;

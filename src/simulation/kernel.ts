@@ -14,7 +14,13 @@ import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
 import { EmulNet, type NetworkOptions, type Transport } from './network/emulnet';
 import type { LinkGuarantees } from './network/link-guarantees';
-import { EventLog, type EventSink, KERNEL_EVENTS, type EventName } from '../host/base/events';
+import {
+  type EventData,
+  EventLog,
+  type EventSink,
+  KERNEL_EVENTS,
+  type EventName,
+} from '../host/base/events';
 import { HangError } from './hang-error';
 import { withLeakGuard } from './leak-guard';
 import type { Deferred } from './machine';
@@ -324,7 +330,7 @@ export class Kernel {
     const { reactor } = host;
     if (reactor === undefined) throw new Error(`node ${node} is down`);
     if (host.deferred !== undefined) {
-      this.deferCommand(host, command);
+      this.deferCommand(host, this.command.bind(this, node, command));
       return;
     }
     const { messages } = this.options.reactor;
@@ -336,6 +342,20 @@ export class Kernel {
     this.context.run(node, id, () => {
       reactor.onCommand(command);
     });
+  }
+
+  /** Runs `perform` as a handler of a node that is up. Like a command, it waits out a pause. */
+  act(node: Address, action: EventData['acted'], perform: () => void): void {
+    const host = this.host(node);
+    if (host.deferred !== undefined) {
+      this.deferCommand(host, this.act.bind(this, node, action, perform));
+      return;
+    }
+    this.digest.reset();
+    this.digest.addText(`${action.name} ${action.value}`);
+    const { low, high } = this.digest;
+    const id = this.log.emit(KERNEL_EVENTS.acted, node, 0, 0, 0, action, low, high);
+    this.context.run(node, id, perform);
   }
 
   /** Logs a line of application output. `node` is 0 if the output belongs to no node. */
@@ -486,15 +506,15 @@ export class Kernel {
     deferred.push({ tag, lane: laneOf(tag, ref), x, boot, data, cause, ref, handle });
   }
 
-  private deferCommand(host: SimulatedHost, command: Message): void {
-    const { self, boot, machine } = host;
+  private deferCommand(host: SimulatedHost, retry: () => void): void {
+    const { boot, machine } = host;
     if (machine.deferredCommands >= DEFERRED_COMMANDS_MAX) {
       this.commandsDropped++;
       return;
     }
     machine.deferredCommands++;
     const ref = () => {
-      if (host.reactor !== undefined && host.boot === boot) this.command(self, command);
+      if (host.reactor !== undefined && host.boot === boot) retry();
     };
     const waiting = { x: 0, boot, data: 0, cause: this.log.cause, ref, handle: 0 };
     machine.deferred!.push({ tag: ENTRY.action, lane: LANE.application, ...waiting });

@@ -98,6 +98,8 @@ const BASE = 'name: cluster\nduration: 60s\ncluster: { nodes: 5 }\n';
 const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, string])[]>> = {
   // This step needs `apps`, so tests/application/apps covers it.
   interrupt: [],
+  // This one needs a protocol, so tests/plugins/actions.integration.ts covers it.
+  act: [],
   crash: [
     [(to) => to.at('1s').crash('n3'), '{ at: 1s, crash: n3 }'],
     [(to) => to.at('1s').crash(['n3', '2:0']), '{ at: 1s, crash: [n3, n2] }'],

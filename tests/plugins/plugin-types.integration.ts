@@ -11,6 +11,7 @@ import {
   type StoreOperation,
   loadScenario,
   membershipProtocol,
+  protocol,
   runScenario,
 } from 'ringsim';
 import gossip from '../../examples/gossip-membership';
@@ -115,6 +116,20 @@ test('requests, replies and state are typed in an async plug-in', () => {
     invariants: { positive: (nodes) => [...nodes.values()].every(({ sum }) => sum > 0) },
   });
   expect(name).toBe('typed');
+});
+
+test('an action has the type of what create returns', () => {
+  const { actions } = protocol({
+    name: 'typed',
+    create: (host) => ({ list: [host.self], inspect: () => ({ size: 1 }) }),
+    actions: {
+      append: ({ list }, value) => list.push(value),
+      // @ts-expect-error the list has numbers
+      wrong: ({ list }) => list.push('1'),
+    },
+    invariants: { small: (nodes) => [...nodes.values()].every(({ size }) => size < 2) },
+  });
+  expect(Object.keys(actions!)).toEqual(['append', 'wrong']);
 });
 
 test('a mock of the host of release 0.6 drives a synchronous store', () => {

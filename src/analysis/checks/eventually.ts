@@ -47,7 +47,7 @@ export class Eventually implements EventSink {
   /** The latest that outlasted the deadline of its action, which no later action excuses. */
   private readonly overdue = new Map<string, Violation>();
   private readonly ofStore: readonly string[];
-  /** The latest tick at which the store's properties were evaluated at every change. */
+  /** The latest tick at which the properties were evaluated at every change. */
   private lastWatched = 0;
   /** The running nodes, and whether each is paused. */
   private readonly up = new Map<Address, boolean>();
@@ -61,7 +61,7 @@ export class Eventually implements EventSink {
 
   on(event: EventView): void {
     const { kind, id, time, node } = event;
-    if (time > this.deadlines.of('store')) this.lastWatched = time;
+    if (time > this.lastDeadline) this.lastWatched = time;
     if (kind !== 'propertyChanged') this.deadlines.on(event);
     for (const violation of this.latest.values()) {
       if (violation.until !== Infinity) continue;
@@ -93,7 +93,7 @@ export class Eventually implements EventSink {
     const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd, this.drainedAt(plan));
     const time = (tick: number) => formatTime(tick, this.scenario.tickMicros);
     const lastOf = (tick: number) =>
-      `the last ${tick > since ? 'operation' : 'fault or start'} was at ${time(tick)}`;
+      `the last ${tick > since ? (tick === deadlines.lastAction.protocol ? 'action' : 'operation') : 'fault or start'} was at ${time(tick)}`;
     const startOf = ({ lastAction }: Violation) => Math.max(since, lastAction);
     const isLate = (each: Violation) => Math.min(each.until, now) > deadlines.after(startOf(each));
     const late = [...this.latest].flatMap(
@@ -120,8 +120,8 @@ export class Eventually implements EventSink {
     const deadline = deadlines.after(start);
     if (deadline < now) {
       const held = `${names.join(', ')} held from ${time(deadline)} on`;
-      const wasWatched = this.lastWatched > deadline || now > deadlines.of('store');
-      if (wasWatched || this.ofStore.length === 0) return pass(CHECK, held);
+      const wasWatched = this.lastWatched > deadline || now > this.lastDeadline;
+      if (wasWatched) return pass(CHECK, held);
       const rest = `stop the clients more than ${time(deadlines.times.settleTicks)} before the end`;
       const reason = `${held}, but only samples were taken; to see every change, ${rest}`;
       return { ...pass(CHECK, reason), isSampled: true };
@@ -129,6 +129,11 @@ export class Eventually implements EventSink {
     const advice = start > since ? ', so stop the clients earlier' : '';
     const why = isFaulty ? 'a fault has not ended' : lastOf(start) + advice;
     return { ...reportProblem(CHECK, 'unknown', 'tooEarly', why), neededTicks: deadline + 1 };
+  }
+
+  private get lastDeadline(): number {
+    const { deadlines, ofStore } = this;
+    return Math.max(deadlines.of('protocol'), ofStore.length > 0 ? deadlines.of('store') : 0);
   }
 
   /** A slow sync can outlast its fault. A stated bound adds that time to the settle time instead. */

@@ -8,7 +8,7 @@ import { eventualTimesOf, type TimedCluster } from '../../scenario/model/cluster
 const FAULTS = ['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const;
 
 /** The events by which clients act on a plug-in, and the kind of plug-in that each reaches. */
-const ACTIONS = { invoked: 'store', completed: 'store' } as const;
+const ACTIONS = { invoked: 'store', completed: 'store', acted: 'protocol' } as const;
 type Action = keyof typeof ACTIONS;
 
 export class Deadlines implements EventSink {

@@ -73,7 +73,7 @@ function impairedBy(step: ResolvedFault, cluster: Scenario['cluster']): Impairme
   if (!('link' in step)) {
     // `wrongClocks` and `disturbances` cover the first four. The others at most restart a host.
     type Covered = 'clock' | 'lose' | 'clone' | 'burst';
-    kindOf(step) satisfies Covered | 'backup' | 'restore' | 'changeAddress' | 'interrupt';
+    kindOf(step) satisfies Covered | 'backup' | 'restore' | 'changeAddress' | 'interrupt' | 'act';
     return [];
   }
   const { from, to, link } = step;

@@ -37,7 +37,7 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
   if ('lose' in action) return 'no such message';
   if ('interrupt' in action) return 'no such call';
   if ('disk' in action) return action.rot === undefined ? 'no disk operation followed' : undefined;
-  kindOf(action) satisfies 'clock' | 'burst';
+  kindOf(action) satisfies 'clock' | 'burst' | 'act';
   return undefined;
 }
 

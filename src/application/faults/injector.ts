@@ -30,6 +30,7 @@ import type { Faults } from '../../scenario/generated/validators';
 import { type ActionWith, hasEffect, kindOf, takesDown } from '../../scenario/model/fault-traits';
 import { nodesOf } from './targets';
 import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-pattern';
+import type { ActionRunner } from '../../plugins/running/action-runner';
 import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
 
@@ -43,6 +44,7 @@ export interface InjectorContext {
    */
   readonly deployment?: Deployment | undefined;
   readonly apps?: Apps | undefined;
+  readonly actions?: ActionRunner | undefined;
   readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
 }
 
@@ -372,6 +374,22 @@ export class FaultInjector {
     this.bursts ??= new BurstRunner(this.kernel, this.cluster.deployment!);
     this.bursts.begin(step);
     return actionOf(step);
+  }
+
+  private act({ act, to = { random: 1 }, value, id }: StepOf<'act'>): Action {
+    const actions = this.cluster.actions!;
+    const nodes = this.nodesOf(to, id).filter((node) => actions.ready.has(node));
+    const values = nodes.map((node) => {
+      const action = actions.next(act, value);
+      this.kernel.act(node, action, actions.ready.get(node)!.bind(undefined, action));
+      return action.value;
+    });
+    // A recorded value stays the same when shrinking removes earlier actions.
+    return {
+      act,
+      to: { nodes },
+      ...omitUndefined({ value: values.length === 1 ? values[0] : value }),
+    };
   }
 
   /** Arms the step. Its effects add no steps to the plan, because a replay arms it again. */

@@ -34,7 +34,7 @@ interface NodeState {
 }
 
 export class HeldEvents implements EventSink {
-  readonly kinds = ['sent', 'command', 'started', 'resumed', 'crashed'] as const;
+  readonly kinds = ['sent', 'command', 'acted', 'started', 'resumed', 'crashed'] as const;
   /** The waiting messages, in the order in which they became due. */
   readonly messages: HeldMessage[] = [];
   private readonly nodes = new Map<Address, NodeState>();

@@ -50,12 +50,14 @@ export function reportImpliedFaults(target: ScheduleTarget, schedule: Schedule):
   });
 }
 
-/** Performs an operation, restart, crash or start. */
+/** Performs an operation, action, restart, crash or start. */
 export function inject(target: ScheduleTarget, step: TimedStep, id: string): void {
   const { at, unsynced } = step;
   const node = { nodes: [nodeOfStep(step)] };
   const crash = { id, at, crash: node, ...(unsynced && { unsynced }) };
   if (step.operation !== undefined) target.addOperation(toOperation(step, id));
+  else if (step.act !== undefined)
+    target.addFault({ id, at, act: step.act, to: node, ...(step.value && { value: +step.value }) });
   else if ('start' in step) target.addFault({ id, at, start: node });
   else target.addFault('restart' in step ? { ...crash, restartAfter: 1 } : crash);
 }

@@ -67,7 +67,7 @@ interface SteppedNode {
 
 export interface SteppedCluster {
   run(event: Pending): void;
-  /** Performs an operation, restart, crash or start. */
+  /** Performs an operation, action, restart, crash or start. */
   act(step: Step): void;
   onLost?(message: Pending): void;
   onCopied?(message: Pending): void;
@@ -327,7 +327,7 @@ export class Stepper {
         this.operations.push(step);
         this.resume(node);
         this.clientReadyAt = now + (this.schedule.clientTimeoutTicks ?? 0);
-      }
+      } else if (step.act !== undefined) this.resume(node);
       if (step.stall !== undefined) node.stalled ??= [];
       else if (step.sync !== undefined) this.endStall(node);
       else this.cluster.act(step);

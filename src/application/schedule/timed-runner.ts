@@ -44,7 +44,7 @@ export class TimedRunner {
     const node = nodeOfStep(step);
     if ((step.start ?? step.restart ?? step.crash) !== undefined) inject(target, step, id);
     else if (!target.kernel.isUp(node)) return 'no node to act on';
-    else if (step.operation !== undefined) inject(target, step, id);
+    else if ((step.operation ?? step.act) !== undefined) inject(target, step, id);
     else if (step.stall !== undefined) held.stall(node);
     else if (step.sync !== undefined) {
       if (!held.isStalled(node)) return 'the disk was not stalled';

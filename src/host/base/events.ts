@@ -31,6 +31,8 @@ export const KERNEL_EVENTS = {
   /** A client or standalone coordinator started. */
   clientStarted: 17,
   clientCrashed: 18,
+  /** A node began an action of its protocol. */
+  acted: 19,
 } as const;
 
 /** Maps former event names, which user code and saved files may still use, to the current names. */
@@ -64,6 +66,7 @@ export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Fa
   /** The kind of disk operation; undefined in recordings. */
   stored: string | undefined;
   note: { readonly text: string };
+  acted: { readonly name: string; readonly value: number };
   changed: { readonly step: string; readonly text: string };
 }
 

@@ -14,7 +14,7 @@ import { VirtualPromise } from '../../runtime/process/promise';
 import { Files } from '../../simulation/file-system';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
-import { asyncHost, type Handlers, synchronousNode } from './node';
+import { asyncHost, type Definition, type Handlers, synchronousNode } from './node';
 import { tcp } from './tcp';
 import { VariableWatch } from './variable-watch';
 
@@ -114,9 +114,10 @@ export const loadPlugin: PluginLoader = (api) => {
       },
       create(declarations, pluginHost, options) {
         const started = new Boot(pluginHost, options.nodes, declarations);
-        const create = () =>
-          (select(exports) as { create(...args: object[]): unknown }).create(asyncHost(), options);
-        return synchronousNode(started, instantiate(started, main, create) as Handlers, watch);
+        let own: Definition | undefined;
+        const create = () => (own = select(exports) as Definition).create(asyncHost(), options);
+        const node = instantiate(started, main, create) as Handlers;
+        return synchronousNode(started, node, watch, own!.actions);
       },
     };
   };

@@ -11,6 +11,11 @@ export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & 
   readonly messages?: object;
 };
 
+/** The handlers of a boot include this one, which runs an action of the boot's own module. */
+export interface ActingNode {
+  act(name: string, value: number): void;
+}
+
 /** Evaluates the module afresh, and finds its definition with `select`. */
 export type LoadedPlugin = (select: (exports: unknown) => unknown) => {
   readonly definition: unknown;

@@ -4,17 +4,29 @@ import type { Kinded } from '../../host/base/message';
 import { isSegment } from '../../host/base/segment';
 import type { AsyncHost, AsyncNode, RequestDeclarations } from '../running/async-api';
 import type { PluginTime } from '../running/plugin-time';
-import type { AtomicResult, Respond, StoreHost, StoreNode } from '../running/store-api';
+import type {
+  AtomicResult,
+  Respond,
+  StoreHost,
+  StoreNode,
+  StoreOperation,
+} from '../running/store-api';
 import { callHost } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
 import { type Boot, current } from './boot';
 import { copy } from './copy';
 import { addressOf, type Datagram, ipOf } from './dgram';
+import type { ActingNode } from './loader';
 import { call, type Envelope, onReply, onRequest } from './requests';
 import { tcp } from './tcp';
 import type { VariableWatch } from './variable-watch';
 
 export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
+
+export interface Definition {
+  create(host: object, options: object): unknown;
+  readonly actions: Readonly<Record<string, (node: Handlers, value: number) => unknown>>;
+}
 
 /** Errors of the host pass through `callHost`, so that a `catch` for timeouts cannot hide them. */
 const forward =
@@ -64,12 +76,26 @@ export function asyncHost(): object {
   return { ...MEMBERS, self, boot, disk: { recovered: copy(disk.recovered), append, sync } };
 }
 
+const answered = new WeakSet<object>();
+
 /** Holds `respond` only through the boot, for the same reason as `MEMBERS`. */
 function responder(respond: Respond<AtomicResult>): typeof respond {
-  const wrapper: typeof respond = (result, value) =>
+  const wrapper: typeof respond = (result, value) => {
+    answered.add(wrapper);
     callHost(() => current.responders.get(wrapper)!(result, value));
+  };
   current.responders.set(wrapper, respond);
   return wrapper;
+}
+
+/** An operation that ends in a timeout may have taken effect. Any other error fails the run. */
+function operate(node: Handlers, operation: StoreOperation, respond: Respond<AtomicResult>): void {
+  const result = node.onOperation!(operation, respond);
+  if (!(result instanceof VirtualPromise)) return;
+  result.then(undefined, (error: unknown) => {
+    if ((error as Error | undefined)?.name !== 'TimeoutError' || answered.has(respond)) throw error;
+    respond('unknown');
+  });
 }
 
 /** Each handler runs as one turn. If its promise rejects, the rejection is unhandled. */
@@ -77,6 +103,7 @@ export function synchronousNode(
   boot: Boot,
   node: Handlers | undefined,
   watch: VariableWatch,
+  actions: Definition['actions'],
 ): object {
   const { messages = {}, requests: declared = {} } = boot.declared;
   if (!node) throw new TypeError('create must return an object with the handlers');
@@ -91,12 +118,15 @@ export function synchronousNode(
     else boot.ports.get((message as Datagram).port)?.(from, message as never);
   };
   const handle = (work: () => unknown) => void boot.turn(work);
-  const handlers: { [K in keyof StoreNode]: StoreNode[K] | undefined } & { wrapped: object } = {
+  const handlers: { [K in keyof StoreNode]: StoreNode[K] | undefined } & ActingNode & {
+      wrapped: object;
+    } = {
     wrapped: node,
+    act: (name, value) => handle(() => actions[name]!(node, value)),
     onMessage: (from, message) => handle(() => receive(from, message)),
     onOperation:
       node.onOperation &&
-      ((operation, respond) => handle(() => node.onOperation!(operation, responder(respond)))),
+      ((operation, respond) => handle(() => operate(node, operation, responder(respond)))),
     onMembershipChange:
       node.onMembershipChange && ((change) => handle(() => node.onMembershipChange!(change))),
     onLeave: node.onLeave && (() => handle(() => node.onLeave!())),

@@ -135,6 +135,7 @@ export function adaptPlugin(
     eventually: functions('eventually'),
     sometimes: functions('sometimes'),
     assumptions: functions('assumptions'),
+    actions: functionsIn('actions', members['actions'] ?? {}, reject) as AdaptedPlugin['actions'],
     memory: () => (keys.includes('memory') ? code.memory?.() : undefined) ?? {},
     problem: (options, nodes) =>
       keys.includes('problem')

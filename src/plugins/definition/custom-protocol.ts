@@ -38,6 +38,12 @@ import { PluginView } from '../running/plugin-view';
 import type { PropertyMonitor } from '../running/property-monitor';
 
 /**
+ * A protocol's client operations. Each receives the result of the node's `create`, and a number
+ * that differs from that of every other action in the run, unless a scenario chooses it.
+ */
+type Actions<Instance> = Readonly<Record<string, (node: Instance, value: number) => unknown>>;
+
+/**
  * A custom membership protocol. `create` returns one instance per node. The instance must do all I/O
  * through its host, finish its work before each handler returns, and use no global state.
  */
@@ -57,6 +63,9 @@ export interface ProtocolDefinition<
   Memory,
   OptionsOf<Declared>
 > {
+  /** The client operations, by name. */
+  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- a copy may have another `create`
+  readonly actions?: Actions<any>;
   /** Extra ticks that checks allow for the sides of a healed partition to merge. Default: 0. */
   mergeTicks?(options: OptionsOf<Declared>, nodes: number): number;
   /** Ticks that a member can be paused without being removed. If omitted, nothing is guaranteed. */
@@ -82,11 +91,12 @@ export interface ProtocolInput<
   Memory,
   Async,
   Requests,
+  Instance = unknown,
 >
   extends
     Omit<
       ProtocolDefinition<Messages, Events, Records, State, Declared, Memory>,
-      'create' | 'messages'
+      'create' | 'messages' | 'actions'
     >,
     AsyncDefinition<Async, Requests> {
   /** The fields of each message kind. Only an async plug-in may omit this. */
@@ -96,7 +106,9 @@ export interface ProtocolInput<
     host: PluginHost<MessageOf<Messages>, MessageOf<Events>, MessageOf<Records>> &
       ([Async] extends [true] ? AsyncHost<Requests> : unknown),
     options: OptionsOf<Declared>,
-  ): Created<PluginNode<MessageOf<Messages>, State>, State, Async, Requests>;
+  ): Created<PluginNode<MessageOf<Messages>, State>, State, Async, Requests, Instance>;
+  /** The client operations, by name. Searches run them, and scenarios do with `act`. */
+  readonly actions?: Actions<Instance>;
 }
 
 /** Marks the result of `protocol`, and copies of it. */
@@ -110,7 +122,7 @@ const FORMER_NAMES = {
 const KEYS = ['mergeTicks', ...Object.entries(FORMER_NAMES).flat()];
 const FORM: PluginForm = {
   kind: 'protocol',
-  keys: [...SHARED_KEYS, ...KEYS],
+  keys: [...SHARED_KEYS, ...KEYS, 'actions'],
   firstNumber: 224,
   handlers: ['onMessage'],
   optionalHandlers: ['onLeave'],
@@ -121,6 +133,7 @@ const PLAIN_FORM: PluginForm = {
     ...SHARED_KEYS.filter((key) => !(key in PLAIN_NAMES)),
     ...Object.values(PLAIN_NAMES),
     'minMessageBytes',
+    'actions',
   ],
   isPlain: true,
 };
@@ -159,8 +172,19 @@ export function membershipProtocol<
   Memory = unknown,
   Async extends boolean = false,
   Requests extends RequestDeclarations = RequestDeclarations,
+  Instance = unknown,
 >(
-  protocol: ProtocolInput<Messages, Events, Records, State, Declared, Memory, Async, Requests>,
+  protocol: ProtocolInput<
+    Messages,
+    Events,
+    Records,
+    State,
+    Declared,
+    Memory,
+    Async,
+    Requests,
+    Instance
+  >,
 ): ProtocolDefinition<Messages, Events, Records, State, Declared, Memory> & {
   readonly name: CustomProtocolName;
 };

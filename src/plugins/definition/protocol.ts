@@ -56,9 +56,10 @@ export function protocol<
   const Declared extends { readonly [K in keyof Declared]: Parameter } = object,
   Memory = unknown,
   Requests extends RequestDeclarations = RequestDeclarations,
+  Instance = unknown,
 >(
   definition: Omit<
-    ProtocolInput<Messages, Events, Records, State, Declared, Memory, true, Requests>,
+    ProtocolInput<Messages, Events, Records, State, Declared, Memory, true, Requests, Instance>,
     Omitted
   > &
     ProtocolTimes<OptionsOf<Declared>>,

@@ -1,8 +1,9 @@
 /** Presents a compiled async module as a synchronous definition, which any host of plug-ins can run. */
 
+import { InputError } from '../../common/input-error';
 import { createRuntime } from '../../runtime/create-process';
 import { APPS_EPOCH_MS, type CompiledProgram, type ProcessHost } from '../../runtime/process-types';
-import type { LoadedPlugin, PluginRuntime } from '../async/loader';
+import type { ActingNode, LoadedPlugin, PluginRuntime } from '../async/loader';
 import { fields } from '../running/field-types';
 import { isAsync, originOf, withWireMessages } from '../definition/async-definition';
 import type { Members } from '../definition/plugin-definition';
@@ -69,7 +70,25 @@ export function asyncDefinition(
     for (const key of CONDITIONS)
       if (key in result && result[key] === originOf(imported)?.members[key])
         result[key] = wrap(definition[key], true);
+  if (typeof result['actions'] === 'object' && result['actions'] !== null)
+    result['actions'] = actionsOnNodes(declared, imported && originOf(imported)?.members);
   if (typeof result['create'] === 'function')
     result['create'] = Object.assign(create.bind(undefined, declared), program.plugin);
   return result;
+}
+
+/**
+ * An action must run in the node's own instance of the module, so a test can omit one but not replace it.
+ * @param original the members of an imported definition
+ */
+function actionsOnNodes(declared: Members, original = declared): Members {
+  const entries = Object.entries(declared['actions'] as Members).map(([name, action]) => {
+    if (action !== (original['actions'] as Members | undefined)?.[name])
+      throw new InputError(`actions.${name}`, "must be defined in the protocol's own module");
+    const onNode = (node: ActingNode, value: number) => {
+      node.act(name, value);
+    };
+    return [name, typeof action === 'function' ? onNode : action] as const;
+  });
+  return Object.fromEntries(entries);
 }

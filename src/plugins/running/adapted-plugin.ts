@@ -45,6 +45,8 @@ export interface AdaptedPlugin {
   readonly eventually: (options: object) => Map<string, Property>;
   readonly sometimes: (options: object) => Map<string, Property>;
   readonly assumptions: (options: object) => Map<string, Assumption>;
+  /** Each takes the result of `create`. A store has none. */
+  readonly actions: ReadonlyMap<string, (node: object, value: number) => unknown>;
   readonly memory: () => unknown;
   readonly problem: (options: object, nodes: number) => ParameterProblem | undefined;
   readonly noticeTicks: (options: object, nodes: number, tickMicros?: number) => number;

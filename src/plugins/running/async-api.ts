@@ -77,10 +77,10 @@ export type AsyncNode<Node, Requests> = {
 } & { readonly onRequest?: RequestHandlers<Requests> };
 
 /** The result of `create`, which may be a promise if the plug-in is async. */
-export type Created<Node, State, Async, Requests> = [Async] extends [true]
-  ? | (AsyncNode<Node, Requests> & { readonly inspect?: () => State })
-    | Promise<AsyncNode<Node, Requests> & { readonly inspect?: () => State }>
-  : Node;
+export type Created<Node, State, Async, Requests, Instance = unknown> = [Async] extends [true]
+  ? | (AsyncNode<Node, Requests> & { readonly inspect?: () => State } & Instance)
+    | Promise<AsyncNode<Node, Requests> & { readonly inspect?: () => State } & Instance>
+  : Node & Instance;
 
 /** The members of a definition that concern async code. */
 export interface AsyncDefinition<Async, Requests> {

@@ -75,6 +75,9 @@ export class PluginRuntime<Extra = unknown> {
       const host = { ...this.pluginHost(recovered), ...extras, ...ASYNC_ONLY, tickMicros };
       if (this.plugin.isAsync) Object.assign(host, { programDisk: this.programDisk.bind(this) });
       this.node = this.plugin.create(host, { ...this.monitor.options }) as typeof this.node;
+      this.monitor.actions?.ready.set(this.host.self, ({ name, value }) => {
+        this.afterHandler(`the action ${name}`, this.plugin.actions.get(name)!(this.node!, value));
+      });
       this.afterHandler('create', undefined);
       onCreated?.();
     };

@@ -4,6 +4,7 @@ import { type Address, nodeName, type NodeName } from '../../host/base/address';
 import type { Host } from '../../host/host';
 import type { ViewStore } from '../../membership/core/membership-protocol';
 import type { SimulatedDisk } from '../../simulation/disk';
+import { ActionRunner } from './action-runner';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedPropertyChange, RecordedViolation } from '../../node/custom-store-events';
 import type { Assumption, PluginNode, Property, ProposedFault, RunContext } from './plugin-api';
@@ -28,6 +29,8 @@ export class PropertyMonitor implements ViewStore {
   onTimerSet: ((delayTicks: number) => void) | undefined;
   /** Called with each new state, after the invariants have seen it. */
   onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
+  /** Undefined if the plug-in has no actions. */
+  readonly actions: ActionRunner | undefined;
   private readonly states = new Map<NodeName, unknown>();
   /** The nodes whose latest `inspect` read a clock. Any other state changes only in a handler. */
   private readonly timed = new Map<Address, PluginNode>();
@@ -54,6 +57,7 @@ export class PropertyMonitor implements ViewStore {
     this.eventually = plugin.eventually(options);
     this.unreached = plugin.sometimes(options);
     this.assumptions = plugin.assumptions(options);
+    this.actions = plugin.actions.size > 0 ? new ActionRunner() : undefined;
   }
 
   /** A schedule can take over the plug-in's messages, timers and syncs. */
@@ -64,6 +68,7 @@ export class PropertyMonitor implements ViewStore {
   discardView(node: Address): void {
     this.states.delete(nodeName(node));
     this.byAddress.delete(node);
+    this.actions?.ready.delete(node);
     this.timed.delete(node);
   }
 

@@ -35,6 +35,11 @@ export function pluginEventsOf(cluster: Selection): string[] {
   return pluginsIn(cluster).flatMap(({ events }) => events.names);
 }
 
+/** Returns the names of the custom protocol's actions. */
+export function actionsOf({ membership }: Selection): string[] {
+  return [...(pluginBehind(customProtocolOf(membership))?.actions.keys() ?? [])];
+}
+
 export function propertiesOf(cluster: Cluster, check: 'invariants' | 'eventually'): string[] {
   return pluginsIn(cluster).flatMap((plugin) => [
     ...plugin[check](optionsOf(plugin, cluster)).keys(),

@@ -41,6 +41,7 @@ export interface ScheduleStep {
   readonly stall?: Address;
   readonly sync?: Address;
   readonly operation?: OperationName;
+  readonly act?: string;
   readonly key?: string;
   readonly value?: string;
   readonly expected?: string;
@@ -65,6 +66,7 @@ export type Invocation = StepWith<'operation' | 'key' | 'to', 'value' | 'expecte
 export type Step =
   | Delivery
   | Invocation
+  | StepWith<'act' | 'to', 'value'>
   | StepWith<'wake', 'once'>
   | StepWith<'waitTicks'>
   | StepWith<'stall'>

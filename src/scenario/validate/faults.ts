@@ -29,7 +29,7 @@ import { requireInteger, type Validator } from '../../common/validators';
 import { faults } from '../generated/validators';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import { TICKS_MAX } from '../../common/quantities';
-import { hasPluginDisk, pluginEventsOf, usesTcp } from '../model/cluster-plugins';
+import { actionsOf, hasPluginDisk, pluginEventsOf, usesTcp } from '../model/cluster-plugins';
 
 interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
@@ -174,11 +174,18 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   } else if ('removeOwner' in step) requireOwnerChange(place, [step.removeOwner, step.by], limits);
   else if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
   else if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
+  else if ('act' in step) requireActionName(withDetail(place, 'act'), step.act, actionsOf(limits));
   else if ('partition' in step) requireGroups(place, step.partition);
   else if ('link' in step)
     requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
   else if (!hasEffect(step, 'up', 'pause', 'resume', 'heal', 'admin'))
     kindOf(step) satisfies 'leave' | 'stop' | 'clock' | 'burst' | 'interrupt';
+}
+
+export function requireActionName(place: ErrorLocation, name: string, known: string[]): void {
+  if (known.length === 0) throw new InputError(place, 'needs a `protocol` that defines `actions`');
+  if (known.includes(name)) return;
+  throw new InputError(place, `unknown action ${quoteInput(name)}, ${suggestName(name, known)}`);
 }
 
 /** @throws InputError for an unknown message kind */

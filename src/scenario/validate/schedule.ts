@@ -3,7 +3,7 @@
 import { type ErrorLocation, fieldAt } from '../../common/field-location';
 import { InputError, quoteInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
-import { serves } from '../model/cluster-plugins';
+import { actionsOf, serves } from '../model/cluster-plugins';
 import { pluginMessagesOf, type Scenario } from '../model/scenario';
 import {
   isUntimed,
@@ -13,6 +13,7 @@ import {
   toOperation,
 } from '../parts/schedule';
 import { NEEDS_STORE, requireNodes } from './assertions';
+import { requireActionName } from './faults';
 import { requireOperation } from './operations';
 import { isMessageName } from '../../host/base/segment';
 
@@ -21,6 +22,7 @@ type Keys = readonly (keyof ScheduleStep)[];
 const ACTIONS: Readonly<Record<string, { needs?: Keys; allows?: Keys }>> = {
   deliver: { needs: ['from', 'to'], allows: ['sentBy', 'skip', 'duplicate'] },
   operation: { needs: ['key', 'to'], allows: ['value', 'expected'] },
+  act: { needs: ['to'], allows: ['value'] },
   wake: { allows: ['once'] },
   wait: {},
   stall: {},
@@ -63,6 +65,11 @@ export function requireSchedule({ schedule, cluster }: Scenario): void {
     if (deliver !== undefined && !isMessageName(deliver, kinds)) {
       const problem = `unknown message kind ${quoteInput(deliver)}, ${suggestName(deliver, kinds)}`;
       throw new InputError(fieldAt(place, 'deliver'), problem);
+    }
+    if (step.act !== undefined) {
+      requireActionName(fieldAt(place, 'act'), step.act, actionsOf(cluster));
+      if (!/^\d{1,15}$/.test(step.value ?? '0'))
+        throw new InputError(fieldAt(place, 'value'), 'must be a non-negative integer with `act`');
     }
     if (step.operation === undefined) continue;
     if (cluster.store === undefined) throw new InputError(place, NEEDS_STORE);

@@ -12,6 +12,7 @@ import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
+import { generateActions } from './actions';
 import { auditTickOf, generateAppFaults } from './app-faults';
 import { withGeneratedCache } from './cache';
 import { checksOf, skippedChecks, withAvailabilityChecks } from './checks';
@@ -108,12 +109,13 @@ export function generate(
   const joined = has('late join') ? withNewcomer(stored) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
+  const actions = generateActions(scenario, steps, random, prefixFor(scenario.faults));
   const generated: Scenario = {
     ...joined,
     cluster: beyond ? joined.cluster : withLongerGrace(joined, steps, durationTicks),
     durationTicks,
     workload: withTtls(withKeys(joined, waves, random), steps, random),
-    faults: [...scenario.faults, ...steps],
+    faults: [...scenario.faults, ...steps, ...actions],
     expect: keepsAvailability(scenario, joined)
       ? withAvailabilityChecks(checksOf(joined), shape)
       : checksOf(joined).filter(({ check }) => check !== 'healthyQuorumServes'),

@@ -5,6 +5,7 @@
 
 import { impliedFaults } from '../../application/schedule/schedule-target';
 import { type Pending, type SteppedCluster, Stepper } from '../../application/schedule/stepper';
+import { mapDefined } from '../../common/omit-undefined';
 import type { Address } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
 import { isSegment, type Segment } from '../../host/base/segment';
@@ -93,6 +94,11 @@ export class BareCluster implements SteppedCluster {
     if (step.start !== undefined) this.start(address);
     else if (step.operation !== undefined) {
       (this.history ??= new BareHistory(this.setup, stepper)).invoke(node.code, step);
+      this.afterHandler(node);
+    } else if (step.act !== undefined) {
+      if (node.code === undefined) return;
+      const { name, value } = monitor.actions!.next(step.act, mapDefined(step.value, Number));
+      this.setup.plugin.actions.get(name)!(node.code, value);
       this.afterHandler(node);
     } else {
       const fault = nodeFault('crash', address);

@@ -3,7 +3,7 @@
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../host/base/address';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
-import { noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
+import { actionsOf, noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
 import {
   pluginMessagesOf,
   type Scenario,
@@ -41,6 +41,7 @@ export interface OrderLimits {
   /** The clients whose operations the steps imitate. */
   readonly clients: ClientsOptions | undefined;
   readonly operations: readonly OperationName[];
+  readonly actions: readonly string[];
   readonly servesCreate: boolean;
   /** The time after which the plug-in probably acts on silence. */
   readonly timeoutTicks: number;
@@ -87,6 +88,7 @@ export function orderLimitsOf(
     newcomers: allows('membership') ? cluster.later : [],
     clients,
     operations: OPERATIONS.filter((name) => (clients?.mix[name] ?? 0) > 0),
+    actions: actionsOf(cluster),
     servesCreate: serves(cluster, 'create'),
     timeoutTicks: clients ? store!.operationTimeoutTicks : Math.ceil(noticeTicks),
     readyTick: Math.min(Math.ceil(readyTick), lastTick),

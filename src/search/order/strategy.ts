@@ -39,6 +39,7 @@ const CHANCE = {
   keepPower: 0.25,
   tear: 0.5,
   awaitBusyClient: 0.9,
+  actionBesideClients: 0.5,
 };
 
 export abstract class Strategy implements StepSource {
@@ -57,8 +58,8 @@ export abstract class Strategy implements StepSource {
     private readonly draw: Stream,
     private stepsLeft: number,
   ) {
-    const { clients, restarts, powerFailures, stalls, duplicates } = limits;
-    const operationsPerWake = clients ? this.rate(0.2, 13) : 0;
+    const { clients, actions, restarts, powerFailures, stalls, duplicates } = limits;
+    const operationsPerWake = clients || actions.length > 0 ? this.rate(0.2, 13) : 0;
     const hasRestarts = (restarts || powerFailures) && this.chance(SHARE.restarts);
     const stallShare = SHARE.stalls[hasRestarts ? 'withRestarts' : 'alone'];
     const crashShare = SHARE.crashes[restarts ? 'withRestarts' : 'alone'];
@@ -115,7 +116,7 @@ export abstract class Strategy implements StepSource {
     const start = limits.newcomers.find((each) => !up.includes(each));
     if (start !== undefined && this.chance(CHANCE.startNewcomer)) return { start };
     if (this.chance(rates.wait)) return this.wait();
-    if (this.chance(rates.operation)) return this.operation(node);
+    if (this.chance(rates.operation)) return this.action(node) ?? this.operation(node);
     if (timers.length === 0 || timers[0]!.readyAt >= limits.lastTick)
       return stepper.isQueueEmpty ? undefined : { waitTicks: 1 };
     return this.withStall(node, { wake: node, once: this.chance(CHANCE.wakeOnce) });
@@ -161,7 +162,8 @@ export abstract class Strategy implements StepSource {
 
   private isOver(): boolean {
     const { waiting, nodes, isQueueEmpty } = this.stepper;
-    if (waiting.length > 0 || !isQueueEmpty || this.limits.clients !== undefined) return false;
+    const { clients, actions } = this.limits;
+    if (waiting.length > 0 || !isQueueEmpty || clients || actions.length > 0) return false;
     return nodes.every(({ timers, stalled }) => timers.length === 0 && stalled === undefined);
   }
 
@@ -200,6 +202,15 @@ export abstract class Strategy implements StepSource {
     const { timeoutTicks, lastTick } = this.limits;
     const timeouts = this.rate(1 / 64, 1);
     return { waitTicks: min(ceil(timeouts * timeoutTicks) || 1, lastTick - this.stepper.now) };
+  }
+
+  /** The step has a unique value, which stays the same when shrinking removes other steps. */
+  private action(to: Address): Step | undefined {
+    const { actions, clients } = this.limits;
+    if (actions.length === 0 || (clients && !this.chance(CHANCE.actionBesideClients)))
+      return undefined;
+    const value = `${this.stepper.steps.length + 1}`;
+    return this.withStall(to, { act: this.oneOf(actions), to, value });
   }
 
   /** Returns an operation that the scenario's clients could have sent. */

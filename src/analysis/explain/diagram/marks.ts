@@ -83,6 +83,7 @@ export function labelOf(event: SimulationEvent): Label {
       return { text: event.outcome };
     case 'answered':
       return { sign: 'result', text: event.outcome };
+    case 'acted':
     case 'storeEvent':
       return { text: event.name };
     case 'hinted':

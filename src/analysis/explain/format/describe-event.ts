@@ -288,6 +288,8 @@ function describeStorageEvent(event: SimulationEvent, actor: string): Phrase {
       const detail = event.detail === '' ? '' : `: ${event.detail}`;
       return ['', `the property ${event.name} ${event.holds ? 'held' : 'did not hold'}${detail}`];
     }
+    case 'acted':
+      return `ran the action ${event.name}(${event.value})`;
     case 'measured':
       return `measured ${event.name} ${event.sample}`;
     case 'snapshotBegun':

@@ -25,7 +25,7 @@ export interface Message extends TrackedMessage {
 /** To bound memory, only the calls within this many events of an anchor are recorded. */
 const REACH = 15_000;
 /** Events that are never part of the call that caused them. */
-const TRIGGERS = ['delivered', 'timer', 'command', 'changed'];
+const TRIGGERS = ['delivered', 'timer', 'command', 'acted', 'changed'];
 
 export class CallGraph {
   /** Oldest first. */

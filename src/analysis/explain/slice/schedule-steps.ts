@@ -72,7 +72,7 @@ export function* withScheduleSteps(
     if (kind === 'delivered') handling = continues ? input.row : delivery;
     else if (kind === 'timer' && isTimed) handling = (isStepwise ? own : current).at(-1);
     else if (kind === 'timer') handling = timerRow(rows, view, schedule);
-    else if (['command', 'crashed', 'started', 'stored'].includes(kind))
+    else if (['command', 'acted', 'crashed', 'started', 'stored'].includes(kind))
       handling = own.findLast(({ step }) => isStepwise || step.at >= time - 1);
     handling?.handlers.push(id);
     const setter = kind === 'timer' ? rows.findIndex((row) => row.handlers.includes(cause)) : -1;
@@ -162,6 +162,7 @@ function describeStep(step: Step): string {
   if (deliver !== undefined) return `did not receive ${deliver} from ${nodeName(from)}`;
   if (operation !== undefined)
     return `was asked to ${operation} ${quoteValue(key)}${value === undefined ? '' : ` ${quoteValue(value)}`}`;
+  if ('act' in step) return `ran the action ${step.act}${value === undefined ? '' : `(${value})`}`;
   if ('wake' in step) return 'ran its timers';
   if ('waitTicks' in step) return 'passed';
   if ('stall' in step) return 'stopped syncing its disk';

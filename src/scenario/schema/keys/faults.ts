@@ -279,4 +279,15 @@ export const FAULTS = {
       step: shift('Amount by which `clock` moves the wall clock.', { field: 'stepTicks' }),
     },
   ),
+  act: keyedFaultWithShorthand(
+    "Runs one of the protocol's `actions`.",
+    'name',
+    text('Name of the action.'),
+    {
+      to: nodeTarget('Nodes that run it, if they are up. Default: a random live node.'),
+      value: count('Number that the action receives.', {
+        implicitDefault: 'one more than the highest so far',
+      }),
+    },
+  ),
 } satisfies Readonly<Record<string, FaultSyntax>>;

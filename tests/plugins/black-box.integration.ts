@@ -1,0 +1,88 @@
+/** A store whose operations are HTTP requests to an unmodified server on its own node. */
+
+import { loadScenario, runScenario } from '../../src';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+/** n1 has the data, and the others forward to it. With `CACHE`, they remember what they have read. */
+const SERVER = `const data = new Map(), { PRIMARY, CACHE } = process.env;
+require('node:http').createServer(async (request, response) => {
+  const { method, url } = request;
+  let body = '';
+  for await (const chunk of request) body += chunk;
+  if (PRIMARY && !(method === 'GET' && data.has(url))) {
+    return fetch(PRIMARY + url, { method, body: body || undefined }).then(async (reply) => {
+      const text = await reply.text();
+      if (CACHE && reply.ok) data.set(url, body || text);
+      response.writeHead(reply.status).end(text);
+    }).catch(() => response.writeHead(502).end());
+  }
+  if (method === 'PUT') data.set(url, body);
+  response.writeHead(data.has(url) ? 200 : 404).end(data.get(url));
+}).listen(4000);`;
+
+const ADAPTER = `module.exports = { name: 'black-box', async: true, ownsNode: true,
+  operations: ['read', 'put'], tolerates: ['delay', 'partition'],
+  create({ self }) {
+    Object.assign(process.env, { PRIMARY: self === 1 ? '' : 'http://n1:4000', CACHE: IS_CACHED });
+    require('./server');
+    return {
+      async onOperation({ type, key, value }, respond) {
+        const request = type === 'put' ? { method: 'PUT', body: value } : {};
+        const signal = AbortSignal.timeout(100);
+        const reply = await fetch('http://localhost:4000/' + key, { ...request, signal });
+        respond({ 200: 'ok', 404: 'notFound' }[reply.status] ?? 'unknown', await reply.text());
+      },
+    };
+  } };`;
+const CLIENTS =
+  'workload: { clients: 2, ratePerClient: 10/s, keys: 2, mix: { read: 50%, put: 50% } }';
+
+function load(yaml: string, isCached = false, adapter = ADAPTER) {
+  a.here.write('server.js', SERVER);
+  a.here.write('adapter.js', adapter.replace('IS_CACHED', isCached ? "'yes'" : "''"));
+  a.here.write(
+    'x.yaml',
+    `store: ./adapter.js\nduration: 2s\ncluster: { nodes: 3, replication: {} }\nexpect: [linearizable]\n${yaml}`,
+  );
+  return loadScenario(a.here.at('x.yaml'));
+}
+
+async function cli(command: string) {
+  const { code, stdout, stderr } = await runCli(a.here, ...command.split(' '));
+  return `exit ${code}: ${stdout}${stderr}`.replace(/\s+/g, ' ');
+}
+
+test.each([
+  ['a timed run', 'run x.yaml --seed 1 --no-logs', /^exit 0/, /^exit 1.*linearizable/],
+  [
+    'the explorer',
+    'search x.yaml --faults --jobs 1 --fail-fast --seeds 2',
+    /^exit 0.*Explored: \d\d+ schedules/,
+    /^exit 1.*linearizable.*Steps of the schedule/,
+  ],
+])('%s passes a correct server, and finds a stale cache', async (_, command, passed, failed) => {
+  load(CLIENTS);
+  expect(await cli(command)).toMatch(passed);
+  load(CLIENTS, true);
+  expect(await cli(command)).toMatch(failed);
+});
+
+const LATE_WRITE = `workload:
+  operations:
+    - { at: 200ms, operation: put, key: k, value: late, coordinator: n2 }
+    - { at: 1500ms, operation: read, key: k, coordinator: n3 }
+faults: [{ at: 100ms, partition: { groups: [n1, n2], for: 500ms } }]`;
+
+test('a call that times out is unknown, so a later read may see its write', () => {
+  const { operations, expected } = runScenario(load(LATE_WRITE));
+  expect(operations).toMatchObject([{ outcome: 'unknown' }, { outcome: 'ok', value: 'late' }]);
+  expect(expected).toMatchObject([{ result: 'pass' }]);
+});
+
+test('any other rejection fails the run', () => {
+  const scenario = load(LATE_WRITE, false, ADAPTER.replace('localhost:4000', 'localhost:4001'));
+  expect(() => runScenario(scenario)).toThrow('fetch failed');
+});
