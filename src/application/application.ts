@@ -33,6 +33,7 @@ import { describePlugins, withFreshModules } from '../scenario/builder/plugins';
 import type { PluginMonitors } from './plugin-monitors';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { ProposedFault } from '../plugins/running/plugin-api';
+import type { PluginSink } from '../plugins/running/property-monitor';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -109,7 +110,7 @@ export class Application {
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
     this.monitors = extensions?.monitorPlugins();
     if (views !== undefined) this.discardViewsOfDownNodes(views);
-    for (const sink of sinks) this.kernel.subscribe(sink);
+    for (const sink of sinks) this.subscribe(sink);
     this.queueStarts();
     this.apps = extensions?.startApps();
     this.timeline = this.resolveTimeline();
@@ -146,6 +147,11 @@ export class Application {
       tick = endTick < this.scenario.durationTicks ? undefined : this.schedule?.nextTick;
     }
     return true;
+  }
+
+  subscribe(sink: PluginSink): void {
+    this.kernel.subscribe(sink);
+    for (const monitor of this.monitors?.all ?? []) sink.watch?.(monitor);
   }
 
   /** Starts tracking the latest handler call, unless it is already tracked. */

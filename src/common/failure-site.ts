@@ -16,6 +16,18 @@ export function siteOf(locations: readonly string[]): string {
  * site is in ringsim or a package, and has columns because that code may be minified.
  */
 export function siteOfStack(stack: string): string {
+  const { frames, users } = framesOf(stack);
+  return siteOf(users.length > 0 ? users.map((frame) => frame.replace(/:\d+$/, '')) : frames);
+}
+
+/** Returns the innermost line of the user's files in the stack of an error. */
+export function sourceOfError(thrown: unknown): { file: string; line: number } | undefined {
+  const [frame = ''] = framesOf((Object(thrown) as Error).stack ?? '').users;
+  const [, file, line] = /^(.+):(\d+):\d+$/.exec(frame) ?? [];
+  return file === undefined ? undefined : { file, line: Number(line) };
+}
+
+function framesOf(stack: string) {
   // The frames that are still active belong to whatever started the run.
   const active = locationsIn(new Error().stack ?? '');
   const frames = locationsIn(stack).filter((frame) => !active.includes(frame));
@@ -23,7 +35,7 @@ export function siteOfStack(stack: string): string {
   const users = frames.filter(
     (frame) => !frame.startsWith(ownDirectory) && !frame.includes('node_modules'),
   );
-  return siteOf(users.length > 0 ? users.map((frame) => frame.replace(/:\d+$/, '')) : frames);
+  return { frames, users };
 }
 
 /** Formats where a value was thrown, as in ` (mine.js:12)`. Empty if it has no stack trace. */

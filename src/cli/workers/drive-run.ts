@@ -30,7 +30,7 @@ export async function driveRun(
 ): Promise<RunRecord> {
   const application = await startRun(scenario, seed);
   const watching = typeof sinks === 'function' ? sinks(application) : sinks;
-  for (const sink of watching) application.kernel.subscribe(sink);
+  for (const sink of watching) application.subscribe(sink);
   const progress = new RunProgress(scenario, true);
   try {
     while (!(await advance(application, SLICE_EVENTS)) && !shouldStop()) {

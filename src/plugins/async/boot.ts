@@ -12,7 +12,7 @@ import {
 } from '../running/plugin-time';
 import type { AtomicResult, Respond } from '../running/store-api';
 import type { SourceSite } from '../../runtime/process-types';
-import type { AsyncDeclarations } from './loader';
+import type { AsyncDeclarations, LineObserver } from './loader';
 import type { Changes } from '../../runtime/process/built-in-changes';
 import { realm } from '../../runtime/process/current-realm';
 import { beginTurn, endTurn } from '../../runtime/process/event-loop';
@@ -67,10 +67,11 @@ export class Boot implements TimerQueue {
   readonly scopes = new Map<number, () => Record<string, unknown>>();
   /** The steps of `fs` calls that wait for the disk. Each removes itself when it runs. */
   readonly diskSteps = new Set<() => void>();
+  onLine: (() => void) | undefined;
   private readonly changes: Changes = new Map();
 
   constructor(
-    readonly host: PluginHost & { readonly tickMicros?: number },
+    readonly host: PluginHost & { readonly tickMicros?: number; readonly onLine?: LineObserver },
     readonly nodes: readonly number[],
     readonly declared: AsyncDeclarations,
   ) {
@@ -117,6 +118,7 @@ export class Boot implements TimerQueue {
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- the globals follow this variable
     timers.queue = current = this;
     execution.site = site;
+    execution.onLine = this.onLine;
     resetSteps();
     resetImmediates();
     openTurn.abort = abortTurn;
@@ -124,6 +126,7 @@ export class Boot implements TimerQueue {
     try {
       const result = callback();
       settle();
+      execution.onLine?.();
       endTurn();
       return result;
     } catch (thrown) {

@@ -2,6 +2,7 @@
 
 import type { AsyncDefinition, RequestDeclarations } from '../running/async-api';
 import type { PluginHost } from '../running/plugin-api';
+import type { SourceSite } from '../../runtime/process-types';
 import type { Runtime } from '../../runtime/realm';
 
 /** @param api what the program receives when it imports `ringsim` */
@@ -15,6 +16,16 @@ export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & 
 export interface ActingNode {
   act(name: string, value: number): void;
 }
+
+/**
+ * Called when a handler begins, and after each line of the user's code.
+ * @param frame identifies the calls that led to the line
+ */
+export type LineObserver = (
+  line: SourceSite | undefined,
+  frame: number,
+  inspect: () => unknown,
+) => void;
 
 /** Evaluates the module afresh, and finds its definition with `select`. */
 export type LoadedPlugin = (select: (exports: unknown) => unknown) => {

@@ -11,7 +11,7 @@ import type {
   StoreNode,
   StoreOperation,
 } from '../running/store-api';
-import { callHost } from '../../runtime/process/execution';
+import { callHost, currentFrame, currentSite, execution } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
 import { type Boot, current } from './boot';
 import { copy } from './copy';
@@ -117,6 +117,10 @@ export function synchronousNode(
     else if ('call' in message) onReply(message as Envelope);
     else boot.ports.get((message as Datagram).port)?.(from, message as never);
   };
+  const inspect = () => {
+    execution.onLine = undefined;
+    return node.inspect?.();
+  };
   const handle = (work: () => unknown) => void boot.turn(work);
   const handlers: { [K in keyof StoreNode]: StoreNode[K] | undefined } & ActingNode & {
       wrapped: object;
@@ -130,8 +134,15 @@ export function synchronousNode(
     onMembershipChange:
       node.onMembershipChange && ((change) => handle(() => node.onMembershipChange!(change))),
     onLeave: node.onLeave && (() => handle(() => node.onLeave!())),
-    inspect: node.inspect && (() => boot.turn(() => requireState(node.inspect!(), watch))),
+    inspect: node.inspect && (() => boot.turn(() => requireState(inspect(), watch))),
   };
+  const { onLine } = boot.host;
+  if (onLine !== undefined)
+    boot.onLine = () => {
+      const before = { ...execution };
+      onLine(currentSite(), currentFrame(), inspect);
+      Object.assign(execution, before);
+    };
   return handlers;
 }
 

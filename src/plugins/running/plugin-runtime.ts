@@ -74,7 +74,8 @@ export class PluginRuntime<Extra = unknown> {
       const { tickMicros } = this.monitor.run;
       const host = { ...this.pluginHost(recovered), ...extras, ...ASYNC_ONLY, tickMicros };
       if (this.plugin.isAsync) Object.assign(host, { programDisk: this.programDisk.bind(this) });
-      this.node = this.plugin.create(host, { ...this.monitor.options }) as typeof this.node;
+      const { create = this.plugin.create } = this.monitor;
+      this.node = create(host, { ...this.monitor.options }) as typeof this.node;
       this.monitor.actions?.ready.set(this.host.self, ({ name, value }) => {
         this.afterHandler(`the action ${name}`, this.plugin.actions.get(name)!(this.node!, value));
       });

@@ -1,6 +1,7 @@
 /** Evaluates a plug-in's properties and assumptions. All nodes of a run share one monitor. */
 
 import { type Address, nodeName, type NodeName } from '../../host/base/address';
+import type { EventSink } from '../../host/base/events';
 import type { Host } from '../../host/host';
 import type { ViewStore } from '../../membership/core/membership-protocol';
 import type { SimulatedDisk } from '../../simulation/disk';
@@ -13,6 +14,11 @@ export type NodeFault = Extract<ProposedFault, { readonly address: Address }>;
 
 export function nodeFault(kind: NodeFault['kind'], address: Address): NodeFault {
   return { kind, node: nodeName(address), address };
+}
+
+/** A subscriber that also needs the plug-ins of a live run. It gets them before any node starts. */
+export interface PluginSink extends EventSink {
+  watch?(monitor: PropertyMonitor): void;
 }
 
 /** A map would have to hash a new string after every handler. */
@@ -31,6 +37,8 @@ export class PropertyMonitor implements ViewStore {
   onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
   /** Undefined if the plug-in has no actions. */
   readonly actions: ActionRunner | undefined;
+  /** Replaces the plug-in's `create`, to observe its handlers. */
+  create: AdaptedPlugin['create'] | undefined;
   private readonly states = new Map<NodeName, unknown>();
   /** The nodes whose latest `inspect` read a clock. Any other state changes only in a handler. */
   private readonly timed = new Map<Address, PluginNode>();

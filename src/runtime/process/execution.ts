@@ -21,6 +21,8 @@ export const execution = {
   /** The number of jobs that have run in this turn. */
   jobs: 0,
   stop: undefined as Stop | undefined,
+  /** Called before the user's code leaves `site`. Only the replay for a report sets it. */
+  onLine: undefined as (() => void) | undefined,
 };
 
 /** Unwinds the stack of a stopped process. A `catch` gains nothing, because every step rethrows it. */
@@ -35,6 +37,11 @@ const CALLERS_LIMIT = Number.isSafeInteger(BASE * BASE * BASE) ? BASE * BASE : B
 
 export function frameOf(caller: number): number {
   return ((caller + 1) % CALLERS_LIMIT) * BASE;
+}
+
+/** Identifies the calls that led to the current site. */
+export function currentFrame(): number {
+  return Math.floor(execution.site / BASE);
 }
 
 /** Returns the same object for the same line. */

@@ -15,6 +15,7 @@ import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsuppor
 
 export const probes: Probes = {
   at(site, value) {
+    execution.onLine?.();
     execution.site = site;
     latest.package = '';
     spend(1);
@@ -27,6 +28,7 @@ export const probes: Probes = {
   enter: () => execution.site,
   frameOf,
   leave(site) {
+    execution.onLine?.();
     execution.site = site;
   },
   thrown(error) {

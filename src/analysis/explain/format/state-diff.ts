@@ -6,6 +6,17 @@ const VALUE_WIDTH_MAX = 70;
 /** A list of this many scalars or fewer is shown in full. */
 const SHORT_LIST = 4;
 
+/** A part of a state that changed. The values are formatted. */
+export interface Change {
+  readonly path: string;
+  readonly before: string;
+  readonly after: string;
+}
+
+export function formatChange({ path, before, after }: Change): string {
+  return `${path}: ${before} → ${after}`;
+}
+
 /** Copies a state as plain data, because `inspect()` may return objects that later change. */
 export function snapshotOf(value: unknown, parents: readonly unknown[] = []): unknown {
   if (typeof value === 'function' || parents.includes(value)) return undefined;
@@ -18,17 +29,17 @@ export function snapshotOf(value: unknown, parents: readonly unknown[] = []): un
   return Object.fromEntries(entries.map(([key, each]) => [String(key), copy(each)]));
 }
 
-/** Returns one phrase for each part that differs between two snapshots. */
-export function diffStates(before: unknown, after: unknown, path = ''): string[] {
+/** Returns the parts that differ between two snapshots. */
+export function diffStates(before: unknown, after: unknown, path = ''): Change[] {
   if (Object.is(before, after)) return [];
   const name = path || 'state';
-  const whole = () => [`${name}: ${format(before)} → ${format(after)}`];
+  const whole = () => [{ path: name, before: formatState(before), after: formatState(after) }];
   if (Array.isArray(before) && Array.isArray(after)) {
     const items = before
       .slice(0, after.length)
       .flatMap((each, i) => diffStates(each, after[i], `${name}[${i}]`));
     if (before.length !== after.length)
-      items.unshift(`${name}: ${before.length} → ${after.length} entries`);
+      items.unshift({ path: name, before: `${before.length}`, after: `${after.length} entries` });
     const isShort = (list: unknown[]) => list.length <= SHORT_LIST && !list.some(isCompound);
     return items.length > 0 && isShort(before) && isShort(after) ? whole() : items;
   }
@@ -43,7 +54,7 @@ function isCompound(value: unknown): value is object {
   return typeof value === 'object' && value !== null;
 }
 
-function format(value: unknown): string {
+export function formatState(value: unknown): string {
   const text = value === undefined ? 'none' : formatValue(value, SHORT_LIST);
   return text.length > VALUE_WIDTH_MAX ? `${text.slice(0, VALUE_WIDTH_MAX)}...` : text;
 }

@@ -53,7 +53,7 @@ export class CallGraph {
     else if (kind === 'crashed')
       this.crashes.push({ crash: toSimulationEvent(view), synced: this.synced.get(node) ?? id });
     const parent = TRIGGERS.includes(kind) ? undefined : this.callOf.get(cause);
-    if (!parent && !this.anchors.some((anchor) => Math.abs(anchor - id) <= REACH)) return;
+    if (!parent && !this.isNear(id)) return;
     // Converting the fields of a message is slow, and few of them are ever shown.
     const event = toSimulationEvent(withoutMessage(view));
     const isEffect = parent && parent.trigger.node === event.node && !('boot' in event);
@@ -64,13 +64,17 @@ export class CallGraph {
     else if (kind === 'sent') this.send(call, view.copy(), sendOrder());
   }
 
+  isNear(id: number): boolean {
+    return this.anchors.some((anchor) => Math.abs(anchor - id) <= REACH);
+  }
+
   /** Returns the node's next crash, unless a sync that covers the event completed before it. */
   crashBeforeSync({ id, node }: Pick<SimulationEvent, 'id' | 'node'>): SimulationEvent | undefined {
     const next = this.crashes.find(({ crash }) => crash.node === node && crash.id > id);
     return next && next.synced < id ? next.crash : undefined;
   }
 
-  private begin(trigger: SimulationEvent): Call {
+  begin(trigger: SimulationEvent): Call {
     const input = trigger.kind === 'delivered' ? this.messages.get(trigger.cause) : undefined;
     const isOwnTimer = trigger.kind === 'timer' && ['protocol', 'store'].includes(trigger.timer);
     const setter = isOwnTimer ? this.callOf.get(trigger.cause) : undefined;

@@ -7,8 +7,8 @@ import type { EventSink, EventView } from '../../../host/base/events';
 import type { Reactor } from '../../../host/host';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { abridge } from '../format/abridge';
-import { diffStates, snapshotOf } from '../format/state-diff';
-import type { Passes } from '../passes';
+import { type Change, diffStates, formatChange, snapshotOf } from '../format/state-diff';
+import type { Pass, Passes } from '../passes';
 import { type Explanation, type Line, listsOf } from '../types';
 
 const CHANGES_MAX = 7;
@@ -18,7 +18,7 @@ const INDENT = ' '.repeat(9);
 
 interface StateChange {
   readonly node: string;
-  readonly phrases: readonly string[];
+  readonly changes: readonly Change[];
 }
 
 /** Extracts the plug-in's own state from that of its node. */
@@ -37,12 +37,12 @@ export function* withStateChanges(
   const ids = new Set(listsOf(explanation, 'steps').flatMap((s) => s.lines.flatMap(handlersOf)));
   if (ids.size === 0) return explanation;
   const changes = new Map<number, StateChange>();
-  yield* watch(scenario, Math.max(...ids), (id) => ids.has(id), changes.set.bind(changes));
+  yield watchChanges(scenario, Math.max(...ids), (id) => ids.has(id), changes.set.bind(changes));
   const describe = (line: Line) => {
     const own = handlersOf(line).flatMap((id) => changes.get(id) ?? []);
     return [...new Set(own.map(({ node }) => node))].slice(0, NODES_MAX).map((node) => {
-      const phrases = own.flatMap((change) => (change.node === node ? change.phrases : []));
-      return `${INDENT}${node} changed ${abridge(phrases, CHANGES_MAX).join('; ')}`;
+      const phrases = own.flatMap((change) => (change.node === node ? change.changes : []));
+      return `${INDENT}${node} changed ${abridge(phrases.map(formatChange), CHANGES_MAX).join('; ')}`;
     });
   };
   return explanation.map((section) => {
@@ -60,17 +60,17 @@ export function* findLastChanges(scenario: Scenario, event: SimulationEvent): Pa
   const named = event.detail.match(/\bn\d+\b/g)?.concat(event.node ?? []);
   const isInvolved = (_: number, node: Address) => named?.includes(nodeName(node)) ?? true;
   const latest = new Map<string, number>();
-  yield* watch(scenario, event.id, isInvolved, (id, { node }) => latest.set(node, id));
+  yield watchChanges(scenario, event.id, isInvolved, (id, { node }) => latest.set(node, id));
   return [...latest.values()].sort((a, b) => a - b).slice(-NODES_MAX);
 }
 
 /** Reruns the scenario through event `last`, and reports what the selected handlers changed. */
-function* watch(
+export function watchChanges(
   scenario: Scenario,
   last: number,
   isSelected: (event: number, node: Address) => boolean,
   report: (event: number, change: StateChange) => unknown,
-): Passes<void> {
+): Pass {
   /** The nodes that have run since their last snapshot. */
   const reactors = new Map<Address, Pick<Reactor, 'inspect'>>();
   /** A snapshot outlives a crash, so that a restart shows what the node forgot. */
@@ -100,9 +100,9 @@ function* watch(
       if (!isWatched(id, node)) return;
       const before = states.get(node);
       refresh(node);
-      const phrases = before === undefined ? [] : diffStates(before, states.get(node));
-      if (phrases.length > 0) report(id, { node: nodeName(node), phrases });
+      const changes = before === undefined ? [] : diffStates(before, states.get(node));
+      if (changes.length > 0) report(id, { node: nodeName(node), changes });
     },
   };
-  yield { sinks: [sink], isEnough: () => seen >= last };
+  return { sinks: [sink], isEnough: () => seen >= last };
 }

@@ -1,4 +1,8 @@
-import { diffStates, snapshotOf } from '../../../../src/analysis/explain/format/state-diff';
+import {
+  diffStates,
+  formatChange,
+  snapshotOf,
+} from '../../../../src/analysis/explain/format/state-diff';
 import { fields, keyValueStore } from '../../../../src/index';
 import { createPlugins } from '../../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
@@ -16,7 +20,7 @@ test.each([
   [new Map(), new Map([['constructor', 1]]), ['constructor: none → 1']],
   [{ a: 1 }, cyclic, ['a: 1 → 2']],
 ])('describes change %#', (before, after, phrases) => {
-  expect(diffStates(snapshotOf(before), snapshotOf(after))).toEqual(phrases);
+  expect(diffStates(snapshotOf(before), snapshotOf(after)).map(formatChange)).toEqual(phrases);
 });
 
 /** n1 relies on an entry that it gave to n2 two seconds earlier. A delete removes it in place. */

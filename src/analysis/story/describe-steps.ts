@@ -1,0 +1,119 @@
+/** Describes handler calls in the terms of the user's code, without the fields that ringsim adds. */
+
+import type { SimulationEvent } from '../../history/event';
+import { REPLY_SUFFIX } from '../../plugins/running/async-api';
+import { describeAction, describeResult, quoteValue } from '../explain/format/describe-event';
+import { describeFault } from '../explain/format/describe-fault';
+import { formatMessage, formatValue } from '../explain/format/message-fields';
+import type { Change } from '../explain/format/state-diff';
+import type { Call, CallGraph, Message } from '../explain/slice/call-graph';
+import type { TimedPlan } from '../explain/times';
+import { stepOf } from '../state/fault-steps';
+import { isFault } from './select-calls';
+import type { Source, StoryStep } from './types';
+
+/** These only open, maintain or close a connection. */
+const HANDSHAKE = /^tcp (connect|accept|window|probe|alive|end)$/;
+
+export interface StepContext extends TimedPlan {
+  readonly graph: CallGraph;
+  readonly sources: ReadonlyMap<Call, Source>;
+  readonly changesOf: (call: Call) => Change[];
+}
+
+export function describeSteps(selected: Map<Call, number>, context: StepContext): StoryStep[] {
+  const { graph, sources, changesOf } = context;
+  // A handshake continues the step that began it.
+  const ownerOf = (call: Call): Call =>
+    call.input && HANDSHAKE.test(call.input.type) && changesOf(call).length === 0
+      ? ownerOf(call.input.sender)
+      : call;
+  const shown = [...selected.keys()].filter((call, i, all) => {
+    const next = all[i + 1]?.trigger;
+    const isRestart = call.trigger.kind === 'crashed' && next?.node === call.trigger.node;
+    return selected.get(call) === 0 || (ownerOf(call) === call && !isRestart);
+  });
+  return shown.map((call) => {
+    const { trigger, input, effects } = call;
+    const cause = input ? shown.indexOf(ownerOf(input.sender)) : -1;
+    const sent = graph.calls
+      .flatMap((each) => (each === call || ownerOf(each) === call ? each.outputs : []))
+      .filter(({ from, type }) => from === trigger.node && !HANDSHAKE.test(type));
+    return {
+      event: trigger.id,
+      lastEvent: (effects.at(-1) ?? trigger).id,
+      time: trigger.time,
+      node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
+      input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(trigger, context),
+      isFault: isFault(trigger),
+      cause: cause < 0 ? undefined : cause,
+      source: sources.get(call),
+      changes: changesOf(call),
+      sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
+      effects: [...new Set(effects.flatMap((each) => describeEffect(each, context)))],
+      distance: selected.get(call)!,
+    };
+  });
+}
+
+function nameOf({ type, fields }: Message): string {
+  if (type === 'operation') return 'request';
+  if (type === 'answer') return 'response';
+  return type.endsWith(REPLY_SUFFIX) && 'call' in fields() ? 'reply' : type;
+}
+
+function contentOf(message: Message): string {
+  const [name, fields] = [nameOf(message), message.fields()];
+  const { call, body, value, data, ...rest } = fields;
+  if (message.type === 'operation') return describeRequest(fields);
+  if (message.type === 'answer') return name;
+  if (name !== message.type) return value === undefined ? name : `${name} ${formatValue(value)}`;
+  if ('sourcePort' in fields && !('connection' in fields)) return `${name} ${formatValue(data)}`;
+  return formatMessage(name, call === undefined ? fields : { value, data, ...rest, ...body! });
+}
+
+function describeRequest({ operation, key, value }: Record<string, unknown>): string {
+  const written = value && operation !== 'read' ? ` ${quoteValue(value as string)}` : '';
+  return `${String(operation)} ${quoteValue(key as string)}${written}`;
+}
+
+function describeTrigger(trigger: SimulationEvent, context: StepContext): string {
+  const { kind } = trigger;
+  if (kind === 'timer') return 'timer';
+  if (kind === 'acted') return `action ${trigger.name}(${trigger.value})`;
+  if (kind === 'command' && 'operation' in trigger) return describeRequest({ ...trigger });
+  if (kind === 'changed') {
+    const fault = context.faults.find(({ id }) => id === trigger.step);
+    const ended = fault && 'heal' in fault && context.faults.find(({ id }) => id === fault.heal);
+    if (ended) return `end of ${describeFault(ended, context.tickMicros)}`;
+    return (fault && describeFault(fault, context.tickMicros)) || trigger.text;
+  }
+  if (kind !== 'started' && kind !== 'crashed') return describeAction(trigger, context);
+  const { crash } = context.graph.crashes.findLast(
+    ({ crash }) => crash.node === trigger.node && crash.id <= trigger.id,
+  ) ?? { crash: trigger };
+  const isUnsynced = Reflect.get(stepOf(crash, context) ?? {}, 'unsynced') !== undefined;
+  if (kind === 'crashed') return isUnsynced ? 'power failure' : (trigger.ending ?? 'crash');
+  return trigger.boot === 1 ? 'start' : isUnsynced ? 'power failure, restart' : 'restart';
+}
+
+function describeEffect(event: SimulationEvent, context: StepContext): string[] {
+  const { graph } = context;
+  switch (event.kind) {
+    case 'storeEvent':
+      return [formatMessage(event.name, event.fields)];
+    case 'asked':
+      return [describeRequest({ ...event })];
+    case 'completed':
+    case 'answered':
+      return [`${event.operation} ${quoteValue(event.key)} ${describeResult(event)}`];
+    case 'stored': {
+      const isLost = graph.crashBeforeSync({ id: event.cause, node: event.node });
+      return graph.diskOperations.get(event.id) === 'append' && isLost ? ['append not synced'] : [];
+    }
+    default:
+      return 'member' in event && event.member !== event.node
+        ? [describeAction(event, context)]
+        : [];
+  }
+}

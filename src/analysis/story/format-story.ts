@@ -1,0 +1,94 @@
+/** Renders a story as text of 80 columns. */
+
+import { siteOf } from '../../common/failure-site';
+import { escapeControlCharacters } from '../../common/input-error';
+import { pluralize } from '../../common/pluralize';
+import { wordsOf, wrapWords } from '../../common/word-wrap';
+import type { Scenario } from '../../scenario/model/scenario';
+import { abridge } from '../explain/format/abridge';
+import { formatChange } from '../explain/format/state-diff';
+import { timeOf } from '../explain/times';
+import { WIDTH, wrapLine } from '../wrap-line';
+import type { Source, Story, StoryStep } from './types';
+
+const ITEMS_MAX = 5;
+const READS_MAX = 3;
+const INPUT_COLUMN_MAX = 24;
+const INPUT_MAX = 90;
+
+/** @param linesMax the most distant steps are left out until the text has at most this many lines */
+export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
+  const { headline, source, reads, steps } = story;
+  const values = reads.map(({ path, values }) => {
+    const all = Object.entries(values).map(([node, value]) => `${node} ${value}`);
+    return `  It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
+  });
+  const title = source ? `${headline} (${formatSource(source)})` : headline;
+  const head = [title, ...abridge(values, READS_MAX)]
+    .map(escapeControlCharacters)
+    .flatMap(wrapLine);
+  if (steps.length === 0) return head;
+  const nearest = steps.toSorted((a, b) => a.distance - b.distance || b.event - a.event);
+  for (; ; nearest.pop()) {
+    const omitted = steps.length - nearest.length;
+    const note = `Left out ${pluralize(omitted, 'less direct step')}; the viewer shows them all.`;
+    const rows = formatSteps(steps, new Set(nearest), scenario);
+    const lines = [...head, '', ...rows, ...(omitted > 0 ? [note] : [])];
+    if (lines.length <= linesMax || nearest.length === 1) return lines;
+  }
+}
+
+export function formatSource(source: Source | undefined): string {
+  return source === undefined ? '' : siteOf([`${source.file}:${source.line}`]);
+}
+
+/** Lists what a step did. A reply is left out if there is more to say. */
+export function outcomeOf({ changes, effects, sent }: StoryStep): string {
+  const facts = [...abridge(changes.map(formatChange), ITEMS_MAX), ...abridge(effects, ITEMS_MAX)];
+  const names = [...new Set(sent.map(({ name }) => name))].filter(
+    (name) => facts.length === 0 || !['reply', 'request', 'response'].includes(name),
+  );
+  const messages = names.map((name) => {
+    const receivers = new Set(sent.flatMap((each) => (each.name === name ? each.to : [])));
+    return `sent ${name} to ${abridge([...receivers], ITEMS_MAX).join(', ')}`;
+  });
+  return [...facts, ...abridge(messages, ITEMS_MAX)].join('; ');
+}
+
+function formatSteps(all: readonly StoryStep[], shown: Set<StoryStep>, scenario: Scenario) {
+  // The times of a schedule matter only if it waits, or ends before the failure.
+  const { steps, until } = scenario.schedule ?? {};
+  const hasTimes = steps?.some((step) => 'waitTicks' in step) !== false || until !== undefined;
+  const rows = [...shown]
+    .sort((a, b) => a.event - b.event)
+    .map((step) => ({
+      number: String(all.indexOf(step) + 1),
+      time: hasTimes ? timeOf(step.time, scenario) : '',
+      node: step.node,
+      source: escapeControlCharacters(formatSource(step.source)),
+      input: escapeControlCharacters(shorten(step.input)),
+      outcome: escapeControlCharacters(outcomeOf(step)),
+    }));
+  type Column = keyof (typeof rows)[number];
+  const widthOf = (column: Column) => Math.max(...rows.map((row) => row[column].length));
+  const isNarrow = widthOf('input') <= INPUT_COLUMN_MAX;
+  return rows.flatMap((row) => {
+    const left = (column: Column) => row[column].padEnd(widthOf(column));
+    const right = (column: Column) => row[column].padStart(widthOf(column));
+    const cells = [right('number'), right('time'), left('node'), isNarrow ? left('input') : ''];
+    const head = ` ${[...cells, left('source')].filter((cell) => cell !== '').join('  ')}  `;
+    const text = isNarrow ? row.outcome : row.input + (row.outcome && ` ⇒ ${row.outcome}`);
+    const [first, ...rest] = wordsOf(text);
+    const indent = ' '.repeat(Math.min(head.length + 2, WIDTH / 2));
+    const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
+    return lines.map((line) => line.trimEnd());
+  });
+}
+
+/** Keeps the end of an input, which names its sender. */
+function shorten(input: string): string {
+  const [sender = ''] = / from \w+$/.exec(input) ?? [];
+  return input.length > INPUT_MAX
+    ? `${input.slice(0, INPUT_MAX - sender.length)}...${sender}`
+    : input;
+}

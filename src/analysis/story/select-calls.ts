@@ -1,0 +1,62 @@
+/** Selects the handler calls and faults that led to some events. */
+
+import type { Call, CallGraph } from '../explain/slice/call-graph';
+import { settersOf, threadOf } from '../explain/slice/threads';
+
+const STEPS_MAX = 100;
+/** What each kind of dependency adds to the distance of a step. Only a message is a certain cause. */
+const DISTANCE = { message: 1, fault: 2, reply: 2, timer: 3, state: 3, schedule: 20 };
+const FAULTS = ['crashed', 'stopped', 'paused', 'resumed', 'changed'];
+
+export function isFault(event: { readonly kind: string; readonly boot?: number }): boolean {
+  return FAULTS.includes(event.kind) || (event.kind === 'started' && event.boot !== 1);
+}
+
+/**
+ * Returns the distance of each call, oldest call first.
+ * @param hasChanged whether a call changed the state of its node
+ * @param isScheduled whether a schedule has chosen each delivery
+ */
+export function selectCalls(
+  graph: CallGraph,
+  anchors: readonly number[],
+  hasChanged: (call: Call) => boolean,
+  isScheduled: boolean,
+): Map<Call, number> {
+  const queue: Call[][] = [];
+  const add = (calls: readonly (Call | undefined)[], distance: number) =>
+    (queue[distance] ??= []).push(...calls.filter((call) => call !== undefined));
+  for (const id of anchors) {
+    const call = graph.callOf.get(id);
+    const operation = call?.effects.find((each) => each.id === id && 'request' in each);
+    add([call], 0);
+    if (operation) add([...threadOf(operation, graph).calls.keys()], DISTANCE.reply);
+  }
+  const { calls } = graph;
+  for (const [age, call] of calls
+    .filter(({ trigger }) => isFault(trigger))
+    .reverse()
+    .entries())
+    add([call], DISTANCE.fault + (age >> 1));
+  if (isScheduled) add(calls.filter(({ input }) => input).reverse(), DISTANCE.schedule);
+  const found = new Map<Call, number>();
+  for (let distance = 0; distance < queue.length; distance++)
+    for (const call of queue[distance] ?? []) {
+      if (found.has(call) || found.size === STEPS_MAX) continue;
+      found.set(call, distance);
+      const { trigger, input, effects } = call;
+      // An operation begins with its request, whatever the client did before.
+      if (effects.some(({ kind }) => kind === 'asked')) continue;
+      const earlier = calls.filter(
+        (each) => each.trigger.id < trigger.id && each.trigger.node === trigger.node,
+      );
+      // The other replies to a broadcast complete its quorum, often without a visible change.
+      const asker = input?.sender.input?.sender;
+      const replies = earlier.filter((each) => asker && each.input?.sender.input?.sender === asker);
+      add([input?.sender], distance + DISTANCE.message);
+      add(replies, distance + DISTANCE.reply);
+      add(settersOf([call]), distance + DISTANCE.timer);
+      add([earlier.findLast(hasChanged)], distance + DISTANCE.state);
+    }
+  return new Map([...found].sort(([a], [b]) => a.trigger.id - b.trigger.id));
+}

@@ -1,0 +1,99 @@
+/** Finds the line of the user's code that best stands for each of some handler calls. */
+
+import { sourceOfError } from '../../common/failure-site';
+import { EVENT_LEVELS } from '../../history/history';
+import type { EventView } from '../../host/base/events';
+import type { LineObserver } from '../../plugins/async/loader';
+import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
+import { diffStates, snapshotOf } from '../explain/format/state-diff';
+import type { Call, CallGraph } from '../explain/slice/call-graph';
+import type { Source } from './types';
+
+/** Each line of a call costs a copy of the node's state. */
+const LINES_MAX = 500;
+const ACTIONS = ['send', 'record', 'recordServed', 'updateView'];
+
+export class SourceFinder implements PluginSink {
+  readonly kinds = EVENT_LEVELS.messages;
+  readonly sources = new Map<Call, Source>();
+  private readonly left: Set<Call>;
+  /** The running call, until its line is certain. */
+  private open: { call: Call; lines: number; state?: unknown; frame?: number } | undefined;
+
+  constructor(
+    private readonly graph: CallGraph,
+    calls: Iterable<Call>,
+  ) {
+    this.left = new Set(calls);
+  }
+
+  get isDone(): boolean {
+    return this.left.size === 0 && this.open === undefined;
+  }
+
+  on({ id }: EventView): void {
+    const call = this.graph.callOf.get(id);
+    if (call && this.left.delete(call)) this.open = { call, lines: 0 };
+  }
+
+  afterHandler(): void {
+    this.open = undefined;
+  }
+
+  watch(monitor: PropertyMonitor): void {
+    const { create, isAsync } = monitor.plugin;
+    monitor.create = (host, options) => {
+      if (isAsync) return create(Object.assign(host, { onLine: this.onLine }), options);
+      const actions = Object.entries(host).filter(([name]) => ACTIONS.includes(name));
+      for (const [name, action] of actions) Reflect.set(host, name, this.spyOn(action));
+      // A synchronous plug-in is not instrumented, so only its calls and reads reveal its lines.
+      return new Proxy(create(host, options), {
+        get: (node, name) => {
+          const member: unknown = Reflect.get(node, name);
+          if (typeof member !== 'function') return member;
+          const hasInput = name === 'onMessage' || name === 'onOperation';
+          return (...args: unknown[]): unknown =>
+            member.apply(node, hasInput ? args.map(this.spyOn) : args);
+        },
+      });
+    };
+  }
+
+  /** Chooses the line that first changed the state, or else the last of the outermost function. */
+  private readonly onLine: LineObserver = (line, frame, inspect) => {
+    const { open } = this;
+    if (open === undefined || ++open.lines > LINES_MAX) return;
+    const before = open.state;
+    try {
+      open.state = snapshotOf(inspect());
+    } catch {
+      // In the middle of a handler, the state may be inconsistent.
+    }
+    const isFirst = open.lines === 1;
+    const hasChanged = !isFirst && diffStates(before, open.state).length > 0;
+    if (line === undefined) return;
+    if (isFirst || hasChanged || frame === (open.frame ??= frame))
+      this.sources.set(open.call, { file: line.file, line: line.line });
+    if (hasChanged) this.open = undefined;
+  };
+
+  /** Chooses the line that first called a function, or else the last that read an input's field. */
+  private readonly spyOn = (value: unknown): unknown => {
+    const note = (isCertain: boolean) => {
+      const { open } = this;
+      const source = open && ++open.lines <= LINES_MAX && sourceOfError(new Error());
+      if (source) this.sources.set(open.call, source);
+      if (isCertain) this.open = undefined;
+    };
+    if (typeof value === 'function')
+      return (...args: unknown[]): unknown => (note(true), value(...args));
+    if (typeof value !== 'object' || value === null || this.open === undefined) return value;
+    const copy = { ...value };
+    for (const name of Object.keys(copy))
+      Object.defineProperty(copy, name, {
+        get: (): unknown => (note(false), Reflect.get(value, name)),
+        set: (each) => Reflect.set(value, name, each),
+      });
+    return copy;
+  };
+}

@@ -1,0 +1,113 @@
+/** Replays a failed run to collect its story. No other run pays for states and source lines. */
+
+import { sourceOfError } from '../../common/failure-site';
+import { toSimulationEvent } from '../../history/event';
+import { EVENT_LEVELS } from '../../history/history';
+import type { Verdict } from '../../history/verdict';
+import type { EventView } from '../../host/base/events';
+import { traitsOfCheck } from '../../scenario/model/check-traits';
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../scenario/model/scenario';
+import { RunChecks } from '../checks/run-checks';
+import type { Change } from '../explain/format/state-diff';
+import type { Passes } from '../explain/passes';
+import { type Call, CallGraph } from '../explain/slice/call-graph';
+import { watchChanges } from '../explain/slice/state-changes';
+import { describeSteps } from './describe-steps';
+import { PropertyReader } from './property-reader';
+import { isFault, selectCalls } from './select-calls';
+import { SourceFinder } from './source-finder';
+import type { Story } from './types';
+
+const ANCHORS_MAX = 12;
+
+/** A failed verdict, or an exception with the ID of the event whose handler threw. */
+export interface Failure extends Pick<Verdict, 'check' | 'reason' | 'evidence'> {
+  readonly thrown?: unknown;
+}
+
+/** The built-in store has explanations of its own, even if it runs on a custom protocol. */
+export function hasStory({ cluster }: Scenario, check: string): boolean {
+  const reads = traitsOfCheck(check)?.reads ?? 'counts';
+  const isOfStore = reads !== 'counts' && reads !== 'views';
+  return isOfStore ? cluster.customStore !== undefined : pluginsIn(cluster).length > 0;
+}
+
+/** Returns undefined unless a check of that name fails. */
+export function* storyOfCheck(scenario: Scenario, check: string): Passes<Story | undefined> {
+  const checks = new RunChecks(scenario);
+  const { verdicts, expected } = checks.finish(
+    yield { sinks: checks.sinks, isEnough: () => false },
+  );
+  const all = [...expected.map(({ verdict }) => verdict), ...verdicts];
+  const failed = all.find((each) => each.check === check && each.verdict === 'fail');
+  return failed && (yield* storyOf(scenario, failed));
+}
+
+/** Each pass needs a live run, and must tolerate an exception that ends it. */
+export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
+  const { check, reason, thrown } = failure;
+  const isProperty = check === 'invariants' || check === 'eventually';
+  const cited = failure.evidence.slice(0, isProperty ? 1 : undefined);
+  // An eventual property fails because of the state in which the run ends.
+  const last = check === 'eventually' || cited.length === 0 ? Infinity : Math.max(...cited);
+  const reader = new PropertyReader(cited[0], last);
+  const latest = new Map<string, number>();
+  const first = watchChanges(
+    scenario,
+    last,
+    () => true,
+    (id, { node, changes }) => {
+      for (const { path } of changes) latest.set(`${node} ${/^[^.[]*/.exec(path)![0]}`, id);
+    },
+  );
+  const run =
+    isProperty || last === Infinity
+      ? yield { ...first, sinks: [...first.sinks, reader] }
+      : undefined;
+  const { source = sourceOfError(thrown), reads } = reader.finish();
+  const read = reads.flatMap(({ path, values }) =>
+    Object.keys(values).flatMap((node) => latest.get(`${node} ${path}`) ?? []),
+  );
+  const writes = read.length > 0 ? read : [...latest.values()];
+  const anchors = [...cited, ...writes.sort((a, b) => b - a)].slice(0, ANCHORS_MAX);
+
+  const graph = new CallGraph([...anchors, Math.min(last, run?.counts.events ?? last)]);
+  const changes = new Map<number, readonly Change[]>();
+  const on = (view: EventView) => {
+    // The handler of the last event still has its effects.
+    if (view.id <= last || view.cause === last) graph.on(view, () => 0);
+    if (view.id < last && !graph.isNear(view.id) && isFault(view))
+      graph.begin(toSimulationEvent(view));
+  };
+  const second = watchChanges(
+    scenario,
+    last,
+    (id) => graph.isNear(id),
+    (id, each) => changes.set(id, each.changes),
+  );
+  const sinks = [{ kinds: EVENT_LEVELS.messages, on }, ...second.sinks];
+  const { plan } = yield { ...second, sinks };
+  const changesOf = ({ trigger, effects }: Call) =>
+    [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
+  const hasChanged = (call: Call) => changesOf(call).length > 0;
+  const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule !== undefined);
+
+  const finder = new SourceFinder(graph, selected.keys());
+  yield { sinks: [finder], isEnough: () => finder.isDone };
+  const { tickMicros } = scenario;
+  const context = {
+    ...plan,
+    tickMicros,
+    omitsIds: true,
+    graph,
+    changesOf,
+    sources: finder.sources,
+  };
+  const { event } = reader;
+  const headline =
+    event?.kind === 'invariantViolated'
+      ? `${event.data.name} failed${event.data.detail && `: ${JSON.stringify(event.data.detail)}`}`
+      : reason;
+  return { headline, source, reads, steps: describeSteps(selected, context) };
+}

@@ -1,0 +1,48 @@
+/** A failure of user code as plain data. The terminal, Jest, the SVG and the viewer all render it. */
+
+import type { SourceSite } from '../../runtime/process-types';
+import type { Change } from '../explain/format/state-diff';
+
+export interface Story {
+  /** What failed, without a final period: `oneLeader failed`. */
+  readonly headline: string;
+  /** The line of the property or the exception. */
+  readonly source?: Source | undefined;
+  /** The fields of `inspect()` that the property read. */
+  readonly reads: readonly Read[];
+  /** Oldest first. */
+  readonly steps: readonly StoryStep[];
+}
+
+/** The path is absolute, or relative to the module of an async plug-in. */
+export type Source = Pick<SourceSite, 'file' | 'line'>;
+
+export interface Read {
+  readonly path: string;
+  /** The formatted value, by the name of the node. */
+  readonly values: Readonly<Record<string, string>>;
+}
+
+/** A call of a handler, or a fault. */
+export interface StoryStep {
+  /** ID of the event that began the step. Its index in the history is one less. */
+  readonly event: number;
+  /** ID of the step's last event. */
+  readonly lastEvent: number;
+  readonly time: number;
+  /** Empty for a fault that is not a crash, a restart or a pause. */
+  readonly node: string;
+  /** Such as `timer`, `vote {term: 2} from n3` or `restart`. */
+  readonly input: string;
+  readonly isFault: boolean;
+  /** The index of the step that sent the input. */
+  readonly cause?: number | undefined;
+  /** The line that first changed the state, or else one that shows what the handler did. */
+  readonly source?: Source | undefined;
+  readonly changes: readonly Change[];
+  readonly sent: readonly { readonly event: number; readonly name: string; readonly to: string }[];
+  /** Its other effects, such as a recorded event or the result of an operation. */
+  readonly effects: readonly string[];
+  /** How indirectly the step led to the failure. A short report omits the most distant steps. */
+  readonly distance: number;
+}
