@@ -1,7 +1,7 @@
 /** Locates the scenarios that are bundled with the package. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { PACKAGE_ROOT } from '../common/bundle';
 
 /**
@@ -12,6 +12,21 @@ export function resolveScenarioPath(file: string): string {
   if (!/^(\.[\\/])?testcases[\\/]/.test(file) || existsSync(file)) return file;
   const shipped = join(PACKAGE_ROOT, file);
   return existsSync(shipped) ? shipped : file;
+}
+
+/**
+ * Expands `*` in a file name, as in `testcases/*.conf`. A shell leaves the pattern as it is if the
+ * scenarios are only in the package, and the shells of Windows always do.
+ */
+export function expandScenarioPattern(file: string): string[] {
+  if (!basename(file).includes('*') || existsSync(file)) return [file];
+  const directory = resolveScenarioPath(`${dirname(file)}/`);
+  const literal = basename(file).replace(/[\\^$.+?()[\]{}|]/g, '\\$&');
+  const pattern = new RegExp(`^(?!\\.)${literal.replace(/\*+/g, '.*')}$`);
+  const matches = (existsSync(directory) ? readdirSync(directory, { withFileTypes: true }) : [])
+    .filter((entry) => !entry.isDirectory() && pattern.test(entry.name))
+    .map(({ name }) => `${dirname(file)}/${name}`);
+  return matches.length > 0 ? matches.sort() : [file];
 }
 
 /** The comment that points editors to the JSON Schema. */

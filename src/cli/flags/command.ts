@@ -3,6 +3,7 @@
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { PARTS } from '../../scenario/formats/conf/read';
 import { InputError } from '../../common/input-error';
+import { expandScenarioPattern } from '../../io/bundled-scenarios';
 import { CLI_NAME } from '../terminal/cli-name';
 import { switchFlag } from '../flags/flag-types';
 
@@ -107,5 +108,6 @@ export function requireScenarioFiles(
   name: string,
 ): readonly string[] {
   const example = `${CLI_NAME} ${name} testcases/create.conf`;
-  return requirePositionals(collectPositionals(files, rest, name), 'scenario', example);
+  const given = requirePositionals(collectPositionals(files, rest, name), 'scenario', example);
+  return given.flatMap(expandScenarioPattern);
 }
