@@ -1,6 +1,6 @@
 /** Reports an exception from a plug-in with its locations in the user's files. */
 
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { mapStack } from '../../common/source-maps';
 import { IS_BUNDLE, PACKAGE_ROOT } from '../../common/bundle';
@@ -9,6 +9,8 @@ import { warn } from '../terminal/terminal';
 import { TimeLimitError } from './time-limit';
 
 const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
+/** Captures the file name and position of a stack frame. The name may contain spaces. */
+const FRAME_PLACE = /^at (?:.*[/\\]|.*? \()?(.+:\d+:\d+)\)?$/;
 
 /** An error in a plug-in. If the user's code made nested calls, a stack trace follows the message. */
 export class UserCodeError extends InputError {
@@ -57,8 +59,8 @@ export function printWarnings(origin: string, warnings: readonly Error[]): void 
 }
 
 function findSourceLocation(error: Error): string {
-  const [, place] = /([^\s(]+:\d+:\d+)\)?$/.exec(userFrames(error)[0] ?? '') ?? [];
-  return place === undefined ? '' : ` (${basename(place)})`;
+  const [, place] = FRAME_PLACE.exec(userFrames(error)[0] ?? '') ?? [];
+  return place === undefined ? '' : ` (${place})`;
 }
 
 /**
