@@ -25,7 +25,7 @@ export class CourseEvaluator {
   }
 }
 
-function evaluateGrade(grade: Grade): RunEvaluation {
+export function evaluateGrade(grade: Grade): RunEvaluation {
   const { points, of, rows } = grade;
   const isFull = points === of;
   const unmet = rows.flatMap((row, index): UnmetExpectation[] => {

@@ -1,5 +1,6 @@
 /** The `toMeetExpectations` matcher. */
 
+import { evaluateGrade } from '../application/course-evaluator';
 import type { Run } from '../application/run';
 import { describeResult } from '../application/run-evaluator';
 import { isExplainable } from '../history/verdict';
@@ -11,9 +12,17 @@ const NAME = 'toMeetExpectations';
 
 export function toMeetExpectations(this: MatcherContext, received: unknown): MatcherResult {
   const run = requireRun(received, NAME);
-  const { expected } = run as Partial<Run>;
+  const { expected, grade } = run as Partial<Run>;
   if (expected === undefined)
     throw new TypeError(`${NAME} requires the Run that runScenario or finish returns`);
+  if (grade !== undefined) {
+    const { summary, unmet } = evaluateGrade(grade);
+    return buildResult(this, run, NAME, [], {
+      pass: unmet.length === 0,
+      expected: 'full points',
+      received: [summary, ...unmet.map(({ line }) => line)],
+    });
+  }
   if (expected.length === 0)
     throw new TypeError(`${NAME} has nothing to check; add an \`expect\` list to the scenario`);
   const failed = expected.filter(({ result }) => result === 'fail');

@@ -36,8 +36,17 @@ export function testCommand(
   // Vitest sets this variable in every test process.
   const commandFor = process.env['VITEST'] === undefined ? jestCommand : vitestCommand;
   const [file, pattern] = commandFor(path, currentTestName, shell);
-  const parts = [withEnvironment(variables, file, shell), `-t ${quoteShellArg(pattern, shell)}`];
+  const all = { ...variables, ...(commandFor === jestCommand && esModuleOptions()) };
+  const parts = [withEnvironment(all, file, shell), `-t ${quoteShellArg(pattern, shell)}`];
   return parts.join(shell === 'posix' && parts.join(' ').length > WIDTH ? ' \\\n  ' : ' ');
+}
+
+/** Without this flag of Node.js, Jest cannot load tests that are ES modules. */
+function esModuleOptions(): Record<string, string> {
+  const flag = '--experimental-vm-modules';
+  const options = process.env['NODE_OPTIONS'] ?? '';
+  if (options.includes(flag)) return { NODE_OPTIONS: options };
+  return process.execArgv.includes(flag) ? { NODE_OPTIONS: `${options} ${flag}`.trim() } : {};
 }
 
 function jestCommand(path: string, testName: string, shell: Shell): [string, string] {

@@ -53,6 +53,8 @@ beforeAll(() => {
   for (const { info, content, file } of codeBlocksOf('docs/getting-started.md')) {
     if (info === 'yaml') writeFileSync(join(folder, file!), content);
   }
+  // The guide's setup must also work in a project of ES modules.
+  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   const jestConfig = {
     // Differs from jest's own environment only in speed.
     testEnvironment: join(ROOT, 'scripts', 'jest', 'environment.js'),

@@ -1,5 +1,5 @@
 import '../../src/jest';
-import { cluster, type ClusterOptions, runScenario, simulation } from '../../src/index';
+import { cluster, type ClusterOptions, readConf, runScenario, simulation } from '../../src/index';
 
 const scenarioWith = (lists: Pick<ClusterOptions, 'expect' | 'expectFailure'>) =>
   cluster({
@@ -33,4 +33,13 @@ test('toMeetExpectations rejects an unfinished simulation', () => {
   expect(() => {
     expect(simulation(scenarioWith({ expect: [PASSES] }))).not.toMeetExpectations();
   }).toThrow('requires the Run');
+});
+
+test('toMeetExpectations requires full points of a .conf scenario', () => {
+  const runWith = (nodes: number) =>
+    runScenario(readConf('x.conf', Buffer.from(`MAX_NNB: ${nodes}\nCRUD_TEST: CREATE\n`)).scenario);
+  expect(runWith(3)).toMeetExpectations();
+  expect(() => {
+    expect(runWith(2)).toMeetExpectations();
+  }).toThrow(/create: 0 of 3 points: .* meant for at least 3 nodes/);
 });

@@ -300,3 +300,13 @@ describe('replayCommand', () => {
     expect(replayCommand('7', {}, 'posix')).toMatch(/^RINGSIM_SEED=7 npx jest /);
   });
 });
+
+test('the replay command keeps the flag with which Jest loads ES modules', () => {
+  const flag = '--experimental-vm-modules';
+  const execArgv = jest.replaceProperty(process, 'execArgv', [flag]);
+  expect(replayCommand('7', HERE)).toContain(`NODE_OPTIONS=${flag} npx jest`);
+  execArgv.restore();
+  const env = jest.replaceProperty(process, 'env', { NODE_OPTIONS: `--no-warnings ${flag}` });
+  expect(replayCommand('7', HERE)).toContain(`NODE_OPTIONS='--no-warnings ${flag}' npx jest`);
+  env.restore();
+});

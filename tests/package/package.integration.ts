@@ -296,7 +296,9 @@ test.each([
     project.write(join(template, skeleton), project.read(join('examples', solution)));
     expect(npm('run', 'grade')).toMatchObject({ code: 0 });
     if (template !== 'store') return;
-    expect(npm('test')).toMatchObject({ code: 0 });
+    const solved = npm('test');
+    expect(solved).toMatchObject({ code: 0 });
+    expect(solved.stderr).not.toContain('ts-jest[config]');
     const withoutCopies = project
       .read(join('examples', solution))
       .replace('else this.store(message.key, message.entry);', '');

@@ -64,6 +64,7 @@ const COMPILER_OPTIONS = {
   module: 'node20',
   strict: true,
   isolatedModules: true,
+  esModuleInterop: true,
   skipLibCheck: true,
   noEmit: true,
   types: ['jest', 'node'],
