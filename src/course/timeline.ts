@@ -13,7 +13,7 @@ const KEY_LENGTH = 5;
 const VALUES = 100;
 const DELETED = 50;
 const NEW_VALUE = 'newValue';
-const INVALID_KEY = 'invalidKey';
+export const INVALID_KEY = 'invalidKey';
 const INVALID_VALUE = 'invalidValue';
 const LETTERS = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
 

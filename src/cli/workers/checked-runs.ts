@@ -1,10 +1,10 @@
 /** Runs and checks scenarios over many seeds in memory, without writing logs. */
 
-import type { ApplicationOptions } from '../../application/application';
 import type { IdleStep } from '../../application/faults/idle-steps';
 import type { Part } from '../../scenario/formats/conf/read';
 import type { Scenario } from '../../scenario/model/scenario';
 import { advance } from './advance';
+import { UserCodeError } from '../process/user-code-error';
 import { startRun } from './start-run';
 import {
   RunEvaluator,
@@ -29,6 +29,8 @@ export interface CheckedRun {
   readonly fingerprint: string;
   readonly evaluation: RunEvaluation;
   readonly idleSteps: readonly IdleStep[];
+  /** The plug-in's exception that ended the run early, if `survivesCrashes` is set. */
+  readonly crash?: UserCodeError;
   readonly replay: string;
   /** The command that opens the run in the viewer, if the viewer supports it. */
   readonly view: string | undefined;
@@ -41,6 +43,7 @@ export async function* runAndCheckAll(
   scenarios: readonly Pick<ScenarioFile, 'file' | 'scenarioFor'>[],
   seeds: readonly string[],
   part: Part | undefined,
+  { survivesCrashes = false } = {},
 ): AsyncGenerator<CheckedRun> {
   const progress = new Progress(scenarios.length * seeds.length, 'runs', true);
   let done = 0;
@@ -61,7 +64,7 @@ export async function* runAndCheckAll(
           replay,
           view: viewCommand(file, scenario, seed, part),
           explain,
-          ...(await runAndCheckSeed(scenario, seed)),
+          ...(await runAndCheckSeed(scenario, seed, survivesCrashes)),
         };
         await progress.update(++done);
         await yieldToEventLoop();
@@ -75,12 +78,25 @@ export async function* runAndCheckAll(
 async function runAndCheckSeed(
   scenario: Scenario,
   seed: string,
-  options: ApplicationOptions = {},
-): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps'>> {
+  survivesCrashes: boolean,
+): Promise<Pick<CheckedRun, 'fingerprint' | 'evaluation' | 'idleSteps' | 'crash'>> {
   const evaluator = new RunEvaluator(scenario);
-  const application = await startRun(scenario, seed, evaluator.sinks, options);
-  await advance(application);
+  const application = await startRun(scenario, seed, evaluator.sinks);
+  const ending = await advance(application).then(
+    () => ({}),
+    (error: unknown) => {
+      // After an infinite loop, every other seed would probably wait for the time limit too.
+      if (survivesCrashes && error instanceof UserCodeError && !error.isTimeout)
+        return { crash: error };
+      throw error;
+    },
+  );
   const run = application.run();
   const { fingerprint } = run;
-  return { fingerprint, evaluation: evaluator.finish(run), idleSteps: application.idleSteps() };
+  return {
+    fingerprint,
+    evaluation: evaluator.finish(run),
+    idleSteps: application.idleSteps(),
+    ...ending,
+  };
 }

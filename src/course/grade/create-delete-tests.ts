@@ -1,6 +1,6 @@
 /** Grades the create and delete tests, which require four success lines per key. */
 
-import { COURSE_TIMES } from '../timeline';
+import { COURSE_TIMES, INVALID_KEY } from '../timeline';
 import { describeDiscarded } from './grading-budget';
 import { type RowExplanation, createRow, type RubricRow } from './rubric-row';
 import {
@@ -15,7 +15,6 @@ import { missingOutcomes, operationPattern, type LinePattern } from './store-pat
 const SERVERS = 3;
 /** A successful operation logs one line per server and one on the coordinator. */
 const LINES_PER_OPERATION = SERVERS + 1;
-const INVALID_KEY = 'invalidKey';
 /**
  * Maximum number of operations to grade, because searching every line for every key takes quadratic
  * time. The course uses 100 operations.

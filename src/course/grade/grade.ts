@@ -25,12 +25,14 @@ export interface GradedScenario {
 /** Grades a log incrementally. Call `add` with each log entry in order, then call `grade`. */
 export class Grader {
   private readonly grader: MembershipGrader | StoreGrader;
+  private readonly sizeNote: string;
 
   constructor({ rubric, cluster }: GradedScenario) {
     this.grader =
       rubric.part === 'membership'
         ? new MembershipGrader(rubric, cluster.nodes)
         : new StoreGrader(rubric.test);
+    this.sizeNote = rubric.part === 'store' ? describeTooFewNodes(rubric.test, cluster.nodes) : '';
   }
 
   add(entry: LogEntry): void {
@@ -38,11 +40,23 @@ export class Grader {
   }
 
   grade(): Grade {
-    const rows = this.grader.rows();
+    const rows = this.grader
+      .rows()
+      .map((row) => (row.points < row.of ? { ...row, found: row.found + this.sizeNote } : row));
     const points = rows.reduce((sum, graded) => sum + graded.points, 0);
     const of = rows.reduce((sum, graded) => sum + graded.of, 0);
     return { rows, points, of };
   }
+}
+
+/**
+ * Returns a note if no store can earn full points in a cluster of this size. The tests with failures
+ * crash four nodes, and are meant to leave three replicas; five nodes still leave a quorum.
+ */
+function describeTooFewNodes(test: CourseTest, nodes: number): string {
+  const [possible, intended] = test === 'READ' || test === 'UPDATE' ? [5, 7] : [3, 3];
+  if (nodes >= possible) return '';
+  return `; the test is meant for at least ${intended} nodes, and no store passes it with ${nodes}`;
 }
 
 /** Grades a store scenario's dbg.log like the course's MP2 grader. */

@@ -152,7 +152,7 @@ export class MembershipGrader {
     const isExact = (node: string) =>
       removals.discarded === 0 && removals.count - removals.countNaming(node) === needed;
     const expected = `for each of ${this.expectedFailures} failed nodes, ${needed} removals of other nodes`;
-    return this.gradePerFailedNode('accuracy', expected, isExact, ({ missing, instead }) => {
+    const row = this.gradePerFailedNode('accuracy', expected, isExact, ({ missing, instead }) => {
       this.addMissingRemovals(missing, [...this.failed.keys()]);
       const seen = new Set<string>();
       for (const { observer, name, text, line } of removals.all()) {
@@ -162,6 +162,7 @@ export class MembershipGrader {
         seen.add(pair);
       }
     });
+    return { ...row, purpose: 'only failed nodes are removed, once by each live node' };
   }
 
   /** Splits ten points equally among the nodes that are expected to fail. */

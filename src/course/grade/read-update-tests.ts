@@ -4,7 +4,7 @@
  * T5 extend to the end of the log.
  */
 
-import { COURSE_TIMES } from '../timeline';
+import { COURSE_TIMES, INVALID_KEY } from '../timeline';
 import { describeDiscarded } from './grading-budget';
 import { type RowExplanation, createRow, type RubricRow } from './rubric-row';
 import {
@@ -15,8 +15,6 @@ import {
   type StoreLines,
 } from './store-lines';
 import { missingOutcomes, operationPattern, type LinePattern } from './store-patterns';
-
-const INVALID_KEY = 'invalidKey';
 
 interface FailureTest {
   readonly test: string;

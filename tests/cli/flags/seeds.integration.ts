@@ -101,7 +101,7 @@ test('--seeds reports each test that lost points once, with a replay command', a
   const first = 'lost points in 2 of 2 runs of short \\(first seed: 1\\): 0 of';
   expect(lines.slice(1, -3)).toEqual(
     [`T3 part 2 ${first} 10`, `T4 ${first} 6`, `T5 ${first} 3`].flatMap((line) => [
-      expect.stringMatching(`^${line} points: .*; found [01]$`) as string,
+      expect.stringMatching(`^${line} points: .*; found [01]; the test is meant for `) as string,
       '  Replay: ./Application run short.conf --seed 1 --no-logs',
       expect.stringMatching(/^ {2}Explain: .* explain short.conf --seed 1 --check '?T/) as string,
     ]),

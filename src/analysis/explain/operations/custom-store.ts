@@ -14,6 +14,7 @@ import { formatNodes } from '../format/describe-ring-change';
 import { eventTimeOf } from '../times';
 import { isSameOperation } from '../slice/threads';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
+import { RepeatedReplies } from './repeated-replies';
 import { StoreEventLog } from './store-events';
 import { resultMark } from '../diagram/marks';
 
@@ -28,6 +29,8 @@ export class CustomStoreExplainer implements Explainer {
   private readonly served: OutcomeEvent[] = [];
   private readonly applied: OutcomeEvent[] = [];
   private readonly storeEvents: StoreEventLog;
+  private readonly replies = new RepeatedReplies();
+  private repeat: string | undefined;
   /** The tick at which the first of the two operations began. */
   private since: number | undefined;
 
@@ -45,9 +48,13 @@ export class CustomStoreExplainer implements Explainer {
   }
 
   on(view: EventView): void {
-    if (view.id >= this.event.id) return;
+    if (view.id > this.event.id) return;
     const isOwn = (data: object) =>
       [this.event, this.write].some((end) => isSameOperation(data, end));
+    this.replies.on(view);
+    if (view.kind === 'invoked' && isOwn(view.data)) this.replies.follow(view);
+    if (view.kind === 'completed' && isOwn(view.data)) this.repeat ??= this.replies.describe(view);
+    if (view.id === this.event.id) return;
     if ((view.kind === 'asked' || view.kind === 'invoked') && isOwn(view.data))
       this.since ??= view.time;
     this.storeEvents.on(view);
@@ -68,6 +75,7 @@ export class CustomStoreExplainer implements Explainer {
     const recorded = this.storeEvents.report(this.since ?? ends[0]!.time, context);
     const why = [
       ...this.describeWrite(context),
+      ...(this.repeat === undefined ? [] : [this.repeat]),
       ...this.describeOutages(context),
       ...this.describeReplicas(),
     ];

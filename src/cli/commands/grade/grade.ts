@@ -6,6 +6,7 @@ import { existsSync, statSync } from 'node:fs';
 import type { Argv } from 'yargs';
 import type { LogLines } from '../../../course/grade/line-sample';
 import type { Part } from '../../../scenario/formats/conf/read';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
 import {
   command,
@@ -24,6 +25,7 @@ import {
 } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
+import { describeMistakes } from '../../workers/describe-mistakes';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
@@ -194,9 +196,14 @@ interface LostPoints {
   readonly replay: string;
   /** The command that explains the lost points. */
   readonly explain: string | undefined;
+  /** The message of the exception that ended the run, which then earns no points. */
+  readonly crash: string | undefined;
 }
 
-/** Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1. */
+/**
+ * Runs `grade`. Returns exit code 0 if every run earned full points, otherwise 1.
+ * @throws UserCodeError after all the grades, if a plug-in threw an exception
+ */
 async function gradeCommand(flags: GradeFlags): Promise<number> {
   const plugins = await loadPlugins(flags.paths);
   const scenarios = flags.files
@@ -212,9 +219,11 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
   const lost: LostPoints[] = [];
   let runs = 0;
   let passed = 0;
-  for await (const run of runAndCheckAll(scenarios, seeds, flags.part)) {
+  let crash: Error | undefined;
+  for await (const run of runAndCheckAll(scenarios, seeds, flags.part, { survivesCrashes: true })) {
     runs++;
-    if (run.evaluation.result === 'pass') passed++;
+    if (run.evaluation.result === 'pass' && run.crash === undefined) passed++;
+    crash ??= run.crash;
     addRun(run, totals, lost);
   }
   const tests = [...totals.values()];
@@ -223,8 +232,14 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
     const again =
       formatSeedRangeCommand('grade', flags.files, seeds, flags.part) +
       formatPluginFlags(flags.paths);
-    await printGrades(tests, lost, runs, passed, again);
+    printTable(tests);
+    for (const { file, scenarioFor } of scenarios) {
+      const own = tests.filter((each) => each.file === file);
+      await printFirstFailures(scenarioFor(), own, lost);
+    }
+    await printScore(tests, lost, runs, passed, again);
   }
+  if (crash !== undefined) throw crash;
   return passed === runs ? 0 : 1;
 }
 
@@ -244,7 +259,9 @@ function readGraded(file: string, part: Part | undefined, plugins: Plugins) {
 
 function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {
   const { file, name: scenario, seed, replay } = run;
-  for (const { test, points, of, ...reasons } of run.evaluation.grade?.rows ?? []) {
+  const crash = run.crash?.message.split('\n')[0];
+  for (const { test, points: earned, of, ...reasons } of run.evaluation.grade?.rows ?? []) {
+    const points = crash === undefined ? earned : 0;
     const key = `${file} ${test}`;
     const total = totals.get(key) ?? {
       file,
@@ -262,8 +279,21 @@ function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoin
     if (points === of) total.passed++;
     // The first failure of every test is kept, for the text report.
     else if (lost.length < REPORTED_MAX || total.runs - total.passed === 1) {
-      const explain = run.explain(run.evaluation.unmet.find(({ name }) => name === test)!);
-      lost.push({ file, scenario, test, seed, lost: of - points, ...reasons, replay, explain });
+      const explain =
+        crash === undefined
+          ? run.explain(run.evaluation.unmet.find(({ name }) => name === test)!)
+          : undefined;
+      lost.push({
+        file,
+        scenario,
+        test,
+        seed,
+        lost: of - points,
+        ...reasons,
+        replay,
+        explain,
+        crash,
+      });
     }
   }
 }
@@ -276,13 +306,7 @@ const COLUMNS: readonly Column[] = [
   { head: 'pass rate', align: 'right' },
 ];
 
-async function printGrades(
-  tests: readonly TestTotals[],
-  lost: readonly LostPoints[],
-  runs: number,
-  passed: number,
-  again: string,
-): Promise<void> {
+function printTable(tests: readonly TestTotals[]): void {
   const rows = tests.map(({ scenario, test, points, of, passed: full, runs: all }) => [
     scenario,
     test,
@@ -291,17 +315,53 @@ async function printGrades(
     `${((100 * full) / all).toFixed(1)}%`,
   ]);
   printLine(formatTable(COLUMNS, rows));
-  for (const { file, scenario, test, runs: all, passed: full } of tests) {
+}
+
+/** Prints the first failure of each test of one scenario. */
+async function printFirstFailures(
+  scenario: Scenario,
+  tests: readonly TestTotals[],
+  lost: readonly LostPoints[],
+): Promise<void> {
+  const firsts = tests.flatMap(({ file, test, runs, passed }) => {
     const first = lost.find((each) => each.file === file && each.test === test);
-    if (first === undefined) continue;
-    printLine('');
-    printProse(
-      `${scenario}, ${test}: failed in ${all - full} of ${pluralize(all, 'run')}; seed ${first.seed} lost ${pluralize(first.lost, 'point')}`,
+    return first ? { ...first, rate: `${runs - passed} of ${pluralize(runs, 'run')}` } : [];
+  });
+  for (const seed of new Set(firsts.map((first) => first.seed))) {
+    const ofSeed = firsts.filter((first) => first.seed === seed);
+    const { crash, replay } = ofSeed[0]!;
+    if (crash !== undefined) {
+      printLine(`\n${scenario.name}: seed ${seed} ended with an exception, and scored 0`);
+      printProse(`  cause    ${crash}`);
+      printLine(`  replay   ${replay}`);
+      continue;
+    }
+    const causes = await describeMistakes(
+      { scenario, seed },
+      ofSeed.map(({ test }) => test),
     );
-    for (const line of formatLostPoints(first)) printLine(line);
-    printLine(`  replay   ${first.replay}`);
-    if (first.explain !== undefined) printLine(`  explain  ${first.explain}`);
+    for (const [i, first] of ofSeed.entries()) {
+      printLine('');
+      printProse(
+        `${scenario.name}, ${first.test}: failed in ${first.rate}; seed ${seed} lost ${pluralize(first.lost, 'point')}`,
+      );
+      // A cause says more than samples of log lines, which a plug-in does not write itself.
+      const cause = causes[i] ?? [];
+      for (const line of formatLostPoints(first, cause.length === 0)) printLine(line);
+      for (const line of cause) printProse(line);
+      printLine(`  replay   ${replay}`);
+      if (first.explain !== undefined) printLine(`  explain  ${first.explain}`);
+    }
   }
+}
+
+async function printScore(
+  tests: readonly TestTotals[],
+  lost: readonly LostPoints[],
+  runs: number,
+  passed: number,
+  again: string,
+): Promise<void> {
   const mean = (field: 'points' | 'of') =>
     roundDown(tests.reduce((sum, test) => sum + test[field] / test.runs, 0));
   printLine(`\nMean score: ${mean('points')} of ${mean('of')} points`);

@@ -8,19 +8,23 @@ export const PLACEHOLDER_LEGEND =
   'Placeholders in missing log lines: A = node, t = tick, n = transID, k = key, v = value.';
 
 /** Formats the reasons for a test's lost points as indented lines, to print below its name. */
-export function formatLostPoints({
-  purpose,
-  expected,
-  found,
-  missing,
-  instead,
-}: Pick<RubricRow, 'purpose' | 'expected' | 'found' | 'missing' | 'instead'>): string[] {
+export function formatLostPoints(
+  {
+    purpose,
+    expected,
+    found,
+    missing,
+    instead,
+  }: Pick<RubricRow, 'purpose' | 'expected' | 'found' | 'missing' | 'instead'>,
+  hasSamples = true,
+): string[] {
   return [
     `  verifies that ${purpose}`,
     `  expected ${expected}`,
     `  found    ${found}`,
-    ...formatSample('missing', missing),
-    ...formatSample('instead', instead),
+    ...(hasSamples
+      ? [...formatSample('missing', missing), ...formatSample('instead', instead)]
+      : []),
   ];
 }
 

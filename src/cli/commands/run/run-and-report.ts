@@ -44,6 +44,7 @@ import {
   wrapToTerminal,
   print,
   printLine,
+  printProse,
 } from '../../terminal/terminal';
 import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
@@ -79,6 +80,8 @@ export interface Runner {
   ): Application | Promise<Application>;
   /** Processes about `maxEvents` events, and returns whether the run is complete. */
   advance(application: Application, maxEvents: number): boolean | Promise<boolean>;
+  /** Returns the lines that say why each of these tests of the course lost points. */
+  describeMistakes?(seeded: SeededScenario, tests: readonly string[]): Promise<string[][]>;
 }
 
 /**
@@ -170,7 +173,8 @@ async function runOne(
     };
     files.commit();
     saver?.commit();
-    if (!flags.json) await printReport(report, scenario, flags, saver?.summaryLines() ?? []);
+    if (!flags.json)
+      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? []);
     const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
     const outcome = grade === undefined ? { expected } : { grade };
@@ -244,6 +248,7 @@ async function printReport(
   report: Report,
   scenario: Scenario,
   flags: ReportFlags,
+  runner: Runner,
   written: readonly string[],
 ): Promise<void> {
   const color = await loadColors();
@@ -263,8 +268,15 @@ async function printReport(
     printLine(escapeControlCharacters(line));
   const failuresFirst = unmet.toSorted((a, b) => Number(a.isUndecided) - Number(b.isUndecided));
   // With --quiet, the points in the last line stand for the course's tests.
-  if (!flags.quiet || scenario.rubric === undefined)
-    for (const { line } of failuresFirst) printLine(line);
+  if (scenario.rubric === undefined) for (const { line } of failuresFirst) printLine(line);
+  else if (!flags.quiet && unmet.length > 0) {
+    const tests = unmet.map(({ name }) => name);
+    const causes = await runner.describeMistakes?.({ scenario, seed: report.run.seed }, tests);
+    for (const [i, { line }] of unmet.entries()) {
+      printLine(line);
+      for (const cause of causes?.[i] ?? []) printProse(cause);
+    }
+  }
   const { saveOptions, part, faults = 'none' } = flags;
   const view = viewCommand(report.file, scenario, report.run.seed, part);
   if (result === 'fail' && view !== undefined && saveOptions?.page === undefined && !flags.quiet) {

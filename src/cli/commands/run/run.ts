@@ -149,5 +149,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
     start: startRun,
     advance,
+    describeMistakes: async (...args) =>
+      (await import('../../workers/describe-mistakes.js')).describeMistakes(...args),
   });
 }

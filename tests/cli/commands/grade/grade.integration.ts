@@ -2,6 +2,7 @@ import { runCli, runCliCommand } from '../../../support/run-cli';
 import { tempDirectoryPerTest, QUICK, SCENARIOS, SHORT } from '../../../support/cli-program';
 
 const a = tempDirectoryPerTest();
+const TOO_FEW = '; the test is meant for at least 7 nodes, and no store passes it with 4';
 
 interface GradeDocument {
   readonly runs: number;
@@ -69,7 +70,7 @@ test('explains each lost point and prints a replay command', async () => {
     '\nshort, T5: failed in 2 of 2 runs; seed 3 lost 3 points\n' +
       '  verifies that an operation on a missing key fails\n' +
       '  expected 3 or 4 fail lines for invalidKey from time 285\n' +
-      '  found    1\n' +
+      `  found    1${TOO_FEW}\n` +
       '  missing  A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
       '           A [286] server: read fail at time 286, transID=n, key=invalidKey\n' +
       '  replay   ./Application run short.conf --seed 3 --no-logs\n',
@@ -79,7 +80,7 @@ test('explains each lost point and prints a replay command', async () => {
   expect(result.lastLine).toMatch(/^2 of 4 runs lost points\. Replay the first: /);
   const again = await runCliCommand(here, result.replay);
   expect(again.code).toBe(1);
-  expect(again.stdout).toMatch(/^T5: 0 of 3 points: .*; found 1$/m);
+  expect(again.stdout).toMatch(/^T5: 0 of 3 points: .*; found 1; the test is meant for/m);
 });
 
 test('explains each failing test once, and prints the score of an average run', async () => {
@@ -111,7 +112,7 @@ test('--json prints one document with every lost point in it', async () => {
     test: 'T3 part 2',
     seed: '1',
     lost: 10,
-    found: '0',
+    found: `0${TOO_FEW}`,
     replay: './Application run short.conf --seed 1 --no-logs',
   });
   for (const { test, expected, found, replay } of lost.slice(0, 3)) {

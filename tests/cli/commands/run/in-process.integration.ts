@@ -189,7 +189,7 @@ describe('a run that loses points', () => {
     const short = await runCli(here, 'short.conf', '--seed', "it's 7");
     expect(short.code).toBe(1);
     expect(short.stdout).toMatch(
-      /^T3 part 2: 0 of 10 points: 3 or 4 success lines .*; found [0-9]+$/m,
+      /^T3 part 2: 0 of 10 points: 3 or 4 success lines .*; found [0-9]+; .* at least 7 nodes/m,
     );
     expect(short.lastLine).toMatch(/^short earned 21 of 40 points\. Replay: /);
     const again = await runCliCommand(here, short.replay);

@@ -1,0 +1,94 @@
+/** Finds the first wrong or missing change to a view in a run of a student's protocol. */
+
+import { type Address, nodeName } from '../../host/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
+import { addressesOf, type Scenario } from '../../scenario/model/scenario';
+import type { Mistake } from './mistake';
+
+/** The ticks at which one node last added, removed and received a message from another. */
+type Contact = Partial<Record<'joined' | 'removed' | 'delivered', number>>;
+
+export class MembershipMistakes implements EventSink {
+  readonly kinds = ['joined', 'removed', 'delivered', 'crashed', 'timer'] as const;
+  private readonly contacts = new Map<string, Contact>();
+  private readonly crashes = new Map<Address, number>();
+  /** The latest event of each kind that each node handled. */
+  private readonly handled = {
+    delivered: new Map<Address, number>(),
+    timer: new Map<Address, number>(),
+  };
+  private falseRemoval: Mistake | undefined;
+  private comeback: Mistake | undefined;
+
+  constructor(private readonly scenario: Scenario) {}
+
+  on(view: ViewFor<MembershipMistakes>): void {
+    const { kind, node, time, id: event } = view;
+    if (kind === 'crashed') this.crashes.set(node, time);
+    if (kind === 'delivered' || kind === 'timer') this.handled[kind].set(node, event);
+    if (kind === 'crashed' || kind === 'timer') return;
+    const member = kind === 'delivered' ? view.from : view.data.member;
+    const contact = this.contactOf(node, member);
+    const [observer, other] = [nodeName(node), nodeName(member)];
+    const crash = this.crashes.get(member);
+    if (kind === 'removed' && crash === undefined) {
+      const silence =
+        contact.delivered === undefined
+          ? `had added it ${time - contact.joined!} ticks earlier, and had received no message directly from it`
+          : `had last received a message directly from it ${time - contact.delivered} ticks earlier`;
+      const text = `${observer} removed ${other} at tick ${time}, but ${other} was alive. ${observer} ${silence}.`;
+      this.falseRemoval ??= { text, event };
+    } else if (kind === 'joined' && crash !== undefined && contact.removed !== undefined) {
+      const text = `A removed node came back: ${other} crashed at tick ${crash}, and ${observer} removed it at tick ${contact.removed}, but added it again at tick ${time}. Other nodes must stop spreading a failed member before it is removed.`;
+      this.comeback ??= { text, event, shows: 'request' };
+    }
+    contact[kind] = time;
+  }
+
+  mistakeOf(test: string): Mistake | undefined {
+    if (test === 'join') return this.missingJoin();
+    if (test === 'completeness') return this.missingRemoval();
+    return this.falseRemoval ?? this.missingRemoval() ?? this.comeback;
+  }
+
+  private missingJoin(): Mistake | undefined {
+    const pair = this.findPair((node, member) => this.contactOf(node, member).joined === undefined);
+    if (pair === undefined) return undefined;
+    const [node, member] = pair;
+    const event = this.handled.delivered.get(node);
+    const heard =
+      this.contactOf(node, member).delivered === undefined
+        ? `It received no message ${event === undefined ? 'at all' : `directly from ${nodeName(member)}`}.`
+        : `It did receive messages from ${nodeName(member)}.`;
+    const text = `${nodeName(node)} never called host.updateView(${member}, 'alive'). ${heard}`;
+    return { text, event };
+  }
+
+  private missingRemoval(): Mistake | undefined {
+    const { crashes } = this;
+    const pair = this.findPair(
+      (node, member) =>
+        crashes.has(member) &&
+        !crashes.has(node) &&
+        this.contactOf(node, member).removed === undefined,
+    );
+    if (pair === undefined) return undefined;
+    const [node, member] = pair;
+    if (this.contactOf(node, member).joined === undefined) return this.missingJoin();
+    const text = `${nodeName(member)} crashed at tick ${crashes.get(member)!}, but ${nodeName(node)} never called host.updateView(${member}, 'removed').`;
+    return { text, event: this.handled.timer.get(node) };
+  }
+
+  private findPair(matches: (node: Address, member: Address) => boolean) {
+    const nodes = addressesOf(this.scenario.cluster);
+    for (const node of nodes)
+      for (const member of nodes) if (matches(node, member)) return [node, member] as const;
+    return undefined;
+  }
+
+  private contactOf(node: Address, member: Address): Contact {
+    const pair = `${node} ${member}`;
+    if (!this.contacts.has(pair)) this.contacts.set(pair, {});
+    return this.contacts.get(pair)!;
+  }
+}

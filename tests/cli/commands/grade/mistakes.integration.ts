@@ -1,0 +1,188 @@
+/** Plants a student's typical mistakes in the example solutions, and reads the first screen. */
+
+import { runCli, runCliCommand } from '../../../support/run-cli';
+import { QUICK, tempDirectoryPerTest } from '../../../support/cli-program';
+import { patchedProtocol } from '../../../support/custom-protocol';
+import { GOSSIP, QUORUM } from '../../../support/examples';
+
+const a = tempDirectoryPerTest();
+
+type Patch = readonly [part: string, instead: string];
+
+/** Writes the example with the patches, and returns the flags that load it. */
+function plant(example: string, patches: readonly Patch[], file = 'mine.ts'): string[] {
+  // Periodic repair only makes the runs slow.
+  const quick = example.replace(
+    '    this.repair();\n  }\n\n  onOperation',
+    '\n  }\n\n  onOperation',
+  );
+  const source = patches.reduce(
+    (text, [part, instead]) => patchedProtocol(part, instead, text),
+    quick,
+  );
+  a.here.write(file, source);
+  return [example === QUORUM ? '--store' : '--protocol', file];
+}
+
+const unwrapped = (text: string) => text.replace(/\s+/g, ' ');
+
+const COUNTS_REPEATS: Patch[] = [
+  ['pending.replies.set(from, reply)', 'pending.replies.set(pending.replies.size, reply)'],
+  [
+    "    this.host.send(coordinator, { kind: 'executed'",
+    "    for (const _ of [1, 2]) this.host.send(coordinator, { kind: 'executed'",
+  ],
+];
+
+test.each<[string, string, string, Patch[], RegExp]>([
+  [
+    'no response',
+    'create',
+    QUORUM,
+    [['else respond(reply.result);', '']],
+    /n\d+ never called respond for the create of "07sZ5"/,
+  ],
+  [
+    'wrong replicas',
+    'read',
+    QUORUM,
+    [['of host.replicasOf(operation.key))', 'of [1, 2, 3])']],
+    /"07sZ5" belongs on n3, n7 and n8, .* went to n1, n2 and n3\./,
+  ],
+  [
+    'too few replicas',
+    'create',
+    QUORUM,
+    [['of host.replicasOf(operation.key))', 'of host.replicasOf(operation.key).slice(0, 2))']],
+    /n8 should have executed it, but never called host\.recordServed/,
+  ],
+  [
+    'a quorum of one',
+    'read',
+    QUORUM,
+    [['agreeing.length < needed', 'agreeing.length < 1']],
+    /It needs a quorum of 2, but had 1\./,
+  ],
+  [
+    'a reply that counts twice',
+    'read',
+    QUORUM,
+    COUNTS_REPEATS,
+    /on a repeated reply from n3, so its quorum may count n3 twice/,
+  ],
+  [
+    'no re-replication',
+    'read',
+    QUORUM,
+    [['else this.store(message.key, message.entry);', '']],
+    /is a replica, but the key was not stored or copied there/,
+  ],
+  [
+    'no join',
+    'singlefailure',
+    GOSSIP,
+    [['for (const each of entries) this.merge(each);', '']],
+    /n1 never called host\.updateView\(2, 'alive'\)\. It did receive messages from n2/,
+  ],
+  [
+    'no removal',
+    'singlefailure',
+    GOSSIP,
+    [['this.remove(member)', 'continue']],
+    /n2 crashed at tick 100, but n1 never called host\.updateView\(2, 'removed'\)/,
+  ],
+  [
+    'a short timeout',
+    'singlefailure',
+    GOSSIP,
+    [
+      ['silence < options.removeTicks / 2', 'silence < 2'],
+      ['silence >= options.removeTicks', 'silence >= 3'],
+    ],
+    /but n\d+ was alive\. n\d+ had .* \d+ ticks earlier/,
+  ],
+  [
+    'gossip about failed nodes',
+    'multifailure',
+    GOSSIP,
+    [
+      ['silence < options.removeTicks / 2', 'silence < options.removeTicks'],
+      [
+        'const known = this.newest.get(member);',
+        'const known = this.heardAt.has(member) ? this.newest.get(member) : undefined;',
+      ],
+    ],
+    /A removed node came back: n\d+ crashed at tick 100, .* added it again at tick 1\d\d/,
+  ],
+])('grade names the mistake: %s', async (_, scenario, example, patches, cause) => {
+  const flags = plant(example, patches);
+  const { code, stdout } = await runCli(
+    a.here,
+    'grade',
+    `testcases/${scenario}.conf`,
+    '--seeds',
+    '1',
+    ...flags,
+  );
+  expect(code).toBe(1);
+  expect(unwrapped(stdout)).toMatch(cause);
+});
+
+test('the replay and the explanation name the mistake too', async () => {
+  a.here.write('x.conf', QUICK);
+  const flags = plant(QUORUM, [['else respond(reply.result);', '']]);
+  const { stdout, replay } = await runCli(a.here, 'grade', 'x.conf', '--seeds', '1', ...flags);
+  for (const command of [replay, /^ {2}explain +(.*)$/m.exec(stdout)![1]!])
+    expect((await runCliCommand(a.here, command)).stdout).toContain('never called respond');
+});
+
+test('explain points out a repeated reply in any scenario', async () => {
+  const operations = '[{ at: 5s, operation: put, key: k, value: v, coordinator: n1 }]';
+  a.here.write(
+    'x.yaml',
+    `duration: 6s\ncluster: { nodes: 5, replication: {} }\nworkload: { operations: ${operations} }\n`,
+  );
+  const explain = async (patches: Patch[]) => {
+    const flags = plant(QUORUM, patches);
+    await runCli(a.here, 'run', 'x.yaml', '--events', 'events.jsonl', ...flags);
+    const line = a.here
+      .read('events.jsonl')
+      .split('\n')
+      .find((each) => each.includes('"completed"'))!;
+    const { id } = JSON.parse(line) as { id: number };
+    return unwrapped(
+      (await runCli(a.here, 'explain', 'x.yaml', '--event', `${id}`, ...flags)).stdout,
+    );
+  };
+  expect(await explain(COUNTS_REPEATS)).toContain('n1 ended the put on a repeated reply');
+  expect(await explain([])).toMatch(/^(?!.*repeated reply).*succeeded/);
+});
+
+test('a run that throws scores 0, and grading goes on', async () => {
+  a.here.write('x.conf', QUICK);
+  a.here.write('y.conf', 'MAX_NNB: 3\nCRUD_TEST: DELETE\n');
+  const throws = "if (type === 'delete') throw new Error('unfinished');\n    let result";
+  const flags = plant(QUORUM, [['let result', throws]], 'my store (2).ts');
+  const { code, stdout, replay } = await runCli(
+    a.here,
+    'grade',
+    'y.conf',
+    'x.conf',
+    '--seeds',
+    '2',
+    ...flags,
+  );
+  expect(code).toBe(2);
+  expect(unwrapped(stdout)).toMatch(
+    /y: seed 1 ended with an exception, and scored 0 cause .*unfinished \(my store \(2\)\.ts:\d+:\d+\)/,
+  );
+  expect(stdout).toContain('Mean score: 3 of 10 points');
+  expect((await runCliCommand(a.here, replay)).stderr).toContain('Error: unfinished');
+});
+
+test('a pattern that the shell did not expand selects the bundled scenarios', async () => {
+  const { firstLine } = await runCli(a.here, 'grade', 'testcases/*failure.conf', '--seeds', '1');
+  expect(firstLine).toBe('Grading 3 scenarios, seeds 1 to 1');
+  const { code, stderr } = await runCli(a.here, 'grade', 'testcases/*.cnf');
+  expect([code, stderr]).toEqual([2, expect.stringContaining('testcases/*.cnf')]);
+});
