@@ -6,6 +6,7 @@ import { BareCluster } from '../../src/search/order/bare-cluster';
 import { BareSetup } from '../../src/search/order/bare-setup';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import clicker from './clicker';
 
 const a = tempDirectoryPerTest();
 
@@ -53,6 +54,8 @@ async function cli(command: string) {
   const { code, stdout, stderr } = await runCli(a.here, ...command.split(' '));
   return `exit ${code}: ${stdout}${stderr}`.replace(/\s+/g, ' ');
 }
+
+const savedBy = (output: string) => /shrunk\/\S+\.yaml/.exec(output)![0];
 
 function actedIn({ events }: ReturnType<typeof runScenario>) {
   const all = events.where({ kind: 'acted' });
@@ -159,6 +162,23 @@ test('a timed search adds actions, except to a run whose workload is fixed', () 
   expect(namesIn(true)).toEqual([]);
 });
 
+test('timed actions shrink to those that matter, which keep their values', async () => {
+  load('network: { latency: { distribution: uniform, min: 1ms, max: 30ms } }\nfaults: [{ every: 10ms, to: 200ms, act: write }]', MONOTONE);
+  const saved = savedBy(await cli('shrink x.yaml --seed 1'));
+  expect(a.here.read(saved).match(/name: write.*?value: \d+/gs)).toHaveLength(2);
+  expect(await cli(`explain ${saved}`)).toMatch(/ran the action write\(\d+\).*violated.*rises/);
+});
+
+test('a test can omit the actions of an imported protocol, but not replace them', () => {
+  const build = (actions: object) => () =>
+    cluster({ nodes: 1, duration: '1s' }, { protocol: { ...clicker, actions } as typeof clicker })
+      .at('5ms')
+      .act('click');
+  expect(runScenario(build({ ...clicker.actions })()).events.where({ event: 'clicked' })).toHaveLength(1);
+  expect(build({})).toThrow('needs a `protocol` that defines `actions`');
+  expect(build({ click: () => 0 })).toThrow("must be defined in the protocol's own module");
+});
+
 const SEARCH = 'search x.yaml --faults --jobs 1 --fail-fast --seeds 6';
 
 test.each([
@@ -168,7 +188,7 @@ test.each([
   load('', plugin);
   const output = await cli(SEARCH);
   expect(output).toMatch(/^exit 1/);
-  const [saved] = /\S+\.yaml/.exec(output.replace(/\bx\.yaml/g, ''))!;
+  const saved = savedBy(output);
   expect(a.here.read(saved).match(/\bact:/g)).toHaveLength(2);
   expect(await cli(`explain ${saved}`)).toMatch(failure);
   load('', plugin, true);

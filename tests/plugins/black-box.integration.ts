@@ -2,6 +2,7 @@
 
 import { loadScenario, runScenario } from '../../src';
 import { tempDirectoryPerTest } from '../support/cli-program';
+import { codeBlocksOf } from '../support/documents';
 import { runCli } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
@@ -23,19 +24,16 @@ require('node:http').createServer(async (request, response) => {
   response.writeHead(data.has(url) ? 200 : 404).end(data.get(url));
 }).listen(4000);`;
 
+const { content: ON_OPERATION } = codeBlocksOf('docs/guides/existing-code.md').find(({ content }) =>
+  content.includes('onOperation'),
+)!;
+
 const ADAPTER = `module.exports = { name: 'black-box', async: true, ownsNode: true,
   operations: ['read', 'put'], tolerates: ['delay', 'partition'],
   create({ self }) {
     Object.assign(process.env, { PRIMARY: self === 1 ? '' : 'http://n1:4000', CACHE: IS_CACHED });
     require('./server');
-    return {
-      async onOperation({ type, key, value }, respond) {
-        const request = type === 'put' ? { method: 'PUT', body: value } : {};
-        const signal = AbortSignal.timeout(100);
-        const reply = await fetch('http://localhost:4000/' + key, { ...request, signal });
-        respond({ 200: 'ok', 404: 'notFound' }[reply.status] ?? 'unknown', await reply.text());
-      },
-    };
+    return { ${ON_OPERATION} };
   } };`;
 const CLIENTS =
   'workload: { clients: 2, ratePerClient: 10/s, keys: 2, mix: { read: 50%, put: 50% } }';

@@ -2,7 +2,7 @@
 
 import { createApplication } from '../../application/create-application';
 import { pluginSourcesOf, withFreshModules } from '../../scenario/builder/plugins';
-import { noticeTicksOf } from '../../scenario/model/cluster-plugins';
+import { actionsOf, noticeTicksOf } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { ReactorError } from '../../simulation/execution-context';
 import { HangError } from '../../simulation/hang-error';
@@ -27,9 +27,11 @@ export function timeoutScaleOf(scenario: Scenario): number {
   return Math.max(1, noticeTicksOf(scenario), TIMEOUTS * ticks);
 }
 
-/** Runs the scenario without faults. A timer that is longer than the run cannot matter. */
+/** Runs the scenario with each action but no fault. A timer longer than the run cannot matter. */
 function longestTimerOf(written: Scenario): number {
-  const scenario = withFreshModules({ ...written, faults: [] });
+  const at = written.durationTicks >> 1;
+  const faults = actionsOf(written.cluster).map((act) => ({ id: act, at, act }));
+  const scenario = withFreshModules({ ...written, faults });
   const application = createApplication(scenario, PROBE_SEED);
   let longest = 0;
   application.monitors!.of('protocol')!.onTimerSet = (ticks) => {

@@ -1,7 +1,7 @@
 const { Duplex } = require('node:stream');
-const { setInterval, setTimeout } = require('node:timers');
 const { WebSocket, WebSocketServer } = require('ws');
 
+const open = () => new WebSocket('ws://n1:8080').on('error', () => undefined);
 module.exports = {
   name: 'sharedb',
   async: true,
@@ -10,7 +10,6 @@ module.exports = {
   create({ self }, { fixed }) {
     const [Backend, { Connection }] = require('./sharedb-releases')(fixed);
     const backend = new Backend({ disableDocAction: true, disableSpaceDelimitedActions: true });
-    const open = () => new WebSocket('ws://n1:8080').on('error', () => undefined);
     const connection = self === 1 ? backend.connect() : new Connection(open());
     const doc = connection.get('counters', 'clicks');
     new WebSocketServer({ port: 8080 }).on('connection', (socket) => {
@@ -20,14 +19,16 @@ module.exports = {
       socket.on('close', () => stream.push(null));
       backend.listen(stream);
     });
-    const click = () => {
+    doc.subscribe(() => self === 1 && doc.create({ count: 0 }));
+    const inspect = () => ({ version: doc.version, data: doc.data, busy: doc.hasPending() });
+    return { doc, connection, inspect };
+  },
+  actions: {
+    click({ doc, connection }) {
       if (doc.type) doc.submitOp({ p: ['count'], na: 1 });
       if (connection.socket.readyState === WebSocket.CLOSED) connection.bindToSocket(open());
-      // A client hangs up on a server that takes too long to confirm a click.
-      setTimeout(() => doc.hasWritePending() && connection.socket.terminate(), 200);
-    };
-    doc.subscribe(() => (self === 1 ? doc.create({ count: 0 }) : setInterval(click, 400)));
-    return { inspect: () => ({ version: doc.version, data: doc.data, busy: doc.hasPending() }) };
+    },
+    hangUp: ({ connection }) => connection.socket.terminate?.(),
   },
   invariants: {
     sameVersionSameData(nodes) {
