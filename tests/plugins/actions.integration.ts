@@ -75,6 +75,13 @@ test('a step runs an action with its own value, or with a new one', () => {
   ]);
 });
 
+test('a saved run logs its actions, and replays them', async () => {
+  load('faults: [{ every: 300ms, act: write }]', REGISTER, true);
+  await cli('run x.yaml --seed 1 --no-logs --save saved');
+  expect(a.here.read('saved', 'events.ndjson').match(/"acted"/g)).toHaveLength(6);
+  expect(await cli('replay saved')).toMatch(/^exit 0/);
+});
+
 test("an async action runs in its node's own instance of the module", () => {
   const sim = simulation(load(''));
   const states = () => ['n1', 'n2'].map((name) => JSON.stringify(sim.node(name).inspect()));
@@ -163,7 +170,10 @@ test('a timed search adds actions, except to a run whose workload is fixed', () 
 });
 
 test('timed actions shrink to those that matter, which keep their values', async () => {
-  load('network: { latency: { distribution: uniform, min: 1ms, max: 30ms } }\nfaults: [{ every: 10ms, to: 200ms, act: write }]', MONOTONE);
+  load(
+    'network: { latency: { distribution: uniform, min: 1ms, max: 30ms } }\nfaults: [{ every: 10ms, to: 200ms, act: write }]',
+    MONOTONE,
+  );
   const saved = savedBy(await cli('shrink x.yaml --seed 1'));
   expect(a.here.read(saved).match(/name: write.*?value: \d+/gs)).toHaveLength(2);
   expect(await cli(`explain ${saved}`)).toMatch(/ran the action write\(\d+\).*violated.*rises/);
@@ -174,7 +184,9 @@ test('a test can omit the actions of an imported protocol, but not replace them'
     cluster({ nodes: 1, duration: '1s' }, { protocol: { ...clicker, actions } as typeof clicker })
       .at('5ms')
       .act('click');
-  expect(runScenario(build({ ...clicker.actions })()).events.where({ event: 'clicked' })).toHaveLength(1);
+  expect(
+    runScenario(build({ ...clicker.actions })()).events.where({ event: 'clicked' }),
+  ).toHaveLength(1);
   expect(build({})).toThrow('needs a `protocol` that defines `actions`');
   expect(build({ click: () => 0 })).toThrow("must be defined in the protocol's own module");
 });
