@@ -254,13 +254,16 @@ test.concurrent('0.2 refuses the data directory and leaves it unchanged', () =>
   }),
 );
 
-test.each(EARLIER_RELEASES)('%s rejects tombstoneRetention', async (release) => {
-  const node = new ServeProcess();
-  const settings = { storage: 'kind: log', replication: 'tombstoneRetention: 240min' };
-  try {
-    expect(await node.run({ application: applicationOf(release), ...settings })).toBe(2);
-    expect(node.log).toMatch(/unknown key.*tombstoneRetention/);
-  } finally {
-    await node.remove();
-  }
-});
+test.each(['0.2', '0.3', '0.4', '0.5'] as const)(
+  '%s rejects tombstoneRetention',
+  async (release) => {
+    const node = new ServeProcess();
+    const settings = { storage: 'kind: log', replication: 'tombstoneRetention: 240min' };
+    try {
+      expect(await node.run({ application: applicationOf(release), ...settings })).toBe(2);
+      expect(node.log).toMatch(/unknown key.*tombstoneRetention/);
+    } finally {
+      await node.remove();
+    }
+  },
+);
