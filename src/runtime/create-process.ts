@@ -3,6 +3,7 @@
  * evaluated afresh. The runtime is part of the compiled program, so nothing else loads it.
  */
 
+import { UnsupportedError } from '../simulation/execution-context';
 import { openTurn } from '../simulation/leak-guard';
 import { findBuiltIns, SHARED, snapshot } from './built-ins';
 import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
@@ -55,6 +56,7 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     NativeDate,
     NativePromise,
     nativeEval: globalThis.eval,
+    UnsupportedError,
     sharedObjects,
     openTurn,
     evaluate,

@@ -14,6 +14,8 @@ export interface Realm {
   readonly NativeDate: DateConstructor;
   readonly NativePromise: PromiseConstructor;
   readonly nativeEval: typeof eval;
+  /** Ends a search, whereas any other error only fails a run. */
+  readonly UnsupportedError: new (place: string, problem: string) => Error;
   /** The built-in objects and functions that all processes share with the simulator. */
   readonly sharedObjects: Map<unknown, string>;
   readonly openTurn: { abort: (() => void) | undefined };
@@ -54,7 +56,7 @@ export interface Probes {
   readonly changing: (target: unknown) => unknown;
   /** Precedes a direct call of `eval`. Returns a function that gives the call's argument. */
   readonly beginEval: (code: unknown) => () => unknown;
-  /** Returns `owner`, unless its method is a built-in one that cannot be simulated. */
+  /** Returns `owner` or a stand-in, unless its method is a built-in one that cannot be simulated. */
   readonly checkMethod: (owner: unknown, method: string) => unknown;
   /** Returns a prototype that is about to receive a method with a computed name. */
   readonly growing: (prototype: unknown) => unknown;
@@ -62,6 +64,10 @@ export interface Probes {
   readonly named: (target: object, name: string) => object;
   readonly require: (name: string) => unknown;
   readonly import: (name: string) => unknown;
+  /** These replace a `require` or `import()` of a computed path whose directory does not exist. */
+  readonly absent: Record<'require' | 'import', (name: string) => unknown>;
+  /** Without `esModuleInterop`, TypeScript can call the namespace of a module that is a function. */
+  readonly callable: (namespace: { __esModule?: boolean; default?: unknown }) => unknown;
   readonly importMeta: (file: string, isMain: boolean) => object;
   /** Wraps the only method of `definition`, which evaluates a module. */
   readonly module: (

@@ -5,9 +5,12 @@ import { builtinModules, createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
 import { PLUGIN_REPLACE_ADVICE } from '../process-types';
-import { loadEsbuild } from './esbuild';
+import { buildInMemory } from './esbuild';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
+
+/** esbuild bundles every file that a computed path could name, and fails if there is no directory. */
+const ABSENT_DIRECTORY = /^Could not resolve (require|import)\(/;
 
 /** @param replacements the absolute path of the file that replaces each module */
 export function bundleProgram(
@@ -16,22 +19,25 @@ export function bundleProgram(
   replacements: Record<string, string>,
   isPlugin: boolean,
 ) {
-  const build = (missing: string[]) =>
-    loadEsbuild().buildSync({
-      ...bundleOptions(entry, base, isPlugin),
-      alias: aliasesFor(replacements),
-      external: ['ringsim:process', '*.node', ...(isPlugin ? ['ringsim'] : []), ...missing],
-      write: false,
-      metafile: true,
-    });
+  const build = (missing: string[], texts = {}) =>
+    buildInMemory(
+      {
+        ...bundleOptions(entry, base, isPlugin),
+        alias: aliasesFor(replacements),
+        external: ['ringsim:process', '*.node', ...(isPlugin ? ['ringsim'] : []), ...missing],
+      },
+      texts,
+    );
   try {
     return build([]);
   } catch (error) {
     // A synchronous build has no plug-ins, so only a failure reveals the missing modules.
     const errors = (error as Partial<BuildFailure>).errors ?? [];
-    const missing = errors.flatMap(missingAtRunTime);
-    if (missing.length > 0 && missing.length === errors.length) return build(missing);
-    errors.splice(0, Infinity, ...errors.filter((each) => missingAtRunTime(each).length === 0));
+    const absent = errors.filter(({ text }) => ABSENT_DIRECTORY.test(text));
+    const fatal = errors.filter((each) => !absent.includes(each) && !missingAtRunTime(each)[0]);
+    if (errors.length > 0 && fatal.length === 0)
+      return build(errors.flatMap(missingAtRunTime), withFailingImports(absent));
+    errors.splice(0, Infinity, ...fatal);
     for (const each of errors) {
       if (
         /^Could not resolve "[^.]/.test(each.text) ||
@@ -47,11 +53,37 @@ export function bundleProgram(
 
 /** Returns the module that a `require` or `import()` cannot find, if that is the error. */
 function missingAtRunTime({ text, location }: Message): string[] {
-  const name = /^Could not resolve "([^"]+)"$/.exec(text)?.[1];
-  if (name === undefined || location === null) return [];
+  if (location === null) return [];
   const before = Buffer.from(location.lineText).toString('utf8', 0, location.column);
+  // A computed path also matches files that are not code.
+  const [, other] = /^No loader is configured for .* files: (.+)/.exec(text) ?? [];
+  const isComputed = /^(`[^`]*\$\{|(["']).*?\2\s*\+)/.test(location.lineText.slice(before.length));
+  if (other !== undefined && isComputed) return [resolve(other)];
+  const name = /^Could not resolve "([^"]+)"$/.exec(text)?.[1];
+  if (name === undefined) return [];
   if (/\b(from|import)\s*$/.test(before)) return [];
   return [name.startsWith('.') ? resolve(dirname(location.file), name) : name];
+}
+
+/** Returns the text of each file that has such errors, with calls that fail at run time instead. */
+function withFailingImports(errors: readonly Message[]): Record<string, string> {
+  const texts: Record<string, string> = {};
+  // Errors are in order of position, and an edit moves only what follows it.
+  for (const { location } of errors.toReversed()) {
+    const file = resolve(location!.file);
+    const lines = (texts[file] ?? readFileSync(file, 'utf8')).split('\n');
+    const rest = Buffer.from(lines[location!.line - 1]!)
+      .subarray(location!.column)
+      .toString();
+    const [text, end] = [
+      lines.join('\n'),
+      lines.slice(0, location!.line).join('\n').length - rest.length,
+    ];
+    texts[file] =
+      text.slice(0, end).replace(/.*\b(?=(require|import)\s*\()/s, '$&$$sim.absent.') +
+      text.slice(end);
+  }
+  return texts;
 }
 
 function aliasesFor(replacements: Record<string, string>): Record<string, string> {

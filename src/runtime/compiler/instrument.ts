@@ -178,6 +178,8 @@ class Rewriter implements Editor {
           const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
           return this.wrap(start, end, '$sim.module(', `, ${module})`);
         }
+        if (this.isTypeScriptImport(node))
+          return this.wrap(node.start, node.end, '$sim.callable(', ')');
         if (this.isDirectEval(node)) {
           this.replace(node.callee, '(($code) => eval($code()))($sim.beginEval');
           return this.wrap(node.end, node.end, '', ')');
@@ -313,6 +315,14 @@ class Rewriter implements Editor {
     const isInCommonJs = this.moduleBodies.has(outermost) && outermost!.params.length > 0;
     return (
       isInCommonJs && this.code.startsWith('eval(', call.start) && call.callee.type === 'Identifier'
+    );
+  }
+
+  /** Recognizes an import of CommonJS. A second argument would ask for the rules of Node.js. */
+  private isTypeScriptImport(call: CallExpression | NewExpression): boolean {
+    const isImport = this.code.startsWith('__toESM(', call.start) && 'name' in call.callee;
+    return (
+      isImport && call.arguments.length === 1 && /\.c?tsx?$/.test(this.originOf(call)?.file ?? '')
     );
   }
 

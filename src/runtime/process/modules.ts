@@ -163,6 +163,10 @@ function resolveModule(name: string, code = 'MODULE_NOT_FOUND'): string {
   const mayExist = isPath || externals.installed.some((each) => `${name}/`.startsWith(`${each}/`));
   if (mayExist && !externals.missing.includes(name))
     return isPath ? name : virtualPath(`node_modules/${name}`);
+  return throwNotFound(name, code);
+}
+
+export function throwNotFound(name: string, code = 'MODULE_NOT_FOUND'): never {
   throw Object.assign(new Error(`Cannot find module '${name}'`), { code });
 }
 
@@ -181,7 +185,10 @@ export function moduleFields(file: string): object {
 /** Returns the namespace that `import` gives for a built-in module. */
 export function importModule(specifier: string): unknown {
   if (!isBuiltIn(specifier)) resolveModule(specifier, 'ERR_MODULE_NOT_FOUND');
-  const module = requireModule(specifier) as object;
+  return namespaceOf(requireModule(specifier) as object);
+}
+
+export function namespaceOf(module: object): object {
   return new Proxy(module, {
     get: (_, key): unknown => (key === 'default' ? module : Reflect.get(module, key)),
   });

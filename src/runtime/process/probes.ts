@@ -4,11 +4,19 @@ import type { Probes } from '../realm';
 import { latest } from './advice';
 import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './async-iteration';
 import { changing } from './built-in-changes';
+import { localeCompare } from './collation';
 import { commandCreated, commandEncoded } from './command-sites';
 import { commandSent } from './dropped-commands';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
 import { beginEval } from './function';
-import { externals, importModule, moduleFields, requireModule } from './modules';
+import {
+  externals,
+  importModule,
+  moduleFields,
+  namespaceOf,
+  requireModule,
+  throwNotFound,
+} from './modules';
 import { virtualPath } from './process';
 import { watchPromise } from './stuck-promises';
 import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
@@ -43,6 +51,8 @@ export const probes: Probes = {
   beginEval,
   checkMethod(owner, method) {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
+    if (method === 'localeCompare' && typeof owner === 'string')
+      return { localeCompare: localeCompare.bind(undefined, owner) };
     const isBuiltIn =
       ['string', 'number', 'bigint'].includes(typeof owner) ||
       Array.isArray(owner) ||
@@ -60,6 +70,12 @@ export const probes: Probes = {
   named: (target, value) => Object.defineProperty(target, 'name', { value }),
   require: requireModule,
   import: importModule,
+  absent: {
+    require: throwNotFound,
+    import: (name) => Promise.resolve().then(() => throwNotFound(name, 'ERR_MODULE_NOT_FOUND')),
+  },
+  callable: (all) =>
+    !all.__esModule && typeof all.default === 'function' ? namespaceOf(all.default) : all,
   importMeta(file, isMain) {
     const filename = virtualPath(file);
     const dirname = filename.slice(0, filename.lastIndexOf('/'));
