@@ -8,7 +8,7 @@ import { PropertyMonitor } from '../plugins/running/property-monitor';
 import type { PluginKind } from '../scenario/builder/plugins';
 import { optionsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
-import { ReactorError } from '../simulation/execution-context';
+import { ReactorError, UnsupportedError } from '../simulation/execution-context';
 import type { SimulatedDisk } from '../simulation/disk';
 import type { Kernel } from '../simulation/kernel';
 import { ChangeDetector, changedNode } from './change-detector';
@@ -107,7 +107,7 @@ export class PluginMonitors {
       this.handled.outside = undefined;
       return results;
     } catch (error) {
-      throw ReactorError.wrap(error, where);
+      throw error instanceof UnsupportedError ? error : ReactorError.wrap(error, where);
     }
   }
 

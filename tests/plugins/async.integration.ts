@@ -56,6 +56,15 @@ test('clocks and timers count milliseconds, whatever the tick', () => {
   expect(notesOf(scenario)).toEqual([[300, ['2026-01-01T00:00:00.030Z', 30]]]);
 });
 
+test('timers that fall in one long tick fire in the order of their times', () => {
+  const scenario = load(
+    `const late = setTimeout(note, 8, 'cleared'); setTimeout(note, 9, 9); setTimeout(note, 11, 11);
+    setTimeout(() => { note(1); clearTimeout(late); queueMicrotask(() => note('job')); }, 1); setTimeout(note, 5, 5);`,
+    { yaml: 'tick: 10ms' },
+  );
+  expect(notesOf(scenario).join(' ')).toBe('1,1 1,job 1,5 1,9 2,11');
+});
+
 test('Date follows a clock fault, and performance.now does not', () => {
   const yaml = 'faults: [{ at: 10ms, clock: { nodes: n1, step: 5s } }]';
   const scenario = load('await host.sleep(30); note([Date.now() % 1e4, performance.now()]);', {
@@ -236,6 +245,26 @@ test('a search shrinks an unhandled rejection, and names its line', async () => 
     '--fail-fast',
   );
   expect(stdout + stderr).toMatch(/mine\.ts:2.*Minimal scenario/s);
+});
+
+describe('an unsupported API', () => {
+  const CALL = `require('child_process').fork('x');`;
+  const PROBLEM = /^(ringsim: )?mine\.ts:2: child_process\.fork is not available/m;
+  const search = (...flags: string[]) =>
+    runCli(a.here, 'search', 'x.yaml', '--faults', '--jobs', '1', '--fail-fast', ...flags);
+  const members = `tolerates: ['restart']`;
+
+  test('ends a search with exit code 2, and is not shrunk', async () => {
+    load(`await host.sleep(1); if (host.boot > 1) ${CALL}`, { members });
+    const { code, stdout, stderr } = await search();
+    expect([code, stderr]).toEqual([2, expect.stringMatching(PROBLEM)]);
+    expect(stdout).not.toContain('Minimal');
+  });
+
+  test('differs from an endless loop, which is a failure', async () => {
+    load('await host.sleep(1); while (host.boot > 1);', { members });
+    expect((await search('--no-shrink')).code).toBe(1);
+  });
 });
 
 describe.each(['export default', 'module.exports ='])('a property in a module with %s', (start) => {

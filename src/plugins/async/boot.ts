@@ -14,7 +14,7 @@ import type { AtomicResult, Respond } from '../running/store-api';
 import type { SourceSite } from '../../runtime/process-types';
 import type { AsyncDeclarations, LineObserver } from './loader';
 import type { Changes } from '../../runtime/process/built-in-changes';
-import { realm } from '../../runtime/process/current-realm';
+import { program, realm } from '../../runtime/process/current-realm';
 import { beginTurn, endTurn } from '../../runtime/process/event-loop';
 import {
   callHost,
@@ -27,6 +27,7 @@ import {
 import { microtasks, ticks } from '../../runtime/process/jobs';
 import { unhandledRejections } from '../../runtime/process/promise';
 import {
+  monotonicMs,
   resetImmediates,
   type Timeout,
   type TimerQueue,
@@ -84,10 +85,34 @@ export class Boot implements TimerQueue {
       immediates.add(timer);
       return () => immediates.delete(timer);
     }
-    const id = this.setTimer(delayMs / this.tickMs, timer.fire.bind(timer));
+    const id = this.setTimer(delayMs / this.tickMs, this.expire.bind(this, timer));
     return () => {
       current.host.cancel(id);
     };
+  }
+
+  /**
+   * As in Node.js, timers fire in the order of their times, even if those fall in one long tick,
+   * and all that are due precede the immediates that they start.
+   */
+  private expire(timer: Timeout): void {
+    const { dueMs } = timer;
+    if (this.tickMs > 1) this.fireAll((each) => each.dueMs < dueMs || each === timer);
+    else timer.fire();
+    runJobs();
+    if (immediates.size === 0) return;
+    const nowMs = Math.max(dueMs, monotonicMs());
+    this.fireAll((each) => each.dueMs <= nowMs && !immediates.has(each));
+  }
+
+  private fireAll(isDue: (timer: Timeout) => boolean): void {
+    const due = [...this.active].flatMap(([id, timer]) =>
+      isDue(timer) ? { id, timer, dueMs: timer.dueMs } : [],
+    );
+    for (const { id, timer, dueMs } of due.sort((a, b) => a.dueMs - b.dueMs)) {
+      if (this.active.has(id) && timer.dueMs === dueMs) timer.fire();
+      runJobs();
+    }
   }
 
   setTimer(delay: PluginTime, callback: () => unknown): number {
@@ -140,12 +165,17 @@ export class Boot implements TimerQueue {
   }
 }
 
-function settle(): void {
-  for (;;) {
+function runJobs(): void {
+  do {
     ticks.drain();
     microtasks.drain();
     if (execution.stop !== undefined) stop(execution.stop);
-    if (!ticks.isEmpty) continue;
+  } while (!ticks.isEmpty);
+}
+
+function settle(): void {
+  for (;;) {
+    runJobs();
     if (unhandledRejections.size + immediates.size + lastJobs.size === 0) return;
     for (const { reason, site } of unhandledRejections.values()) {
       execution.site = site;
@@ -168,7 +198,13 @@ function abortTurn(): void {
 function failureOf(thrown: unknown): unknown {
   const { stop } = execution;
   if (stop?.kind === 'host error') return locate(stop.error, siteWithCallers(stop.site));
-  if (stop?.kind === 'unsupported') return locate(new Error(stop.message), stop.site);
+  if (stop?.kind === 'unsupported') {
+    const { message, site } = stop;
+    // Code that never waits is a bug, which a search should shrink.
+    if ('isRunaway' in stop) return locate(new Error(message), site);
+    const place = (site ? `${site.file}:${site.line}` : program.file).replace(/.*[/\\]/, '');
+    return locate(new realm.UnsupportedError(place, message), site);
+  }
   if (stop !== undefined && 'site' in stop)
     return locate(new Error('the plug-in ended its process'), stop.site);
   return locate(thrown, siteWithCallers(originOf(thrown, execution.site)));

@@ -10,7 +10,7 @@ const STEPS_PER_TURN = 20_000_000;
 export const HEAVY_STEPS = 100;
 
 export type Stop =
-  | ProcessEnd
+  | (ProcessEnd & { readonly isRunaway?: true })
   | { readonly kind: 'killed' }
   | { readonly kind: 'host error'; readonly error: unknown; readonly site: number };
 
@@ -81,13 +81,20 @@ export function refuse(problem: string): never {
   unsupported(captureAdvice()(problem));
 }
 
+/** Stops a program that would otherwise use time or memory without bound. */
+export function stopRunaway(problem: string): never {
+  if (execution.stop !== undefined) stop(execution.stop);
+  const message = captureAdvice()(problem);
+  stop({ kind: 'unsupported', message, site: currentSite(), isRunaway: true });
+}
+
 export function spend(steps: number): void {
   if ((execution.steps -= steps) >= 0) return;
   const isChain = execution.jobs * HEAVY_STEPS > STEPS_PER_TURN / 20;
   const what = isChain
     ? 'chain of promises or nextTick callbacks'
     : `loop (${STEPS_PER_TURN / 1e6} million steps without waiting)`;
-  refuse(
+  stopRunaway(
     `endless ${what}; simulated time advances only while the program waits for a timer or a reply`,
   );
 }

@@ -1,7 +1,7 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
 import { host } from './current-realm';
-import { callHost, execution, refuse } from './execution';
+import { callHost, execution, stopRunaway } from './execution';
 import { requireCallback } from './jobs';
 import { TimerHeap } from './timer-heap';
 
@@ -106,7 +106,7 @@ class Timeout {
   #schedule(): void {
     this.dueMs = monotonicMs() + this.delayMs;
     if (timers.queue.active.size === TIMERS_MAX)
-      refuse(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
+      stopRunaway(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
     timers.queue.active.set(this.#id, this);
     this.#remove = timers.queue.add(this, this.delayMs);
     if (this.#hasRef) timers.queue.referenced.add(this);
