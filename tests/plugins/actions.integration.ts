@@ -76,10 +76,10 @@ test('a step runs an action with its own value, or with a new one', () => {
 });
 
 test('a saved run logs its actions, and replays them', async () => {
-  load('faults: [{ every: 300ms, act: write }]', REGISTER, true);
-  await cli('run x.yaml --seed 1 --no-logs --save saved');
-  expect(a.here.read('saved', 'events.ndjson').match(/"acted"/g)).toHaveLength(6);
-  expect(await cli('replay saved')).toMatch(/^exit 0/);
+  load('faults: [{ every: 300ms, to: 1s, act: write }]', REGISTER, true);
+  expect(await cli('run x.yaml --seed 1 --save saved')).toMatch(/^exit 0/);
+  expect(a.here.read('saved', 'events.ndjson').match(/"acted"/g)).toHaveLength(3);
+  expect(await cli('replay saved --protocol plugin.js')).toMatch(/^exit 0/);
 });
 
 test("an async action runs in its node's own instance of the module", () => {
