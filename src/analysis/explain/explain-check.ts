@@ -27,6 +27,7 @@ import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Explanation } from './types';
+import { findViolationEnd } from './violation-end';
 import { LinearizableCheck } from '../checks/store/linearizable';
 
 /** A verdict together with its explanation. */
@@ -136,7 +137,9 @@ function* explainByCheck(
       return yield* explainActivity(scenario, verdict);
     case 'eventually': {
       // Any fault of the run may be the one that the cluster did not recover from.
-      const found = yield* explainEvidence(scenario, verdict.evidence[0]);
+      const [first] = verdict.evidence;
+      const last = first && Math.min(events, yield* findViolationEnd(first));
+      const found = yield* explainEvidence(scenario, first, { cited: [], last });
       const faults = (yield* explainWholeRun(scenario, events)).filter(
         ({ role }) => role === 'faults',
       );

@@ -233,12 +233,15 @@ export function* explainWith(
   const hasSlice = hasNodes && (isUnexplained || isInPlugin(event, scenario));
   const all = new CombinedExplainer([
     explainer,
-    ...(hasSlice ? [new CausalSlice(event, others, yield* findLastChanges(scenario, event))] : []),
+    ...(hasSlice
+      ? [new CausalSlice(event, others, yield* findLastChanges(scenario, event, scope.last))]
+      : []),
   ]);
   const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
   const { trace } = builder;
   const run = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  const explanation = yield* withScheduleSteps(scenario, event, yield* builder.build(run));
+  const end = event.kind === 'propertyChanged' ? { id: trace.last, time: trace.now } : event;
+  const explanation = yield* withScheduleSteps(scenario, end, yield* builder.build(run));
   return isInPlugin(event, scenario) ? yield* withStateChanges(scenario, explanation) : explanation;
 }
 

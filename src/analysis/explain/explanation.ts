@@ -14,7 +14,7 @@ import { lifecycleOf } from './node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
 import { formatStepName } from '../state/fault-steps';
-import { idSuffix, timeOf } from './times';
+import { eventTimeOf, idSuffix, timeOf } from './times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
 import type { Passes, PassResult } from './passes';
@@ -94,8 +94,12 @@ export class ExplanationBuilder {
     const isAlone = since === trace.now && analysis.why === '';
     const { parts, slice = [] } = analysis;
     const { store, customStore } = scenario.cluster;
+    const isLasting = event.kind === 'propertyChanged' && trace.now > event.time;
+    const why = isLasting
+      ? `It still did not hold at ${eventTimeOf({ id: trace.last, time: trace.now }, context)}.`
+      : analysis.why;
     const sections: Explanation = [
-      { role: 'headline', text: `${formatHeadline(event, context)} ${analysis.why}`.trimEnd() },
+      { role: 'headline', text: `${formatHeadline(event, context)} ${why}`.trimEnd() },
       ...(customStore === undefined ? [...parts, ...slice] : [...slice, ...parts]),
       { role: 'faults', title: `Disruptions ${interval}`, lines: isAlone ? [] : disruptions.lines },
       ...(store === undefined || isMembership ? [] : [clusterStateSection(nodes, context)]),
@@ -213,7 +217,7 @@ export function keyOf(event: object | undefined): string | undefined {
   return (event as { readonly key?: string } | undefined)?.key;
 }
 
-function contextOf(
+export function contextOf(
   scenario: Scenario,
   { plan, omitsIds }: PassResult,
   trace: EventTrace,

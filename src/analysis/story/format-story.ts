@@ -9,6 +9,7 @@ import { abridge } from '../explain/format/abridge';
 import { formatChange } from '../explain/format/state-diff';
 import { timeOf } from '../explain/times';
 import { WIDTH, wrapLine } from '../wrap-line';
+import { formatStuck } from './stuck-text';
 import type { Source, Story, StoryStep } from './types';
 
 const ITEMS_MAX = 5;
@@ -18,7 +19,7 @@ const INPUT_MAX = 90;
 
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
-  const { headline, source, reads, steps } = story;
+  const { headline, source, reads, steps, stuck } = story;
   const values = reads.map(({ path, values }) => {
     const all = Object.entries(values).map(([node, value]) => `${node} ${value}`);
     return `  It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
@@ -27,13 +28,15 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   const head = [title, ...abridge(values, READS_MAX)]
     .map(escapeControlCharacters)
     .flatMap(wrapLine);
-  if (steps.length === 0) return head;
+  const end = stuck ? ['', ...formatStuck(stuck, scenario, formatSource)] : [];
+  const tail = end.map(escapeControlCharacters).flatMap(wrapLine);
+  if (steps.length === 0) return [...head, ...tail];
   const nearest = steps.toSorted((a, b) => a.distance - b.distance || b.event - a.event);
   for (; ; nearest.pop()) {
     const omitted = steps.length - nearest.length;
     const note = `Left out ${pluralize(omitted, 'less direct step')}; the viewer shows them all.`;
     const rows = formatSteps(steps, new Set(nearest), scenario);
-    const lines = [...head, '', ...rows, ...(omitted > 0 ? [note] : [])];
+    const lines = [...head, '', ...rows, ...(omitted > 0 ? [note] : []), ...tail];
     if (lines.length <= linesMax || nearest.length === 1) return lines;
   }
 }

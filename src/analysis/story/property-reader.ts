@@ -1,7 +1,8 @@
 /** Evaluates a failed property once more, to see what it reads and where it is written. */
 
 import { sourceOfError } from '../../common/failure-site';
-import type { ViewFor } from '../../host/base/events';
+import { EVENT_LEVELS } from '../../history/history';
+import { type EventView, hasKind } from '../../host/base/events';
 import type { Property } from '../../plugins/running/plugin-api';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { nodeName } from '../../host/base/address';
@@ -11,9 +12,9 @@ import type { Story } from './types';
 type Findings = Pick<Story, 'source' | 'reads'>;
 
 export class PropertyReader implements PluginSink {
-  readonly kinds = ['invariantViolated', 'propertyChanged'] as const;
+  readonly kinds = EVENT_LEVELS.messages;
   /** The event that reports the failure. */
-  event: ViewFor<PropertyReader> | undefined;
+  event: EventView<'invariantViolated' | 'propertyChanged'> | undefined;
   private readonly latest = new Map<PropertyMonitor, Parameters<Property>>();
   private found: Findings | undefined;
 
@@ -27,9 +28,12 @@ export class PropertyReader implements PluginSink {
     monitor.onUpdate = (...args) => this.latest.set(monitor, args);
   }
 
-  on(event: ViewFor<PropertyReader>): void {
-    if (event.id === this.id) this.event = event.copy();
-    if (event.id === this.last) this.found = this.finish();
+  on(event: EventView): void {
+    const { id, last } = this;
+    if (event.id === id && hasKind(event, ['invariantViolated', 'propertyChanged']))
+      this.event = event.copy();
+    // Unless the last event reports the failure, its handler still has to run.
+    if (event.id === (id === last ? last : last + 1)) this.found = this.finish();
   }
 
   finish(): Findings {

@@ -16,12 +16,14 @@ export function isFault(event: { readonly kind: string; readonly boot?: number }
  * Returns the distance of each call, oldest call first.
  * @param hasChanged whether a call changed the state of its node
  * @param isScheduled whether a schedule has chosen each delivery
+ * @param idle events whose calls are selected without their causes
  */
 export function selectCalls(
   graph: CallGraph,
   anchors: readonly number[],
   hasChanged: (call: Call) => boolean,
   isScheduled: boolean,
+  idle: readonly number[],
 ): Map<Call, number> {
   const queue: Call[][] = [];
   const add = (calls: readonly (Call | undefined)[], distance: number) =>
@@ -58,5 +60,7 @@ export function selectCalls(
       add(settersOf([call]), distance + DISTANCE.timer);
       add([earlier.findLast(hasChanged)], distance + DISTANCE.state);
     }
+  for (const call of idle.flatMap((id) => graph.callOf.get(id) ?? []))
+    found.set(call, Math.min(found.get(call) ?? Infinity, DISTANCE.message));
   return new Map([...found].sort(([a], [b]) => a.trigger.id - b.trigger.id));
 }

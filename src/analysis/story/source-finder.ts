@@ -46,6 +46,17 @@ export class SourceFinder implements PluginSink {
       if (isAsync) return create(Object.assign(host, { onLine: this.onLine }), options);
       const actions = Object.entries(host).filter(([name]) => ACTIONS.includes(name));
       for (const [name, action] of actions) Reflect.set(host, name, this.spyOn(action));
+      const { setTimer } = host;
+      const located: typeof setTimer = (delay, callback) => {
+        const setAt = new Error();
+        return setTimer(delay, () => {
+          // The callback may reveal no line of its own.
+          const source = this.open && sourceOfError(setAt);
+          if (source) this.sources.set(this.open!.call, source);
+          return callback();
+        });
+      };
+      Object.assign(host, { setTimer: located });
       // A synchronous plug-in is not instrumented, so only its calls and reads reveal its lines.
       return new Proxy(create(host, options), {
         get: (node, name) => {

@@ -5,7 +5,7 @@ import { toSimulationEvent } from '../../history/event';
 import { EVENT_LEVELS } from '../../history/history';
 import type { Verdict } from '../../history/verdict';
 import type { EventView } from '../../host/base/events';
-import { traitsOfCheck } from '../../scenario/model/check-traits';
+import { isConvergenceCheck, traitsOfCheck } from '../../scenario/model/check-traits';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { RunChecks } from '../checks/run-checks';
@@ -13,10 +13,12 @@ import type { Change } from '../explain/format/state-diff';
 import type { Passes } from '../explain/passes';
 import { type Call, CallGraph } from '../explain/slice/call-graph';
 import { watchChanges } from '../explain/slice/state-changes';
+import { findViolationEnd } from '../explain/violation-end';
 import { describeSteps } from './describe-steps';
 import { PropertyReader } from './property-reader';
 import { isFault, selectCalls } from './select-calls';
 import { SourceFinder } from './source-finder';
+import { anchorsOf, StuckWatcher, withSources } from './stuck';
 import type { Story } from './types';
 
 const ANCHORS_MAX = 12;
@@ -49,8 +51,11 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const { check, reason, thrown } = failure;
   const isProperty = check === 'invariants' || check === 'eventually';
   const cited = failure.evidence.slice(0, isProperty ? 1 : undefined);
-  // An eventual property fails because of the state in which the run ends.
-  const last = check === 'eventually' || cited.length === 0 ? Infinity : Math.max(...cited);
+  const isAtEnd = isConvergenceCheck(check) || cited.length === 0;
+  let last = isAtEnd ? Infinity : Math.max(...cited);
+  if (check === 'eventually' && cited.length > 0) last = yield* findViolationEnd(cited[0]!);
+  const isLiveness = isConvergenceCheck(check) || check === 'availability';
+  const watcher = isLiveness ? new StuckWatcher(scenario, last) : undefined;
   const reader = new PropertyReader(cited[0], last);
   const latest = new Map<string, number>();
   const first = watchChanges(
@@ -58,21 +63,35 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
     last,
     () => true,
     (id, { node, changes }) => {
+      watcher?.onChange(id, node);
       for (const { path } of changes) latest.set(`${node} ${/^[^.[]*/.exec(path)![0]}`, id);
     },
   );
   const run =
-    isProperty || last === Infinity
-      ? yield { ...first, sinks: [...first.sinks, reader] }
+    isProperty || isLiveness || isAtEnd
+      ? yield { ...first, sinks: [...first.sinks, reader, ...(watcher ? [watcher] : [])] }
       : undefined;
   const { source = sourceOfError(thrown), reads } = reader.finish();
   const read = reads.flatMap(({ path, values }) =>
     Object.keys(values).flatMap((node) => latest.get(`${node} ${path}`) ?? []),
   );
   const writes = read.length > 0 ? read : [...latest.values()];
-  const anchors = [...cited, ...writes.sort((a, b) => b - a)].slice(0, ANCHORS_MAX);
+  // A property that reads the nodes in turn stops at the one that breaks it.
+  const readers = reads.flatMap(({ values }) => Object.keys(values)).reverse();
+  const stuck = watcher?.finish(run!, first.states, [
+    ...(reason.match(/\bn\d+\b/g) ?? []),
+    ...readers,
+  ]);
+  const { active = [], idle = [] } = stuck ? anchorsOf(stuck) : {};
+  const anchors = [
+    ...[...(check === 'eventually' ? [] : cited), ...writes.sort((a, b) => b - a)].slice(
+      0,
+      ANCHORS_MAX,
+    ),
+    ...active,
+  ];
 
-  const graph = new CallGraph([...anchors, Math.min(last, run?.counts.events ?? last)]);
+  const graph = new CallGraph([...anchors, ...idle, Math.min(last, run?.counts.events ?? last)]);
   const changes = new Map<number, readonly Change[]>();
   const on = (view: EventView) => {
     // The handler of the last event still has its effects.
@@ -91,7 +110,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const changesOf = ({ trigger, effects }: Call) =>
     [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
   const hasChanged = (call: Call) => changesOf(call).length > 0;
-  const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule !== undefined);
+  const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule !== undefined, idle);
 
   const finder = new SourceFinder(graph, selected.keys());
   yield { sinks: [finder], isEnough: () => finder.isDone };
@@ -109,5 +128,6 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
     event?.kind === 'invariantViolated'
       ? `${event.data.name} failed${event.data.detail && `: ${JSON.stringify(event.data.detail)}`}`
       : reason;
-  return { headline, source, reads, steps: describeSteps(selected, context) };
+  const steps = describeSteps(selected, context);
+  return { headline, source, reads, steps, stuck: stuck && withSources(stuck, steps) };
 }

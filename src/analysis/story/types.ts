@@ -2,6 +2,7 @@
 
 import type { SourceSite } from '../../runtime/process-types';
 import type { Change } from '../explain/format/state-diff';
+import type { HostState } from '../state/lifecycles';
 
 export interface Story {
   /** What failed, without a final period: `oneLeader failed`. */
@@ -12,6 +13,8 @@ export interface Story {
   readonly reads: readonly Read[];
   /** Oldest first. */
   readonly steps: readonly StoryStep[];
+  /** Present if the failure is that something never happened. */
+  readonly stuck?: Stuck | undefined;
 }
 
 /** The path is absolute, or relative to the module of an async plug-in. */
@@ -45,4 +48,45 @@ export interface StoryStep {
   readonly effects: readonly string[];
   /** How indirectly the step led to the failure. A short report omits the most distant steps. */
   readonly distance: number;
+}
+
+/** Why nothing more happens, as of the end of the run or of the violation. */
+export interface Stuck {
+  readonly time: number;
+  /** Both lists begin with the most relevant entry. */
+  readonly nodes: readonly StuckNode[];
+  readonly messages: readonly MissingMessages[];
+}
+
+export interface StuckNode {
+  readonly node: string;
+  readonly condition: HostState;
+  /** The formatted result of `inspect()`. */
+  readonly state: string;
+  readonly lastChange?: Pick<StoryStep, 'event' | 'time' | 'source'> | undefined;
+  /** The number of timers that are set, and the ID of the event with which the latest one fired. */
+  readonly timers?: number | undefined;
+  readonly lastTimer?: number | undefined;
+  readonly calls: readonly OpenCall[];
+}
+
+/** A `host.call` that awaits its reply, or that timed out and has not succeeded since. */
+export interface OpenCall extends Pick<StoryStep, 'event' | 'time' | 'source'> {
+  readonly name: string;
+  readonly to: string;
+  readonly timedOutAt?: number;
+}
+
+/** The messages of one kind on one link that had the same fate. The event sent the last of them. */
+export interface MissingMessages extends Pick<StoryStep, 'event' | 'time'> {
+  readonly name: string;
+  readonly from: string;
+  readonly to: string;
+  readonly count: number;
+  readonly outcome: 'lost' | 'late' | 'waiting';
+  readonly reason: string;
+  /** The longest time that one of them was under way. */
+  readonly heldTicks: number;
+  /** Whether no later message of this kind arrived on this link. */
+  readonly isLast: boolean;
 }

@@ -12,7 +12,7 @@ import {
 } from '../running/plugin-time';
 import type { AtomicResult, Respond } from '../running/store-api';
 import type { SourceSite } from '../../runtime/process-types';
-import type { AsyncDeclarations, LineObserver } from './loader';
+import type { AsyncDeclarations, CallObserver, LineObserver } from './loader';
 import type { Changes } from '../../runtime/process/built-in-changes';
 import { program, realm } from '../../runtime/process/current-realm';
 import { beginTurn, endTurn } from '../../runtime/process/event-loop';
@@ -61,7 +61,11 @@ export class Boot implements TimerQueue {
   calls = 0;
   readonly waiting = new Map<
     number,
-    { resolve: (value: unknown) => void; timer: number | undefined }
+    {
+      resolve: (value: unknown) => void;
+      timer: number | undefined;
+      onEnd: ReturnType<CallObserver> | undefined;
+    }
   >();
   readonly responders = new WeakMap<object, Respond<AtomicResult>>();
   /** Each function returns the variables of a module. */
@@ -72,7 +76,11 @@ export class Boot implements TimerQueue {
   private readonly changes: Changes = new Map();
 
   constructor(
-    readonly host: PluginHost & { readonly tickMicros?: number; readonly onLine?: LineObserver },
+    readonly host: PluginHost & {
+      readonly tickMicros?: number;
+      readonly onLine?: LineObserver;
+      readonly onCall?: CallObserver;
+    },
     readonly nodes: readonly number[],
     readonly declared: AsyncDeclarations,
   ) {

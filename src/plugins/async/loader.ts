@@ -27,6 +27,13 @@ export type LineObserver = (
   inspect: () => unknown,
 ) => void;
 
+/** Called for each `host.call`. Returns a function to call when the reply or the timeout comes. */
+export type CallObserver = (
+  peer: number,
+  kind: string,
+  line: SourceSite | undefined,
+) => (isTimeout: boolean) => unknown;
+
 /** Evaluates the module afresh, and finds its definition with `select`. */
 export type LoadedPlugin = (select: (exports: unknown) => unknown) => {
   readonly definition: unknown;

@@ -2,7 +2,7 @@
 
 import { REPLY_SUFFIX, type RequestDeclarations, type RequestHandlers } from '../running/async-api';
 import type { PluginTime } from '../running/plugin-time';
-import { callHost } from '../../runtime/process/execution';
+import { callHost, currentSite } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
 import { current } from './boot';
 import { copy, copyInto } from './copy';
@@ -37,15 +37,17 @@ export function call(
       : { kind, call: id, body: copyInto({}, request, 'kind') };
     current.host.send(peer, message);
   });
+  const onEnd = current.host.onCall?.(peer, kind, currentSite());
   return new VirtualPromise((resolve, reject) => {
     const expire = () => {
+      onEnd?.(true);
       current.waiting.delete(id);
       const time = typeof timeout === 'number' ? `${timeout} ticks` : timeout;
       const error = new Error(`n${peer} did not reply to ${kind} in ${time}`);
       reject(Object.assign(error, { name: 'TimeoutError' }));
     };
     const timer = timeout === Infinity ? undefined : current.setTimer(timeout, expire);
-    current.waiting.set(id, { resolve, timer });
+    current.waiting.set(id, { resolve, timer, onEnd });
   });
 }
 
@@ -68,7 +70,8 @@ export function onRequest(
 }
 
 export function onReply({ call, value }: Envelope): void {
-  const { resolve, timer } = current.waiting.get(call) ?? {};
+  const { resolve, timer, onEnd } = current.waiting.get(call) ?? {};
+  onEnd?.(false);
   current.waiting.delete(call);
   if (timer !== undefined) current.host.cancel(timer);
   resolve?.(copy(value));

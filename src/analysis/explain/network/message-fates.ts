@@ -98,7 +98,7 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
     case 'cut': {
       const cut = deciding('cut');
       if (cut !== undefined) return `link cut by ${formatStepName(cut.step)}`;
-      return scenario.schedule === undefined ? '' : 'held by the schedule, and never delivered';
+      return scenario.schedule === undefined ? '' : 'held by the schedule';
     }
     case 'link full': {
       const room = deciding('capacity');

@@ -55,12 +55,16 @@ export function* withStateChanges(
  * Returns the ID of the last event that changed each node involved in a violation: the one that
  * caused it and those that its description names, or else those that changed most recently.
  */
-export function* findLastChanges(scenario: Scenario, event: SimulationEvent): Passes<number[]> {
+export function* findLastChanges(
+  scenario: Scenario,
+  event: SimulationEvent,
+  last = event.id,
+): Passes<number[]> {
   if (event.kind !== 'invariantViolated' && event.kind !== 'propertyChanged') return [];
   const named = event.detail.match(/\bn\d+\b/g)?.concat(event.node ?? []);
   const isInvolved = (_: number, node: Address) => named?.includes(nodeName(node)) ?? true;
   const latest = new Map<string, number>();
-  yield watchChanges(scenario, event.id, isInvolved, (id, { node }) => latest.set(node, id));
+  yield watchChanges(scenario, last, isInvolved, (id, { node }) => latest.set(node, id));
   return [...latest.values()].sort((a, b) => a - b).slice(-NODES_MAX);
 }
 
@@ -70,7 +74,7 @@ export function watchChanges(
   last: number,
   isSelected: (event: number, node: Address) => boolean,
   report: (event: number, change: StateChange) => unknown,
-): Pass {
+): Pass & { readonly states: ReadonlyMap<Address, unknown> } {
   /** The nodes that have run since their last snapshot. */
   const reactors = new Map<Address, Pick<Reactor, 'inspect'>>();
   /** A snapshot outlives a crash, so that a restart shows what the node forgot. */
@@ -104,5 +108,5 @@ export function watchChanges(
       if (changes.length > 0) report(id, { node: nodeName(node), changes });
     },
   };
-  return { sinks: [sink], isEnough: () => seen >= last };
+  return { sinks: [sink], isEnough: () => seen >= last, states };
 }

@@ -1,0 +1,78 @@
+/** Renders the end of a liveness failure. Its length does not grow with the cluster or the run. */
+
+import { pluralize } from '../../common/pluralize';
+import { abridge } from '../explain/format/abridge';
+import { durationOf, type TickLength, timeOf } from '../explain/times';
+import type { MissingMessages, OpenCall, Source, Stuck, StuckNode } from './types';
+
+export const ITEMS_MAX = 3;
+const FATES = { late: 'delivered', waiting: 'still in flight', lost: 'lost' };
+
+/** Returns lines that are neither escaped nor wrapped. */
+export function formatStuck(
+  { time, nodes, messages }: Stuck,
+  ticks: TickLength,
+  formatSource: (source: Source) => string,
+): string[] {
+  const at = ({ time, source }: { time: number; source?: Source | undefined }) =>
+    timeOf(time, ticks) + (source ? ` (${formatSource(source)})` : '');
+  const describeCalls = ([call, ...others]: OpenCall[]) => {
+    const { name, timedOutAt } = call!;
+    const what = `${name} to ${listOf([call!, ...others].map(({ to }) => to))}, sent at ${at(call!)}`;
+    if (timedOutAt === undefined) return `    Still awaits the reply to ${what}.`;
+    return `    Its call of ${what}, timed out at ${timeOf(timedOutAt, ticks)}.`;
+  };
+  const describeNode = ({ node, condition, state, lastChange, timers, calls }: StuckNode) => {
+    const since = lastChange ? `since ${at(lastChange)}` : 'since its start';
+    const rest =
+      condition !== 'up' ? ` It is ${condition}.` : timers === 0 ? ' No timer is set.' : '';
+    const alike = groupsOf(calls, ({ name, timedOutAt }) => `${name} ${timedOutAt === undefined}`);
+    return [
+      `  ${node} ${state}, unchanged ${since}.${rest}`,
+      ...alike.slice(0, 2).map(describeCalls),
+    ];
+  };
+  const describeMessages = (group: MissingMessages[]) => {
+    const { name, outcome, reason, isLast } = group[0]!;
+    const count = group.reduce((sum, each) => sum + each.count, 0);
+    const largest = (field: 'time' | 'heldTicks') =>
+      group.reduce((max, each) => Math.max(max, each[field]), 0);
+    const [from, to] = (['from', 'to'] as const).map((end) =>
+      listOf(group.map((each) => each[end])),
+    );
+    const times = count === 1 ? 'at' : `${count} times until`;
+    const held = `for ${count > 1 ? 'up to ' : ''}${durationOf(largest('heldTicks'), ticks)}`;
+    const isHeld = /^(held|delayed) by/.test(reason);
+    const fate = isHeld
+      ? `${reason} ${held}, and ${FATES[outcome]}`
+      : `${FATES[outcome]} (${reason})`;
+    const rest = isLast && outcome === 'lost' ? ' No later one arrived.' : '';
+    return [
+      `  ${name} from ${from} to ${to}, sent ${times} ${timeOf(largest('time'), ticks)}: ${fate}.${rest}`,
+    ];
+  };
+  const kinds = groupsOf(messages, (each) =>
+    [each.name, each.outcome, each.reason, each.isLast].join(),
+  );
+  return [
+    `State at ${timeOf(time, ticks)}:`,
+    ...firstOf(nodes, describeNode, 'node'),
+    ...(kinds.length > 0 ? ['Held or lost:', ...firstOf(kinds, describeMessages, 'kind')] : []),
+  ];
+}
+
+function firstOf<T>(items: readonly T[], describe: (item: T) => string[], noun: string): string[] {
+  const left = items.length - ITEMS_MAX;
+  const rest = left > 0 ? [`  ... and ${pluralize(left, `other ${noun}`)}`] : [];
+  return [...items.slice(0, ITEMS_MAX).flatMap(describe), ...rest];
+}
+
+function listOf(items: readonly string[]): string {
+  return abridge([...new Set(items)], ITEMS_MAX).join(', ');
+}
+
+function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
+  const groups = new Map(items.map((item) => [keyOf(item), [] as T[]]));
+  for (const item of items) groups.get(keyOf(item))!.push(item);
+  return [...groups.values()];
+}

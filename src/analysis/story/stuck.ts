@@ -1,0 +1,184 @@
+/** Collects why nothing more happens: what each node waits for, and which messages went missing. */
+
+import { EVENT_LEVELS } from '../../history/history';
+import { type Address, nodeName } from '../../host/base/address';
+import { type EventView, hasKind } from '../../host/base/events';
+import { isMessageName } from '../../host/base/segment';
+import type { CallObserver } from '../../plugins/async/loader';
+import type { PluginHost } from '../../plugins/running/plugin-api';
+import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
+import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
+import { typicalTicks } from '../../simulation/network/delay';
+import { contextOf } from '../explain/explanation';
+import { formatState } from '../explain/format/state-diff';
+import { describeDelay, describeFateCause } from '../explain/network/message-fates';
+import type { PassResult } from '../explain/passes';
+import { EventTrace } from '../explain/trace/event-trace';
+import { MessageTracker, type TrackedMessage } from '../explain/trace/message-tracker';
+import type { ExplainContext } from '../explain/types';
+import { ITEMS_MAX } from './stuck-text';
+import type { MissingMessages, OpenCall, StoryStep, Stuck, StuckNode } from './types';
+
+/** A message that takes more than this many typical latencies is late. */
+const LATE_FACTOR = 2;
+
+/** The latest boot of a node. */
+interface Boot {
+  readonly timers: Set<number>;
+  lastTimer?: number;
+  readonly awaited: Set<OpenCall>;
+  /** The latest call of each kind to each peer, if it timed out. */
+  readonly timedOut: Map<string, OpenCall>;
+}
+
+export class StuckWatcher implements PluginSink {
+  readonly kinds = EVENT_LEVELS.messages;
+  private readonly changes = new Map<string, StuckNode['lastChange']>();
+  private readonly boots = new Map<string, Boot>();
+  private readonly messages = new MessageTracker(Infinity);
+  /** By `routeOf`, the ID of the latest message that has arrived. */
+  private readonly arrived = new Map<string, number>();
+  private readonly trace: EventTrace;
+  private latest = 0;
+
+  /** @param last ID of the last event that counts */
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly last: number,
+  ) {
+    const lateTicks = LATE_FACTOR * Math.ceil(typicalTicks(scenario.network.delay));
+    const on = (event: EventView, sendOrder: () => number) => {
+      if (event.kind === 'sent') this.messages.track(event, sendOrder());
+      if (!hasKind(event, ['delivered', 'lost', 'dropped'])) return;
+      const message = this.messages.recordFate(event);
+      if (message?.fate !== 'arrived') return;
+      const route = routeOf(message);
+      this.arrived.set(route, Math.max(message.id, this.arrived.get(route) ?? 0));
+      if (message.fateAt - message.sentAt <= lateTicks) this.messages.all.delete(message.id);
+    };
+    this.trace = new EventTrace(scenario, [], { on }, last);
+  }
+
+  on(event: EventView): void {
+    if (event.kind !== 'lost' && event.kind !== 'dropped') this.latest = event.id;
+    this.trace.on(event);
+  }
+
+  onChange(event: number, node: string): void {
+    this.changes.set(node, { event, time: this.trace.now });
+  }
+
+  watch(monitor: PropertyMonitor): void {
+    // The states are those of the store, if there is one.
+    if (monitor.plugin.kind === 'protocol' && this.scenario.cluster.customStore) return;
+    const ifCounts = (change: () => unknown) => this.latest <= this.last && change();
+    monitor.create = (host, options) => {
+      const { self, setTimer, cancel } = host;
+      const node = nodeName(self);
+      const boot: Boot = { timers: new Set(), awaited: new Set(), timedOut: new Map() };
+      const { timers, awaited, timedOut } = boot;
+      ifCounts(() => this.boots.set(node, boot));
+      const onCall: CallObserver = (peer, name, source) => {
+        const call = { name, to: nodeName(peer), source, event: this.latest, time: this.trace.now };
+        ifCounts(() => awaited.add(call));
+        return (isTimeout) =>
+          ifCounts(() => {
+            awaited.delete(call);
+            timedOut.delete(`${name} ${peer}`);
+            if (isTimeout) timedOut.set(`${name} ${peer}`, { ...call, timedOutAt: this.trace.now });
+          });
+      };
+      const spies: Pick<PluginHost, 'setTimer' | 'cancel'> = {
+        setTimer: (delay, callback) => {
+          const timer = setTimer(delay, () => {
+            ifCounts(() => timers.delete(timer) && (boot.lastTimer = this.latest));
+            return callback();
+          });
+          ifCounts(() => timers.add(timer));
+          return timer;
+        },
+        cancel: (timer) => {
+          ifCounts(() => timers.delete(timer));
+          cancel(timer);
+        },
+      };
+      return monitor.plugin.create(Object.assign(host, spies, { onCall }), options);
+    };
+  }
+
+  /** @param suspects the nodes that the failure points to, most likely first */
+  finish(run: PassResult, states: ReadonlyMap<Address, unknown>, suspects: string[]): Stuck {
+    const { trace, changes } = this;
+    const nodes = [...states].map(([address, state]): StuckNode => {
+      const [node, condition] = [nodeName(address), trace.lifecycles.stateOf(address)];
+      const boot = condition === 'down' ? undefined : this.boots.get(node);
+      const calls = boot ? [...boot.awaited, ...boot.timedOut.values()] : [];
+      const [timers, lastTimer, lastChange] = [
+        boot?.timers.size,
+        boot?.lastTimer,
+        changes.get(node),
+      ];
+      return { node, condition, state: formatState(state), lastChange, timers, lastTimer, calls };
+    });
+    const rank = ({ node }: StuckNode) => suspects.indexOf(node) + 1 || suspects.length + 1;
+    nodes.sort((a, b) => rank(a) - rank(b) || b.calls.length - a.calls.length);
+    const time = this.last === Infinity ? this.scenario.durationTicks : trace.now;
+    return { time, nodes, messages: this.missing(run, suspects) };
+  }
+
+  /** Lists first the messages that no later one replaced, and then those of the first `nodes`. */
+  private missing(run: PassResult, nodes: readonly string[]): MissingMessages[] {
+    const context = contextOf(this.scenario, run, this.trace);
+    const kinds = pluginMessagesOf(this.scenario.cluster);
+    const groups = new Map<string, MissingMessages>();
+    for (const message of this.messages.all.values()) {
+      const { id: event, type: name, from, to, fate, sentAt: time, fateAt } = message;
+      const reason = isMessageName(name, kinds) ? reasonOf(message, context) : '';
+      if (reason === '') continue;
+      const outcome = fate === 'arrived' ? 'late' : fate === 'under way' ? 'waiting' : 'lost';
+      const key = `${routeOf(message)} ${outcome} ${reason}`;
+      const { count = 0, heldTicks: longest = 0 } = groups.get(key) ?? {};
+      const heldTicks = Math.max(longest, (outcome === 'waiting' ? this.trace.now : fateAt) - time);
+      const isLast = event >= (this.arrived.get(routeOf(message)) ?? 0);
+      const latest = { event, time, name, from, to, isLast };
+      groups.set(key, { ...latest, outcome, reason, count: count + 1, heldTicks });
+    }
+    const rank = ({ from, to }: MissingMessages) =>
+      nodes.findIndex((node) => node === from || node === to) + 1 || nodes.length + 1;
+    return [...groups.values()].sort(
+      (a, b) => Number(b.isLast) - Number(a.isLast) || rank(a) - rank(b) || b.event - a.event,
+    );
+  }
+}
+
+/** Returns the events whose steps a story should show. The causes of `idle` ones do not matter. */
+export function anchorsOf({ nodes, messages }: Stuck): { active: number[]; idle: number[] } {
+  const shown = nodes.slice(0, ITEMS_MAX);
+  const changes = shown.flatMap(({ lastChange }) => lastChange ?? []);
+  const calls = shown.flatMap((each) => each.calls.slice(0, 1));
+  const active = [...changes, ...calls, ...messages.slice(0, ITEMS_MAX)].map(({ event }) => event);
+  return { active, idle: shown.flatMap(({ lastTimer }) => lastTimer ?? []) };
+}
+
+/** Adds the source line of each node's last change. */
+export function withSources(stuck: Stuck, steps: readonly StoryStep[]): Stuck {
+  const nodes = stuck.nodes.map((each) => {
+    const { node, lastChange } = each;
+    const id = lastChange?.event ?? 0;
+    const step = steps.find((s) => s.node === node && s.event <= id && id <= s.lastEvent);
+    return { ...each, lastChange: lastChange && { ...lastChange, source: step?.source } };
+  });
+  return { ...stuck, nodes };
+}
+
+function routeOf({ type, from, to }: TrackedMessage): string {
+  return `${type} ${from} ${to}`;
+}
+
+/** Returns an empty string if nothing but the network's usual latency kept the message. */
+function reasonOf(message: TrackedMessage, context: ExplainContext): string {
+  const { fate, sentAt } = message;
+  const { from = Infinity, until = Infinity } = context.scenario.schedule ?? {};
+  const cause = (fate === 'arrived' ? describeDelay : describeFateCause)(message, context);
+  return cause || (sentAt >= from && sentAt <= until ? 'held by the schedule' : '');
+}

@@ -1,0 +1,97 @@
+/** A liveness failure says where each node got stuck, and what it was waiting for. */
+
+import { formatExplanation } from '../../../src/analysis/explain/format-explanation';
+import { formatStory } from '../../../src/analysis/story/format-story';
+import { storyOfCheck } from '../../../src/analysis/story/story';
+import { explanationOf, runPasses } from '../../../src/application/explain-run';
+import { loadScenario } from '../../../src/io/load-scenario';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { unwrap } from '../../support/explained-runs';
+
+const a = tempDirectoryPerTest();
+
+/** Each node but n1 asks once to join, at 500 ms. */
+const joinOnce = (timeout: string, more = '') => `const { protocol } = require('ringsim');
+module.exports = protocol({
+  name: 'join-once', requests: { join: {} }, settleTime: '2s',
+  create(host) {
+    let state = host.self === 1 ? 'member' : 'joining';
+    async function join() {
+      const request = { kind: 'join', padding: 'x'.repeat(200) };
+      try {
+        await host.call(1, request, ${timeout});
+        state = 'member';
+      } catch {
+        state = 'gave up';
+      }
+    }
+    if (host.self !== 1) setTimeout(join, 500);${more}
+    return { onRequest: { join: () => true }, inspect: () => ({ state }) };
+  },
+  eventually: { allJoin: (nodes) => [...nodes.values()].every((each) => each.state === 'member') },
+});`;
+
+function load(source: string, yaml: string, nodes = 2) {
+  a.here.write('p.js', source);
+  a.here.write('s.yaml', `protocol: ./p.js\nduration: 8s\ncluster: { nodes: ${nodes} }\n${yaml}`);
+  return loadScenario(a.here.at('s.yaml'));
+}
+
+function report(source: string, yaml: string, nodes?: number) {
+  const scenario = load(source, yaml, nodes);
+  const story = runPasses('1', scenario, storyOfCheck(scenario, 'eventually'))!;
+  const lines = formatStory(story, scenario, 35);
+  return { story, lines, text: unwrap(lines) };
+}
+
+const PARTITION = 'faults: [{ id: cut, at: 400ms, partition: { groups: [[n1], [n2]], for: 1s } }]';
+
+test('names a call that never ends, with its line, and the message that it lacks', () => {
+  const { text } = report(joinOnce('Infinity'), PARTITION);
+  expect(text).toContain('n2 {state: "joining"}, unchanged since its start. No timer is set.');
+  expect(text).toContain('Still awaits the reply to join to n1, sent at 500 ms (p.js:9).');
+  expect(text).toContain(
+    'join from n2 to n1, sent at 500 ms: lost (link cut by step "cut"). No later one arrived.',
+  );
+});
+
+test.each([
+  ['schedule: { until: 2s, steps: [] }', 'held by the schedule for 1.5 s, and lost'],
+  [
+    'schedule: { until: 3s, steps: [{ wait: 2s }, { deliver: join, from: n2, to: n1 }] }',
+    'held by the schedule for 1.501 s, and delivered',
+  ],
+  [
+    'faults: [{ id: h, at: 400ms, link: { from: n2, hold: true, for: 2s } }]',
+    'held by step "h" for 1.901 s, and delivered',
+  ],
+  ['faults: [{ id: l, at: 400ms, link: { loss: 100%, for: 1s } }]', '100% loss set by step "l"'],
+  ['faults: [{ at: 400ms, crash: { nodes: n1, restartAfter: 1s } }]', 'lost (n1 crashed'],
+  ['network: { maxMessageSize: 100B }', 'lost (larger than the limit of 100 bytes)'],
+])('with %s, says why a call timed out', (yaml, reason) => {
+  const { text } = report(joinOnce('1000'), yaml);
+  expect(text).toContain('n2 {state: "gave up"}, unchanged since 1.5 s (p.js:12).');
+  expect(text).toContain('Its call of join to n1, sent at 500 ms (p.js:9), timed out at 1.5 s.');
+  expect(text).toContain(reason);
+});
+
+test('a property that recovers too late is explained by the state before it does', () => {
+  const { story } = report(joinOnce('1000', ' setTimeout(join, 6000);'), PARTITION);
+  expect(story.reads).toEqual([{ path: 'state', values: { n1: '"member"', n2: '"gave up"' } }]);
+  expect(story.stuck!.nodes[0]).toMatchObject({ node: 'n2', state: '{state: "gave up"}' });
+});
+
+test('many nodes and many messages take few lines', () => {
+  const source = joinOnce('Infinity', ' setInterval(join, 100);');
+  const { lines, text } = report(source, 'network: { maxMessageSize: 100B }', 12);
+  expect(text).toContain('... and 9 other nodes');
+  expect(text).toMatch(/join from .* to n1, sent \d{3} times until/);
+  expect(lines.length).toBeLessThanOrEqual(35);
+});
+
+test('the explanation follows the nodes beyond the point at which the property was first false', () => {
+  const scenario = load(joinOnce('1000'), PARTITION);
+  const passes = explanationOf(scenario, { expectation: { check: 'eventually' } });
+  const text = unwrap(formatExplanation(runPasses('1', scenario, passes), scenario));
+  expect(text).toContain('n2 changed state: "joining" → "gave up"');
+});
