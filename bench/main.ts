@@ -1,9 +1,10 @@
 /** `make bench`: prints the simulator's table in docs/internals/benchmarks.md. */
 
 import { execFileSync } from 'node:child_process';
-import { averaging } from './averaging';
 import { courseRun, startUp } from './course';
+import { kernelAveraging } from './kernel-averaging';
 import { linearizability } from './linearizability';
+import { pluginAveraging } from './plugin-averaging';
 import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
 import { runawayScripts } from './scripts';
 import { search } from './search';
@@ -25,7 +26,16 @@ const BENCHMARKS: readonly Benchmark[] = [
   ...bySize([100, 1_000], 'Course run, # nodes, with logs', courseRun),
   ['`search testcases/production.yaml --faults`', search],
   ...bySize([10_000, 100_000], 'SWIM, # nodes', swim),
-  ...bySize([10_000, 1_000_000], 'Averaging gossip, # nodes', averaging),
+  ...bySize(
+    [10_000, 100_000],
+    'Averaging gossip as a plug-in, # nodes, whole command',
+    pluginAveraging,
+  ),
+  ...bySize(
+    [10_000, 1_000_000],
+    'Averaging gossip on the internal kernel, # nodes',
+    kernelAveraging,
+  ),
   ...bySize([1, 100], 'Linearizability check, #-key history', linearizability),
   ['Slowest runaway Lua script, until a limit stops it', runawayScripts],
 ];

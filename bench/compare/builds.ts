@@ -17,12 +17,13 @@ const WITHOUT_MAKE = Object.fromEntries(
 
 /**
  * Runs a command and returns its output.
- * @throws BenchError if it fails
+ * @throws BenchError if it has another exit code
  */
 export function execute(
   command: readonly string[],
   cwd: string,
   env: NodeJS.ProcessEnv = {},
+  exitCode = 0,
 ): string {
   const { status, stdout, stderr, error } = spawnSync(command[0]!, command.slice(1), {
     cwd,
@@ -30,7 +31,7 @@ export function execute(
     encoding: 'utf8',
     maxBuffer: 1 << 28,
   });
-  if (status === 0) return stdout;
+  if (status === exitCode) return stdout;
   const reason = error?.message ?? (stdout + stderr).trimEnd().slice(-2000);
   throw new BenchError(`\`${command.join(' ')}\` failed in ${cwd}:\n${reason}`);
 }

@@ -1,8 +1,16 @@
 /** The workloads that two builds are compared on. */
 
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  symlinkSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join, resolve } from 'node:path';
 import { IS_QUICK } from '../report';
 import { buildClone, copyPackage, execute } from './builds';
 import type { Measurement } from './rounds';
@@ -16,6 +24,8 @@ export interface Subject {
   /** An empty directory for this case and build. */
   readonly scratch: string;
 }
+
+const PACKAGES = 'tests/runtime/packages';
 
 interface Case {
   readonly rounds: number;
@@ -65,6 +75,34 @@ function courseRun(nodes: number): Case['prepare'] {
   };
 }
 
+/**
+ * Runs a command in a project that has the build installed, after a first run that fills the caches.
+ * @param directory has the scenario and its plug-in
+ */
+function pluginCommand(directory: string, args: string[], exitCode = 0): Case['prepare'] {
+  return ({ build, scratch }) => {
+    const project = join(scratch, 'project');
+    cpSync(directory, project, { recursive: true });
+    mkdirSync(join(project, 'node_modules'));
+    symlinkSync(build, join(project, 'node_modules/ringsim'));
+    symlinkSync(resolve(PACKAGES, 'node_modules'), join(scratch, 'node_modules'));
+    const env = {
+      NODE_EXTRA_CA_CERTS: undefined,
+      XDG_CACHE_HOME: join(scratch, 'cache'),
+      // Older builds refuse a plug-in on 10,000 nodes unless a full view would fit.
+      NODE_OPTIONS: '--max-old-space-size=8000',
+    };
+    const measure = () => {
+      const command = [process.execPath, join(build, 'Application'), ...args];
+      const { seconds, stdout } = time(command, project, env, exitCode);
+      const output = /^fingerprint .*/m.exec(stdout)?.[0];
+      return output === undefined ? { seconds } : { seconds, output };
+    };
+    measure();
+    return measure;
+  };
+}
+
 export const CASES: Readonly<Record<string, Case>> = {
   start: { rounds: 21, prepare: startUp },
   installed: {
@@ -93,6 +131,25 @@ export const CASES: Readonly<Record<string, Case>> = {
   },
   course100: { rounds: 5, prepare: courseRun(100) },
   course1000: { rounds: 1, prepare: courseRun(1000) },
+  averaging: {
+    rounds: 3,
+    isOptional: true,
+    prepare: pluginCommand('bench/plugins', ['run', 'averaging.yaml', '--no-logs']),
+  },
+  libraries: {
+    rounds: 7,
+    isOptional: true,
+    prepare: pluginCommand(`${PACKAGES}/benchmarks`, ['validate', 'socket-io.yaml']),
+  },
+  firstBug: {
+    rounds: 7,
+    isOptional: true,
+    prepare: pluginCommand(
+      'bench/plugins',
+      ['search', 'election.yaml', '--faults', '--fail-fast'],
+      1,
+    ),
+  },
   test: {
     rounds: 1,
     isOptional: true,

@@ -1,6 +1,6 @@
 /**
- * Averaging gossip (Jelasity, Montresor and Babaoglu, 2005), written as a user would write it. In
- * each period a node exchanges values with one random peer, and both adopt the mean.
+ * The protocol of `plugins/averaging.js` directly on the kernel, which users cannot do. The
+ * difference between the two is the cost of the plug-in interface.
  */
 
 import type { Address } from '../src/host/base/address';
@@ -77,7 +77,7 @@ class Averaging implements Reactor {
   }
 }
 
-export function averaging(nodes: number): string {
+export function kernelAveraging(nodes: number): string {
   const simulation = new Kernel({
     seed: 'averaging',
     network: {
