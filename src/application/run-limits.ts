@@ -9,12 +9,11 @@ import type { LastHandled } from './last-handled';
 
 /** The number of events that must finish within the time limit. */
 const SLICE_EVENTS = 10;
+/** The heap is checked after this many events, which is also the slice if there is no time limit. */
+const HEAP_CHECK_EVENTS = 128;
 /** The kernel's limits take many seconds and gigabytes to reach, so a warning comes long before. */
 const WARNING_LOAD = 2_000_000;
 const warned = new WeakSet<Kernel>();
-/** The heap is checked at this load, and again whenever the load has grown by 5%. */
-const HEAP_CHECK_LOAD = 50_000;
-const nextHeapCheck = new WeakMap<Kernel, number>();
 
 export const runLimits = {
   /** Commands leave this unset, because they limit CPU time themselves. */
@@ -79,11 +78,14 @@ export function advanceUserCode(
   const { handlerMs, events, repeat } = runLimits;
   const handled = application.trackHandlers();
   const end = kernel.log.count + maxEvents;
+  const sliceEvents = handlerMs < Infinity ? SLICE_EVENTS : HEAP_CHECK_EVENTS;
   let isDone = false;
   const slice = () => {
     if (kernel.log.count > events) throw new HangError(`more than ${events} events`);
-    isDone = kernel.advance(limit, Math.min(SLICE_EVENTS, end - kernel.log.count));
-    if (kernel.load > HEAP_CHECK_LOAD) requireHeap(kernel);
+    const nextHeapCheck =
+      (Math.floor(kernel.log.count / HEAP_CHECK_EVENTS) + 1) * HEAP_CHECK_EVENTS;
+    isDone = kernel.advance(limit, Math.min(sliceEvents, end - kernel.log.count));
+    if (kernel.log.count >= nextHeapCheck) requireHeap(kernel);
     if (kernel.load > WARNING_LOAD && !warned.has(kernel)) {
       warned.add(kernel);
       const problem = `more than ${WARNING_LOAD} events are pending or have run in this tick`;
@@ -109,11 +111,9 @@ export function advanceUserCode(
   }
 }
 
-/** Events that hold a plug-in's data can fill the heap long before they reach the kernel's limits. */
+/** The memory that a plug-in needs cannot be estimated before it runs. */
 function requireHeap(kernel: Kernel): void {
-  if (kernel.load < (nextHeapCheck.get(kernel) ?? 0)) return;
-  nextHeapCheck.set(kernel, kernel.load * 1.05);
   if (!runLimits.isHeapFull()) return;
-  const fix = 'schedule fewer, or raise --max-old-space-size';
-  throw new HangError(`the heap is almost full with ${kernel.load} events (${fix})`);
+  const fix = 'use fewer nodes, keep less data, or raise --max-old-space-size';
+  throw new HangError(`the heap is almost full, with ${kernel.load} events pending (${fix})`);
 }

@@ -5,17 +5,23 @@ import { runInNewContext } from 'node:vm';
 /** Above this share, V8 ends a process that spends most of its time collecting garbage. */
 const FULL_SHARE = 0.8;
 
+let v8: typeof import('node:v8') | undefined;
+let limit: number | undefined;
+
 export function isHeapFull(): boolean {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- it would slow the start of every program
-  const v8 = require('node:v8') as typeof import('node:v8');
-  // V8's own figure includes the young generation, which can be larger than a small configured limit.
-  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
-  const megabytes = /.*--max.old.space.size=([1-9]\d*)/.exec(flags)?.[1];
-  const limit = megabytes ? Number(megabytes) * 2 ** 20 : v8.getHeapStatistics().heap_size_limit;
-  const isAbove = () => v8.getHeapStatistics().used_heap_size > FULL_SHARE * limit;
-  if (!isAbove()) return false;
+  v8 ??= require('node:v8') as NonNullable<typeof v8>;
+  limit ??= configuredLimit() ?? v8.getHeapStatistics().heap_size_limit;
+  if (v8.getHeapStatistics().used_heap_size <= FULL_SHARE * limit) return false;
   // Garbage, such as an earlier run, must not count.
   v8.setFlagsFromString('--expose-gc');
   runInNewContext('gc()');
-  return isAbove();
+  return v8.getHeapStatistics().used_heap_size > FULL_SHARE * limit;
+}
+
+/** V8's own figure includes the young generation, which can be larger than a small configured limit. */
+function configuredLimit(): number | undefined {
+  const flags = [process.env['NODE_OPTIONS'], ...process.execArgv].join(' ');
+  const megabytes = /.*--max.old.space.size=([1-9]\d*)/.exec(flags)?.[1];
+  return megabytes ? Number(megabytes) * 2 ** 20 : undefined;
 }

@@ -2,6 +2,7 @@
 
 import { protocolOf } from '../../membership/protocols';
 import { expectedOperationCount } from '../parts/clients';
+import { ownerOf } from './cluster-plugins';
 import { PAIRS_NODES_MAX } from './expectation';
 import type { Scenario } from './scenario';
 import { needsStore } from './check-traits';
@@ -21,8 +22,8 @@ export interface MemoryEstimate {
 const PROGRAM_BYTES = 80e6;
 /** Bytes of simulator overhead per node, in heap objects and in typed arrays (`columns`). */
 const NODE = { objects: 300, columns: 500 };
-/** Bytes per entry of a membership view, for protocols that provide no estimate of their own. */
-const MEMBER_BYTES = 64;
+/** The least that a node of a plug-in takes. Only a run can show how much more it keeps. */
+const PLUGIN_BYTES = { objects: 3000, columns: 0 };
 /** Bytes per pair of nodes, used by checks that track every node's membership view. */
 const PAIR_BYTES = 50;
 /** Bytes that each node uses for each member of its token ring. */
@@ -35,11 +36,14 @@ const CHECKED_KEY_BYTES = 1200;
 export function estimatedMemory(scenario: Scenario): MemoryEstimate {
   const { cluster, expect, expectFailure } = scenario;
   const { nodes, membership, store, start } = cluster;
-  const defaultView = { objects: MEMBER_BYTES * nodes, columns: 0 };
-  const view = protocolOf(membership).viewBytes?.(membership, nodes, start) ?? defaultView;
+  const isOwned = ownerOf(cluster) !== undefined;
+  const builtIn = isOwned
+    ? undefined
+    : protocolOf(membership).viewBytes?.(membership, nodes, start);
+  const view = builtIn ?? PLUGIN_BYTES;
   const checks = [...expect, ...expectFailure];
   const isChecked = checks.length > 0 && nodes <= PAIRS_NODES_MAX;
-  const perPair = (isChecked ? PAIR_BYTES : 0) + (store === undefined ? 0 : OWNER_BYTES);
+  const perPair = (isChecked ? PAIR_BYTES : 0) + (store === undefined || isOwned ? 0 : OWNER_BYTES);
   const keys = expectedDistinctKeys(scenario);
   const perKey =
     RECORD_BYTES * (store?.replicas ?? 0) +
