@@ -50,16 +50,19 @@ export class DbgLog implements EventSink {
     'served',
     'completed',
   ] as const;
-  private readonly names: string[] = [];
+  private readonly names: (string | undefined)[];
   private readonly failed: string;
   /** The latest join text of each member. Many nodes log the same one, so they share the string. */
-  private readonly joins: { readonly time: number; readonly text: string }[] = [];
+  private readonly joins: ({ readonly time: number; readonly text: string } | undefined)[];
 
   /** @param onEntry receives each entry */
   constructor(
-    { rubric }: Scenario,
+    { rubric, cluster }: Scenario,
     private readonly onEntry: (entry: LogEntry) => void,
   ) {
+    // Nodes start from the highest, which would turn an empty array into a slow dictionary.
+    this.names = new Array<undefined>(cluster.nodes + 1).fill(undefined);
+    this.joins = new Array<undefined>(cluster.nodes + 1).fill(undefined);
     // In multi-failure scenarios, the course's log has spaces around the equals sign.
     const isMulti = rubric?.part === 'membership' && rubric.failures === 'multi';
     this.failed = isMulti ? 'Node failed at time = ' : 'Node failed at time=';

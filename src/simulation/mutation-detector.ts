@@ -6,27 +6,57 @@
 import { Digest } from '../host/base/fields';
 import type { Catalog, Message } from '../host/base/message';
 
+/** Returns its argument, to which a subclass therefore adds its private fields. */
+const Extender = function (target: object) {
+  return target;
+} as unknown as new (target: object) => object;
+
+/**
+ * Keeps a message's first digest in private fields of the message, which no other code can see. A
+ * WeakMap of all messages would take a third of the time of a simple plug-in.
+ */
+class Stamp extends Extender {
+  readonly #run: symbol;
+  readonly #digest: number;
+
+  constructor(message: Message, run: symbol, digest: number) {
+    super(message);
+    this.#run = run;
+    this.#digest = digest;
+  }
+
+  static fits(message: Message): boolean {
+    return !(#run in message) && Object.isExtensible(message);
+  }
+
+  static read(message: Message, run: symbol): number | undefined {
+    return #run in message && message.#run === run ? message.#digest : undefined;
+  }
+}
+
 export class MutationDetector {
-  private readonly digests = new WeakMap<
-    Message,
-    { readonly low: number; readonly high: number }
-  >();
+  /** A message that outlives the run must not keep the detector alive. */
+  private readonly run = Symbol();
+  /** The digests of the messages that are frozen, or that another run has stamped. */
+  private readonly unstamped = new WeakMap<Message, number>();
   private readonly digest = new Digest();
-  /** Messages that the running handler has received or sent. */
-  private held: Message[] = [];
+  /** The first `heldCount` are the messages that the running handler has received or sent. */
+  private readonly held: Message[] = [];
+  private heldCount = 0;
 
   constructor(private readonly messages: Catalog) {}
 
   /** Records a message's digest when it is first sent, for later comparison. */
   onSend(message: Message, low: number, high: number): void {
-    if (!this.digests.has(message)) this.digests.set(message, { low, high });
-    this.held.push(message);
+    if (Stamp.fits(message)) new Stamp(message, this.run, low ^ high);
+    else if (this.firstDigest(message) === undefined) this.unstamped.set(message, low ^ high);
+    this.held[this.heldCount++] = message;
   }
 
   /** Checks a message on delivery. Throws if it has been modified since it was sent. */
   onDeliver(message: Message): void {
     this.requireUnchanged(message);
-    this.held.push(message);
+    this.held[this.heldCount++] = message;
   }
 
   /**
@@ -34,17 +64,19 @@ export class MutationDetector {
    * received.
    */
   release(): void {
-    const { held } = this;
-    if (held.length === 0) return;
-    this.held = [];
-    for (const message of held) this.requireUnchanged(message);
+    const { held, heldCount } = this;
+    this.heldCount = 0;
+    for (let i = 0; i < heldCount; i++) this.requireUnchanged(held[i]!);
+  }
+
+  private firstDigest(message: Message): number | undefined {
+    return Stamp.read(message, this.run) ?? this.unstamped.get(message);
   }
 
   private requireUnchanged(message: Message): void {
     this.digest.reset();
     this.messages.digest(message, this.digest);
-    const { low, high } = this.digests.get(message)!;
-    if (this.digest.low !== low || this.digest.high !== high) throw changed(message);
+    if ((this.digest.low ^ this.digest.high) !== this.firstDigest(message)) throw changed(message);
   }
 }
 

@@ -12,7 +12,10 @@ const CHANGED = 'a word message was changed after it was sent';
 
 /** Creates a message and registers it as sent. */
 function sendWord(sent: MutationDetector, value: number): Word {
-  const message: Word = { kind: 'word', value };
+  return send(sent, { kind: 'word', value });
+}
+
+function send(sent: MutationDetector, message: Word): Word {
   const digest = new Digest();
   digest.reset();
   words.digest(message, digest);
@@ -69,5 +72,20 @@ test('a later mutation is detected when the message is delivered or sent again',
   sent.onSend(message, 0, 0);
   expect(() => {
     sent.release();
+  }).toThrow(CHANGED);
+});
+
+test('a message is left as it was, and can be frozen or shared by runs', () => {
+  const [first, second] = [new MutationDetector(words), new MutationDetector(words)];
+  const message = sendWord(first, 1);
+  expect(Reflect.ownKeys(message)).toEqual(['kind', 'value']);
+  message.value = 2;
+  send(second, message);
+  send(second, Object.freeze({ kind: 'word', value: 3 }));
+  second.release();
+  message.value = 1;
+  first.release();
+  expect(() => {
+    second.onDeliver(message);
   }).toThrow(CHANGED);
 });

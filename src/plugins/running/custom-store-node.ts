@@ -97,6 +97,10 @@ export class CustomStoreNode implements Reactor {
     if (command.kind === 'operation') this.coordinate(command as Operation, undefined);
   }
 
+  prefetch(): number {
+    return this.store.prefetch();
+  }
+
   status(): NodeStatus {
     const members = [...this.store.view.members()].sort((a, b) => a - b).map(nodeName);
     return { members, ring: this.ring.status() };

@@ -84,16 +84,19 @@ export function checkOfFields(
   tag?: string,
 ): Check {
   const names = Object.keys(declared);
-  const checks = Object.entries(declared).map(([name, field]) => [name, checkOf(field)] as const);
+  const checks = Object.entries(declared).map(([name, field]) => ({ name, check: checkOf(field) }));
   return (value) => {
     if (typeof value !== 'object' || value === null) return wrongType(value, 'an object');
     let problems = NONE;
-    for (const [name, check] of checks) {
+    for (const { name, check } of checks) {
       const found = check((value as Readonly<Record<string, unknown>>)[name]);
       if (found.length > 0) problems = [...problems, ...within(`.${name}`, found)];
     }
-    for (const name of Object.keys(value)) {
-      if (name === tag || names.includes(name)) continue;
+    let next = 0;
+    for (const name in value) {
+      // Fields usually come in the order of their declaration.
+      if (name === tag || name === names[next++]) continue;
+      if (names.includes(name) || !Object.hasOwn(value, name)) continue;
       const text = `is not a declared field, ${suggestName(name, names)}`;
       problems = [...problems, { path: `.${name}`, text, isDeliverable: true }];
     }

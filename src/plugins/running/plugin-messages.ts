@@ -4,7 +4,7 @@ import type { Address } from '../../host/base/address';
 import type { Catalog, Message } from '../../host/base/message';
 import { SEGMENT_KIND } from '../../host/base/segment';
 import { catalogOf, Declarations, type DeclarationTable, describeProblems } from './declarations';
-import { describe } from './field-types';
+import { describe, type FieldProblem } from './field-types';
 
 export class PluginMessages {
   /** The messages as the network and the history name them. */
@@ -40,13 +40,10 @@ export class PluginMessages {
    */
   toWire(to: Address, message: Message): Message {
     const problems = this.own.problemsOf(message);
-    if (problems.some(({ isDeliverable }) => !isDeliverable))
-      throw new TypeError(describeProblems(message, problems));
-    // The simulated network does not encode messages, so such fields arrive intact.
-    for (const { path, text } of problems) this.warnOnce(message.kind + path, text);
+    if (problems.length > 0) this.report(message, problems);
     if (!Number.isInteger(to))
       this.warnOnce(message.kind, `was sent to ${describe(to)}, but addresses are integers`);
-    return withKind(message, this.qualified.get(message.kind));
+    return withKind(message, this.qualified);
   }
 
   /** Adds a warning, unless there was one about the same subject or another item of its list. */
@@ -60,10 +57,18 @@ export class PluginMessages {
   /** Returns a delivered message as the plug-in sent it, or undefined if it is not the plug-in's. */
   fromWire(message: Message): Message | undefined {
     if (!this.catalog.has(message.kind)) return undefined;
-    return withKind(message, this.unqualified.get(message.kind));
+    return withKind(message, this.unqualified);
+  }
+
+  private report(message: Message, problems: readonly FieldProblem[]): void {
+    if (problems.some(({ isDeliverable }) => !isDeliverable))
+      throw new TypeError(describeProblems(message, problems));
+    // The simulated network does not encode messages, so such fields arrive intact.
+    for (const { path, text } of problems) this.warnOnce(message.kind + path, text);
   }
 }
 
-function withKind(message: Message, kind: string | undefined): Message {
+function withKind(message: Message, names: ReadonlyMap<string, string>): Message {
+  const kind = names.size === 0 ? undefined : names.get(message.kind);
   return kind === undefined ? message : { ...message, kind };
 }

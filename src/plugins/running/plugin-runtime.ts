@@ -4,13 +4,14 @@ import type { Address } from '../../host/base/address';
 import { recordEvent } from '../../host/base/events';
 import type { Kinded, Message } from '../../host/base/message';
 import { isSegment, rejectionOf } from '../../host/base/segment';
-import type { DiskResult, DiskToken, Host, TimerId, TimerKind } from '../../host/host';
+import type { DiskResult, DiskToken, Host, TimerKind } from '../../host/host';
 import { requireSynchronous } from '../../membership/checked-membership';
 import type { View } from '../../membership/core/membership';
 import { PROGRAM_FILE } from '../../simulation/disk';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedStoreEvent } from '../../node/custom-store-events';
 import { describe } from './field-types';
+import { PendingTimers } from './pending-timers';
 import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
 import { PluginView } from './plugin-view';
 import type { ProgramDisk } from './program-disk';
@@ -36,7 +37,6 @@ const PATH_CHARACTERS_MAX = 33;
 function rejectAsync(): never {
   throw new TypeError('host.call and host.sleep need `async: true` in the definition');
 }
-const ASYNC_ONLY = { call: rejectAsync, sleep: rejectAsync };
 
 /** The return values of handlers are checked, because they could be promises. */
 type Handlers<Node> = {
@@ -48,11 +48,13 @@ type Handlers<Node> = {
 export class PluginRuntime<Extra = unknown> {
   /** Undefined until the plug-in's records have been recovered. */
   node: (Handlers<PluginNode> & Handlers<Extra>) | undefined;
+  /** The host that the plug-in got. */
+  private given: PluginHost | undefined;
   private readonly plugin: AdaptedPlugin;
-  private readonly log: RecordLog | undefined;
-  /** The pending timers, by the number that the plug-in cancels them with. */
-  private readonly timers = new Map<number, { id: TimerId; callback: () => unknown }>();
+  private readonly timers = new PendingTimers();
+  private readonly timerKind: TimerKind;
   private timersSet = 0;
+  private readonly log: RecordLog | undefined;
   private fileSteps: Map<DiskToken, () => void> | undefined;
 
   constructor(
@@ -62,6 +64,7 @@ export class PluginRuntime<Extra = unknown> {
   ) {
     this.plugin = monitor.plugin;
     const { records, kind } = this.plugin;
+    this.timerKind = TIMERS[kind];
     this.log = records && new RecordLog(host, records.catalog, FILES[kind]);
   }
 
@@ -71,8 +74,7 @@ export class PluginRuntime<Extra = unknown> {
    */
   open(extras?: object, onCreated?: () => void): void {
     const create = (recovered: readonly Kinded[]) => {
-      const { tickMicros } = this.monitor.run;
-      const host = { ...this.pluginHost(recovered), ...extras, ...ASYNC_ONLY, tickMicros };
+      const host = (this.given = Object.assign(this.pluginHost(recovered), extras));
       if (this.plugin.isAsync) Object.assign(host, { programDisk: this.programDisk.bind(this) });
       const { create = this.plugin.create } = this.monitor;
       this.node = create(host, { ...this.monitor.options }) as typeof this.node;
@@ -105,9 +107,8 @@ export class PluginRuntime<Extra = unknown> {
 
   /** Returns false if the timer is not the plug-in's. */
   onTimer(kind: TimerKind, timer: number): boolean {
-    if (kind !== TIMERS[this.plugin.kind]) return false;
-    const { callback } = this.timers.get(timer)!;
-    this.timers.delete(timer);
+    if (kind !== this.timerKind) return false;
+    const { callback } = this.timers.take(timer)!;
     this.afterHandler('a timer callback', callback());
     return true;
   }
@@ -124,6 +125,17 @@ export class PluginRuntime<Extra = unknown> {
     if (this.log?.isWaitingFor(token) !== true) return false;
     this.log.onDisk(token, result);
     return true;
+  }
+
+  /** Reads the objects that a handler is likely to use. `typeof` loads an object's header. */
+  prefetch(): number {
+    const { given, node, timers } = this;
+    if (given === undefined || node === undefined) return 0;
+    const loaded = (value: unknown) => (typeof value === 'function' ? 1 : 0);
+    /* eslint-disable @typescript-eslint/unbound-method -- nothing is called */
+    const ofHost = loaded(given.send) + loaded(given.setTimer) + loaded(given.random.below);
+    return ofHost + loaded(node.onMessage) + loaded(timers.callback);
+    /* eslint-enable @typescript-eslint/unbound-method */
   }
 
   inspect(): unknown {
@@ -184,7 +196,24 @@ export class PluginRuntime<Extra = unknown> {
     this.host.record(typeof key === 'string' ? { ...recorded, key } : recorded);
   }
 
-  private pluginHost(recovered: readonly Kinded[]): PluginHost {
+  private below(bound: number): number {
+    return this.host.random.below(bound);
+  }
+
+  private send(to: Address, message: Message): void {
+    this.host.send(to, this.plugin.messages.toWire(to, message));
+  }
+
+  private setTimer(delay: number, callback: () => unknown): number {
+    if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
+    if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
+    this.monitor.onTimerSet?.(delay);
+    const timer = ++this.timersSet;
+    this.timers.add(timer, this.host.setTimer(delay, this.timerKind, timer), callback);
+    return timer;
+  }
+
+  private pluginHost(recovered: readonly Kinded[]): PluginHost & Record<string, unknown> {
     const { host, monitor, plugin, timers, view } = this;
     const clock = (name: 'monotonicNow' | 'wallNow') => () => {
       monitor.hasReadClock = true;
@@ -192,27 +221,21 @@ export class PluginRuntime<Extra = unknown> {
     };
     return {
       self: host.self,
+      // Unlike a closure, a bound function has no scope that `prefetch` could not reach.
+      random: { below: this.below.bind(this) },
+      send: this.send.bind(this),
+      setTimer: this.setTimer.bind(this),
       boot: host.boot,
-      random: { below: (bound) => host.random.below(bound) },
+      tickMicros: monitor.run.tickMicros,
+      call: rejectAsync,
+      sleep: rejectAsync,
       monotonicNow: clock('monotonicNow'),
       wallNow: clock('wallNow'),
-      send: (to, message) => {
-        host.send(to, plugin.messages.toWire(to, message));
-      },
       disk: this.disk(recovered),
       record: this.recordEvent.bind(this),
-      setTimer: (delay, callback) => {
-        if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
-        if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
-        monitor.onTimerSet?.(delay);
-        const timer = ++this.timersSet;
-        timers.set(timer, { id: host.setTimer(delay, TIMERS[plugin.kind], timer), callback });
-        return timer;
-      },
       cancel: (timer) => {
-        const pending = timers.get(timer);
+        const pending = timers.take(timer);
         if (pending !== undefined) host.cancel(pending.id);
-        timers.delete(timer);
       },
       measure: (name, sample) => {
         if (typeof name !== 'string' || !/^[a-z][\w-]*$/i.test(name))
