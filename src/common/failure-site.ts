@@ -21,8 +21,16 @@ export function siteOfStack(stack: string): string {
 }
 
 /** Returns the innermost line of the user's files in the stack of an error. */
-export function sourceOfError(thrown: unknown): { file: string; line: number } | undefined {
-  const [frame = ''] = framesOf((Object(thrown) as Error).stack ?? '').users;
+export function sourceOfError(thrown: unknown) {
+  return sourceOf(framesOf((Object(thrown) as Error).stack ?? '').users[0]);
+}
+
+/** Returns the innermost line of the user's files that is running now. */
+export function sourceOfCaller() {
+  return sourceOf(usersOf(locationsIn(new Error().stack ?? ''))[0]);
+}
+
+function sourceOf(frame = ''): { file: string; line: number } | undefined {
   const [, file, line] = /^(.+):(\d+):\d+$/.exec(frame) ?? [];
   return file === undefined ? undefined : { file, line: Number(line) };
 }
@@ -31,11 +39,15 @@ function framesOf(stack: string) {
   // The frames that are still active belong to whatever started the run.
   const active = locationsIn(new Error().stack ?? '');
   const frames = locationsIn(stack).filter((frame) => !active.includes(frame));
-  const ownDirectory = active[0]?.replace(/(common[/\\])?[^/\\]*$/, '') ?? '';
-  const users = frames.filter(
+  return { frames, users: usersOf(frames, active[0]) };
+}
+
+/** @param ownFrame a frame in this file */
+function usersOf(frames: readonly string[], ownFrame = frames[0]): string[] {
+  const ownDirectory = ownFrame?.replace(/(common[/\\])?[^/\\]*$/, '') ?? '';
+  return frames.filter(
     (frame) => !frame.startsWith(ownDirectory) && !frame.includes('node_modules'),
   );
-  return { frames, users };
 }
 
 /** Formats where a value was thrown, as in ` (mine.js:12)`. Empty if it has no stack trace. */

@@ -1,6 +1,6 @@
 /** Finds the line of the user's code that best stands for each of some handler calls. */
 
-import { sourceOfError } from '../../common/failure-site';
+import { sourceOfCaller } from '../../common/failure-site';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventView } from '../../host/base/events';
 import type { LineObserver } from '../../plugins/async/loader';
@@ -19,10 +19,14 @@ export class SourceFinder implements PluginSink {
   private readonly left: Set<Call>;
   /** The running call, until its line is certain. */
   private open: { call: Call; lines: number; state?: unknown; frame?: number } | undefined;
+  /** The call whose running line has just caused an exact event. */
+  private exactCall: Call | undefined;
 
+  /** @param exact events whose own lines stand for their calls */
   constructor(
     private readonly graph: CallGraph,
     calls: Iterable<Call>,
+    private readonly exact: readonly number[] = [],
   ) {
     this.left = new Set(calls);
   }
@@ -31,13 +35,22 @@ export class SourceFinder implements PluginSink {
     return this.left.size === 0 && this.open === undefined;
   }
 
-  on({ id }: EventView): void {
+  on({ id, cause }: EventView): void {
     const call = this.graph.callOf.get(id);
     if (call && this.left.delete(call)) this.open = { call, lines: 0 };
+    if (this.exact.includes(id) && call?.trigger.id !== id)
+      this.exactCall = this.graph.callOf.get(cause);
   }
 
   afterHandler(): void {
+    this.exactCall = undefined;
     this.open = undefined;
+  }
+
+  private settle(source: Source | undefined): void {
+    if (source === undefined) return;
+    this.sources.set(this.exactCall!, { file: source.file, line: source.line });
+    this.open = this.exactCall = undefined;
   }
 
   watch(monitor: PropertyMonitor): void {
@@ -72,6 +85,7 @@ export class SourceFinder implements PluginSink {
 
   /** Chooses the line that first changed the state, or else the last of the outermost function. */
   private readonly onLine: LineObserver = (line, frame, inspect) => {
+    if (this.exactCall) this.settle(line);
     const { open } = this;
     if (open === undefined || ++open.lines > LINES_MAX) return;
     const before = open.state;
@@ -92,12 +106,17 @@ export class SourceFinder implements PluginSink {
   private readonly spyOn = (value: unknown): unknown => {
     const note = (isCertain: boolean) => {
       const { open } = this;
-      const source = open && ++open.lines <= LINES_MAX && sourceOfError(new Error());
+      const source = open && ++open.lines <= LINES_MAX && sourceOfCaller();
       if (source) this.sources.set(open.call, source);
       if (isCertain) this.open = undefined;
     };
     if (typeof value === 'function')
-      return (...args: unknown[]): unknown => (note(true), value(...args));
+      return (...args: unknown[]): unknown => {
+        note(true);
+        const result: unknown = value(...args);
+        if (this.exactCall) this.settle(sourceOfCaller());
+        return result;
+      };
     if (typeof value !== 'object' || value === null || this.open === undefined) return value;
     const copy = { ...value };
     for (const name of Object.keys(copy))

@@ -26,6 +26,8 @@ const ANCHORS_MAX = 12;
 /** A failed verdict, or an exception with the ID of the event whose handler threw. */
 export interface Failure extends Pick<Verdict, 'check' | 'reason' | 'evidence'> {
   readonly thrown?: unknown;
+  /** Whether to show the very lines that caused the evidence and sent its inputs. */
+  readonly isExact?: boolean;
 }
 
 /** The built-in store has explanations of its own, even if it runs on a custom protocol. */
@@ -112,7 +114,10 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const hasChanged = (call: Call) => changesOf(call).length > 0;
   const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule !== undefined, idle);
 
-  const finder = new SourceFinder(graph, selected.keys());
+  const exact = failure.isExact
+    ? cited.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
+    : [];
+  const finder = new SourceFinder(graph, selected.keys(), exact);
   yield { sinks: [finder], isEnough: () => finder.isDone };
   const { tickMicros } = scenario;
   const context = {
