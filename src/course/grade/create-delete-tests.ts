@@ -92,7 +92,8 @@ function explainKeys(
     if (named.has(key)) continue;
     // This key has all of its success lines but no `OPERATION` line, so report that line as
     // missing.
-    if (lines.length === LINES_PER_OPERATION) missing.add(operationPattern({ ...template, key }));
+    if (lines.length === LINES_PER_OPERATION && key !== INVALID_KEY)
+      missing.add(operationPattern({ ...template, key }));
     else addEntries(instead, lines);
   }
   if (operations.length === 0) missing.add(operationPattern(template));

@@ -6,17 +6,17 @@ import { addressesOf, type Scenario } from '../../scenario/model/scenario';
 import type { Mistake } from './mistake';
 
 /** The ticks at which one node last added, removed and received a message from another. */
-type Contact = Partial<Record<'joined' | 'removed' | 'delivered', number>>;
+type Contact = Partial<Record<'joined' | 'removed' | 'delivered', number>> & {
+  /** The ID of the event that delivered the first message. */
+  first?: number;
+};
 
 export class MembershipMistakes implements EventSink {
   readonly kinds = ['joined', 'removed', 'delivered', 'crashed', 'timer'] as const;
   private readonly contacts = new Map<string, Contact>();
   private readonly crashes = new Map<Address, number>();
-  /** The latest event of each kind that each node handled. */
-  private readonly handled = {
-    delivered: new Map<Address, number>(),
-    timer: new Map<Address, number>(),
-  };
+  /** The ID of each node's latest timer event. */
+  private readonly timers = new Map<Address, number>();
   private falseRemoval: Mistake | undefined;
   private comeback: Mistake | undefined;
 
@@ -25,7 +25,7 @@ export class MembershipMistakes implements EventSink {
   on(view: ViewFor<MembershipMistakes>): void {
     const { kind, node, time, id: event } = view;
     if (kind === 'crashed') this.crashes.set(node, time);
-    if (kind === 'delivered' || kind === 'timer') this.handled[kind].set(node, event);
+    if (kind === 'timer') this.timers.set(node, event);
     if (kind === 'crashed' || kind === 'timer') return;
     const member = kind === 'delivered' ? view.from : view.data.member;
     const contact = this.contactOf(node, member);
@@ -40,8 +40,9 @@ export class MembershipMistakes implements EventSink {
       this.falseRemoval ??= { text, event };
     } else if (kind === 'joined' && crash !== undefined && contact.removed !== undefined) {
       const text = `A removed node came back: ${other} crashed at tick ${crash}, and ${observer} removed it at tick ${contact.removed}, but added it again at tick ${time}. Other nodes must stop spreading a failed member before it is removed.`;
-      this.comeback ??= { text, event, shows: 'request' };
+      this.comeback ??= { text, event };
     }
+    if (kind === 'delivered') contact.first ??= event;
     contact[kind] = time;
   }
 
@@ -55,13 +56,11 @@ export class MembershipMistakes implements EventSink {
     const pair = this.findPair((node, member) => this.contactOf(node, member).joined === undefined);
     if (pair === undefined) return undefined;
     const [node, member] = pair;
-    const event = this.handled.delivered.get(node);
+    const { first } = this.contactOf(node, member);
     const heard =
-      this.contactOf(node, member).delivered === undefined
-        ? `It received no message ${event === undefined ? 'at all' : `directly from ${nodeName(member)}`}.`
-        : `It did receive messages from ${nodeName(member)}.`;
-    const text = `${nodeName(node)} never called host.updateView(${member}, 'alive'). ${heard}`;
-    return { text, event };
+      first === undefined ? 'and received no message directly' : 'although it received messages';
+    const text = `${nodeName(node)} never called host.updateView(${member}, 'alive'), ${heard} from ${nodeName(member)}.`;
+    return { text, event: first ?? this.timers.get(member) };
   }
 
   private missingRemoval(): Mistake | undefined {
@@ -76,7 +75,7 @@ export class MembershipMistakes implements EventSink {
     const [node, member] = pair;
     if (this.contactOf(node, member).joined === undefined) return this.missingJoin();
     const text = `${nodeName(member)} crashed at tick ${crashes.get(member)!}, but ${nodeName(node)} never called host.updateView(${member}, 'removed').`;
-    return { text, event: this.handled.timer.get(node) };
+    return { text, event: this.timers.get(node) };
   }
 
   private findPair(matches: (node: Address, member: Address) => boolean) {

@@ -4,5 +4,4 @@ export interface Mistake {
   readonly text: string;
   /** The ID of the event at which to show the student's source, if there is one. */
   readonly event: number | undefined;
-  readonly shows?: 'request';
 }

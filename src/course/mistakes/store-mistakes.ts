@@ -75,7 +75,9 @@ export class StoreMistakes implements EventSink {
       plan.operations.find(({ id }) => id === test) ??
       plan.operations.find(
         ({ id, request }) => id.startsWith(prefix) && !succeededEverywhere(request),
-      );
+      ) ??
+      // If every delete succeeded, that includes the one that had to fail.
+      plan.operations.find(({ id }) => id === `${test} invalid`);
     return step && this.operations.get(step.request);
   }
 
@@ -98,7 +100,7 @@ function misplacement({ start, replicas, served }: Operation): Mistake | undefin
   if (stray === undefined) return undefined;
   const { key, operation } = start.data;
   const text = `"${key}" belongs on ${namesOf(replicas)}, which host.replicasOf returns, but its ${operation} at tick ${start.time} went to ${namesOf(served.map(addressOf))}.`;
-  return { text, event: stray.id, shows: 'request' };
+  return { text, event: stray.id };
 }
 
 function describeEnding({ start, replicas, down, served, end, repeat }: Operation): Mistake {
@@ -112,7 +114,8 @@ function describeEnding({ start, replicas, down, served, end, repeat }: Operatio
   });
   const silent = replicas.filter((node) => !down.includes(node) && !servers.includes(node));
   const twice = served.find((each, i) => servers.indexOf(addressOf(each)) < i);
-  const lacking = served.find((each) => each.reason === 'no such key' && key !== INVALID_KEY);
+  const exists = key !== INVALID_KEY;
+  const wrong = served.find((each) => (exists ? each.reason === 'no such key' : isOk(each)));
   const agreed = new Set(
     served.filter((each) => isOk(each) && each.id < (end?.id ?? 0)).map(addressOf),
   );
@@ -129,10 +132,13 @@ function describeEnding({ start, replicas, down, served, end, repeat }: Operatio
     silent.length > 0 &&
       `${namesOf(silent)} should have executed it, but never called host.recordServed.`,
     twice && `${twice.node} called host.recordServed more than once.`,
-    lacking && `${lacking.node} is a replica, but the key was not stored or copied there.`,
+    wrong &&
+      (exists
+        ? `${wrong.node} is a replica, but the key was not stored or copied there.`
+        : "The key does not exist, so each replica must report 'notFound'."),
   ];
   const text = sentences.filter(Boolean).join(' ');
-  return { text, event: (twice ?? lacking ?? end ?? start).id };
+  return { text, event: (twice ?? wrong ?? end ?? start).id };
 }
 
 function isOk({ outcome }: OutcomeEvent): boolean {

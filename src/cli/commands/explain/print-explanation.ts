@@ -8,7 +8,7 @@ import type { Explanation } from '../../../analysis/explain/types';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
-import { findMistakes } from '../../../course/mistakes/find-mistakes';
+import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';
 import {
@@ -105,10 +105,10 @@ async function printTest(request: ExplainRequest, row: RubricRow): Promise<void>
   const { scenario, runPasses, printTitle, again } = request;
   const { test, purpose, points, of, expected, found } = row;
   const explanation = points < of ? await runPasses(explainTest(scenario, test)) : [];
-  const [mistake] = points < of ? await runPasses(findMistakes(scenario, [test])) : [];
+  const [cause = []] = points < of ? await runPasses(describeMistakes(scenario, [test])) : [];
   printTitle(test);
   printProse(`This test verifies that ${purpose}.`);
-  if (mistake !== undefined) printProse(escapeControlCharacters(mistake.text));
+  for (const line of cause) printProse(line);
   print(explanation, scenario);
   writeDiagram(request, [explanation], test);
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}. Rerun:`;

@@ -25,7 +25,8 @@ import {
 } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
-import { describeMistakes } from '../../workers/describe-mistakes';
+import { runPasses } from '../../workers/drive-run';
+import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
 import { loadColors, printLine, printProse } from '../../terminal/terminal';
@@ -336,10 +337,8 @@ async function printFirstFailures(
       printLine(`  replay   ${replay}`);
       continue;
     }
-    const causes = await describeMistakes(
-      { scenario, seed },
-      ofSeed.map(({ test }) => test),
-    );
+    const names = ofSeed.map(({ test }) => test);
+    const causes = await runPasses({ scenario, seed }, describeMistakes(scenario, names));
     for (const [i, first] of ofSeed.entries()) {
       printLine('');
       printProse(

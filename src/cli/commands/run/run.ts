@@ -6,6 +6,7 @@ import { EVENT_LEVELS, type EventLevel } from '../../../history/history';
 import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { advance } from '../../workers/advance';
+import { runPasses } from '../../workers/drive-run';
 import { startRun } from '../../workers/start-run';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
 import { RunEvaluator } from '../../../application/run-evaluator';
@@ -149,7 +150,9 @@ async function runCommand(flags: RunFlags): Promise<number> {
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
     start: startRun,
     advance,
-    describeMistakes: async (...args) =>
-      (await import('../../workers/describe-mistakes.js')).describeMistakes(...args),
+    describeMistakes: async (seeded, tests) => {
+      const { describeMistakes } = await import('../../../course/mistakes/describe-mistakes.js');
+      return runPasses(seeded, describeMistakes(seeded.scenario, tests));
+    },
   });
 }

@@ -1,7 +1,9 @@
 /** Plants a student's typical mistakes in the example solutions, and reads the first screen. */
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { runCli, runCliCommand } from '../../../support/run-cli';
-import { QUICK, tempDirectoryPerTest } from '../../../support/cli-program';
+import { QUICK, ROOT, tempDirectoryPerTest } from '../../../support/cli-program';
 import { patchedProtocol } from '../../../support/custom-protocol';
 import { GOSSIP, QUORUM } from '../../../support/examples';
 
@@ -78,11 +80,18 @@ test.each<[string, string, string, Patch[], RegExp]>([
     /is a replica, but the key was not stored or copied there/,
   ],
   [
+    'a delete of a missing key that succeeds',
+    'delete',
+    QUORUM,
+    [["type !== 'put' &&", "type !== 'delete' &&"]],
+    /found 204 success lines cause .*? The key does not exist/,
+  ],
+  [
     'no join',
     'singlefailure',
     GOSSIP,
     [['for (const each of entries) this.merge(each);', '']],
-    /n1 never called host\.updateView\(2, 'alive'\)\. It did receive messages from n2/,
+    /n1 never called host\.updateView\(2, 'alive'\), although it received messages from n2/,
   ],
   [
     'no removal',
@@ -185,4 +194,34 @@ test('a pattern that the shell did not expand selects the bundled scenarios', as
   expect(firstLine).toBe('Grading 3 scenarios, seeds 1 to 1');
   const { code, stderr } = await runCli(a.here, 'grade', 'testcases/*.cnf');
   expect([code, stderr]).toEqual([2, expect.stringContaining('testcases/*.cnf')]);
+});
+
+/** Returns the text of the lines of mine.ts that the first failure names. */
+function sourcesIn(stdout: string): string[] {
+  const lines = a.here.read('mine.ts').split('\n');
+  const places = stdout.split('  replay ')[0]!.matchAll(/ mine\.ts:(\d+), where/g);
+  return Array.from(places, ([, line]) => lines[Number(line) - 1]!.trim());
+}
+
+test('grade names the lines that sent a request to the wrong node and executed it', async () => {
+  const flags = plant(QUORUM, [['of host.replicasOf(operation.key))', 'of [1, 2, 3])']]);
+  const { stdout } = await runCli(a.here, 'grade', 'testcases/read.conf', '--seeds', '1', ...flags);
+  expect(sourcesIn(stdout)).toEqual([
+    "host.send(replica, { kind: 'execute', operation, time });",
+    'this.host.recordServed(operation, result, entry.value);',
+  ]);
+});
+
+test('a run names the line of an async protocol that removed a live node, and logs once', async () => {
+  const skeleton = readFileSync(join(ROOT, 'templates/membership/protocol.ts'), 'utf8');
+  const removal = "if (beat === 9 && host.self === 1) host.updateView(3, 'removed');";
+  const flags = plant(skeleton, [
+    ['beat++;', `beat++;\nif (beat === 3 && host.self === 1) console.error('third');\n${removal}`],
+    ['onMessage(_from, _message) {', "onMessage(from) {\nhost.updateView(from, 'alive');"],
+  ]);
+  const log = jest.spyOn(console, 'error').mockImplementation();
+  const { stdout } = await runCli(a.here, 'run', 'testcases/singlefailure.conf', ...flags);
+  expect(sourcesIn(stdout.slice(stdout.indexOf('accuracy:')))).toEqual([removal]);
+  expect(log).toHaveBeenCalledTimes(1);
+  log.mockRestore();
 });
