@@ -1,5 +1,6 @@
 /** Selects the handler calls and faults that led to some events. */
 
+import type { Schedule } from '../../scenario/parts/schedule';
 import type { Call, CallGraph } from '../explain/slice/call-graph';
 import { settersOf, threadOf } from '../explain/slice/threads';
 
@@ -15,15 +16,14 @@ export function isFault(event: { readonly kind: string; readonly boot?: number }
 /**
  * Returns the distance of each call, oldest call first.
  * @param hasChanged whether a call changed the state of its node
- * @param isScheduled whether a schedule has chosen each delivery
- * @param idle events whose calls are selected without their causes
+ * @param idle for a liveness failure, events whose calls are selected without their causes
  */
 export function selectCalls(
   graph: CallGraph,
   anchors: readonly number[],
   hasChanged: (call: Call) => boolean,
-  isScheduled: boolean,
-  idle: readonly number[],
+  schedule: Schedule | undefined,
+  idle?: readonly number[],
 ): Map<Call, number> {
   const queue: Call[][] = [];
   const add = (calls: readonly (Call | undefined)[], distance: number) =>
@@ -40,12 +40,17 @@ export function selectCalls(
     .reverse()
     .entries())
     add([call], DISTANCE.fault + (age >> 1));
-  if (isScheduled) add(calls.filter(({ input }) => input).reverse(), DISTANCE.schedule);
+  const chosen = calls.filter(
+    ({ input }) => input && input.sentAt <= (schedule?.until ?? Infinity),
+  );
+  if (schedule !== undefined) add(chosen.reverse(), DISTANCE.schedule);
   const found = new Map<Call, number>();
   for (let distance = 0; distance < queue.length; distance++)
     for (const call of queue[distance] ?? []) {
       if (found.has(call) || found.size === STEPS_MAX) continue;
       found.set(call, distance);
+      // Before a node got stuck, it only repeated rounds that went well.
+      if (idle !== undefined && distance >= DISTANCE.timer) continue;
       const { trigger, input, effects } = call;
       // An operation begins with its request, whatever the client did before.
       if (effects.some(({ kind }) => kind === 'asked')) continue;
@@ -60,7 +65,7 @@ export function selectCalls(
       add(settersOf([call]), distance + DISTANCE.timer);
       add([earlier.findLast(hasChanged)], distance + DISTANCE.state);
     }
-  for (const call of idle.flatMap((id) => graph.callOf.get(id) ?? []))
+  for (const call of (idle ?? []).flatMap((id) => graph.callOf.get(id) ?? []))
     found.set(call, Math.min(found.get(call) ?? Infinity, DISTANCE.message));
   return new Map([...found].sort(([a], [b]) => a.trigger.id - b.trigger.id));
 }

@@ -7,6 +7,7 @@ import type { LineObserver } from '../../plugins/async/loader';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { diffStates, snapshotOf } from '../explain/format/state-diff';
 import type { Call, CallGraph } from '../explain/slice/call-graph';
+import { isFault } from './select-calls';
 import type { Source } from './types';
 
 /** Each line of a call costs a copy of the node's state. */
@@ -28,7 +29,9 @@ export class SourceFinder implements PluginSink {
     calls: Iterable<Call>,
     private readonly exact: readonly number[] = [],
   ) {
-    this.left = new Set(calls);
+    // No handler ends the call of a fault, so it would take the line of the next one.
+    const hasHandler = ({ trigger }: Call) => !isFault(trigger) || trigger.kind === 'started';
+    this.left = new Set([...calls].filter(hasHandler));
   }
 
   get isDone(): boolean {

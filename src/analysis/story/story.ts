@@ -112,7 +112,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const changesOf = ({ trigger, effects }: Call) =>
     [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
   const hasChanged = (call: Call) => changesOf(call).length > 0;
-  const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule !== undefined, idle);
+  const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule, stuck && idle);
 
   const exact = failure.isExact
     ? cited.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])

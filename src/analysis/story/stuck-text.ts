@@ -3,9 +3,10 @@
 import { pluralize } from '../../common/pluralize';
 import { abridge } from '../explain/format/abridge';
 import { durationOf, type TickLength, timeOf } from '../explain/times';
-import type { MissingMessages, OpenCall, Source, Stuck, StuckNode } from './types';
+import type { MissingMessages, NodeStep, OpenCall, Source, Stuck, StuckNode } from './types';
 
 export const ITEMS_MAX = 3;
+const STATE_WIDTH = 70;
 const FATES = { late: 'delivered', waiting: 'still in flight', lost: 'lost' };
 
 /** Returns lines that are neither escaped nor wrapped. */
@@ -14,22 +15,32 @@ export function formatStuck(
   ticks: TickLength,
   formatSource: (source: Source) => string,
 ): string[] {
-  const at = ({ time, source }: { time: number; source?: Source | undefined }) =>
+  const at = ({ time, source }: NodeStep) =>
     timeOf(time, ticks) + (source ? ` (${formatSource(source)})` : '');
-  const describeCalls = ([call, ...others]: OpenCall[]) => {
-    const { name, timedOutAt } = call!;
-    const what = `${name} to ${listOf([call!, ...others].map(({ to }) => to))}, sent at ${at(call!)}`;
-    if (timedOutAt === undefined) return `    Still awaits the reply to ${what}.`;
-    return `    Its call of ${what}, timed out at ${timeOf(timedOutAt, ticks)}.`;
+  const describeCalls = (calls: OpenCall[]) => {
+    const call = calls[0]!;
+    const what = `${call.name} to ${listOf(calls.map(({ to }) => to))}, sent at ${at(call)}`;
+    if (call.timeout === undefined) return `    Still awaits the reply to ${what}.`;
+    return `    Its call of ${what}, timed out at ${at(call.timeout)}.`;
   };
-  const describeNode = ({ node, condition, state, lastChange, timers, calls }: StuckNode) => {
-    const since = lastChange ? `since ${at(lastChange)}` : 'since its start';
-    const rest =
-      condition !== 'up' ? ` It is ${condition}.` : timers === 0 ? ' No timer is set.' : '';
-    const alike = groupsOf(calls, ({ name, timedOutAt }) => `${name} ${timedOutAt === undefined}`);
+  const describeTimers = ({ condition, timers, lastTimer, restartedAt }: StuckNode) => {
+    if (condition !== 'up') return ` It is ${condition}.`;
+    if (timers !== 0)
+      return lastTimer?.isIdle ? ` Its timer had no visible effect at ${at(lastTimer)}.` : '';
+    if (lastTimer !== undefined || restartedAt === undefined) return ' No timer is set.';
+    return ` No timer is set, and none has fired since its restart at ${timeOf(restartedAt, ticks)}.`;
+  };
+  // The first node gets twice the room of the others.
+  const describeNode = (each: StuckNode) => {
+    const { node, state, lastChange, calls } = each;
+    const room = each === nodes[0] ? 2 : 1;
+    const cut =
+      state.length > room * STATE_WIDTH ? `${state.slice(0, room * STATE_WIDTH)}...` : state;
+    const since = lastChange ? at(lastChange) : 'its start';
+    const alike = groupsOf(calls, ({ name, timeout }) => `${name} ${!timeout}`).slice(0, room);
     return [
-      `  ${node} ${state}, unchanged ${since}.${rest}`,
-      ...alike.slice(0, 2).map(describeCalls),
+      `  ${node} ${cut}, unchanged since ${since}.${describeTimers(each)}`,
+      ...alike.map(describeCalls),
     ];
   };
   const describeMessages = (group: MissingMessages[]) => {

@@ -10,14 +10,14 @@ import type { PluginSink, PropertyMonitor } from '../../plugins/running/property
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { contextOf } from '../explain/explanation';
-import { formatState } from '../explain/format/state-diff';
+import { formatValue } from '../explain/format/message-fields';
 import { describeDelay, describeFateCause } from '../explain/network/message-fates';
 import type { PassResult } from '../explain/passes';
 import { EventTrace } from '../explain/trace/event-trace';
 import { MessageTracker, type TrackedMessage } from '../explain/trace/message-tracker';
 import type { ExplainContext } from '../explain/types';
 import { ITEMS_MAX } from './stuck-text';
-import type { MissingMessages, OpenCall, StoryStep, Stuck, StuckNode } from './types';
+import type { MissingMessages, NodeStep, OpenCall, StoryStep, Stuck, StuckNode } from './types';
 
 /** A message that takes more than this many typical latencies is late. */
 const LATE_FACTOR = 2;
@@ -25,7 +25,8 @@ const LATE_FACTOR = 2;
 /** The latest boot of a node. */
 interface Boot {
   readonly timers: Set<number>;
-  lastTimer?: number;
+  readonly restartedAt: number | undefined;
+  lastTimer?: NodeStep;
   readonly awaited: Set<OpenCall>;
   /** The latest call of each kind to each peer, if it timed out. */
   readonly timedOut: Map<string, OpenCall>;
@@ -33,7 +34,7 @@ interface Boot {
 
 export class StuckWatcher implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
-  private readonly changes = new Map<string, StuckNode['lastChange']>();
+  private readonly changes = new Map<string, NodeStep>();
   private readonly boots = new Map<string, Boot>();
   private readonly messages = new MessageTracker(Infinity);
   /** By `routeOf`, the ID of the latest message that has arrived. */
@@ -72,26 +73,33 @@ export class StuckWatcher implements PluginSink {
     // The states are those of the store, if there is one.
     if (monitor.plugin.kind === 'protocol' && this.scenario.cluster.customStore) return;
     const ifCounts = (change: () => unknown) => this.latest <= this.last && change();
+    const now = () => ({ event: this.latest, time: this.trace.now });
     monitor.create = (host, options) => {
       const { self, setTimer, cancel } = host;
       const node = nodeName(self);
-      const boot: Boot = { timers: new Set(), awaited: new Set(), timedOut: new Map() };
+      const restartedAt = host.boot > 1 ? this.trace.now : undefined;
+      const boot: Boot = {
+        restartedAt,
+        timers: new Set(),
+        awaited: new Set(),
+        timedOut: new Map(),
+      };
       const { timers, awaited, timedOut } = boot;
       ifCounts(() => this.boots.set(node, boot));
       const onCall: CallObserver = (peer, name, source) => {
-        const call = { name, to: nodeName(peer), source, event: this.latest, time: this.trace.now };
+        const call = { name, to: nodeName(peer), source, ...now() };
         ifCounts(() => awaited.add(call));
         return (isTimeout) =>
           ifCounts(() => {
             awaited.delete(call);
             timedOut.delete(`${name} ${peer}`);
-            if (isTimeout) timedOut.set(`${name} ${peer}`, { ...call, timedOutAt: this.trace.now });
+            if (isTimeout) timedOut.set(`${name} ${peer}`, { ...call, timeout: now() });
           });
       };
       const spies: Pick<PluginHost, 'setTimer' | 'cancel'> = {
         setTimer: (delay, callback) => {
           const timer = setTimer(delay, () => {
-            ifCounts(() => timers.delete(timer) && (boot.lastTimer = this.latest));
+            ifCounts(() => timers.delete(timer) && (boot.lastTimer = now()));
             return callback();
           });
           ifCounts(() => timers.add(timer));
@@ -113,12 +121,10 @@ export class StuckWatcher implements PluginSink {
       const [node, condition] = [nodeName(address), trace.lifecycles.stateOf(address)];
       const boot = condition === 'down' ? undefined : this.boots.get(node);
       const calls = boot ? [...boot.awaited, ...boot.timedOut.values()] : [];
-      const [timers, lastTimer, lastChange] = [
-        boot?.timers.size,
-        boot?.lastTimer,
-        changes.get(node),
-      ];
-      return { node, condition, state: formatState(state), lastChange, timers, lastTimer, calls };
+      const { timers, lastTimer, restartedAt } = boot ?? {};
+      const lastChange = changes.get(node);
+      const waits = { timers: timers?.size, lastTimer, restartedAt, calls };
+      return { node, condition, state: formatValue(state), lastChange, ...waits };
     });
     const rank = ({ node }: StuckNode) => suspects.indexOf(node) + 1 || suspects.length + 1;
     nodes.sort((a, b) => rank(a) - rank(b) || b.calls.length - a.calls.length);
@@ -132,15 +138,15 @@ export class StuckWatcher implements PluginSink {
     const kinds = pluginMessagesOf(this.scenario.cluster);
     const groups = new Map<string, MissingMessages>();
     for (const message of this.messages.all.values()) {
-      const { id: event, type: name, from, to, fate, sentAt: time, fateAt } = message;
+      const { id, type: name, from, to, fate, sentAt: time, fateAt, fateId } = message;
       const reason = isMessageName(name, kinds) ? reasonOf(message, context) : '';
       if (reason === '') continue;
       const outcome = fate === 'arrived' ? 'late' : fate === 'under way' ? 'waiting' : 'lost';
       const key = `${routeOf(message)} ${outcome} ${reason}`;
       const { count = 0, heldTicks: longest = 0 } = groups.get(key) ?? {};
       const heldTicks = Math.max(longest, (outcome === 'waiting' ? this.trace.now : fateAt) - time);
-      const isLast = event >= (this.arrived.get(routeOf(message)) ?? 0);
-      const latest = { event, time, name, from, to, isLast };
+      const isLast = id >= (this.arrived.get(routeOf(message)) ?? 0);
+      const latest = { event: outcome === 'late' ? fateId : id, time, name, from, to, isLast };
       groups.set(key, { ...latest, outcome, reason, count: count + 1, heldTicks });
     }
     const rank = ({ from, to }: MissingMessages) =>
@@ -155,19 +161,24 @@ export class StuckWatcher implements PluginSink {
 export function anchorsOf({ nodes, messages }: Stuck): { active: number[]; idle: number[] } {
   const shown = nodes.slice(0, ITEMS_MAX);
   const changes = shown.flatMap(({ lastChange }) => lastChange ?? []);
-  const calls = shown.flatMap((each) => each.calls.slice(0, 1));
+  const calls = shown.flatMap((each) => each.calls.slice(0, 1)).map((call) => call.timeout ?? call);
   const active = [...changes, ...calls, ...messages.slice(0, ITEMS_MAX)].map(({ event }) => event);
-  return { active, idle: shown.flatMap(({ lastTimer }) => lastTimer ?? []) };
+  return { active, idle: shown.flatMap(({ lastTimer }) => lastTimer?.event ?? []) };
 }
 
-/** Adds the source line of each node's last change. */
+/** Completes each node's last change and last timer from their steps. */
 export function withSources(stuck: Stuck, steps: readonly StoryStep[]): Stuck {
-  const nodes = stuck.nodes.map((each) => {
-    const { node, lastChange } = each;
-    const id = lastChange?.event ?? 0;
+  const located = (node: string, moment: NodeStep | undefined): NodeStep | undefined => {
+    const id = moment?.event ?? 0;
     const step = steps.find((s) => s.node === node && s.event <= id && id <= s.lastEvent);
-    return { ...each, lastChange: lastChange && { ...lastChange, source: step?.source } };
-  });
+    const isIdle = step && step.changes.length + step.sent.length + step.effects.length === 0;
+    return moment && { ...moment, source: step?.source, isIdle };
+  };
+  const nodes = stuck.nodes.map((each) => ({
+    ...each,
+    lastChange: located(each.node, each.lastChange),
+    lastTimer: located(each.node, each.lastTimer),
+  }));
   return { ...stuck, nodes };
 }
 

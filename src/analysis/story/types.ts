@@ -63,21 +63,30 @@ export interface StuckNode {
   readonly condition: HostState;
   /** The formatted result of `inspect()`. */
   readonly state: string;
-  readonly lastChange?: Pick<StoryStep, 'event' | 'time' | 'source'> | undefined;
-  /** The number of timers that are set, and the ID of the event with which the latest one fired. */
+  readonly lastChange?: NodeStep | undefined;
+  /** The number of timers that are set, and the last that fired in this boot. */
   readonly timers?: number | undefined;
-  readonly lastTimer?: number | undefined;
+  readonly lastTimer?: NodeStep | undefined;
+  readonly restartedAt?: number | undefined;
   readonly calls: readonly OpenCall[];
 }
 
-/** A `host.call` that awaits its reply, or that timed out and has not succeeded since. */
-export interface OpenCall extends Pick<StoryStep, 'event' | 'time' | 'source'> {
-  readonly name: string;
-  readonly to: string;
-  readonly timedOutAt?: number;
+export interface NodeStep extends Pick<StoryStep, 'event' | 'time' | 'source'> {
+  /** Whether the step changed, sent and recorded nothing. */
+  readonly isIdle?: boolean | undefined;
 }
 
-/** The messages of one kind on one link that had the same fate. The event sent the last of them. */
+/** A `host.call` that awaits its reply, or that timed out and has not succeeded since. */
+export interface OpenCall extends NodeStep {
+  readonly name: string;
+  readonly to: string;
+  readonly timeout?: NodeStep;
+}
+
+/**
+ * The messages of one kind on one link that had the same fate. The time is when the last was sent,
+ * and the event is its delivery or, if it has none, its sending.
+ */
 export interface MissingMessages extends Pick<StoryStep, 'event' | 'time'> {
   readonly name: string;
   readonly from: string;

@@ -71,8 +71,29 @@ test.each([
 ])('with %s, says why a call timed out', (yaml, reason) => {
   const { text } = report(joinOnce('1000'), yaml);
   expect(text).toContain('n2 {state: "gave up"}, unchanged since 1.5 s (p.js:12).');
-  expect(text).toContain('Its call of join to n1, sent at 500 ms (p.js:9), timed out at 1.5 s.');
+  expect(text).toContain('join to n1, sent at 500 ms (p.js:9), timed out at 1.5 s.');
   expect(text).toContain(reason);
+});
+
+test('shows a delivery that the end of a schedule releases', () => {
+  const source = joinOnce('1000').replace('settleTime', 'links: { reliable: true }, settleTime');
+  const { story } = report(source, 'schedule: { until: 2s, steps: [] }');
+  expect(story.steps).toContainEqual(expect.objectContaining({ node: 'n1', time: 2000 }));
+});
+
+test('names a timer that keeps firing in vain', () => {
+  const { text, story } = report(
+    joinOnce('1000', '\nsetInterval(() => state.length, 3000);'),
+    PARTITION,
+  );
+  expect(text).toMatch(/n2 .* Its timer had no visible effect at 6 s \(p.js:16\)/);
+  expect(story.steps.filter(({ isFault, source }) => isFault && source)).toEqual([]);
+});
+
+test('says that a node has had no timer since its restart', () => {
+  const source = joinOnce('1000').replace('(host.self !== 1)', '(host.boot === 1)');
+  const { text } = report(source, 'faults: [{ at: 1s, crash: { nodes: n2, restartAfter: 1s } }]');
+  expect(text).toMatch(/n2 .* No timer is set, and none has fired since its restart at 2 s/);
 });
 
 test('a property that recovers too late is explained by the state before it does', () => {
