@@ -1,6 +1,6 @@
 /** Finds the line of the user's code that best stands for each of some handler calls. */
 
-import { sourceOfCaller } from '../../common/failure-site';
+import { sourceOfCaller, sourceOfError } from '../../common/failure-site';
 import { EVENT_LEVELS } from '../../history/history';
 import type { EventView } from '../../host/base/events';
 import type { LineObserver } from '../../plugins/async/loader';
