@@ -116,7 +116,7 @@ export class SourceFinder implements PluginSink {
     if (typeof value === 'function')
       return (...args: unknown[]): unknown => {
         note(true);
-        const result: unknown = value(...args);
+        const result: unknown = Reflect.apply(value, undefined, args);
         if (this.exactCall) this.settle(sourceOfCaller());
         return result;
       };
