@@ -22,7 +22,7 @@ export class TimeLimitError extends Error {
 
 /**
  * Thrown on a worker thread when work timed out but used little CPU time, which suggests that the
- * process was suspended. The caller can retry the work.
+ * process was suspended, and to abandon the work of `withinCpuTime`. The caller can retry the work.
  */
 export class SuspendedError extends Error {
   override readonly name = 'WasStopped';
@@ -48,6 +48,22 @@ const TURN_MS = 200;
 /** Much cheaper than reading the CPU time. It is bound here, because runs may not use `performance`. */
 const nowMs = performance.now.bind(performance);
 
+/** The process's CPU time at which `withinCpuTime` abandons its work. */
+let abandonAtMs: number | undefined;
+
+/** Returns undefined if `work`, which must run in slices, is abandoned for its use of CPU time. */
+export async function withinCpuTime<T>(ms: number, work: () => Promise<T>): Promise<T | undefined> {
+  abandonAtMs = cpuMs() + ms;
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof SuspendedError) return undefined;
+    throw error;
+  } finally {
+    abandonAtMs = undefined;
+  }
+}
+
 /**
  * Calls `piece` repeatedly until it returns a value. Returns undefined if the caller should yield
  * to the event loop and call again. The caller must await `flushSignals` before each call.
@@ -57,6 +73,7 @@ export function runSlicesWithTimeLimit<T>(
   piece: () => T | undefined,
   limitMs = LIMIT_MS,
 ): T | undefined {
+  if (abandonAtMs !== undefined && cpuMs() > abandonAtMs) throw new SuspendedError('abandoned');
   // A wall-clock limit cannot be restarted for each call, so a turn must use only a small part of it.
   const endMs = nowMs() + (CAN_BE_INTERRUPTED ? TURN_MS : Math.min(TURN_MS, limitMs / 10));
   const turn = (beginNext?: () => void) => {

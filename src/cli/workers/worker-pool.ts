@@ -5,13 +5,16 @@ import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from '../../common/bundle';
 import { yieldToEventLoop } from '../terminal/terminal';
-import { SuspendedError } from '../process/time-limit';
+import { SuspendedError, withinCpuTime } from '../process/time-limit';
 
 /**
  * Number of tasks at which it pays to start a worker thread even without parallelism. A worker runs
  * tasks faster than the main thread because `startThread` tunes its garbage collector.
  */
 const MANY_TASKS = 100;
+
+/** The CPU time for which the main thread tries the first task. Until then, Ctrl-C ends the process. */
+const TRIAL_MS = 1500;
 
 /** Runs one task. The result must depend only on the task number, not on the thread. */
 export type TaskRunner<Result> = (task: number) => Promise<Result>;
@@ -21,7 +24,7 @@ export interface WorkerJob<Data, Result> {
   /** Identifies this kind of work to a worker thread. */
   readonly name: string;
   /**
-   * Whether the caller handles Ctrl-C itself. Such a job always runs on worker threads, because
+   * Whether the caller handles Ctrl-C itself. Such a job runs on worker threads, because
    * Ctrl-C during time-limited work on the main thread ends the process.
    */
   readonly handlesInterrupts?: true;
@@ -47,6 +50,8 @@ export function chooseThreadCount(taskCount: number, threads = availableParallel
  * Yields the result of each task in order, starting at task 0. The caller may stop iterating early.
  * @param threads number of tasks to run concurrently
  * @param signal stops the iteration early
+ * @param triesFirst whether the first result may be the only one needed. A thread can take longer to
+ * start than that task, so the main thread tries it.
  */
 export async function* runTasks<Data, Result>(
   work: WorkerJob<Data, Result>,
@@ -54,9 +59,17 @@ export async function* runTasks<Data, Result>(
   taskCount: number,
   threads: number,
   signal?: AbortSignal,
+  triesFirst = false,
 ): AsyncGenerator<Result> {
   if (threads > 1 || (IS_BUNDLE && (work.handlesInterrupts === true || taskCount >= MANY_TASKS))) {
-    yield* new WorkerPool<Result>({ name: work.name, data }, taskCount, threads, signal).runTasks();
+    const result = triesFirst
+      ? await withinCpuTime(TRIAL_MS, async () => (await work.begin(data))(0))
+      : undefined;
+    if (result !== undefined) yield result;
+    const first = result === undefined ? 0 : 1;
+    const job = { name: work.name, data };
+    const needed = Math.min(threads, taskCount - first);
+    yield* new WorkerPool<Result>(job, first, taskCount, needed, signal).runTasks();
     return;
   }
   const runTask = await work.begin(data);
@@ -83,17 +96,19 @@ function startThread(workerData: WorkerData): Worker {
 class WorkerPool<Result> {
   private readonly done = new Map<number, Result>();
   private readonly workers: readonly Worker[];
-  private next = 0;
+  private next: number;
   private thrown: { readonly error: unknown } | undefined;
   /** Wakes the consumer that is waiting for the next result. */
   private wake: (() => void) | undefined;
 
   constructor(
     workerData: WorkerData,
+    private readonly first: number,
     private readonly taskCount: number,
     threads: number,
     private readonly signal: AbortSignal | undefined,
   ) {
+    this.next = first;
     this.workers = Array.from({ length: threads }, () => startThread(workerData));
     signal?.addEventListener('abort', () => {
       this.wake?.();
@@ -103,7 +118,7 @@ class WorkerPool<Result> {
 
   async *runTasks(): AsyncGenerator<Result> {
     try {
-      for (let task = 0; task < this.taskCount; task++) {
+      for (let task = this.first; task < this.taskCount; task++) {
         while (!this.done.has(task) && !this.isStopped()) {
           await new Promise<void>((resolve) => {
             this.wake = resolve;

@@ -54,7 +54,7 @@ import { printLine, Progress } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../workers/worker-pool';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { pluginPathsIn, withPluginFlags } from '../../flags/plugin-flags';
-import { PLUGIN_KINDS } from '../../../scenario/builder/plugins';
+import { describePlugins, PLUGIN_KINDS } from '../../../scenario/builder/plugins';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 import { FAULT_KINDS } from '../../../common/fault-kinds';
 
@@ -297,7 +297,8 @@ async function searchSeeds(
     if (failFast && failure !== undefined) return 'Stopped at the first failure,';
     return performance.now() < deadline ? undefined : OUT_OF_TIME;
   };
-  const batch = { left, threads, signal, stopAfter };
+  const triesFirst = failFast && left > 0 && describePlugins(scenario) !== undefined;
+  const batch = { left, threads, signal, triesFirst, stopAfter };
   const findings = await collectFindings(searched, begun.found, batch);
   const { found, cause = 'Interrupted' } = findings;
   kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
@@ -314,6 +315,7 @@ interface Batch {
   readonly left: number;
   readonly threads: number;
   readonly signal: AbortSignal;
+  readonly triesFirst: boolean;
   /** Returns the reason to stop after a seed, if there is one. */
   readonly stopAfter: (result: SeedResult) => string | undefined;
 }
@@ -321,14 +323,14 @@ interface Batch {
 async function collectFindings(
   searched: SearchJobData,
   before: SearchResults,
-  { left, threads, signal, stopAfter }: Batch,
+  { left, threads, signal, triesFirst, stopAfter }: Batch,
 ): Promise<Pick<PrintableSearch, 'found' | 'firstScheduled'> & { readonly cause?: string }> {
   const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
   let firstScheduled: PrintableSearch['firstScheduled'];
   try {
-    for await (const answer of runTasks(searchJob, searched, left, threads, signal)) {
+    for await (const answer of runTasks(searchJob, searched, left, threads, signal, triesFirst)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       const seed = searched.firstSeed + done++;
       finding.add(seed, answer);
