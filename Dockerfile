@@ -9,6 +9,7 @@ RUN make dist/ringsim.js && npm prune --omit=dev --ignore-scripts
 FROM node:24-slim
 WORKDIR /ringsim
 COPY package.json Application ./
+COPY entry entry
 COPY proto proto
 COPY --from=build /ringsim/node_modules node_modules
 COPY --from=build /ringsim/dist dist

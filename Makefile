@@ -58,8 +58,10 @@ $(GENERATED): $(DEPENDENCIES) $(HANDWRITTEN) scripts/build/scenario-types.ts scr
 	$(BUNDLE) scripts/build/scenario-types.ts $(LAZY) --outfile=.build/scenario-types.js
 	node .build/scenario-types.js
 
+# Node.js takes long to load the many files of yaml and zod, and cached code cannot import() the others.
+IN_CLI := yaml zod chalk cli-progress
 dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
-	$(BUNDLE) src/cli/main.ts $(CLI) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
+	$(BUNDLE) src/cli/main.ts $(filter-out $(addprefix --external:,$(IN_CLI)),$(CLI)) --banner:js='#!/usr/bin/env node' $(METAFILE) --outfile=$@
 
 # This bundle runs only .conf files, so it omits the modules that other runs load on demand. If one
 # were included, esbuild would wrap all its imports for lazy evaluation, which slows the start.

@@ -47,7 +47,7 @@ function writeBytecode(file, source, bytecode) {
 }
 
 /** Returns undefined unless there is a cache directory that only this user can write to. */
-function userCacheFile(bundle) {
+function userCacheFile(name) {
   const { XDG_CACHE_HOME, LOCALAPPDATA, HOME } = process.env;
   const root = XDG_CACHE_HOME || LOCALAPPDATA || join(HOME ?? '', '.cache');
   if (!isAbsolute(root)) return undefined;
@@ -57,18 +57,25 @@ function userCacheFile(bundle) {
     const { uid, mode } = fs.statSync(directory);
     // Windows has neither user ids nor modes.
     const isPrivate = process.getuid === undefined || (uid === process.getuid() && !(mode & 0o022));
-    return isPrivate ? join(directory, `${checksumOf(bundle).toString(16)}.cache`) : undefined;
+    return isPrivate ? join(directory, `${checksumOf(name).toString(16)}.cache`) : undefined;
   } catch {
     return undefined;
   }
 }
 
-/** Evaluates a CommonJS bundle that does not use `import()`. */
-module.exports = (bundle) => {
+// `import()` fails in cached code, and in whatever that code evaluates itself.
+globalThis[Symbol.for('ringsim.evaluate')] = (source) => (0, eval)(source);
+
+/**
+ * Evaluates a CommonJS bundle, which must not call `import()`.
+ * @param use tells apart the uses of the bundle that each have their own bytecode
+ */
+module.exports = (bundle, use = '') => {
   const source = fs.readFileSync(bundle);
   const built = readBytecode(`${bundle}.cache`, source);
-  const userFile = built === undefined ? userCacheFile(bundle) : undefined;
-  const script = new Script(`(function (module, require, __filename, __dirname) {${source}\n})`, {
+  const userFile = built === undefined ? userCacheFile(bundle + use) : undefined;
+  const body = String(source).replace(/^#!/, '//');
+  const script = new Script(`(function (module, require, __filename, __dirname) {${body}\n})`, {
     filename: bundle,
     cachedData: userFile === undefined ? built : readBytecode(userFile, source),
   });

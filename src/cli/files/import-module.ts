@@ -3,6 +3,7 @@
 import { createRequire, register } from 'node:module';
 import { pathToFileURL } from 'node:url';
 import { PACKAGE_FILE } from '../../plugins/loading/compile-module';
+import { evaluate } from '../../plugins/loading/compiled-module';
 
 /** Counts ES module loads. Node.js caches modules by URL, so each load uses a new URL fragment. */
 let loads = 0;
@@ -28,5 +29,6 @@ export function importModule(file: string): Promise<unknown> {
     const given = register as typeof register | undefined;
     given?.(`data:text/javascript,${encodeURIComponent(RESOLVE_HOOK)}`);
   }
-  return import(`${pathToFileURL(file).href}#load${++loads}`);
+  const url = `${pathToFileURL(file).href}#load${++loads}`;
+  return evaluate(`import(${JSON.stringify(url)})`) as Promise<unknown>;
 }

@@ -25,12 +25,18 @@ export interface ModuleObject {
 
 const HEADER = '(function (exports, require, module, __filename, __dirname) {';
 
+/** An indirect `eval` in which `import()` works, even if `entry/code-cache.js` loaded this code. */
+export function evaluate(source: string): unknown {
+  const uncached = Reflect.get(globalThis, Symbol.for('ringsim.evaluate')) as unknown;
+  return ((uncached ?? eval) as typeof evaluate)(source);
+}
+
 /** @throws SyntaxError if the code is not CommonJS */
 export function evaluateModule(compiled: CompiledModule): ModuleFactory {
   const { url, code } = compiled;
   // Unlike `new Function`, an indirect `eval` keeps the line numbers.
   const source = `${HEADER}${code.replace(/^#!/, '//')}\n})\n//# sourceURL=${url}`;
-  const body = (0, eval)(source) as (...scope: unknown[]) => void;
+  const body = evaluate(source) as (...scope: unknown[]) => void;
   sourceMaps.set(url, inSource.bind(undefined, compiled));
   return (require, module = { exports: {} }) => {
     body.call(module.exports, module.exports, require, module, module.filename, module.path);

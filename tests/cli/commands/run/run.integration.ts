@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest, QUICK } from '../../../support/cli-program';
 
@@ -14,16 +13,13 @@ test('the summary reports when a large cluster starts more than four nodes per t
   expect(code).toBe(0);
 });
 
-test('a .conf run does not load the YAML libraries', () => {
+test.each(['x.yaml', 'y.conf'])('a run of %s does not load the files of yaml or zod', (file) => {
   const { here } = a;
   here.write('x.yaml', 'duration: 1s\ncluster: { nodes: 3 }\n');
   here.write('y.conf', QUICK);
-  const loaded = (file: string) => {
-    const { stderr } = here.runWith({ NODE_DEBUG: 'module' }, file);
-    return ['yaml', 'zod'].filter((name) => stderr.includes(join('node_modules', name)));
-  };
-  expect(loaded('y.conf')).toEqual([]);
-  expect(loaded('x.yaml')).toEqual(['yaml', 'zod']);
+  const { stderr } = here.runWith({ NODE_DEBUG: 'module' }, file);
+  expect(stderr).toMatch(/^MODULE \d+: load /m);
+  expect(stderr).not.toMatch(/node_modules.(yaml|zod)/);
 });
 
 /** Other systems do not allow such names. */

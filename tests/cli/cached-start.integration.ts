@@ -1,0 +1,74 @@
+/** The commands that start from cached bytecode, and the search that starts on the main thread. */
+
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import {
+  withinCpuTime,
+  runSlicesWithTimeLimit,
+  flushSignals,
+} from '../../src/cli/process/time-limit';
+import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+
+const a = tempDirectoryPerTest();
+
+const run = (...args: string[]) => a.here.runWith({ XDG_CACHE_HOME: a.here.path }, ...args);
+
+beforeEach(() => a.here.write('a.yaml', 'duration: 1s\ncluster: { nodes: 1 }\n'));
+
+test('a second run reuses the bytecode of the first, and plug-ins can still use import()', () => {
+  const definition =
+    "{ name: 'p', ownsNode: true, messages: {}, create: () => ({ onMessage() {} }) }";
+  a.here.write('p.mjs', `await 0; export default ${definition};`);
+  a.here.write('p.js', `import('node:os'); module.exports = ${definition};`);
+  const saved = () =>
+    a.here.list('ringsim').map((name) => statSync(a.here.at('ringsim', name)).ino);
+  const first = run('run', 'a.yaml', '--protocol', './p.js');
+  const before = saved();
+  for (const file of ['./p.js', './p.mjs']) {
+    const { code, stderr, fingerprint } = run('run', 'a.yaml', '--protocol', file);
+    expect([code, stderr, fingerprint]).toEqual([0, '', first.fingerprint]);
+  }
+  expect([before.length, saved()]).toEqual([1, before]);
+});
+
+test('the bundle calls import(), which fails in cached code, only for replay and serve', () => {
+  const bundle = readFileSync(join(ROOT, 'dist/ringsim.js'), 'utf8');
+  const calls = bundle.match(/(?<=(await|return) import\()[^)]*/g)!;
+  expect(calls.sort()).toEqual(['"node:inspector"', expect.stringMatching(/^PACKAGE\d*$/)]);
+});
+
+test.each([
+  ['the first seed', 'false'],
+  ['a later seed', 'draw % 4 !== 0'],
+  ['no seed', 'true'],
+])('a search that fails with %s finds the same with --fail-fast', (name, holds) => {
+  a.here.write(
+    'p.js',
+    `module.exports = {
+      name: 'p', ownsNode: true, messages: {},
+      create(host) {
+        const draw = host.random.below(1000);
+        return { onMessage() {}, inspect: () => draw };
+      },
+      invariants: { lucky: (nodes) => [...nodes.values()].every((draw) => ${holds}) },
+    };`,
+  );
+  const search = (...flags: string[]) =>
+    run('search', 'a.yaml', '--protocol', './p.js', '--no-shrink', '--json', ...flags).json() as {
+      runs: number;
+      failures: unknown[];
+    };
+  const { runs, failures } = search('--seeds', '20', '--fail-fast');
+  expect(runs === 1 ? 'the first seed' : runs < 20 ? 'a later seed' : 'no seed').toBe(name);
+  expect(search('--seeds', String(runs))).toMatchObject({ runs, failures });
+});
+
+test('work that outlasts its CPU time is abandoned, and later work is not', async () => {
+  const slices = async (result?: string) => {
+    for (;;) {
+      await flushSignals();
+      if (runSlicesWithTimeLimit(() => result) !== undefined) return result;
+    }
+  };
+  expect([await withinCpuTime(1, slices), await slices('done')]).toEqual([undefined, 'done']);
+});
