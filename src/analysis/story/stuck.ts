@@ -20,7 +20,7 @@ import { ITEMS_MAX } from './stuck-text';
 import type { MissingMessages, NodeStep, OpenCall, StoryStep, Stuck, StuckNode } from './types';
 
 /** A message that takes more than this many typical latencies is late. */
-const LATE_FACTOR = 2;
+const LATE_FACTOR = 10;
 
 /** The latest boot of a node. */
 interface Boot {
@@ -132,7 +132,7 @@ export class StuckWatcher implements PluginSink {
     return { time, nodes, messages: this.missing(run, suspects) };
   }
 
-  /** Lists first the messages that no later one replaced, and then those of the first `nodes`. */
+  /** Lists first the messages that were neither delivered nor replaced, and those of `nodes`. */
   private missing(run: PassResult, nodes: readonly string[]): MissingMessages[] {
     const context = contextOf(this.scenario, run, this.trace);
     const kinds = pluginMessagesOf(this.scenario.cluster);
@@ -151,8 +151,10 @@ export class StuckWatcher implements PluginSink {
     }
     const rank = ({ from, to }: MissingMessages) =>
       nodes.findIndex((node) => node === from || node === to) + 1 || nodes.length + 1;
+    const weight = ({ isLast, outcome }: MissingMessages) =>
+      Number(isLast) + Number(outcome !== 'late');
     return [...groups.values()].sort(
-      (a, b) => Number(b.isLast) - Number(a.isLast) || rank(a) - rank(b) || b.event - a.event,
+      (a, b) => weight(b) - weight(a) || rank(a) - rank(b) || b.event - a.event,
     );
   }
 }
