@@ -57,6 +57,7 @@ export async function* runAndCheckAll(
         const replay = replayCommand(file, seed, part) + flags + NO_LOGS;
         const explain = ({ name, isExplainable }: UnmetExpectation) =>
           isExplainable && part === undefined ? explainCommand(file, seed, name, flags) : undefined;
+        const checked = await runAndCheckSeed(scenario, seed, survivesCrashes);
         yield {
           file,
           name: scenario.name,
@@ -64,8 +65,10 @@ export async function* runAndCheckAll(
           replay,
           view: viewCommand(file, scenario, seed, part),
           explain,
-          ...(await runAndCheckSeed(scenario, seed, survivesCrashes)),
+          ...checked,
         };
+        // After an infinite loop, every other seed would probably wait for the time limit too.
+        if (checked.crash?.isTimeout) break;
         await progress.update(++done);
         await yieldToEventLoop();
       }
@@ -85,9 +88,7 @@ async function runAndCheckSeed(
   const ending = await advance(application).then(
     () => ({}),
     (error: unknown) => {
-      // After an infinite loop, every other seed would probably wait for the time limit too.
-      if (survivesCrashes && error instanceof UserCodeError && !error.isTimeout)
-        return { crash: error };
+      if (survivesCrashes && error instanceof UserCodeError) return { crash: error };
       throw error;
     },
   );

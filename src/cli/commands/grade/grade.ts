@@ -224,7 +224,9 @@ async function gradeCommand(flags: GradeFlags): Promise<number> {
   for await (const run of runAndCheckAll(scenarios, seeds, flags.part, { survivesCrashes: true })) {
     runs++;
     if (run.evaluation.result === 'pass' && run.crash === undefined) passed++;
-    crash ??= run.crash;
+    crash ??=
+      run.crash &&
+      Object.assign(run.crash, { message: `${run.crash.message}\nReplay: ${run.replay}` });
     addRun(run, totals, lost);
   }
   const tests = [...totals.values()];
@@ -260,7 +262,8 @@ function readGraded(file: string, part: Part | undefined, plugins: Plugins) {
 
 function addRun(run: CheckedRun, totals: Map<string, TestTotals>, lost: LostPoints[]): void {
   const { file, name: scenario, seed, replay } = run;
-  const crash = run.crash?.message.split('\n')[0];
+  const skipped = run.crash?.isTimeout ? '; its other seeds were skipped' : '';
+  const crash = run.crash && run.crash.message.split('\n')[0]! + skipped;
   for (const { test, points: earned, of, ...reasons } of run.evaluation.grade?.rows ?? []) {
     const points = crash === undefined ? earned : 0;
     const key = `${file} ${test}`;
@@ -332,7 +335,7 @@ async function printFirstFailures(
     const ofSeed = firsts.filter((first) => first.seed === seed);
     const { crash, replay } = ofSeed[0]!;
     if (crash !== undefined) {
-      printLine(`\n${scenario.name}: seed ${seed} ended with an exception, and scored 0`);
+      printLine(`\n${scenario.name}: seed ${seed} could not finish, and scored 0`);
       printProse(`  cause    ${crash}`);
       printLine(`  replay   ${replay}`);
       continue;

@@ -183,10 +183,17 @@ test('a run that throws scores 0, and grading goes on', async () => {
   );
   expect(code).toBe(2);
   expect(unwrapped(stdout)).toMatch(
-    /y: seed 1 ended with an exception, and scored 0 cause .*unfinished \(my store \(2\)\.ts:\d+:\d+\)/,
+    /y: seed 1 could not finish, and scored 0 cause .*unfinished \(my store \(2\)\.ts:\d+:\d+\)/,
   );
   expect(stdout).toContain('Mean score: 3 of 10 points');
   expect((await runCliCommand(a.here, replay)).stderr).toContain('Error: unfinished');
+});
+
+test('an infinite loop skips the other seeds of its scenario', async () => {
+  const flags = plant(GOSSIP, [['this.gossip();', 'for (;;);']]);
+  const { code, stdout } = await runCli(a.here, 'grade', 'testcases/multifailure.conf', ...flags);
+  expect(code).toBe(2);
+  expect(unwrapped(stdout)).toMatch(/seed 1 could not finish.* seeds were skipped.* 1 of 1 runs/);
 });
 
 test('a pattern that the shell did not expand selects the bundled scenarios', async () => {
