@@ -62,8 +62,8 @@ export class SourceFinder implements PluginSink {
       if (isAsync) return create(Object.assign(host, { onLine: this.onLine }), options);
       const actions = Object.entries(host).filter(([name]) => ACTIONS.includes(name));
       for (const [name, action] of actions) Reflect.set(host, name, this.spyOn(action));
-      const { setTimer } = host;
-      const located: typeof setTimer = (delay, callback) => {
+      const setTimer = host.setTimer.bind(host);
+      const located: typeof setTimer = (delay, callback: () => unknown) => {
         const setAt = new Error();
         return setTimer(delay, () => {
           // The callback may reveal no line of its own.
