@@ -210,7 +210,8 @@ bench: build ## Measures the simulator, or compares it with BASE=COMMIT
 	$(BUNDLE) bench/$(if $(BASE),compare/)main.ts --outfile=.build/bench.js
 	node .build/bench.js
 
-bench-explorer: dist/apps/runtime.js ## Measures the explorer in Node.js and in Jest
+# Accepts BASE, CASES and STEPS.
+bench-explorer: dist/apps/runtime.js $(TEST_PACKAGES)/$(DEPENDENCIES) ## Measures the explorer in Node.js and in Jest
 	$(BUNDLE) bench/explorer/main.ts $(LAZY) --outfile=.build/bench-explorer.js
 	node .build/bench-explorer.js
 

@@ -1,68 +1,76 @@
-/** `make bench-explorer`: the explorer's speed on correct protocols, in Node.js and in Jest's sandbox. */
+/**
+ * `make bench-explorer`: the explorer's speed on correct protocols, in Node.js and in Jest's sandbox.
+ * CASES selects protocols by a pattern. With BASE, a commit or the directory of a built checkout, the
+ * rounds alternate with that build instead of with Jest.
+ */
 
-import { execFileSync } from 'node:child_process';
-import { dirname } from 'node:path';
-import { loadModule } from '../../src/plugins/loading/load-plugin';
-import { readScenarioFile } from '../../src/io/load-scenario';
-import { NO_PLUGINS, withPlugin } from '../../src/scenario/builder/plugins';
-import { Explorer } from '../../src/search/order/explorer';
-import { scheduleSourceOf } from '../../src/search/order/schedule-source';
+import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import { buildSync } from 'esbuild';
 import { TUNED, writeCase } from '../../tests/search/order/cases';
-import { timed } from '../cpu-time';
-import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
+import { cachedBuild, execute, resolveCommit } from '../compare/builds';
+import { IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from '../report';
 
-const STEPS = IS_QUICK ? 1000 : 400_000;
+const { BASE, CASES = '', STEPS } = process.env;
+const QUICK_STEPS = 1000;
+const WITH_PACKAGES = 'tests/runtime/packages/benchmarks';
 
-function correct(protocol: string) {
+function correct(protocol: string): string {
   const found = TUNED.find(({ name }) => name === `${protocol}-none`)!;
-  return readScenarioFile(writeCase(found, `.build/protocols/${found.name}`), undefined);
+  return writeCase(found, `.build/protocols/${found.name}`);
 }
 
-function register(style: string) {
-  const plugins = withPlugin(NO_PLUGINS, 'store', loadModule(`bench/explorer/${style}.js`));
-  return readScenarioFile('bench/explorer/register.yaml', undefined, plugins);
-}
-
-const PROTOCOLS: Record<string, () => ReturnType<typeof readScenarioFile>> = {
-  Paxos: () => correct('paxos'),
-  VR: () => correct('vr'),
-  Raft: () => correct('raft'),
-  'ABD with callbacks': () => register('callbacks'),
-  'ABD with `await`': () => register('await'),
+const PROTOCOLS: Record<string, [scenario: string, steps: number]> = {
+  Paxos: [correct('paxos'), 400_000],
+  VR: [correct('vr'), 400_000],
+  Raft: [correct('raft'), 400_000],
+  'ABD with callbacks': ['bench/explorer/callbacks.yaml', 400_000],
+  'ABD with `await`': ['bench/explorer/await.yaml', 400_000],
+  Election: ['bench/explorer/election.yaml', 100_000],
+  'Election that assigns to globals': ['bench/explorer/election-globals.yaml', 100_000],
+  'Election on Express': ['bench/explorer/express.yaml', 20_000],
+  'socket.io': [`${WITH_PACKAGES}/socket-io.yaml`, 40_000],
+  Yjs: [`${WITH_PACKAGES}/yjs.yaml`, 20_000],
 };
 
-function printSpeed(protocol: string): void {
-  const scenario = PROTOCOLS[protocol]!().scenarioFor('1');
-  const source = scheduleSourceOf({ scenario, seed: '1' }, 'survivable')!;
-  const explorer = new Explorer(source.scenario, '1', source);
-  const exploreUpTo = (steps: number) => {
-    while (explorer.steps < steps) if (explorer.explore()) throw new Error(`${protocol} failed`);
-  };
-  // The first half warms up the JIT compiler.
-  exploreUpTo(STEPS);
-  const { seconds } = timed(exploreUpTo.bind(undefined, 2 * STEPS));
-  process.stdout.write(formatNumber(1000 * Math.round(STEPS / seconds / 1000)));
-}
-
-/** Each measurement runs this bundle again, as a program or as a test file. */
-function printTable(): void {
-  const config = { rootDir: dirname(__filename), testMatch: [__filename], transform: {} };
-  const inJest = ['node_modules/jest/bin/jest.js', '--config', JSON.stringify(config)];
-  const measure = (PROTOCOL: string, args: string[]) =>
-    String(
-      execFileSync(process.execPath, args, { env: { ...process.env, PROTOCOL }, stdio: 'pipe' }),
-    );
-  const names = Object.keys(PROTOCOLS);
-  const rounds = Array.from({ length: ROUNDS }, (_, i) => {
-    console.error(`Round ${i + 1} of ${ROUNDS}`);
-    return names.map((name) => `${measure(name, [__filename])} | ${measure(name, inJest)}`);
+/** Bundles `measure.ts` with the sources of a checkout, in a directory that looks like its root. */
+function bundleFor(checkout: string, name: string): string {
+  const root = resolve('.build/bench-explorer', name);
+  rmSync(root, { recursive: true, force: true });
+  for (const file of ['bench/cpu-time.ts', 'bench/explorer/measure.ts'])
+    cpSync(file, join(root, file));
+  for (const each of ['src', 'dist', 'node_modules'])
+    symlinkSync(resolve(checkout, each), join(root, each));
+  const outfile = join(root, 'bundle/measure.js');
+  buildSync({
+    entryPoints: [join(root, 'bench/explorer/measure.ts')],
+    outfile,
+    bundle: true,
+    platform: 'node',
+    external: ['yaml', 'zod', 'esbuild', 'acorn', '@jridgewell/trace-mapping'],
+    alias: { crypto: './src/simulation/no-entropy.ts' },
+    define: { RINGSIM_VERSION: '"0"' },
+    tsconfigRaw: { compilerOptions: { strict: true } },
   });
-  printHeader(['Protocol', 'Node.js', 'Jest']);
-  for (const [i, name] of names.entries())
-    printRow([name, withRanges(rounds.map((round) => round[i]!))]);
+  return outfile;
 }
 
-const { PROTOCOL: only, JEST_WORKER_ID } = process.env;
-if (only === undefined) printTable();
-else if (JEST_WORKER_ID === undefined) printSpeed(only);
-else test(only, printSpeed.bind(undefined, only));
+function inJest(file: string): string[] {
+  const config = { rootDir: dirname(file), testMatch: [file], transform: {} };
+  return ['node_modules/jest/bin/jest.js', '--config', JSON.stringify(config)];
+}
+
+const own = bundleFor('.', 'own');
+const base = BASE && (existsSync(BASE) ? BASE : cachedBuild(resolveCommit(BASE)));
+const commands = [[own], base ? [bundleFor(base, 'base')] : inJest(own)];
+const selected = Object.entries(PROTOCOLS).filter(([name]) => new RegExp(CASES, 'i').test(name));
+const rounds = Array.from({ length: ROUNDS }, (_, i) => {
+  console.error(`Round ${i + 1} of ${ROUNDS}`);
+  return selected.map(([, [SCENARIO, steps]]) => {
+    const env = { SCENARIO, STEPS: STEPS ?? String(IS_QUICK ? QUICK_STEPS : steps) };
+    return commands.map((args) => execute([process.execPath, ...args], '.', env)).join(' | ');
+  });
+});
+printHeader(['Protocol', 'Node.js', "User's code", ...(base ? ['Base', "User's code"] : ['Jest'])]);
+for (const [i, [name]] of selected.entries())
+  printRow([name, withRanges(rounds.map((round) => round[i]!))]);

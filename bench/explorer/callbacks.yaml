@@ -1,3 +1,4 @@
+store: ./callbacks.js
 duration: 5s
 cluster: { nodes: 3, replication: {} }
 workload:

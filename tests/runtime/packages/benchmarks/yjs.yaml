@@ -1,0 +1,3 @@
+protocol: ./yjs.mjs
+duration: 10s
+cluster: { nodes: 3 }
