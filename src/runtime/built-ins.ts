@@ -15,7 +15,7 @@ const { getPrototypeOf, isExtensible, setPrototypeOf } = Reflect;
 const { is } = Object;
 
 /** Every turn resets these, because stack traces differ between machines. */
-const PER_TURN: unknown[] = ['stackTraceLimit', 'prepareStackTrace'];
+export const PER_TURN: unknown[] = ['stackTraceLimit', 'prepareStackTrace'];
 
 type Descriptor = Partial<Record<keyof PropertyDescriptor, unknown>>;
 
@@ -43,26 +43,49 @@ export function findBuiltIns(more: Record<string, unknown>): Map<object, string>
   return names;
 }
 
+/** The properties of an object, with its prototype as one of them. */
+export type Properties = Map<PropertyKey, PropertyDescriptor | undefined>;
+
+const PROTOTYPE = Symbol('prototype');
+
+export function propertyOf(target: object, key: PropertyKey): PropertyDescriptor | undefined {
+  if (key !== PROTOTYPE) return getOwnPropertyDescriptor(target, key);
+  return { value: getPrototypeOf(target), writable: isExtensible(target) };
+}
+
+export function propertiesOf(target: object): Properties {
+  const all: Properties = new Map();
+  for (const key of ownKeys(target)) all.set(key, getOwnPropertyDescriptor(target, key));
+  return all.set(PROTOTYPE, propertyOf(target, PROTOTYPE));
+}
+
+/** Defines or deletes a property, and returns whether that was possible. */
+export function setProperty(target: object, key: PropertyKey, to?: PropertyDescriptor): boolean {
+  if (to === undefined) return deleteProperty(target, key);
+  if (key !== PROTOTYPE) return defineProperty(target, key, to);
+  return setPrototypeOf(target, to.value as object) && isExtensible(target) === to.writable;
+}
+
+/** Returns the keys of the properties that differ from the saved ones. */
+export function changedKeys(target: object, saved: Properties): PropertyKey[] {
+  const changed: PropertyKey[] = ownKeys(target).filter((key) => !saved.has(key));
+  saved.forEach((old, key) => {
+    if (!isSame(old, propertyOf(target, key))) changed.push(key);
+  });
+  return changed;
+}
+
 /** Returns a function that restores an object's present state, and says whether it had changed. */
 export function snapshot(target: object): () => boolean {
-  const [prototype, wasExtensible] = [getPrototypeOf(target), isExtensible(target)];
-  const saved = new Map<PropertyKey, PropertyDescriptor | undefined>();
-  for (const key of ownKeys(target)) saved.set(key, getOwnPropertyDescriptor(target, key));
+  const saved = propertiesOf(target);
   return () => {
-    let hasChanged = getPrototypeOf(target) !== prototype || isExtensible(target) !== wasExtensible;
-    if (hasChanged) setPrototypeOf(target, prototype);
-    for (const key of ownKeys(target)) if (!saved.has(key)) saved.set(key, undefined);
-    saved.forEach((old, key) => {
-      if (isSame(old, getOwnPropertyDescriptor(target, key)) || PER_TURN.includes(key)) return;
-      hasChanged = true;
-      if (old === undefined) deleteProperty(target, key);
-      else defineProperty(target, key, old);
-    });
-    return hasChanged;
+    const keys = changedKeys(target, saved).filter((key) => !PER_TURN.includes(key));
+    for (const key of keys) setProperty(target, key, saved.get(key));
+    return keys.length > 0;
   };
 }
 
-function isSame(a: Descriptor = {}, b: Descriptor = {}): boolean {
+export function isSame(a: Descriptor = {}, b: Descriptor = {}): boolean {
   const hasSameValue = is(a.value, b.value) && a.get === b.get && a.set === b.set;
   return hasSameValue && a.writable === b.writable && a.enumerable === b.enumerable;
 }

@@ -53,7 +53,7 @@ export interface Probes {
   /** Wraps the argument of `new Promise`. */
   readonly watchPromise: (executor: never) => unknown;
   /** Returns an object whose property is about to be assigned or deleted. */
-  readonly changing: (target: unknown) => unknown;
+  readonly changing: (target: unknown, key?: string) => unknown;
   /** Precedes a direct call of `eval`. Returns a function that gives the call's argument. */
   readonly beginEval: (code: unknown) => () => unknown;
   /** Returns `owner` or a stand-in, unless its method is a built-in one that cannot be simulated. */

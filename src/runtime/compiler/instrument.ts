@@ -48,6 +48,9 @@ const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 /** Built-in methods that depend on the locale or return a native promise. */
 const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
 
+/** The properties whose assignment changes no other, unlike `length` and `__proto__`. */
+const SELF_CONTAINED = /^(?!length$|__\w+__$)./;
+
 /**
  * The functions in which Redis clients create and encode a command. `$1` is the first parameter.
  * With other clients, a command has the site of the code that writes it.
@@ -242,8 +245,11 @@ class Rewriter implements Editor {
         if (isAssigned && node.computed && this.code.endsWith('.prototype', object.end)) {
           return this.wrap(object.start, object.end, '$sim.growing((', '))');
         }
-        if (this.changed.has(object))
-          return this.wrap(object.start, object.end, '$changing((', '))');
+        if (this.changed.has(object)) {
+          const name = !node.computed && property.type === 'Identifier' ? property.name : '';
+          const key = SELF_CONTAINED.test(name) ? `, "${name}"` : '';
+          return this.wrap(object.start, object.end, '$changing((', `)${key})`);
+        }
         if (property.type !== 'Identifier' || !CHECKED_METHOD.test(property.name)) return undefined;
         if (parent?.type !== 'CallExpression' || object.type === 'Super') return undefined;
         // Wrapping part of an optional chain would end the chain early.

@@ -4,17 +4,26 @@
  * `watchBuiltIns` finds the changes that bypass `changing`.
  */
 
-import { snapshot } from '../built-ins';
+import {
+  changedKeys,
+  PER_TURN,
+  type Properties,
+  propertiesOf,
+  propertyOf,
+  setProperty,
+} from '../built-ins';
 import { program, realm } from './current-realm';
 import { isObject, refuse } from './execution';
 
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const sharedObjects = program.plugin ? new Map(realm.sharedObjects) : realm.sharedObjects;
 
-/** For each changed object, restores the simulator's state during a turn, and else the process's. */
-export type Changes = Map<object, () => boolean>;
+/** The changed properties: the simulator's version during a turn, and else the process's. */
+export type Changes = Map<object, Properties>;
 
 let inactive: Changes = new Map();
+/** The objects of which this turn may have changed any property, as they were before. */
+const touched: Changes = new Map();
 let areGuardsInPlace = false;
 
 /** The boots of a plug-in also share the objects of the runtime. */
@@ -26,13 +35,32 @@ export function share<T>(value: T, name: string): T {
   return value;
 }
 
-/** Returns an object that the program is about to change. */
-export function changing<T>(target: T): T {
-  if (isShared(target) && !inactive.has(target)) inactive.set(target, snapshot(target));
+/**
+ * Returns an object that the program is about to change.
+ * @param key the only property that will change, if that is known
+ */
+export function changing<T>(target: T, key?: PropertyKey): T {
+  if (!isShared(target) || touched.has(target)) return target;
+  if (key === undefined) touched.set(target, propertiesOf(target));
+  else keep(target, key, propertyOf(target, key));
   return target;
 }
 
-function isShared(target: unknown): target is object {
+function keep(target: object, key: PropertyKey, original: PropertyDescriptor | undefined): void {
+  if (PER_TURN.includes(key) || inactive.get(target)?.has(key)) return;
+  inactive.set(target, (inactive.get(target) ?? (new Map() as Properties)).set(key, original));
+}
+
+/** Returns the properties that the running boot has changed, with their original versions. */
+export function changesSoFar(): Changes {
+  if (touched.size === 0) return inactive;
+  for (const [target, before] of touched)
+    for (const key of changedKeys(target, before)) keep(target, key, before.get(key));
+  touched.clear();
+  return inactive;
+}
+
+export function isShared(target: unknown): target is object {
   return sharedObjects.has(target);
 }
 
@@ -74,7 +102,7 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
 
 export function applyBuiltInChanges(changes = inactive, isGuarded = true): void {
   inactive = changes;
-  // A snapshot of `Object` holds the guards if they were in place when it was taken.
+  // A boot that has changed a built-in is likely to do so again.
   areGuardsInPlace = isGuarded || inactive.size > 0;
   if (!areGuardsInPlace) return;
   for (const { owner, name, guard } of GUARDS) owner[name] = guard;
@@ -82,12 +110,17 @@ export function applyBuiltInChanges(changes = inactive, isGuarded = true): void 
 }
 
 export function undoBuiltInChanges(): void {
-  if (!areGuardsInPlace && inactive.size === 0) return;
-  inactive.forEach(swap);
-  for (const { owner, name, native } of GUARDS) owner[name] = native;
+  if (changesSoFar().size > 0) inactive.forEach(swap);
+  if (areGuardsInPlace) for (const { owner, name, native } of GUARDS) owner[name] = native;
 }
 
-function swap(restore: () => boolean, target: object): void {
-  inactive.set(target, snapshot(target));
-  if (!restore()) inactive.delete(target);
+function swap(properties: Properties, target: object): void {
+  // Setting an element of an array also changes its length, so all reads come first.
+  const present: (PropertyDescriptor | undefined)[] = [];
+  for (const key of properties.keys()) present.push(propertyOf(target, key));
+  let i = 0;
+  properties.forEach((other, key) => {
+    setProperty(target, key, other);
+    properties.set(key, present[i++]);
+  });
 }
