@@ -162,7 +162,12 @@ export default tseslint.config(
     ...tseslint.configs.disableTypeChecked,
   },
   {
-    files: ['examples/apps/**/*.mjs', 'examples/{existing-code,http-server}/*.js'],
+    files: [
+      'examples/apps/**/*.mjs',
+      'examples/{existing-code,http-server}/*.js',
+      'bench/explorer/*.js',
+      'tests/runtime/packages/benchmarks/*',
+    ],
     languageOptions: {
       globals: {
         AbortSignal: 'readonly',
@@ -172,6 +177,7 @@ export default tseslint.config(
         performance: 'readonly',
         process: 'readonly',
         setInterval: 'readonly',
+        setTimeout: 'readonly',
       },
     },
   },

@@ -17,7 +17,7 @@ const { is } = Object;
 /** Every turn resets these, because stack traces differ between machines. */
 export const PER_TURN: unknown[] = ['stackTraceLimit', 'prepareStackTrace'];
 
-type Descriptor = Partial<Record<keyof PropertyDescriptor, unknown>>;
+export type Descriptor = Partial<Record<keyof PropertyDescriptor, unknown>>;
 
 /** Returns the name of every object that can be reached from `SHARED`, from syntax or from `more`. */
 export function findBuiltIns(more: Record<string, unknown>): Map<object, string> {

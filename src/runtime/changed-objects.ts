@@ -9,7 +9,8 @@ export function changedObjects(node: AnyNode): AnyNode[] {
   );
 }
 
-function targetsOf(node: AnyNode): (AnyNode | null)[] {
+/** Returns what a node assigns to or deletes. */
+export function targetsOf(node: AnyNode): (AnyNode | null)[] {
   switch (node.type) {
     case 'AssignmentExpression':
     case 'AssignmentPattern':

@@ -40,6 +40,18 @@ export interface Transports {
   readonly importsTcp?: boolean;
 }
 
+/** Lets the boots of a plug-in reuse its libraries. See `src/plugins/async/libraries.ts`. */
+export interface LibraryCache {
+  isEnabled: boolean;
+  /** The instance of each node. */
+  readonly instances: Map<number, unknown>;
+  /** The boots add the size of the library code that they evaluate, or whose state they compare. */
+  bytes: number;
+  /** They also add the calls of library functions, and the jobs of promises and `nextTick`. */
+  calls: number;
+  jobs: number;
+}
+
 /** A program with its dependencies. It is plain data, so it can be sent to a worker or a page. */
 export interface CompiledProgram {
   /** Path of the entry file, in the form of `SourceSite.file`. */
@@ -61,7 +73,9 @@ export interface CompiledProgram {
   readonly runtime: string;
   /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
   readonly plugin?: Transports & {
+    /** The size of the files that are not libraries. */
     readonly sourceBytes: number;
+    readonly libraryBytes: number;
     /** What the program may do with `fs`, to judge by its text. */
     readonly fileUse: 'none' | 'reads' | 'writes';
     readonly project: ProjectFiles;

@@ -75,7 +75,7 @@ export interface Probes {
     origin: { file: string; isEntry: boolean; isPackage: boolean },
   ) => object;
   /** Each function of a package sets this when it starts. */
-  readonly latest: { package: string };
+  readonly latest: { package: string; calls: number };
   readonly loading: { isPackage: boolean };
   /** Makes a lowered function, or the method `key` of `target`, look async. Returns `target`. */
   readonly tagAsync: (target: object, isGenerator: boolean, key?: string) => object;

@@ -103,6 +103,12 @@ test.each([
   expect(notesOf(scenario).join(' ')).toBe('0,1 5,2 60,1 65,2');
 });
 
+test('an assignment to a global stays private, even if it ends in a later turn', () => {
+  const body = `note([globalThis.late, process.argv.length]); process.argv[2] = 'added';
+    globalThis.late = await host.sleep(5).then(() => 'set'); await host.sleep(5); note([late, process.argv.length]);`;
+  expect(notesOf(load(body, { yaml: RESTART })).join(' ')).toBe('0,,2 10,set,3 60,,2 70,set,3');
+});
+
 test('an awaited sync makes records durable', () => {
   const body = `note(host.disk.recovered.map(({ n }) => n));
     host.disk.append({ kind: 'kept', n: -1 }); await host.disk.sync();

@@ -11,8 +11,9 @@ import {
   TIME_EXPECTED,
 } from '../running/plugin-time';
 import type { AtomicResult, Respond } from '../running/store-api';
-import type { SourceSite } from '../../runtime/process-types';
+import type { LibraryCache, SourceSite } from '../../runtime/process-types';
 import type { AsyncDeclarations, CallObserver, LineObserver } from './loader';
+import { latest } from '../../runtime/process/advice';
 import type { Changes } from '../../runtime/process/built-in-changes';
 import { program, realm } from '../../runtime/process/current-realm';
 import { beginTurn, endTurn } from '../../runtime/process/event-loop';
@@ -72,11 +73,16 @@ export class Boot implements TimerQueue {
   readonly scopes = new Map<number, () => Record<string, unknown>>();
   /** The steps of `fs` calls that wait for the disk. Each removes itself when it runs. */
   readonly diskSteps = new Set<() => void>();
+  /** Whether the module or `create` is still running. */
+  isStarting = true;
+  /** Present in the explorer, if the plug-in has libraries. */
+  libraryCache: LibraryCache | undefined;
   onLine: (() => void) | undefined;
   private readonly changes: Changes = new Map();
 
   constructor(
-    readonly host: PluginHost & {
+    public host: PluginHost & {
+      readonly libraryCache?: LibraryCache;
       readonly tickMicros?: number;
       readonly onLine?: LineObserver;
       readonly onCall?: CallObserver;
@@ -152,6 +158,7 @@ export class Boot implements TimerQueue {
     timers.queue = current = this;
     execution.site = site;
     execution.onLine = this.onLine;
+    latest.calls = 0;
     resetSteps();
     resetImmediates();
     openTurn.abort = abortTurn;
@@ -160,6 +167,10 @@ export class Boot implements TimerQueue {
       const result = callback();
       settle();
       execution.onLine?.();
+      if (this.libraryCache) {
+        this.libraryCache.calls += latest.calls;
+        this.libraryCache.jobs += execution.jobs;
+      }
       endTurn();
       return result;
     } catch (thrown) {

@@ -14,6 +14,7 @@ import { VirtualPromise } from '../../runtime/process/promise';
 import { Files } from '../../simulation/file-system';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
+import { libraries } from './libraries';
 import { asyncHost, type Definition, type Handlers, synchronousNode } from './node';
 import { tcp } from './tcp';
 import { VariableWatch } from './variable-watch';
@@ -56,6 +57,7 @@ function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unkn
     if (step === undefined) break;
     boot.firstTurn(step);
   }
+  boot.isStarting = false;
   if (results.length > 0) return results[0];
   throw new TypeError(
     'top-level code and create cannot wait for a timer, a message or host.disk; move that work to an async function, and call it without await',
@@ -73,6 +75,7 @@ export const loadPlugin: PluginLoader = (api) => {
   const main = realm.evaluate(program.code, '$sim', {
     ...probes,
     exported,
+    libraries,
     variables,
   }) as () => unknown;
   externals.builtIn = ['ringsim', ...externals.builtIn];

@@ -115,6 +115,7 @@ export function adaptPlugin(
   const plugin: AdaptedPlugin = {
     ...{ kind, name, path, ownsNode, isPlain },
     bootBytes: (code.create as { readonly sourceBytes?: number }).sourceBytes ?? 0,
+    libraryBytes: (code.create as { readonly libraryBytes?: number }).libraryBytes ?? 0,
     isAsync: isAsync(members),
     usesDisk:
       records !== undefined || (code.create as { readonly fileUse?: string }).fileUse === 'writes',

@@ -32,8 +32,10 @@ export interface AdaptedPlugin {
   readonly parameters: Readonly<Record<string, Parameter>>;
   /** Whether its module is compiled for the virtual runtime. `create` is synchronous regardless. */
   readonly isAsync: boolean;
-  /** The size of the source code that each boot evaluates; 0 unless the plug-in is async. */
+  /** The size of the source code that each boot evaluates, without libraries; 0 unless the plug-in is async. */
   readonly bootBytes: number;
+  /** The size of an async plug-in's libraries, which the explorer's boots reuse. */
+  readonly libraryBytes: number;
   /** Whether it has records, or may write files. */
   readonly usesDisk: boolean;
   readonly ownsNode: boolean;

@@ -46,10 +46,11 @@ export function rewriteAsync(
       return [];
     case 'Program':
     case 'BlockStatement':
-      for (const each of node.body) {
-        if (each.type === 'FunctionDeclaration' && each.async) {
-          const args = [each.id.name, each.generator].join();
-          editor.insert(node.body[0]!.start, `$sim.tagAsync(${args});`);
+      for (const statements of editor.scopesOf(node)) {
+        for (const each of statements) {
+          if (each.type !== 'FunctionDeclaration' || !each.async) continue;
+          const args = [each.id!.name, each.generator].join();
+          editor.insert(statements[0]!.start, `$sim.tagAsync(${args});`);
         }
       }
       return [];

@@ -128,10 +128,11 @@ function compile(
   const marked = lines.map((line, i) =>
     owners[i] === owners[i - 1] ? `${line}\n` : marker(packageOf(owners[i]!, entry)),
   );
-  const { code, sites, assertions } = cached(lower, {
+  const libraries = isPlugin ? librariesIn(metafile, entry) : [];
+  const { code, sites, assertions, libraryBytes } = cached(lower, {
     text: marked.join('') + marker(''),
     sources: userSources(map, entry, base, isPlugin),
-    ...{ map, owners, entry, base, checking, isPlugin },
+    ...{ map, owners, entry, base, checking, libraries, isPlugin },
   });
   const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
     imports.map(({ path }) => path),
@@ -146,7 +147,9 @@ function compile(
   const installed = installedPackages(files.filter((file) => !isOwn(file)));
   const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
-  const sourceBytes = files.reduce((sum, file) => sum + statSync(file).size, 0);
+  const sourceBytes = files
+    .filter((file) => libraryBytes === 0 || !libraries.includes(file))
+    .reduce((sum, file) => sum + statSync(file).size, 0);
   const importsFs = imported.some((name) => /^(node:)?fs(\/promises)?$/.test(name));
   const fileUse = !importsFs ? 'none' : CREATES_FILES.test(code) ? 'writes' : 'reads';
   const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))]);
@@ -162,7 +165,9 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
-    ...(isPlugin && { plugin: { importsDgram, importsTcp, sourceBytes, fileUse, project } }),
+    ...(isPlugin && {
+      plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse, project },
+    }),
   };
   return { program, inputs: files, versions: versionsOf(files) };
 }
@@ -176,19 +181,20 @@ interface Bundle {
   readonly entry: string;
   readonly base: string;
   readonly checking: readonly string[];
+  readonly libraries: readonly string[];
   readonly isPlugin: boolean;
 }
 
 function lower(bundle: Bundle) {
   const sites: SourceSite[] = [];
-  const { script, assertions } = instrument(bundle.text, locator(bundle, sites), bundle.isPlugin);
+  const { script, ...facts } = instrument(bundle.text, locator(bundle, sites), bundle.isPlugin);
   const { code } = loadEsbuild().transformSync(script, {
     supported: LOWERED,
     minifyWhitespace: true,
     legalComments: 'inline',
     logLevel: 'silent',
   });
-  return { code, sites, assertions };
+  return { code, sites, ...facts };
 }
 
 function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
@@ -203,6 +209,16 @@ function importersOf(module: string, { inputs }: Metafile): string[] {
   return Object.entries(inputs).flatMap(([file, { imports }]) =>
     imports.some(({ original }) => original === module) ? resolve(file) : [],
   );
+}
+
+/** Returns the files of packages, and those that they import, such as replacements. */
+function librariesIn({ inputs }: Metafile, entry: string): string[] {
+  const found = new Set(
+    Object.keys(inputs).filter((file) => packageOf(resolve(file), entry) !== ''),
+  );
+  for (const file of found) for (const { path } of inputs[file]?.imports ?? []) found.add(path);
+  const files = [...found].filter((file) => file in inputs).map((file) => resolve(file));
+  return files.includes(entry) ? [] : files;
 }
 
 /** Returns the file that each line of a bundle came from. A comment precedes each file's code. */
@@ -235,7 +251,7 @@ function userSources(map: SourceMap, entry: string, base: string, isPlugin: bool
 
 /** Returns a function that maps positions in the bundle to files, and adds sites on demand. */
 function locator(bundle: Bundle, sites: SourceSite[]) {
-  const { map, owners, entry, base, checking, isPlugin } = bundle;
+  const { map, owners, entry, base, checking, libraries, isPlugin } = bundle;
   const { TraceMap, traceSegment } =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
     require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
@@ -249,6 +265,7 @@ function locator(bundle: Bundle, sites: SourceSite[]) {
       file: displayPath(base, owner),
       isEntry: owner === entry && !isPlugin,
       packageName: packageOf(owner, entry),
+      isLibrary: libraries.includes(owner),
       hasChecks: checking.includes(owner),
     });
     const [, source = -1, row = 0, offset] = traceSegment(trace, line - 1, column) ?? [];

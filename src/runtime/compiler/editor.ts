@@ -1,6 +1,11 @@
+import type { AnyNode, BlockStatement, Program } from 'acorn';
+
 /** Collects edits to the text of a bundle. */
 export interface Editor {
-  insert(position: number, text: string): void;
+  /** Groups statements by their scope in the output, where libraries have their own. */
+  scopesOf(block: Program | BlockStatement): AnyNode[][];
+  /** Returns the edit, whose text can still be changed. */
+  insert(position: number, text: string): { text: string };
   replace(range: { start: number; end: number }, text: string): void;
   wrap(start: number, end: number, open: string, close: string): () => void;
 }

@@ -37,7 +37,8 @@ export class FunctionNames {
   /** Makes the edits that precede a node's children, and returns those that follow them. */
   rewrite(node: AnyNode, parent: AnyNode | undefined): (() => void)[] {
     if (node.type === 'Program') this.topLevel = functionsIn(node.body);
-    if (node.type === 'Program' || node.type === 'BlockStatement') this.nameDeclarations(node.body);
+    if (node.type === 'Program' || node.type === 'BlockStatement')
+      for (const statements of this.editor.scopesOf(node)) this.nameDeclarations(statements);
     if (node.type === 'ClassDeclaration' || node.type === 'ClassExpression') {
       const id = identifierOf(
         node.id ?? (parent?.type === 'VariableDeclarator' ? parent.id : null),

@@ -11,9 +11,11 @@ import type {
   Function as FunctionNode,
   ImportDeclaration,
   NewExpression,
+  Program,
 } from 'acorn';
 import { changedObjects } from '../changed-objects';
 import { rewriteAsync } from './async-syntax';
+import { Closures } from './closures';
 import type { Editor } from './editor';
 import { FunctionNames, namingOf } from './function-names';
 import { childrenOf, ModuleScope } from './module-variables';
@@ -25,6 +27,8 @@ export interface Origin {
   readonly isEntry: boolean;
   /** Empty for the user's files. */
   readonly packageName: string;
+  /** Whether a plug-in's boots may reuse the file: it is in a package, or a package imports it. */
+  readonly isLibrary: boolean;
   /** Whether the file imports `ringsim/check`. */
   readonly hasChecks: boolean;
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
@@ -39,7 +43,7 @@ type Locate = (line: number, column: number) => Origin | undefined;
 export const REQUIRE_MAIN = '$requireMain';
 
 /** The variables that inserted code refers to, which the program must not declare. */
-export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $loop, $main, $sim, $step,
+export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $load, $loop, $main, $sim, $step,
   Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
 
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
@@ -47,6 +51,8 @@ const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 
 /** Built-in methods that depend on the locale or return a native promise. */
 const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
+
+const PLAIN_CALL = /^(\w+) = (\w+|Date\.now)\(\)$/;
 
 /** The properties whose assignment changes no other, unlike `length` and `__proto__`. */
 const SELF_CONTAINED = /^(?!length$|__\w+__$)./;
@@ -73,21 +79,46 @@ const { Promise, Buffer } = globalThis;`;
 
 /**
  * Returns a script whose function `$main` runs the program, and which is async only if it must be,
- * and the sites of the assertions that should be reached.
+ * the sites of the assertions that should be reached, and the size of the code that a boot may skip.
  */
 export function instrument(
   code: string,
   locate: Locate,
   isPlugin: boolean,
-): { script: string; assertions: number[] } {
+): { script: string; assertions: number[]; libraryBytes: number } {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
   const { parse } = require('acorn') as typeof import('acorn');
-  const rewriter = new Rewriter(code, locate, isPlugin);
-  rewriter.visit(parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true }));
-  const { imports, hasTopLevelAwait, assertions } = rewriter;
-  const main = `${hasTopLevelAwait ? 'async ' : ''}function $main() {`;
-  const body = `try {${rewriter.result()}\n} catch ($error) { throw $sim.thrown($error) }`;
-  return { script: [PROLOGUE, main, ...imports, body, '}'].join('\n'), assertions };
+  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
+  const libraries = libraryStatements(program, locate);
+  const rewriter = new Rewriter(code, locate, isPlugin, new Set(libraries));
+  rewriter.visit(program);
+  const { hasTopLevelAwait, assertions } = rewriter;
+  const [runs, imports] = [rewriter.result(), rewriter.imports.join('\n')];
+  const main = (head: string, body: string) =>
+    `${hasTopLevelAwait ? 'async ' : ''}function $main() {\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
+  const libraryBytes = libraries.reduce((sum, { start, end }) => sum + end - start, 0);
+  if (libraryBytes === 0)
+    return { script: `${PROLOGUE}\n${main(imports, runs.join(''))}`, assertions, libraryBytes };
+  // The user's code is nested in the scope of the libraries, so that it can run again without them.
+  const own = runs.map((run, i) => (i % 2 === 0 ? '$load();' : run)).join('');
+  const loads = runs.map((run, i) => (i % 2 === 0 ? run : '\nyield;')).join('');
+  const generator = `function* ($load) { yield ${main('', own)};\n${imports}\n${loads}\n}`;
+  const script = `${PROLOGUE}\nfunction $main() { return $sim.libraries.run(${generator}) }`;
+  return { script, assertions, libraryBytes };
+}
+
+/** Returns the top-level statements that later boots may skip, with the bundler's helpers. */
+function libraryStatements({ body }: Program, locate: Locate): AnyNode[] {
+  const origins = body.map(({ loc }) => locate(loc!.start.line, loc!.start.column));
+  const helpers = origins.findIndex((origin) => origin !== undefined);
+  const found = body.filter((_, i) => i < helpers || origins[i]?.isLibrary);
+  return found.length > helpers && !found.some(awaits) ? found : [];
+}
+
+/** Whether a statement has a top-level `await`. */
+function awaits(node: AnyNode): boolean {
+  if (node.type === 'AwaitExpression' || ('await' in node && node.await)) return true;
+  return !node.type.includes('Function') && childrenOf(node).some(awaits);
 }
 
 class Rewriter implements Editor {
@@ -99,23 +130,29 @@ class Rewriter implements Editor {
   private readonly scopes: ModuleScope[] = [];
   private readonly moduleBodies = new Set<unknown>();
   private readonly names = new FunctionNames(this);
+  private readonly closures = new Closures(this);
+  private isInLibrary = false;
   private readonly changed = new Set<AnyNode>();
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
-  private readonly edits: { start: number; end: number; text: string }[] = [];
+  private readonly edits: { start: number; end: number; text: string; endsRun?: true }[] = [];
 
   constructor(
     private readonly code: string,
     private readonly locate: Locate,
     private readonly isPlugin: boolean,
+    private readonly libraries: ReadonlySet<AnyNode>,
   ) {}
 
-  result(): string {
+  /** Returns the runs of top-level code, which belong to libraries and to the user in turn. */
+  result(): string[] {
+    const runs: string[] = [];
     let [text, position] = ['', 0];
     for (const edit of this.edits.sort((a, b) => a.start - b.start || a.end - b.end)) {
       text += this.code.slice(position, edit.start) + edit.text;
       position = edit.end;
+      if (edit.endsRun) text = (runs.push(text), '');
     }
-    return text + this.code.slice(position);
+    return [...runs, text + this.code.slice(position)];
   }
 
   visit(node: AnyNode, parent?: AnyNode): void {
@@ -123,6 +160,10 @@ class Rewriter implements Editor {
       this.replace(node, '');
       return;
     }
+    if (parent?.type === 'Program') this.isInLibrary = this.libraries.has(node);
+    const exposes = parent ? this.isInLibrary : this.libraries.size > 0;
+    if (exposes) this.closures.enter(node, parent);
+    if (exposes && node.type === 'Program') this.splitRuns(node.body);
     const editsBefore = this.edits.length;
     const isFunction = node.type.includes('Function');
     if (parent !== undefined) this.markStatement(node, parent);
@@ -152,9 +193,24 @@ class Rewriter implements Editor {
     }
     if (isModule) this.insert(parent ? node.end - 1 : node.end, this.scopes.pop()!.declaration());
     if (isFunction) this.functions.pop();
+    if (exposes) this.closures.leave(node);
     close?.();
     for (const each of closers) each();
     if (isExecutor) this.insert(node.end, ')');
+  }
+
+  private splitRuns(statements: readonly AnyNode[]): void {
+    let isLibrary = true;
+    for (const each of statements) {
+      if (this.libraries.has(each) === isLibrary) continue;
+      isLibrary = !isLibrary;
+      this.edits.push({ start: each.start, end: each.start, text: '', endsRun: true });
+    }
+  }
+
+  scopesOf({ type, body }: Program | BlockStatement): AnyNode[][] {
+    if (type !== 'Program') return [body];
+    return [true, false].map((side) => body.filter((each) => this.libraries.has(each) === side));
   }
 
   private visitChild(value: unknown, parent: AnyNode): void {
@@ -179,7 +235,13 @@ class Rewriter implements Editor {
           this.moduleBodies.add(childrenOf(node.arguments[0]!).flatMap(childrenOf)[0]);
           const { file, isEntry, packageName } = this.originOf(node)!;
           const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
-          return this.wrap(start, end, '$sim.module(', `, ${module})`);
+          const lazy = this.isInLibrary ? '$sim.libraries.lazy(() => ' : '';
+          const closeLazy = this.wrap(node.start, node.end, lazy, lazy && `, ${end - start})`);
+          const close = this.wrap(start, end, '$sim.module(', `, ${module})`);
+          return () => {
+            close();
+            closeLazy();
+          };
         }
         if (this.isTypeScriptImport(node))
           return this.wrap(node.start, node.end, '$sim.callable(', ')');
@@ -204,6 +266,15 @@ class Rewriter implements Editor {
         if (parent?.type === 'Program' && node.kind === 'var' && this.originOf(node)?.isLexical)
           this.replace({ start: node.start, end: node.start + 'var'.length }, 'let');
         return undefined;
+      case 'VariableDeclarator': {
+        // A library that reads the clock while it loads cannot be reused, so drop a needless read.
+        const isTopLevel = this.functions.every((each) => this.moduleBodies.has(each));
+        if (!this.isInLibrary || !isTopLevel) return undefined;
+        const [, name, callee] = PLAIN_CALL.exec(this.code.slice(node.start, node.end)) ?? [];
+        if (name && this.code.indexOf(name) === this.code.lastIndexOf(name))
+          this.insert(node.init!.start, `${callee!} === globalThis.Date.now ? 0 : `);
+        return undefined;
+      }
       case 'ExpressionStatement': {
         // A branch without braces has no room for the statement that `markStatement` adds.
         const site = parent?.type === 'IfStatement' ? this.siteOf(node) : undefined;
@@ -291,7 +362,8 @@ class Rewriter implements Editor {
     }
     const { packageName = '' } = this.originOf(body) ?? {};
     if (packageName === '') return undefined;
-    const note = `$sim.latest.package = ${JSON.stringify(packageName)}`;
+    const count = this.isInLibrary ? ', $sim.latest.calls++' : '';
+    const note = `$sim.latest.package = ${JSON.stringify(packageName)}${count}`;
     if (body.type !== 'BlockStatement') return this.wrap(body.start, body.end, `(${note}, `, ')');
     this.insert(body.start + 1, `${note};`);
     return undefined;
@@ -364,8 +436,10 @@ class Rewriter implements Editor {
     return this.originOf(node)?.site?.();
   }
 
-  insert(position: number, text: string): void {
-    this.edits.push({ start: position, end: position, text });
+  insert(position: number, text: string): { text: string } {
+    const edit = { start: position, end: position, text };
+    this.edits.push(edit);
+    return edit;
   }
 
   replace({ start, end }: { start: number; end: number }, text: string): void {

@@ -4,8 +4,11 @@ import { PLUGIN_REPLACE_ADVICE, REPLACE_ADVICE } from '../process-types';
 import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { program } from './current-realm';
 
-/** The package whose function or loop started last, unless the user's code has run since. */
-export const latest = { package: '' };
+/**
+ * The package whose function or loop started last, unless the user's code has run since, and the
+ * number of calls of library functions in a plug-in's turn.
+ */
+export const latest = { package: '', calls: 0 };
 
 /** Captures the stack. The result, which is much slower, adds the cause and the fix to a problem. */
 export function captureAdvice(): (problem: string) => string {

@@ -26,6 +26,9 @@ let inactive: Changes = new Map();
 const touched: Changes = new Map();
 let areGuardsInPlace = false;
 
+/** The function to call before the program changes each object of a reused library. */
+export const watchers: { byObject?: WeakMap<object, () => void> } = {};
+
 /** The boots of a plug-in also share the objects of the runtime. */
 export function share<T>(value: T, name: string): T {
   if (!program.plugin || !isObject(value) || sharedObjects.has(value)) return value;
@@ -40,9 +43,11 @@ export function share<T>(value: T, name: string): T {
  * @param key the only property that will change, if that is known
  */
 export function changing<T>(target: T, key?: PropertyKey): T {
-  if (!isShared(target) || touched.has(target)) return target;
-  if (key === undefined) touched.set(target, propertiesOf(target));
-  else keep(target, key, propertyOf(target, key));
+  const object = target as object;
+  watchers.byObject?.get(object)?.();
+  if (!isShared(object) || touched.has(object)) return target;
+  if (key === undefined) touched.set(object, propertiesOf(object));
+  else keep(object, key, propertyOf(object, key));
   return target;
 }
 
@@ -60,7 +65,7 @@ export function changesSoFar(): Changes {
   return inactive;
 }
 
-export function isShared(target: unknown): target is object {
+export function isShared(target: unknown): boolean {
   return sharedObjects.has(target);
 }
 
@@ -95,7 +100,9 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
     const native = owner[name];
     if (native === undefined) return [];
     const guard = (target: unknown, ...args: unknown[]) =>
-      isShared(target) ? native(changing(target), ...adapt(target, args)) : native(target, ...args);
+      isShared(target)
+        ? native(changing(target), ...adapt(target as object, args))
+        : native(target, ...args);
     return { owner, name, native, guard };
   }),
 );

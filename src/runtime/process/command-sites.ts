@@ -5,13 +5,15 @@
 
 import type { CommandOrigin } from '../process-types';
 import { captureAdvice } from './advice';
+import { program } from './current-realm';
 import { currentSite, isObject } from './execution';
 
 const created = new WeakMap<object, CommandOrigin>();
 const encoded: CommandOrigin[] = [];
 export let commandCount = 0;
 
-const here = () => ({ site: currentSite(), withAdvice: captureAdvice() });
+/** Capturing a stack is slow, and nothing refuses the commands of a plug-in. */
+const here = () => ({ site: currentSite(), withAdvice: program.plugin ? String : captureAdvice() });
 
 export function commandCreated(command: unknown): void {
   if (!isObject(command)) return;

@@ -105,7 +105,8 @@ export class BareNode {
     return this.ownView;
   }
 
-  private host(): StoreHost & HostWithFiles & { tickMicros: number | undefined } {
+  private host(): StoreHost &
+    HostWithFiles & { tickMicros: number | undefined; libraryCache: object } {
     const { self, boot, log } = this;
     const { setup, stepper, monitor, validates } = this.cluster;
     const { random } = stepper.nodes[self]!;
@@ -124,6 +125,7 @@ export class BareNode {
       self,
       boot,
       tickMicros: setup.scenario.tickMicros,
+      libraryCache: setup.libraryCache,
       random: { below: (bound) => random.below(bound) },
       monotonicNow: now,
       wallNow: now,

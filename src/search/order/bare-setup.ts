@@ -8,6 +8,7 @@ import type { AdaptedPlugin } from '../../plugins/running/adapted-plugin';
 import { type AdaptedStore, referenceTo } from '../../plugins/running/attached-store';
 import type { MembershipChange } from '../../plugins/running/store-api';
 import { ringOf } from '../../hash-table/ring/placement/initial-ring';
+import type { LibraryCache } from '../../runtime/process-types';
 import { withFreshModules } from '../../scenario/builder/plugins';
 import { noticeTicksOf, optionsOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 import { ringPlan, type Scenario, startingNodes, startTick } from '../../scenario/model/scenario';
@@ -40,6 +41,13 @@ export class BareSetup {
   readonly arrived = new Set<string>();
   /** Undefined until a store uses its membership protocol. The run in which it first does is void. */
   views: View[] | undefined;
+  readonly libraryCache: LibraryCache = {
+    isEnabled: false,
+    instances: new Map(),
+    bytes: 0,
+    calls: 0,
+    jobs: 0,
+  };
   private readonly kinds = new Map<string, string>();
   private readonly replicas = new Map<string, Address[]>();
 

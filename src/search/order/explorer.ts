@@ -12,8 +12,12 @@ import { Visits } from './visits';
 
 /** The work of a boot, and of loading the plug-in's module, in calls of a handler. */
 const COST = { boot: 4, reload: 100 };
-/** Each boot of an async plug-in evaluates its libraries, of which this much counts as one call. */
+/** Evaluating this much of an async plug-in's code counts as one call. */
 const BYTES_PER_CALL = 4096;
+/** With libraries, a handler can cost a hundred times more, so its functions and jobs count too. */
+const LIBRARY_COST = { call: 1 / 32, job: 2 };
+/** The times that a seed's runs in the simulator boot each node, roughly. */
+const SIMULATED_BOOTS = 4;
 /** The runs that are repeated with a fresh instance of the module. */
 const PROBES = [4, 64];
 const EARLY_SCHEDULES = 300;
@@ -30,8 +34,6 @@ export class Explorer {
   readonly setup: BareSetup;
   schedules = 0;
   steps = 0;
-  /** The work so far, in calls of a handler. */
-  work = 0;
   /** The latest run, which a time limit may have aborted. */
   cluster: BareCluster | undefined;
   states = new Visits();
@@ -42,6 +44,8 @@ export class Explorer {
   private readonly shapes = new StateShapes();
   /** Whether the plug-in's module keeps state between runs. */
   private needsReload = false;
+  private ownWork = 0;
+  private handlers = 0;
 
   constructor(
     scenario: Scenario,
@@ -50,6 +54,23 @@ export class Explorer {
     private readonly properties?: PropertyCoverage,
   ) {
     this.setup = new BareSetup(scenario, seed);
+  }
+
+  /** The work so far, in calls of a handler. */
+  get work(): number {
+    return this.ownWork + this.libraryWork + this.setup.libraryCache.bytes / BYTES_PER_CALL;
+  }
+
+  /** Estimates the work of a run in the simulator. Without libraries, it is the number of events. */
+  workOfRun(events: number): number {
+    const { plugin, starts } = this.setup;
+    const boots = (SIMULATED_BOOTS * starts.length * plugin.libraryBytes) / BYTES_PER_CALL;
+    return events * (1 + this.libraryWork / Math.max(1, this.handlers)) + boots;
+  }
+
+  private get libraryWork(): number {
+    const { calls, jobs } = this.setup.libraryCache;
+    return calls * LIBRARY_COST.call + jobs * LIBRARY_COST.job;
   }
 
   /** Runs one schedule, and returns whether it fails. */
@@ -77,9 +98,10 @@ export class Explorer {
     cluster.play();
     source.end(stepper);
     this.schedules++;
+    this.handlers += cluster.handlers;
     this.steps += stepper.steps.length;
     const bootCost = COST.boot + Math.floor(setup.plugin.bootBytes / BYTES_PER_CALL);
-    this.work += 1 + cluster.handlers + bootCost * cluster.boots;
+    this.ownWork += 1 + cluster.handlers + bootCost * cluster.boots;
     if (setup.views !== views) {
       [this.states, this.changes] = [new Visits(), new Visits()];
       this.witnesses.clear();
@@ -112,7 +134,8 @@ export class Explorer {
 
   private begin(schedule: Schedule, reloads: boolean): BareCluster {
     if (reloads) this.setup.reload();
-    this.work += reloads ? COST.reload : 0;
+    this.setup.libraryCache.isEnabled = !reloads;
+    this.ownWork += reloads ? COST.reload : 0;
     const validates = reloads || this.schedules % VALIDATE_EVERY === 1;
     return (this.cluster = new BareCluster(this.setup, schedule, validates));
   }

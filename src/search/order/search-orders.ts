@@ -66,9 +66,9 @@ export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Step
   return { ...(run ?? timed), result: { ...result, ...found, bounds, caveats, coverage } };
 }
 
-function workOf(seed: string, events: number): number {
+function workOf(seed: string, timed: number): number {
   const shares = LONG_SHARES.find((each) => Number(seed) % each === 0) ?? 1;
-  return Math.min(WORK_MAX, shares * WORK_PER_EVENT * (events + SETUP_EVENTS));
+  return Math.min(WORK_MAX, shares * WORK_PER_EVENT * (timed + SETUP_EVENTS));
 }
 
 class OrderSearch {
@@ -101,7 +101,10 @@ class OrderSearch {
       seed.properties,
     );
     // Without a check, it can only find exceptions.
-    const budget = expect.length > 0 ? workOf(seed.seed, events) : events;
+    const budget = () => {
+      const timed = explorer.workOfRun(events);
+      return expect.length > 0 ? workOf(seed.seed, timed) : timed;
+    };
     const hasFailed = yield* exploreUpTo(budget, explorer);
     const { schedules, steps, setup, states, cluster } = explorer;
     this.add({ schedules, steps, states: states.hashes() }, setup.arrived);
@@ -164,13 +167,13 @@ class OrderSearch {
 }
 
 /** Returns whether the explorer's latest schedule has failed or hung. */
-function* exploreUpTo(budget: number, explorer: Explorer): Steps<boolean> {
+function* exploreUpTo(budget: () => number, explorer: Explorer): Steps<boolean> {
   let hasFailed = false;
   const repeat = () => {
     silenceConsole();
-    const end = Math.min(budget, explorer.work + SLICE_WORK);
+    const end = Math.min(budget(), explorer.work + SLICE_WORK);
     while (!hasFailed && explorer.work < end) hasFailed = explorer.explore();
-    return hasFailed || explorer.work >= budget;
+    return hasFailed || explorer.work >= budget();
   };
   try {
     yield { repeat };

@@ -17,15 +17,20 @@ import {
 import {
   countOf,
   hasOtherGenerator,
+  type Search,
   mergeShards,
   type SavedSearch,
   searchFile,
   type SeedRange,
 } from '../../../search/saved-search';
-import type { Scenario } from '../../../scenario/model/scenario';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
-import { GENERATOR_VERSION } from '../../../search/generate/generator-version';
+import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../../scenario/model/scenario';
+import {
+  GENERATOR_VERSION,
+  LIBRARY_GENERATOR_VERSION,
+} from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { interceptNextSignal } from '../../process/exit-hooks';
@@ -240,6 +245,18 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
   );
 }
 
+/** @throws InputError if seeds have already run with another budget for the explorer */
+function withGenerator({ found }: SavedSearch, search: Search, { cluster }: Scenario): Search {
+  const hasLibraries = pluginsIn(cluster).some(({ libraryBytes }) => libraryBytes > 0);
+  if (search.faults === 'none' || !hasLibraries) return search;
+  if (found.runs === 0 || search.generator === LIBRARY_GENERATOR_VERSION)
+    return { ...search, generator: LIBRARY_GENERATOR_VERSION };
+  throw new InputError(
+    '--resume',
+    `cannot resume this search, because its seeds explored fewer schedules of a plug-in with libraries; start a new search, or print its results with ${formatCommand('search')} --merge`,
+  );
+}
+
 async function mergeCommand(
   files: readonly string[],
   isJson: boolean,
@@ -284,7 +301,8 @@ async function searchSeeds(
   const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed };
   const scenarioFor = await createScenarioFactory(searched);
   const scenario = scenarioFor(String(firstSeed));
-  const saved = kept === undefined ? search : withCodeDigest(search, scenario);
+  const saved =
+    kept === undefined ? search : withGenerator(begun, withCodeDigest(search, scenario), scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
   if (!isJson) printTitle(scenario, formatSeedRange(part) + shard);
   const left = countOf(part) - begun.found.runs;
