@@ -2,7 +2,7 @@
 
 import { ReactorError } from '../simulation/execution-context';
 import { HangError } from '../simulation/hang-error';
-import { liftLeakGuard, withLeakGuard } from '../simulation/leak-guard';
+import { consoleOutput, liftLeakGuard, withLeakGuard } from '../simulation/leak-guard';
 import type { Kernel } from '../simulation/kernel';
 import type { Apps } from './apps/apps';
 import type { LastHandled } from './last-handled';
@@ -89,8 +89,11 @@ export function advanceUserCode(
     if (kernel.load > WARNING_LOAD && !warned.has(kernel)) {
       warned.add(kernel);
       const problem = `more than ${WARNING_LOAD} events are pending or have run in this tick`;
+      const { mutes } = consoleOutput;
+      consoleOutput.mutes = 0;
       // eslint-disable-next-line no-restricted-globals -- Output cannot affect the run.
       console.warn(`warning: the run may not end: ${problem}, in ${handled.description}`);
+      consoleOutput.mutes = mutes;
     }
     return isDone || kernel.log.count >= end;
   };

@@ -2,12 +2,15 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
+import { hasStory } from '../analysis/story/story';
+import type { FaultKindName } from '../common/fault-kinds';
 import { escapeControlCharacters } from '../common/input-error';
 import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { ASSERTION } from '../search/failure-identity';
+import { neededFaults } from '../search/needed-faults';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from '../common/system-error';
@@ -35,6 +38,8 @@ export interface Reproducer {
   /** The command that opens the viewer, if it can show the run. */
   readonly view: string | undefined;
   readonly notes: readonly string[];
+  /** The kinds of fault in the scenario. Undefined unless a plug-in has failed. */
+  readonly faults?: readonly FaultKindName[] | undefined;
 }
 
 /** Formats a run as a file in `directory` that names its seed and plug-ins. */
@@ -70,7 +75,8 @@ export function createReproducer(
     notes.push(`Shrink further: ${commandFor('shrink', file)}`);
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
-  return { file, scenario: text, isMinimal, changes, cause, view, notes };
+  const faults = hasStory(scenario, check) ? neededFaults(scenario) : undefined;
+  return { file, scenario: text, isMinimal, changes, cause, view, notes, faults };
 }
 
 interface SavedScenario {
@@ -94,10 +100,16 @@ function save(shrunk: SeededScenario, check: string): SavedScenario {
 }
 
 export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}): string[] {
-  const { file, scenario, isMinimal, changes, cause, view, notes } = reproducer;
+  const { file, scenario, isMinimal, changes, cause, view, notes, faults } = reproducer;
   const yaml = scenario.trimEnd().split('\n');
   const isShown = yaml.length <= SHOWN_MAX || file === undefined;
   const title = isMinimal ? 'Minimal' : isShrunk ? 'Partly shrunk' : 'Original';
+  const end = [...notes, ...(view === undefined ? [] : [`View: ${view}`])];
+  // A plug-in's story has the steps of the scenario.
+  if (faults !== undefined && file !== undefined)
+    return [...cause, '', `${title} scenario, saved as ${file}`, ...end].map(
+      escapeControlCharacters,
+    );
   return [
     ...(changes.length === 0 ? [] : [...changes, '']),
     `${title} scenario${file === undefined ? '' : `, saved as ${file}`}:`,
@@ -105,7 +117,6 @@ export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}
     '',
     ...cause,
     '',
-    ...notes,
-    ...(view === undefined ? [] : [`View: ${view}`]),
+    ...end,
   ].map(escapeControlCharacters);
 }

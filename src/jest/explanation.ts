@@ -11,8 +11,10 @@ import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../
 import { type CheckToExplain, explainRun, explanationOf } from '../application/explain-run';
 import { replayScenario } from '../history/replay-scenario';
 import { matcherLogOf } from '../search/assertion';
+import { causeOf } from '../search/cause';
+import { hasStory } from '../analysis/story/story';
 import { asRecorded, type ObservedRun } from './observation';
-import { seedVariable } from './seeds';
+import { MESSAGE_LINES_MAX, seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';
 import { formatExplanation } from '../analysis/explain/format-explanation';
 
@@ -35,7 +37,9 @@ export function explanationLines(
 ): readonly string[] {
   const setting = process.env[VARIABLE] ?? '';
   // A search adds its own explanation and commands.
-  if (setting === '') return matcherLogOf(run) ? [] : commandsFor(running, run, what !== undefined);
+  if (setting === '' && matcherLogOf(run)) return [];
+  if (setting === '')
+    return [...storyLines(run, what), ...commandsFor(running, run, what !== undefined)];
   if (setting.endsWith('.html')) return [writePage(setting, run)];
   const id = /^[0-9]{1,9}$/.test(setting) ? Number(setting) : undefined;
   const explained = id ?? what;
@@ -44,6 +48,18 @@ export function explanationLines(
     asRecorded(run)?.runPasses(explanationOf(run.scenario, explained)) ??
     explainRun(run.record(), run.now, explained);
   return formatExplanation(explanation, run.scenario, VARIABLE);
+}
+
+/** Returns the steps that led to the failed check of a plug-in. */
+function storyLines(run: ObservedRun, what: number | CheckToExplain | undefined): string[] {
+  if (typeof what !== 'object' || asRecorded(run)) return [];
+  const { expectation } = what;
+  if (!hasStory(run.scenario, expectation.check)) return [];
+  const replayed = { ...replayScenario(run.record()), durationTicks: run.now };
+  const scenario = { ...replayed, expect: [expectation], expectFailure: [] };
+  const options = { check: expectation.check, linesTaken: MESSAGE_LINES_MAX };
+  const lines = causeOf({ scenario, seed: run.seed }, options);
+  return lines.length === 0 ? [] : [...lines, ''];
 }
 
 function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {

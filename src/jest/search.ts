@@ -1,6 +1,7 @@
 /** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
 
 import { stripVTControlCharacters } from 'node:util';
+import { hasStory } from '../analysis/story/story';
 import { wrapLine } from '../analysis/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
 import { UNEXPECTED_PASS } from '../application/run-evaluator';
@@ -19,6 +20,7 @@ import { runSeedSync } from '../search/seed-run';
 import type { SeedRun } from '../search/single-run';
 import { describeSubject } from '../search/subject';
 import { verdictOf } from '../search/verdict';
+import { withoutConsole } from '../simulation/leak-guard';
 import { requireOptions } from './observation';
 import {
   type AddTest,
@@ -28,6 +30,7 @@ import {
   replayCommand,
   type SeedContext,
   seedsOf,
+  shortenError,
   withReplay,
 } from './seeds';
 import { runningScript, type RunningTest } from './test-command';
@@ -136,24 +139,29 @@ function prepareSearch(
     const run = runSeedSync({ scenario: written, seed }, mode, seedOptions);
     if (run.result.failure === undefined) return run.result;
     const original = run.asserted?.failure;
-    if (original === undefined) throw errorOf(failureLines(written, run, seed, shrink, running()));
+    if (original === undefined)
+      throw errorOf(withoutConsole(() => failureLines(written, run, seed, shrink, running())));
     const asserted = { ...watched!, written, scenario: run.scenario, seed, run: runOf, repeatPass };
     const { failure, lines } = shrink
-      ? loadShrinker().shrinkFailedAssertion(asserted, original, running().testPath, site.stack)
+      ? withoutConsole(() =>
+          loadShrinker().shrinkFailedAssertion(asserted, original, running().testPath, site.stack),
+        )
       : { failure: original, lines: [] };
     const { check, reason, thrown } = failure;
     const verdict = check === ASSERTION ? 'the assertion failed' : `${check}: failed: ${reason}`;
     const title = prose(`${written.name}, seed ${seed}: ${verdict}`);
     // With the assertion's own error, the test runner shows its diff and source line.
     const error = typeof thrown === 'string' ? errorOf([thrown]) : thrown;
-    throw appendToError(error, [...title, ...lines].join('\n'));
+    const isShortened = shrink && !isReplay() && hasStory(written, check);
+    throw appendToError(isShortened ? shortenError(error) : error, [...title, ...lines].join('\n'));
   };
   const search = () => {
     const results = new ResultAccumulator();
     // Unlike the other clocks, `uptime` keeps running under fake timers.
     const deadline = process.uptime() + maxMs / 1000;
     for (const [index, seed] of list.entries()) {
-      results.add(index, withReplay(runSeed, seed, running) as SeedResult);
+      const run = () => withReplay(runSeed, seed, running) as SeedResult;
+      results.add(index, isReplay() ? run() : withoutConsole(run));
       if (process.uptime() >= deadline) break;
     }
     const { hasPassed, lines } = summarize(first, results.results(), list, running());

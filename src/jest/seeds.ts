@@ -6,6 +6,7 @@ import { type RunningTest, testCommand } from './test-command';
 
 /** The environment variable that restricts `test.seeds` and `test.search` to one seed. */
 const VARIABLE = 'RINGSIM_SEED';
+export const MESSAGE_LINES_MAX = 10;
 const SEEDS_MAX = 1_000_000;
 
 /** The argument passed to the body of a seeded test. */
@@ -115,6 +116,20 @@ export function replayCommand(seed: string, running: RunningTest, shell = detect
  */
 export function seedVariable(seed: string, { currentTestName = '' }: RunningTest) {
   return currentTestName.endsWith(nameFor('', seed)) ? { [VARIABLE]: seed } : {};
+}
+
+/** Cuts a long message, such as the diff of `toEqual`, which would push a report off the screen. */
+export function shortenError(thrown: unknown): unknown {
+  const { message, stack = '' } = Object(thrown) as Partial<Error>;
+  const lines = typeof message === 'string' ? message.split('\n') : [];
+  if (lines.length <= MESSAGE_LINES_MAX) return thrown;
+  const kept = lines.slice(0, MESSAGE_LINES_MAX - 1);
+  const short = [
+    ...kept,
+    `... ${lines.length - kept.length} more lines, which a replay shows`,
+  ].join('\n');
+  // A new error has no `actual` and `expected`, from which a test runner would repeat the diff.
+  return Object.assign(new Error(short), { stack: stack.replace(message!, () => short) });
 }
 
 /** Appends a line to an error's message and to its stack, because jest prints the stack. */

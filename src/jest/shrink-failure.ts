@@ -3,6 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { formatHeadline } from '../analysis/explain/format/describe-event';
+import { hasStory } from '../analysis/story/story';
 import { WIDTH, wrapLine } from '../analysis/wrap-line';
 import { siteOf, siteOfStack } from '../common/failure-site';
 import { InputError } from '../common/input-error';
@@ -23,10 +24,14 @@ import type { AssertionFailure } from '../search/assertion';
 import { causeOf } from '../search/cause';
 import { changeLines } from '../search/changes';
 import type { FailureIdentity } from '../search/failure-identity';
+import { describeNeeded } from '../search/needed-faults';
 import { SEARCH_EFFORT, shrink } from '../search/shrink/shrink';
 import { type AssertedRun, shrinkAssertion } from '../search/shrink/shrink-assertion';
+import { MESSAGE_LINES_MAX } from './seeds';
 
 const MESSAGE_MAX = 300;
+/** The lines that a test runner adds to a report, such as an excerpt of the source. */
+const RUNNER_LINES = 4;
 
 /** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
 export function shrinkFailure(
@@ -38,7 +43,15 @@ export function shrinkFailure(
   const shrunk = finish(shrink(scenario, seed, failure, SEARCH_EFFORT), seed);
   if (shrunk === undefined) return [];
   const changes = changeLines(written, scenario, shrunk.scenario);
-  return report({ ...shrunk, check: failure.check, changes, cause: causeOf(shrunk) }, testPath);
+  return report(
+    {
+      ...shrunk,
+      check: failure.check,
+      changes,
+      cause: causeOf(shrunk, { linesTaken: RUNNER_LINES }),
+    },
+    testPath,
+  );
 }
 
 /**
@@ -68,17 +81,20 @@ export function shrinkFailedAssertion(
   };
   // The file omits the listed checks, which shrinking has ignored.
   const scenario = { ...run.scenario, expect: [], expectFailure: [saved] };
+  const isDump = hasStory(scenario, check) && before.length > MESSAGE_MAX / 2;
   const notes = [
     !isShrunk &&
       `Not shrunk: ${result}. It may keep state, such as a mock's calls; assert on the run instead.`,
-    before !== message && `Before shrinking: ${before}`,
+    before !== message && !isDump && `Before shrinking: ${before}`,
   ];
-  const changes = [
-    ...notes.flatMap((note) => (note === false ? [] : wrapLine(note))),
-    ...changeLines(written, whole, scenario),
-  ];
+  const remarks = notes.flatMap((note) => (note === false ? [] : wrapLine(note)));
+  const changes = [...remarks, ...changeLines(written, whole, scenario)];
   const selection = failure.expectation || events.length === 0 ? [] : eventLines(run, events);
-  const cause = [...selection, ...causeOf({ scenario, seed })];
+  const linesTaken = RUNNER_LINES + MESSAGE_LINES_MAX + remarks.length;
+  const cause = [
+    ...(hasStory(scenario, check) ? remarks : selection),
+    ...causeOf({ scenario, seed }, { linesTaken }),
+  ];
   const found = { scenario, seed, isMinimal, check, changes, cause };
   return { failure, lines: report(found, testPath, { isShrunk }) };
 }
@@ -114,7 +130,9 @@ function report(
 ): string[] {
   const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
   const commandFor = (name: string, file: string) => `npx ringsim ${name} ${file}`;
-  return ['', ...reproducerLines(createReproducer({ ...shrunk, scenario }, commandFor), options)];
+  const reproducer = createReproducer({ ...shrunk, scenario }, commandFor);
+  const needed = reproducer.faults ? [describeNeeded(reproducer.faults)] : [];
+  return ['', ...reproducerLines(reproducer, options), ...needed];
 }
 
 /**

@@ -1,22 +1,47 @@
-/** Summarizes why a shrunk scenario fails. */
+/** Summarizes why a scenario fails. */
 
 import { explainCheck } from '../analysis/explain/explain-check';
-import { wrapLine } from '../analysis/wrap-line';
-import { escapeControlCharacters } from '../common/input-error';
-import { createApplication } from '../application/create-application';
-import { explanationOf, runPasses } from '../application/explain-run';
-import type { SeededScenario } from '../scenario/model/seeding';
 import { formatExplanation } from '../analysis/explain/format-explanation';
+import { formatStory } from '../analysis/story/format-story';
+import { hasStory, storyOf, storyOfCheck } from '../analysis/story/story';
+import { wrapLine } from '../analysis/wrap-line';
+import { createApplication } from '../application/create-application';
+import { runPasses } from '../application/explain-run';
+import { escapeControlCharacters } from '../common/input-error';
+import type { SeededScenario } from '../scenario/model/seeding';
+import { withoutConsole } from '../simulation/leak-guard';
+import { CRASH } from './failure-identity';
 
 /** After this many lines, only the reason is added. */
 const ENOUGH_LINES = 35;
 const FRAMES_MAX = 3;
+/** With the usual lines around the longest story, a report has at most 45. */
+const STORY_LINES = { min: 12, max: 30 };
 
-/** @param seeded a scenario that lists its failure under `expectFailure`, or else throws */
-export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
-  const [expected] = scenario.expectFailure;
-  if (expected === undefined) return exceptionOf({ scenario, seed }).map(escapeControlCharacters);
-  const found = runPasses(seed, scenario, explainCheck(scenario, expected.check));
+/**
+ * @param check the check that fails; by default, the first under `expectFailure`, or else a crash
+ * @param linesTaken the lines that the report has beyond the usual ones
+ */
+export function causeOf(
+  seeded: SeededScenario,
+  { check = failedCheckOf(seeded), linesTaken = 0 } = {},
+): readonly string[] {
+  const linesMax = Math.max(STORY_LINES.min, STORY_LINES.max - linesTaken);
+  return withoutConsole(() => {
+    if (check === CRASH) return exceptionOf(seeded, linesMax);
+    const { scenario, seed } = seeded;
+    if (!hasStory(scenario, check)) return explanationOf(seeded, check);
+    const story = runPasses(seed, scenario, storyOfCheck(scenario, check));
+    return story === undefined ? [] : formatStory(story, scenario, linesMax);
+  });
+}
+
+function failedCheckOf({ scenario }: SeededScenario): string {
+  return scenario.expectFailure[0]?.check ?? CRASH;
+}
+
+function explanationOf({ scenario, seed }: SeededScenario, check: string): string[] {
+  const found = runPasses(seed, scenario, explainCheck(scenario, check));
   const explanation = 'names' in found ? [] : found[0]!.explanation;
   // The viewer shows these better.
   const omitted = ['chain', 'detail', ...(scenario.tickMicros === undefined ? [] : ['diagram'])];
@@ -32,23 +57,23 @@ export function causeOf({ scenario, seed }: SeededScenario): readonly string[] {
   return [...steps, ...cause].slice(1);
 }
 
-function exceptionOf({ scenario, seed }: SeededScenario): readonly string[] {
+function exceptionOf({ scenario, seed }: SeededScenario, linesMax: number): readonly string[] {
   const application = createApplication(scenario, seed);
   const handled = application.trackHandlers();
   try {
     application.advance();
     return [];
   } catch (error) {
-    const { message, cause } = error as Error;
-    const frames = (cause as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];
+    const { message, cause: thrown } = error as Error;
+    if (hasStory(scenario, CRASH)) {
+      const [what] = (thrown === undefined ? message : String(thrown as Error)).split('\n');
+      const reason = `The run crashed: ${what!}`;
+      const passes = storyOf(scenario, { check: CRASH, reason, evidence: [handled.event], thrown });
+      return formatStory(runPasses(seed, scenario, passes, true), scenario, linesMax);
+    }
+    const frames = (thrown as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];
     // Jest would take a line that starts with "at" for the end of the message.
     const calls = frames.slice(0, FRAMES_MAX).map((frame) => `  in ${frame}`);
-    const sections = scenario.schedule
-      ? runPasses(seed, scenario, explanationOf(scenario, handled.event), true)
-      : [];
-    const steps = sections.flatMap((each) =>
-      each.role === 'steps' ? [...formatExplanation([each], scenario), ''] : [],
-    );
-    return [...steps, ...wrapLine(`The run crashed: ${message}`), ...calls];
+    return [...wrapLine(`The run crashed: ${message}`), ...calls].map(escapeControlCharacters);
   }
 }

@@ -110,6 +110,18 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
   }
 }
 
+/** While there are `mutes`, the output of plug-ins reaches only `listener` and a test's spies. */
+export const consoleOutput = { mutes: 0, listener: undefined as Print | undefined };
+
+export function withoutConsole<T>(work: () => T): T {
+  consoleOutput.mutes++;
+  try {
+    return work();
+  } finally {
+    consoleOutput.mutes--;
+  }
+}
+
 /** Discards console output until the guard is lifted. */
 export function silenceConsole(): void {
   if (console.log !== discard) for (const name of CONSOLE_METHODS) replace(console, name, discard);
@@ -129,7 +141,10 @@ export function liftLeakGuard(): void {
 
 /** A console needs real clocks and timers, so it runs without the guard. */
 function allowOutput(name: string): Patch {
+  let isSpied = false;
   const unguarded: Print = (...values) => {
+    consoleOutput.listener?.(...values);
+    if (consoleOutput.mutes > 0 && !isSpied) return;
     const wasGuarding = restorers.length > 0;
     liftLeakGuard();
     try {
@@ -141,7 +156,10 @@ function allowOutput(name: string): Patch {
       if (wasGuarding) install();
     }
   };
-  return () => replace(console, name, unguarded);
+  return () => {
+    isSpied = 'mock' in Object(Reflect.get(console, name));
+    return replace(console, name, unguarded);
+  };
 }
 
 function forbid(owner: object, prefix: string, names: readonly string[]): Patch[] {

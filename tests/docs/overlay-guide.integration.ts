@@ -48,7 +48,7 @@ test.each([
 ])('a search reports "%s" for a planted bug', async (failure, part, instead) => {
   const { code, stdout } = await run(`${SEARCH} 20`, patchedProtocol(part, instead, TREE));
   expect([code, stdout]).toEqual([1, expect.stringContaining(failure)]);
-  expect(stdout).toContain('changed parent: none');
+  expect(stdout).toMatch(/parent:\snone\s→/);
 });
 
 test.each([

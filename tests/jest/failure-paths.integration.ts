@@ -48,14 +48,14 @@ const MODULES = {
 };
 
 const BUGS = {
-  removal: { keys: '', module: 'hasty', fault: 'partition', cause: /n\d removed n\d/ },
+  removal: { keys: '', module: 'hasty', fault: 'partition', cause: /removed n\d/ },
   guarded: {
     keys: '',
     module: 'guarded',
     fault: 'partition',
     cause: /violated.{0,20}keepsMembers/,
   },
-  kept: { keys: '', module: 'forgetful', fault: 'crash', cause: /n\d crashed/ },
+  kept: { keys: '', module: 'forgetful', fault: 'crash', cause: /n\d crash/ },
   stale: {
     keys: `replication: { r: 1, w: 1 }, workload: { operations: [
       { at: '1s', operation: 'put', key: 'k', value: 'old', coordinator: 'n1' },

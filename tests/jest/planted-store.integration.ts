@@ -62,16 +62,16 @@ function messageOf(name: string): string | undefined {
 
 test('the report shows the handler that acknowledges too early', () => {
   const message = messageOf('planted')!.replaceAll(/\s+/g, ' ');
-  expect(message).toMatch(/workload: operations: .* faults: .*partition/);
-  expect(message).toMatch(/on store\.ack from n\d \(after that of n\d\): the \w+ succeeded/);
+  expect(message).toMatch(/store\.js:23 ack \{id: \d\} from n\d ⇒ \w+ "\w+" succeeded/);
+  expect(message).toContain('Faults needed: partition.');
   expect(message).toMatch(/Replay: [^(]+\(\S*store\.test\.js:6/);
   expect(messageOf('fixed')).toBeUndefined();
 });
 
-test('the report ends on the cause, after the steps', () => {
-  const paragraphs = messageOf('planted')!.split('\n\nView: ')[0]!.split('\n\n');
-  expect(paragraphs).toContainEqual(expect.stringMatching(/^Steps /));
-  expect(paragraphs.at(-1)).not.toMatch(/^Steps /);
+test('the cause comes before the steps, and the report fits on a screen', () => {
+  const [report = ''] = messageOf('planted')!.split(/\n +at /);
+  expect(report).toMatch(/^a read of .*\n\n +1 /ms);
+  expect(report.split('\n').length).toBeLessThanOrEqual(45);
 });
 
 test('the saved file alone reproduces the failure from another directory', async () => {
@@ -81,7 +81,7 @@ test('the saved file alone reproduces the failure from another directory', async
 });
 
 test('an exception shows its line, and a module that exports another store is not named', () => {
-  expect(messageOf('variant')).toMatch(/in Object\.onMessage \(.*store\.js:19:/);
-  expect(messageOf('variant')).toContain('store: MODULE');
+  expect(messageOf('variant')).toMatch(/The run crashed: Error: no quorum \(store\.js:19\)/);
+  expect(messageOf('variant')).toContain('To run the file, set its `store`');
   expect(messageOf('variant')).not.toContain('View:');
 });

@@ -319,7 +319,8 @@ test('shrinking keeps a plug-in, although the built-in protocol fails too', () =
     { duration: '9s', nodes: 2, expect: [{ detectionTime: { all: '1s' } }] },
     { protocol },
   );
-  expect(reportOf(scenario.at('5s').crash('n2'), { seeds: 1 })).toContain('protocol: forgetful');
+  const report = reportOf(scenario.at('5s').crash('n2'), { seeds: 1 });
+  expect(a.here.read(/shrunk\/\S+yaml/.exec(report)![0])).toContain('protocol: forgetful');
 });
 
 describe('the search of a plug-in', () => {

@@ -59,7 +59,7 @@ test.each([
     'the explorer',
     'search x.yaml --faults --jobs 1 --fail-fast --seeds 2',
     /^exit 0.*Explored: \d\d+ schedules/,
-    /^exit 1.*linearizable.*Steps of the schedule/,
+    /^exit 1.*linearizable.*(PUT|POST) \/.* from n\d.*Faults needed/,
   ],
 ])('%s passes a correct server, and finds a stale cache', async (_, command, passed, failed) => {
   load(CLIENTS);

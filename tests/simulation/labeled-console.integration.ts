@@ -27,8 +27,13 @@ const linesOf = (output: string) => output.match(/\[n.*/g);
 const runTests = (command: string) =>
   a.here.shell(`NO_COLOR=1 '${ROOT}'/node_modules/.bin/${command} 2>&1`).stdout;
 
-test.each(['run --no-logs', 'search --seeds 1'])("%s prints a plug-in's lines", (command) => {
-  expect(linesOf(a.here.run(...command.split(' '), 'mine.yaml').stdout)).toEqual(LINES);
+test.each(['', ' --faults'])("run%s prints a plug-in's lines once", (flag) => {
+  const { stdout } = a.here.run(...`run mine.yaml --no-logs${flag}`.split(' '));
+  expect(linesOf(stdout)!.filter((line) => line.includes('tick 70]'))).toEqual(LINES);
+});
+
+test('a search discards them', () => {
+  expect(a.here.run('search', 'mine.yaml', '--seeds', '1').stdout).toMatch(/^mine.*\nThe run met/);
 });
 
 test('Vitest prints them, and later lines too', () => {

@@ -10,19 +10,22 @@ import type { Call, CallGraph, Message } from '../explain/slice/call-graph';
 import type { TimedPlan } from '../explain/times';
 import { stepOf } from '../state/fault-steps';
 import { isFault } from './select-calls';
-import type { Source, StoryStep } from './types';
+import type { SourceFinder } from './source-finder';
+import type { StoryStep } from './types';
 
 /** These only open, maintain or close a connection. */
 const HANDSHAKE = /^tcp (connect|accept|window|probe|alive|end)$/;
+/** The history adds this to a message whose name is also that of a built-in one. */
+const QUALIFIER = /^(store|protocol)\./;
 
 export interface StepContext extends TimedPlan {
   readonly graph: CallGraph;
-  readonly sources: ReadonlyMap<Call, Source>;
+  readonly finder: SourceFinder;
   readonly changesOf: (call: Call) => Change[];
 }
 
 export function describeSteps(selected: Map<Call, number>, context: StepContext): StoryStep[] {
-  const { graph, sources, changesOf } = context;
+  const { graph, finder, changesOf } = context;
   // A handshake continues the step that began it.
   const ownerOf = (call: Call): Call =>
     call.input && HANDSHAKE.test(call.input.type) && changesOf(call).length === 0
@@ -47,10 +50,13 @@ export function describeSteps(selected: Map<Call, number>, context: StepContext)
       input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(trigger, context),
       isFault: isFault(trigger),
       cause: cause < 0 ? undefined : cause,
-      source: sources.get(call),
+      source: finder.sources.get(call),
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
-      effects: [...new Set(effects.flatMap((each) => describeEffect(each, context)))],
+      effects: [
+        ...new Set(effects.flatMap((each) => describeEffect(each, context))),
+        ...(finder.printed.get(call) ?? []),
+      ],
       distance: selected.get(call)!,
     };
   });
@@ -59,7 +65,7 @@ export function describeSteps(selected: Map<Call, number>, context: StepContext)
 function nameOf({ type, fields }: Message): string {
   if (type === 'operation') return 'request';
   if (type === 'answer') return 'response';
-  return type.endsWith(REPLY_SUFFIX) && 'call' in fields() ? 'reply' : type;
+  return type.endsWith(REPLY_SUFFIX) && 'call' in fields() ? 'reply' : type.replace(QUALIFIER, '');
 }
 
 function contentOf(message: Message): string {
@@ -67,7 +73,7 @@ function contentOf(message: Message): string {
   const { call, body, value, data, ...rest } = fields;
   if (message.type === 'operation') return describeRequest(fields);
   if (message.type === 'answer') return name;
-  if (name !== message.type) return value === undefined ? name : `${name} ${formatValue(value)}`;
+  if (name === 'reply' && call !== undefined) return value === undefined ? name : `${name} ${formatValue(value)}`;
   if ('sourcePort' in fields && !('connection' in fields)) return `${name} ${formatValue(data)}`;
   return formatMessage(name, call === undefined ? fields : { value, data, ...rest, ...body! });
 }

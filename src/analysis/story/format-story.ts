@@ -14,6 +14,7 @@ import type { Source, Story, StoryStep } from './types';
 
 const ITEMS_MAX = 5;
 const READS_MAX = 3;
+const HEAD_LINES_MAX = 6;
 const INPUT_COLUMN_MAX = 24;
 const INPUT_MAX = 90;
 
@@ -25,9 +26,8 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
     return `  It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
   });
   const title = source ? `${headline} (${formatSource(source)})` : headline;
-  const head = [title, ...abridge(values, READS_MAX)]
-    .map(escapeControlCharacters)
-    .flatMap(wrapLine);
+  const wrap = (line: string) => abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
+  const head = [title, ...abridge(values, READS_MAX)].flatMap(wrap);
   const end = stuck ? ['', ...formatStuck(stuck, scenario, formatSource)] : [];
   const tail = end.map(escapeControlCharacters).flatMap(wrapLine);
   if (steps.length === 0) return [...head, ...tail];
@@ -81,8 +81,10 @@ function formatSteps(all: readonly StoryStep[], shown: Set<StoryStep>, scenario:
     const cells = [right('number'), right('time'), left('node'), isNarrow ? left('input') : ''];
     const head = ` ${[...cells, left('source')].filter((cell) => cell !== '').join('  ')}  `;
     const text = isNarrow ? row.outcome : row.input + (row.outcome && ` ⇒ ${row.outcome}`);
-    const [first, ...rest] = wordsOf(text);
     const indent = ' '.repeat(Math.min(head.length + 2, WIDTH / 2));
+    const [first, ...rest] = text
+      .split(/(?<=[;⇒] )/)
+      .flatMap((phrase) => (head.length + 2 + phrase.length > WIDTH ? wordsOf(phrase) : phrase));
     const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
     return lines.map((line) => line.trimEnd());
   });

@@ -5,7 +5,7 @@ import { EVENT_LEVELS } from '../../history/history';
 import type { EventView } from '../../host/base/events';
 import type { LineObserver } from '../../plugins/async/loader';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
-import { diffStates, snapshotOf } from '../explain/format/state-diff';
+import { diffStates, formatState, snapshotOf } from '../explain/format/state-diff';
 import type { Call, CallGraph } from '../explain/slice/call-graph';
 import { isFault } from './select-calls';
 import type { Source } from './types';
@@ -17,6 +17,9 @@ const ACTIONS = ['send', 'record', 'recordServed', 'updateView'];
 export class SourceFinder implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
   readonly sources = new Map<Call, Source>();
+  /** The console output of each call. */
+  readonly printed = new Map<Call, string[]>();
+  private running: Call | undefined;
   private readonly left: Set<Call>;
   /** The running call, until its line is certain. */
   private open: { call: Call; lines: number; state?: unknown; frame?: number } | undefined;
@@ -35,19 +38,18 @@ export class SourceFinder implements PluginSink {
   }
 
   get isDone(): boolean {
-    return this.left.size === 0 && this.open === undefined;
+    return this.left.size === 0 && this.running === undefined;
   }
 
   on({ id, cause }: EventView): void {
     const call = this.graph.callOf.get(id);
-    if (call && this.left.delete(call)) this.open = { call, lines: 0 };
+    if (call && this.left.delete(call)) this.open = { call: (this.running = call), lines: 0 };
     if (this.exact.includes(id) && call?.trigger.id !== id)
       this.exactCall = this.graph.callOf.get(cause);
   }
 
   afterHandler(): void {
-    this.exactCall = undefined;
-    this.open = undefined;
+    this.open = this.running = this.exactCall = undefined;
   }
 
   private settle(source: Source | undefined): void {
@@ -55,6 +57,16 @@ export class SourceFinder implements PluginSink {
     this.sources.set(this.exactCall!, { file: source.file, line: source.line });
     this.open = this.exactCall = undefined;
   }
+
+  readonly onPrint = (...values: unknown[]): void => {
+    const { running, printed } = this;
+    if (running === undefined) return;
+    const words = values.map((each) =>
+      typeof each === 'string' ? each : formatState(snapshotOf(each)),
+    );
+    if (!printed.has(running)) printed.set(running, []);
+    printed.get(running)!.push(`printed ${formatState(words.join(' '))}`);
+  };
 
   watch(monitor: PropertyMonitor): void {
     const { create, isAsync } = monitor.plugin;

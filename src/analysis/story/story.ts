@@ -8,11 +8,14 @@ import type { EventView } from '../../host/base/events';
 import { isConvergenceCheck, traitsOfCheck } from '../../scenario/model/check-traits';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
+import { consoleOutput } from '../../simulation/leak-guard';
 import { RunChecks } from '../checks/run-checks';
+import { explainVerdict } from '../explain/explain-check';
 import type { Change } from '../explain/format/state-diff';
 import type { Passes } from '../explain/passes';
 import { type Call, CallGraph } from '../explain/slice/call-graph';
 import { watchChanges } from '../explain/slice/state-changes';
+import { sectionOf } from '../explain/types';
 import { findViolationEnd } from '../explain/violation-end';
 import { describeSteps } from './describe-steps';
 import { PropertyReader } from './property-reader';
@@ -21,6 +24,7 @@ import { SourceFinder } from './source-finder';
 import { anchorsOf, StuckWatcher, withSources } from './stuck';
 import type { Story } from './types';
 
+const PROPERTIES = ['invariants', 'eventually'];
 const ANCHORS_MAX = 12;
 
 /** A failed verdict, or an exception with the ID of the event whose handler threw. */
@@ -40,18 +44,27 @@ export function hasStory({ cluster }: Scenario, check: string): boolean {
 /** Returns undefined unless a check of that name fails. */
 export function* storyOfCheck(scenario: Scenario, check: string): Passes<Story | undefined> {
   const checks = new RunChecks(scenario);
-  const { verdicts, expected } = checks.finish(
-    yield { sinks: checks.sinks, isEnough: () => false },
-  );
-  const all = [...expected.map(({ verdict }) => verdict), ...verdicts];
-  const failed = all.find((each) => each.check === check && each.verdict === 'fail');
-  return failed && (yield* storyOf(scenario, failed));
+  const run = yield { sinks: checks.sinks, isEnough: () => false };
+  const { verdicts, expected } = checks.finish(run);
+  const all = [...expected, ...verdicts.map((verdict) => ({ verdict, expectation: undefined }))];
+  const failed = all.find(({ verdict }) => verdict.check === check && verdict.verdict === 'fail');
+  if (failed === undefined) return undefined;
+  const story = yield* storyOf(scenario, failed.verdict);
+  if (PROPERTIES.includes(check)) return story;
+  if (failed.expectation?.check === 'assertion')
+    return { ...story, headline: `The assertion failed (${failed.expectation.source})` };
+  // The explainer of a built-in check knows what it expected. Its first sentence repeats the event.
+  const passes = explainVerdict(scenario, failed.verdict, failed.expectation, run.counts.events);
+  let pass = passes.next();
+  while (pass.done !== true) pass = passes.next({ ...(yield pass.value), omitsIds: true });
+  const [, why] = /\. (.+)\.$/.exec(sectionOf(pass.value, 'headline')?.text ?? '') ?? [];
+  return why === undefined ? story : { ...story, headline: `${story.headline}. ${why}` };
 }
 
 /** Each pass needs a live run, and must tolerate an exception that ends it. */
 export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const { check, reason, thrown } = failure;
-  const isProperty = check === 'invariants' || check === 'eventually';
+  const isProperty = PROPERTIES.includes(check);
   const cited = failure.evidence.slice(0, isProperty ? 1 : undefined);
   const isAtEnd = isConvergenceCheck(check) || cited.length === 0;
   let last = isAtEnd ? Infinity : Math.max(...cited);
@@ -118,7 +131,9 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
     ? cited.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
     : [];
   const finder = new SourceFinder(graph, selected.keys(), exact);
+  consoleOutput.listener = finder.onPrint;
   yield { sinks: [finder], isEnough: () => finder.isDone };
+  consoleOutput.listener = undefined;
   const { tickMicros } = scenario;
   const context = {
     ...plan,
@@ -126,7 +141,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
     omitsIds: true,
     graph,
     changesOf,
-    sources: finder.sources,
+    finder,
   };
   const { event } = reader;
   const headline =

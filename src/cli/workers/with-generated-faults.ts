@@ -3,6 +3,7 @@
 import type { FaultMode } from '../../search/saved-search';
 import type { SeededScenario } from './drive-run';
 import type { SeedRun } from '../../search/single-run';
+import { withoutConsoleAsync } from './without-console';
 
 /**
  * Returns the scenario with its generated faults, or unchanged if `mode` is `none`. This runs the
@@ -15,6 +16,6 @@ export async function withGeneratedFaults(
   if (mode === 'none') return seeded;
   // Loaded on demand, to keep the generator out of the startup time of other runs.
   const { runSeed } = await import('./seed-run.js');
-  const { scenario, crashTick } = await runSeed(seeded, mode);
+  const { scenario, crashTick } = await withoutConsoleAsync(() => runSeed(seeded, mode));
   return { scenario, seed: seeded.seed, crashTick };
 }

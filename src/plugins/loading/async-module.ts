@@ -3,6 +3,7 @@
 import { InputError } from '../../common/input-error';
 import { createRuntime } from '../../runtime/create-process';
 import { APPS_EPOCH_MS, type CompiledProgram, type ProcessHost } from '../../runtime/process-types';
+import { consoleOutput } from '../../simulation/leak-guard';
 import type { ActingNode, LoadedPlugin, PluginRuntime } from '../async/loader';
 import { fields } from '../running/field-types';
 import { isAsync, originOf, withWireMessages } from '../definition/async-definition';
@@ -27,6 +28,8 @@ const MACHINE: Partial<ProcessHost> = {
   wallMs: () => APPS_EPOCH_MS,
   monotonicMs: () => 0,
   print(stream, text) {
+    // A module also loads outside any run, where the leak guard cannot mute it.
+    if (consoleOutput.mutes > 0) return consoleOutput.listener?.(text.trimEnd());
     // eslint-disable-next-line no-restricted-globals -- Output cannot affect the run.
     console[stream === 'stdout' ? 'log' : 'error']('%s', text.replace(/\n$/, ''));
   },

@@ -150,7 +150,7 @@ describe('a plug-in that sends itself six numbers', () => {
   test('the cause of an exception lists the steps', () => {
     const scenario = reproducerOf(scenarioOf('throw new RangeError()'))!;
     expect(causeOf({ scenario, seed: '1' }).join('\n')).toMatch(
-      /6\. n\d received number .*The run crashed/s,
+      /^The run crashed.* 7 +n\d +number \{n: 1\} from/s,
     );
   });
 

@@ -5,7 +5,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { BLIND, type Case, CHORD, TUNED, writeCase } from './cases';
 
@@ -36,7 +36,9 @@ function search(each: Case, first: number) {
     process.exitCode = 1;
   }
   const steps = Number(/Explored: .*? (\d+) steps/.exec(report)?.[1]);
-  const length = stdout.match(/^ +- (\{ )?\w+:|(?<=[[,] )\{ \w+:/gm)?.length ?? 0;
+  const [file] = /shrunk\/\S+yaml/.exec(stdout) ?? [];
+  const saved = file === undefined ? '' : readFileSync(`${cwd}/${file}`, 'utf8');
+  const length = saved.match(/^ +- (\{ )?\w+:|(?<=[[,] )\{ \w+:/gm)?.length ?? 0;
   return { isFound, seeds, steps, length, cpu: user! + system!, elapsed: elapsed! };
 }
 

@@ -122,9 +122,9 @@ test('a search saves a few steps, which replay, and pass once the bug is fixed',
   const flags = ['--faults', '--store', 's.ts', '--seeds', '1', '--jobs', '1'];
   const { stdout } = await runCli(a.here, 'search', 'raft.yaml', ...flags);
   expect(stdout).toMatch(
-    /Steps of the schedule:.* received append .* changed .*log: \d → \d entr/s,
+    /append\s.*log:\s\d\s→\s\d\sentr/s,
   );
-  expect(stdout).toMatch(/schedule.steps 0 → \d+/);
+  expect(stdout.split('\n').length).toBeLessThanOrEqual(45);
   const file = `shrunk/${readdirSync(a.here.at('shrunk'))[0]!}`;
   const load = () => loadScenario(a.here.at(file));
   expect(load().schedule!.steps.length).toBeLessThanOrEqual(25);

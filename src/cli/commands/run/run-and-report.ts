@@ -50,6 +50,9 @@ import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import type { FaultMode } from '../../../search/saved-search';
 
+/** A story takes several replays, so a longer run leaves it to `explain`. */
+const TOLD_EVENTS_MAX = 1_000_000;
+
 export interface ReportFlags {
   readonly files: readonly string[];
   readonly seed: string | undefined;
@@ -78,6 +81,8 @@ export interface Runner {
     seed: string,
     sinks: readonly EventSink[],
   ): Application | Promise<Application>;
+  /** Returns the steps behind a plug-in's failed check or, without `check`, its exception. */
+  tell?(seeded: SeededScenario, check?: string): Promise<readonly string[]>;
   /** Processes about `maxEvents` events, and returns whether the run is complete. */
   advance(application: Application, maxEvents: number): boolean | Promise<boolean>;
   /** Returns the lines that say why each of these tests of the course lost points. */
@@ -159,7 +164,16 @@ async function runOne(
   try {
     saver = runner.createSaver?.({ scenario, seed }, files);
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
-    const recorded = await record(runner, scenario, seed, files, saver, isShown);
+    const tell = async (check?: string) =>
+      (isShown && (await runner.tell?.({ scenario, seed }, check))) || [];
+    const recorded = await record(runner, scenario, seed, files, saver, isShown).catch(
+      async (error: unknown) => {
+        // An exception of a plug-in is the cause of the error that reports it.
+        if (error instanceof InputError && error.cause)
+          for (const line of await tell()) printLine(line);
+        throw error;
+      },
+    );
     const { file } = named;
     const own = formatFaultFlag(faults) + formatPluginFlags(paths);
     // `explain` has no `--part` flag.
@@ -173,8 +187,12 @@ async function runOne(
     };
     files.commit();
     saver?.commit();
-    if (!flags.json)
-      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? []);
+    const { expected: all = [] } = recorded.evaluation;
+    const failed = all.filter(({ verdict }) => verdict.verdict === 'fail');
+    const { verdict } = failed.find(({ result }) => result === 'fail') ?? failed[0] ?? {};
+    const isShort = recorded.run.counts.events <= TOLD_EVENTS_MAX;
+    const story = verdict && isShort ? await tell(verdict.check) : [];
+    if (!flags.json) await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? [], story);
     const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
     const outcome = grade === undefined ? { expected } : { grade };
@@ -250,6 +268,7 @@ async function printReport(
   flags: ReportFlags,
   runner: Runner,
   written: readonly string[],
+  story: readonly string[],
 ): Promise<void> {
   const color = await loadColors();
   const { result, summary, unmet } = report.evaluation;
@@ -264,6 +283,7 @@ async function printReport(
         printLine(escapeControlCharacters(`${verdict.check}: passed: ${verdict.reason}`));
     }
   }
+  for (const line of story) printLine(line);
   for (const line of ineffectiveStepLines(report.idleSteps))
     printLine(escapeControlCharacters(line));
   const failuresFirst = unmet.toSorted((a, b) => Number(a.isUndecided) - Number(b.isUndecided));

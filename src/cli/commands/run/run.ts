@@ -7,6 +7,7 @@ import { InputError } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { advance } from '../../workers/advance';
 import { runPasses } from '../../workers/drive-run';
+import { pluginsIn } from '../../../scenario/model/cluster-plugins';
 import { startRun } from '../../workers/start-run';
 import { command, requireScenarioFiles, withScenarioFlags } from '../../flags/command';
 import { RunEvaluator } from '../../../application/run-evaluator';
@@ -115,6 +116,7 @@ export interface RunFlags extends ReportFlags {
   readonly saveOptions: SaveOptions;
 }
 
+const SUMMARY_LINES = 4;
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
 async function runCommand(flags: RunFlags): Promise<number> {
@@ -148,6 +150,13 @@ async function runCommand(flags: RunFlags): Promise<number> {
     },
     createSaver: (seeded, files) => new RunSaver(seeded, flags.saveOptions, files, flags.files),
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
+    tell: async (seeded, check = 'crash') => {
+      if (pluginsIn(seeded.scenario.cluster).length === 0) return [];
+      const { hasStory } = await import('../../../analysis/story/story.js');
+      if (!hasStory(seeded.scenario, check)) return [];
+      const { causeOf } = await import('../../../search/cause.js');
+      return ['', ...causeOf(seeded, { check, linesTaken: SUMMARY_LINES }), ''];
+    },
     start: startRun,
     advance,
     describeMistakes: async (seeded, tests) => {

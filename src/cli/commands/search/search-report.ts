@@ -17,9 +17,11 @@ import {
 } from '../../../search/saved-search';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { withoutConsoleAsync } from '../../workers/without-console';
 import { skippedChecks } from '../../../search/generate/checks';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
-import { distinctStatesOf } from '../../../search/order/explored';
+import { describeNeeded } from '../../../search/needed-faults';
+import { distinctStatesOf, exploredLines } from '../../../search/order/explored';
 import { formatJson } from '../../terminal/json';
 import { NO_LOGS } from '../../files/run-directory';
 import {
@@ -37,6 +39,8 @@ import type { Scheduled } from './search-runs';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
+/** The usual height of a failure and its replay command. */
+const GROUP_LINES = 3;
 /** `explain` would keep the cause of every event of a runaway run in memory. */
 const EXPLAINED_MAX = 10_000_000;
 
@@ -109,7 +113,8 @@ export async function printSearch(
     printCommands(replayOnly(failure, search));
     const reproducer = await reproduce(failure, report);
     const { replay: _, ...commands } = buildCommands(failure, report, reproducer);
-    if (reproducer === undefined || report.shrinking?.directory !== undefined)
+    const isBrief = answer?.faults !== undefined;
+    if ((reproducer === undefined && !isBrief) || report.shrinking?.directory !== undefined)
       printCommands(commands);
     answer ??= reproducer;
   }
@@ -122,9 +127,11 @@ export async function printSearch(
   if (hasOtherGenerator(search))
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
   const bounds = boundsLines(found.bounds, scenario.tickMicros);
-  for (const line of [...notes, ...coverageLines(coverage), ...bounds])
+  // After a failure of user code, what the search did not test is noise.
+  const needed = answer?.faults;
+  for (const line of needed ? exploredLines(coverage.explored) : [...notes, ...coverageLines(coverage), ...bounds])
     printProse(escapeControlCharacters(line));
-  for (const line of goalLines) printLine(escapeControlCharacters(line));
+  for (const line of needed ? [] : goalLines) printLine(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   if (answer !== undefined) {
     const { reproducerLines } = await import('../../../io/reproducer.js');
@@ -138,7 +145,10 @@ export async function printSearch(
   const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} ${met}.`;
   const gaps =
     missing.length > 0 ? ['The search is undecided, because some seeds did not run.'] : [];
-  const verdict = [...(problems.length > 0 ? problems : [allMet, ...gaps]), ...faults];
+  const verdict = [
+    ...(problems.length > 0 ? problems : [allMet, ...gaps]),
+    ...(needed ? [describeNeeded(needed)] : faults),
+  ];
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
 }
@@ -255,5 +265,6 @@ async function reproduce(
       : await withGeneratedFaults({ scenario: written, seed }, faults);
   const { shrinkFailure } = await import('./shrink-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
-  return shrinkFailure(written, seeded, failure, signal, out);
+  const others = (found.failures.length + found.undecided.length - 1) * GROUP_LINES;
+  return withoutConsoleAsync(() => shrinkFailure(written, seeded, failure, signal, out, others));
 }

@@ -5,6 +5,7 @@ import { InputError } from '../../../common/input-error';
 import type { SeedResult } from '../../../search/results';
 import type { FaultMode } from '../../../search/saved-search';
 import { runSeed } from '../../workers/seed-run';
+import { withoutConsoleAsync } from '../../workers/without-console';
 import { parseYamlFile } from '../../../io/load-scenario';
 import type { WorkerJob } from '../../workers/worker-pool';
 import { loadPlugins } from '../../files/plugin-modules';
@@ -35,7 +36,9 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
       const seed = String(searched.firstSeed + piece);
       try {
         const seeded = { scenario: scenarioFor(seed), seed };
-        const { result, scenario } = await runSeed(seeded, searched.faults, { checksAll: true });
+        const { result, scenario } = await withoutConsoleAsync(() =>
+          runSeed(seeded, searched.faults, { checksAll: true }),
+        );
         const { cluster: _cluster, ...scheduled } = scenario;
         const isOrderRun = scenario.schedule !== undefined && !seeded.scenario.schedule;
         return isOrderRun ? { ...result, scheduled } : result;

@@ -17,6 +17,7 @@ import { ShrinkDirectory } from '../shrink/shrink-directory';
 /**
  * Returns undefined if the failure cannot be shrunk.
  * @param out a directory for all the files of `shrink`, which also lifts the limit on the effort
+ * @param linesTaken the lines of the report that other failures need
  */
 export async function shrinkFailure(
   written: Scenario,
@@ -24,6 +25,7 @@ export async function shrinkFailure(
   found: FailureIdentity,
   signal: AbortSignal,
   out: string | undefined,
+  linesTaken: number,
 ): Promise<Reproducer | undefined> {
   try {
     const failure = found.code === UNCLASSIFIED ? await findFailure(seeded) : found;
@@ -32,7 +34,8 @@ export async function shrinkFailure(
     const smallest = await findSmallest(seeded, failure, signal, effortMax);
     if (smallest === undefined) return undefined;
     const changes = changeLines(written, seeded.scenario, smallest.scenario);
-    const shrunk = { ...smallest, check: found.check, changes, cause: causeOf(smallest) };
+    const cause = causeOf(smallest, { linesTaken });
+    const shrunk = { ...smallest, check: found.check, changes, cause };
     if (out === undefined) return createReproducer(shrunk, formatCommand);
     const text = reproducerYaml(shrunk, out);
     const { file } = await new ShrinkDirectory(out, []).write(shrunk, failure, text);

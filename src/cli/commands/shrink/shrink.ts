@@ -28,6 +28,9 @@ import { loadPlugins } from '../../files/plugin-modules';
 import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { withoutConsoleAsync } from '../../workers/without-console';
+import { hasStory } from '../../../analysis/story/story';
+import { describeNeeded, neededFaults } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
 import { textFlag } from '../../flags/flag-types';
 
@@ -66,7 +69,8 @@ export const shrink = command({
     const given = isSavedRunPath(file!) ? loadSavedInput : loadScenarioInput;
     const { seeded, inputs } = given(file!, seed, plugins);
     const directory = new ShrinkDirectory(out, inputs);
-    return shrinkAndReport(await withGeneratedFaults(seeded, faults), file!, directory);
+    const generated = await withGeneratedFaults(seeded, faults);
+    return withoutConsoleAsync(() => shrinkAndReport(generated, file!, directory));
   },
 });
 
@@ -115,11 +119,16 @@ async function shrinkAndReport(
   const shrunk = (await findSmallest(seeded, failure, signal)) ?? seeded;
   const text = reproducerYaml(shrunk, directory.path);
   const { again } = await directory.write(shrunk, failure, text);
-  if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
+  const isOfPlugin = hasStory(scenario, failure.check);
+  if (isOfPlugin) {
+    const { causeOf } = await import('../../../search/cause.js');
+    print(`\n${causeOf(shrunk, { check: failure.check }).join('\n')}\n\n`);
+  } else if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
   const end = signal.aborted ? 'Interrupted' : 'Done';
   const [before, after] = [describeSize(scenario), describeSize(shrunk.scenario)];
   const became = `${end}: ${before === after ? 'the scenario still has' : `reduced ${before} to`} ${after}.`;
-  printProse(escapeControlCharacters(became), `Rerun: ${again}`);
+  const needed = isOfPlugin ? ` ${describeNeeded(neededFaults(shrunk.scenario))}` : '';
+  printProse(escapeControlCharacters(became + needed), `Rerun: ${again}`);
   return signal.aborted ? (signal.reason as number) : 0;
 }
 

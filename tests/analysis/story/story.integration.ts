@@ -1,0 +1,117 @@
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+import { JestProject } from '../../jest/support/jest-project';
+
+const a = tempDirectoryPerTest();
+const REPORT_LINES_MAX = 45;
+
+const ELECTION = `const { protocol } = require('ringsim');
+module.exports = protocol({
+  name: 'election',
+  requests: { vote: {} },
+  create(host, { nodes }) {
+    let votedFor, votes = 0;
+    console.log('loaded');
+    async function ask(peer) {
+      const isGranted = await host.call(peer, { kind: 'vote' }, Infinity);
+      if (isGranted) votes++;
+    }
+    setTimeout(() => nodes.forEach(ask), 1000 * host.self);
+    function vote(from) {
+      console.log('asked by', from);
+      votedFor ??= from;
+      return votedFor === from;
+    }
+    return { onRequest: { vote }, inspect: () => ({ votedFor, isLeader: votes > 1 }) };
+  },
+  invariants: { oneLeader: (nodes) => [...nodes.values()].filter((n) => n.isLeader).length < 2 },
+  tolerates: ['delay', 'restart'],
+});`;
+
+/** Two nodes pass a counter back and forth. */
+const COUNTER = `const { membershipProtocol } = require('ringsim');
+module.exports = membershipProtocol({
+  name: 'counter',
+  ownsNode: true,
+  messages: { pass: {} },
+  create(host) {
+    let seen = 0;
+    if (host.self === 1) host.setTimer(5, () => host.send(2, { kind: 'pass', count: 1 }));
+    return {
+      onMessage(from, { count }) {
+        seen = count;
+        if (count === 70) throw new RangeError('too high');
+        host.send(from, { kind: 'pass', count: count + 1 });
+      },
+      inspect: () => ({ seen, unread: 0 }),
+    };
+  },
+  invariants: { isLow: (nodes) => [...nodes.values()].every((node) => node.seen < 60) },
+});`;
+
+const yamlOf = (nodes: number, rest = '') =>
+  `protocol: ./mine.js\nduration: 5s\ncluster: { nodes: ${nodes} }\n${rest}`;
+
+async function output(code: string, yaml: string, command: string) {
+  a.here.write('mine.js', code);
+  a.here.write('mine.yaml', yaml);
+  const { stdout } = await runCli(a.here, ...command.split(' '));
+  return stdout.replaceAll(/ +/g, ' ');
+}
+
+test('a timed run shows the steps behind the values that the property read', async () => {
+  const faults =
+    'faults: [{ at: 1500ms, crash: { nodes: [n2, n3], restartAfter: 1ms } }]\nexpect: [invariants]';
+  const text = await output(ELECTION, yamlOf(3, faults), 'run mine.yaml --no-logs');
+  expect(text).toContain(
+    'oneLeader failed (mine.js:20)\n It read isLeader: n1 true, n2 true, n3 false.',
+  );
+  expect(text).toContain('1 s n1 timer mine.js:12 sent vote to n1, n2, n3');
+  // The line is the one that changed the state, not the first or the last of the handler.
+  expect(text).toMatch(/n2 vote from n1 mine.js:15 votedFor: none → 1;\s+printed "asked by 1"/);
+  expect(text).toContain('n2 restart votedFor: 1 → none');
+  expect(text).toMatch(/n2 reply true from n\d mine.js:10 isLeader: false → true\n\n/);
+});
+
+test.each(['search mine.yaml --faults --seeds 1', 'shrink mine.yaml --faults'])(
+  '%s tells the story once, and names the faults that it needs',
+  async (command) => {
+    const text = await output(ELECTION, yamlOf(3), command);
+    expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
+    expect(text.match(/isLeader: false → true/g)).toHaveLength(2);
+    expect(text).not.toMatch(/call:|body:|\[n\d|^loaded|ruled out|Explored/m);
+    expect(text).toMatch(/Faults\sneeded:\s(delay,\s)?restart\./);
+  },
+  120_000,
+);
+
+test('a long story omits its most distant steps, and locates synchronous code', async () => {
+  const yaml = yamlOf(2, 'expect: [invariants]').replace('5s', '5s\nnetwork: { delay: 80ms }');
+  const text = await output(COUNTER, yaml, 'run mine.yaml --no-logs');
+  expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
+  expect(text).toContain('isLow failed (mine.js:18)\n It read seen: n1 60.\n\n');
+  expect(text).toMatch(/n1 pass \{count: 60\} from n2 mine.js:13 seen: 58 → 60/);
+  expect(text).toMatch(/^Left out \d\d less direct steps/m);
+});
+
+test('an exception is a story too', async () => {
+  const text = await output(COUNTER, yamlOf(2), 'run mine.yaml --no-logs');
+  expect(text).toContain('The run crashed: RangeError: too high (mine.js:12)');
+  expect(text).toContain('n1 pass {count: 70} from n2');
+});
+
+test("Jest shows the steps of a matcher's check, and shortens a long diff", () => {
+  const test = `const { cluster, runScenario } = require('ringsim');
+const scenario = cluster({ name: 'x', nodes: 2, duration: '65ms' }, { protocol: require('./mine') });
+test('matcher', () => expect(runScenario(scenario)).invariants());
+test.search(scenario, { seeds: 1, events: 'messages' }, (run) => {
+  expect([...run.events.where({ kind: 'delivered' })]).toEqual([]);
+});`;
+  const project = new JestProject({ 'mine.js': COUNTER.replace('< 60', '< 9'), 'a.test.js': test });
+  const [matcher, search] = Array.from(project.run().values(), (each) => each.failureMessages[0]!);
+  project.remove();
+  expect(matcher).toMatch(/isLow failed \(mine.js:18\).*seen: 7 → 9/s);
+  const [report = ''] = search!.split(/\n +at /);
+  expect(report).toMatch(/\d+ more lines.*pass \{count: 1\} from n1/s);
+  expect(report.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
+}, 120_000);
