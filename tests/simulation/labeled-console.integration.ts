@@ -33,7 +33,8 @@ test.each(['', ' --faults'])("run%s prints a plug-in's lines once", (flag) => {
 });
 
 test('a search discards them', () => {
-  expect(a.here.run('search', 'mine.yaml', '--seeds', '1').stdout).toMatch(/^mine.*\nThe run met/);
+  const { stdout } = a.here.run('search', 'mine.yaml', '--seeds', '1');
+  expect([stdout, linesOf(stdout)]).toEqual([expect.stringContaining('Rerun: '), null]);
 });
 
 test('Vitest prints them, and later lines too', () => {

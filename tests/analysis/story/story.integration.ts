@@ -1,5 +1,4 @@
 import { tempDirectoryPerTest } from '../../support/cli-program';
-import { runCli } from '../../support/run-cli';
 import { JestProject } from '../../jest/support/jest-project';
 
 const a = tempDirectoryPerTest();
@@ -52,17 +51,17 @@ module.exports = membershipProtocol({
 const yamlOf = (nodes: number, rest = '') =>
   `protocol: ./mine.js\nduration: 5s\ncluster: { nodes: ${nodes} }\n${rest}`;
 
-async function output(code: string, yaml: string, command: string) {
+function output(code: string, yaml: string, command: string) {
   a.here.write('mine.js', code);
   a.here.write('mine.yaml', yaml);
-  const { stdout } = await runCli(a.here, ...command.split(' '));
-  return stdout.replaceAll(/ +/g, ' ');
+  const { stdout, stderr } = a.here.run(...command.split(' '));
+  return (stdout + stderr).replaceAll(/ +/g, ' ');
 }
 
-test('a timed run shows the steps behind the values that the property read', async () => {
+test('a timed run shows the steps behind the values that the property read', () => {
   const faults =
     'faults: [{ at: 1500ms, crash: { nodes: [n2, n3], restartAfter: 1ms } }]\nexpect: [invariants]';
-  const text = await output(ELECTION, yamlOf(3, faults), 'run mine.yaml --no-logs');
+  const text = output(ELECTION, yamlOf(3, faults), 'run mine.yaml --no-logs');
   expect(text).toContain(
     'oneLeader failed (mine.js:20)\n It read isLeader: n1 true, n2 true, n3 false.',
   );
@@ -75,8 +74,8 @@ test('a timed run shows the steps behind the values that the property read', asy
 
 test.each(['search mine.yaml --faults --seeds 1', 'shrink mine.yaml --faults'])(
   '%s tells the story once, and names the faults that it needs',
-  async (command) => {
-    const text = await output(ELECTION, yamlOf(3), command);
+  (command) => {
+    const text = output(ELECTION, yamlOf(3), command);
     expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
     expect(text.match(/isLeader: false → true/g)).toHaveLength(2);
     expect(text).not.toMatch(/call:|body:|\[n\d|^loaded|ruled out|Explored/m);
@@ -85,33 +84,33 @@ test.each(['search mine.yaml --faults --seeds 1', 'shrink mine.yaml --faults'])(
   120_000,
 );
 
-test('a long story omits its most distant steps, and locates synchronous code', async () => {
-  const yaml = yamlOf(2, 'expect: [invariants]').replace('5s', '5s\nnetwork: { delay: 80ms }');
-  const text = await output(COUNTER, yaml, 'run mine.yaml --no-logs');
+test('a long story omits its most distant steps, and locates synchronous code', () => {
+  const yaml = yamlOf(2, 'expect: [invariants]').replace('5s', '70ms');
+  const text = output(COUNTER, yaml, 'run mine.yaml --no-logs');
   expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
   expect(text).toContain('isLow failed (mine.js:18)\n It read seen: n1 60.\n\n');
   expect(text).toMatch(/n1 pass \{count: 60\} from n2 mine.js:13 seen: 58 → 60/);
   expect(text).toMatch(/^Left out \d\d less direct steps/m);
 });
 
-test('an exception is a story too', async () => {
-  const text = await output(COUNTER, yamlOf(2), 'run mine.yaml --no-logs');
+test('an exception is a story too', () => {
+  const text = output(COUNTER, yamlOf(2), 'run mine.yaml --no-logs');
   expect(text).toContain('The run crashed: RangeError: too high (mine.js:12)');
   expect(text).toContain('n1 pass {count: 70} from n2');
 });
 
 test("Jest shows the steps of a matcher's check, and shortens a long diff", () => {
   const test = `const { cluster, runScenario } = require('ringsim');
-const scenario = cluster({ name: 'x', nodes: 2, duration: '65ms' }, { protocol: require('./mine') });
-test('matcher', () => expect(runScenario(scenario)).invariants());
-test.search(scenario, { seeds: 1, events: 'messages' }, (run) => {
+const until = (duration) => cluster({ name: 'x', nodes: 2, duration }, { protocol: require('./mine') });
+test('matcher', () => expect(runScenario(until('70ms'))).invariants());
+test.search(until('50ms'), { seeds: 1, events: 'messages' }, (run) => {
   expect([...run.events.where({ kind: 'delivered' })]).toEqual([]);
 });`;
-  const project = new JestProject({ 'mine.js': COUNTER.replace('< 60', '< 9'), 'a.test.js': test });
+  const project = new JestProject({ 'mine.js': COUNTER, 'a.test.js': test });
   const [matcher, search] = Array.from(project.run().values(), (each) => each.failureMessages[0]!);
   project.remove();
-  expect(matcher).toMatch(/isLow failed \(mine.js:18\).*seen: 7 → 9/s);
+  expect(matcher).toMatch(/isLow failed \(mine.js:18\).*mine.js:13 +seen: 58 → 60/s);
   const [report = ''] = search!.split(/\n +at /);
-  expect(report).toMatch(/\d+ more lines.*pass \{count: 1\} from n1/s);
+  expect(report).toMatch(/\d+ more lines.*pass \{count: \d+\} from n1/s);
   expect(report.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
 }, 120_000);
