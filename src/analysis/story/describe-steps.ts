@@ -73,7 +73,8 @@ function contentOf(message: Message): string {
   const { call, body, value, data, ...rest } = fields;
   if (message.type === 'operation') return describeRequest(fields);
   if (message.type === 'answer') return name;
-  if (name === 'reply' && call !== undefined) return value === undefined ? name : `${name} ${formatValue(value)}`;
+  if (name === 'reply' && call !== undefined)
+    return value === undefined ? name : `${name} ${formatValue(value)}`;
   if ('sourcePort' in fields && !('connection' in fields)) return `${name} ${formatValue(data)}`;
   return formatMessage(name, call === undefined ? fields : { value, data, ...rest, ...body! });
 }

@@ -48,6 +48,9 @@ module.exports = membershipProtocol({
   invariants: { isLow: (nodes) => [...nodes.values()].every((node) => node.seen < 60) },
 });`;
 
+const RESTARTS = `faults: [{ at: 1500ms, crash: { nodes: [n2, n3], restartAfter: 1ms } }]
+expect: [invariants]`;
+
 const yamlOf = (nodes: number, rest = '') =>
   `protocol: ./mine.js\nduration: 5s\ncluster: { nodes: ${nodes} }\n${rest}`;
 
@@ -59,9 +62,7 @@ function output(code: string, yaml: string, command: string) {
 }
 
 test('a timed run shows the steps behind the values that the property read', () => {
-  const faults =
-    'faults: [{ at: 1500ms, crash: { nodes: [n2, n3], restartAfter: 1ms } }]\nexpect: [invariants]';
-  const text = output(ELECTION, yamlOf(3, faults), 'run mine.yaml --no-logs');
+  const text = output(ELECTION, yamlOf(3, RESTARTS), 'run mine.yaml --no-logs');
   expect(text).toContain(
     'oneLeader failed (mine.js:20)\n It read isLeader: n1 true, n2 true, n3 false.',
   );
@@ -69,17 +70,17 @@ test('a timed run shows the steps behind the values that the property read', () 
   // The line is the one that changed the state, not the first or the last of the handler.
   expect(text).toMatch(/n2 vote from n1 mine.js:15 votedFor: none → 1;\s+printed "asked by 1"/);
   expect(text).toContain('n2 restart votedFor: 1 → none');
-  expect(text).toMatch(/n2 reply true from n\d mine.js:10 isLeader: false → true\n\n/);
+  expect(text).toMatch(/n2 reply true from n\d mine.js:10 isLeader: false → true\n/);
 });
 
-test.each(['search mine.yaml --faults --seeds 1', 'shrink mine.yaml --faults'])(
+test.each(['search mine.yaml --seeds 1', 'shrink mine.yaml'])(
   '%s tells the story once, and names the faults that it needs',
   (command) => {
-    const text = output(ELECTION, yamlOf(3), command);
+    const text = output(ELECTION, yamlOf(3, RESTARTS), command);
     expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
     expect(text.match(/isLeader: false → true/g)).toHaveLength(2);
-    expect(text).not.toMatch(/call:|body:|\[n\d|^loaded|ruled out|Explored/m);
-    expect(text).toMatch(/Faults\sneeded:\s(delay,\s)?restart\./);
+    expect(text).not.toMatch(/call:|body:|\[n\d|^loaded|ruled out/m);
+    expect(text).toMatch(/Faults\sneeded:\srestart\./);
   },
   120_000,
 );

@@ -121,9 +121,7 @@ test('a search saves a few steps, which replay, and pass once the bug is fixed',
   a.here.write('s.ts', raftWith(RAFT_BUGS['stale-append-truncates']!));
   const flags = ['--faults', '--store', 's.ts', '--seeds', '1', '--jobs', '1'];
   const { stdout } = await runCli(a.here, 'search', 'raft.yaml', ...flags);
-  expect(stdout).toMatch(
-    /append\s.*log:\s\d\s→\s\d\sentr/s,
-  );
+  expect(stdout).toMatch(/append\s.*log:\s\d\s→\s\d\sentr/s);
   expect(stdout.split('\n').length).toBeLessThanOrEqual(45);
   const file = `shrunk/${readdirSync(a.here.at('shrunk'))[0]!}`;
   const load = () => loadScenario(a.here.at(file));

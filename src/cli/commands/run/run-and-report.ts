@@ -192,7 +192,8 @@ async function runOne(
     const { verdict } = failed.find(({ result }) => result === 'fail') ?? failed[0] ?? {};
     const isShort = recorded.run.counts.events <= TOLD_EVENTS_MAX;
     const story = verdict && isShort ? await tell(verdict.check) : [];
-    if (!flags.json) await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? [], story);
+    if (!flags.json)
+      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? [], story);
     const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
     const outcome = grade === undefined ? { expected } : { grade };

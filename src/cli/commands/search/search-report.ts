@@ -129,7 +129,9 @@ export async function printSearch(
   const bounds = boundsLines(found.bounds, scenario.tickMicros);
   // After a failure of user code, what the search did not test is noise.
   const needed = answer?.faults;
-  for (const line of needed ? exploredLines(coverage.explored) : [...notes, ...coverageLines(coverage), ...bounds])
+  for (const line of needed
+    ? exploredLines(coverage.explored)
+    : [...notes, ...coverageLines(coverage), ...bounds])
     printProse(escapeControlCharacters(line));
   for (const line of needed ? [] : goalLines) printLine(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
