@@ -80,7 +80,7 @@ test.each(['search mine.yaml --seeds 1', 'shrink mine.yaml'])(
     expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
     expect(text.match(/isLeader: false → true/g)).toHaveLength(2);
     expect(text).not.toMatch(/call:|body:|\[n\d|^loaded|ruled out/m);
-    expect(text).toMatch(/Faults\sneeded:\srestart\./);
+    expect(text).toMatch(/Faults\s+needed:\s+restart\./);
   },
   120_000,
 );
