@@ -28,9 +28,10 @@ export async function driveRun(
   shouldStop: () => boolean = () => false,
   onCrash?: (error: Error) => void,
 ): Promise<RunRecord> {
-  const application = await startRun(scenario, seed);
-  const watching = typeof sinks === 'function' ? sinks(application) : sinks;
-  for (const sink of watching) application.subscribe(sink);
+  // A schedule emits events while it handles a crash, so listeners must subscribe before it does.
+  const application = await startRun(scenario, seed, typeof sinks === 'function' ? [] : sinks);
+  if (typeof sinks === 'function')
+    for (const sink of sinks(application)) application.subscribe(sink);
   const progress = new RunProgress(scenario, true);
   try {
     while (!(await advance(application, SLICE_EVENTS)) && !shouldStop()) {
