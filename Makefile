@@ -14,7 +14,7 @@ unexport MAKEFLAGS
 
 EVERYDAY := build run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
-MAINTENANCE := schema golden docs api site distclean
+MAINTENANCE := schema golden docs api site screenshot distclean
 BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-client bench-page \
   search-planted search-protocols search-mutants search-coverage
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
@@ -96,7 +96,7 @@ dist/vitest.mjs: dist/core.js
 	$(BUNDLE) --format=esm src/jest/vitest.mts --external:vitest --external:./core.js --outfile=$@
 
 # `view` inlines these into one HTML file. simulator.ts and reader.ts run in web workers.
-PAGE_ENTRIES := page.ts page.css colours.css page.html simulator.ts \
+PAGE_ENTRIES := page.ts page.css colours.css steps.css page.html simulator.ts \
   $(addprefix playground/,playground.ts playground.css playground.html reader.ts)
 dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
 	$(BIN)/esbuild $(addprefix src/viewer/,$(PAGE_ENTRIES)) --bundle --minify --entry-names=[name] \
@@ -153,6 +153,10 @@ docs: build ## Regenerates the anomalies guide and docs/stale-read.svg
 site: build ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js
 	node .build/site.js
+
+screenshot: build ## Retakes the README's picture of the viewer
+	$(BUNDLE) scripts/docs/screenshot.ts --external:playwright-core --outfile=.build/screenshot.js
+	node .build/screenshot.js
 
 # Builds silently, so that the compiler's commands do not bury the result.
 run: ## Runs testcases/create.conf

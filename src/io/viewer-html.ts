@@ -15,7 +15,7 @@ import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
 import { compileAsyncPlugin } from '../plugins/loading/async-plugin';
-import { compileModule } from '../plugins/loading/compile-module';
+import { compileModule, PACKAGE_FILE } from '../plugins/loading/compile-module';
 import { resolveModule } from '../plugins/loading/load-plugin';
 
 export { findViewerLimit as whyNotShown } from '../viewer/viewer-limits';
@@ -75,7 +75,15 @@ function withModules(run: ViewerRun): ViewerRun {
   );
   if (compiled.some(([, each]) => 'plugin' in each && each.plugin.fileUse !== 'none'))
     readProjectFiles(run);
-  return compiled.length === 0 ? run : { ...run, modules: Object.fromEntries(compiled) };
+  if (compiled.length === 0) return run;
+  // The last source is the plug-in itself, which may be in a package.
+  const files = compiled.flatMap(([, each]) =>
+    'runtime' in each
+      ? []
+      : each.sources.filter((file) => file === each.sources.at(-1) || !PACKAGE_FILE.test(file)),
+  );
+  const texts = files.filter(existsSync).map((file) => [file, readFileSync(file, 'utf8')] as const);
+  return { ...run, modules: Object.fromEntries(compiled), sources: Object.fromEntries(texts) };
 }
 
 /** A page holds only those of a project's files that have been read, which takes a run. */

@@ -14,6 +14,8 @@ import { RequestThrottle } from './worker/request-throttle';
 import { formatNumber } from './ui/format';
 import { describePlacement, drawRing, hostNear, type HostPositions } from './panels/ring';
 import { showConflict } from './panels/conflict-timeline';
+import type { Debugger } from './panels/debugger';
+import type { StateTable } from './worker/state-table';
 import { showFailure } from './panels/failure';
 import { drawStoreStates } from './panels/store-states';
 import { describePointers, pointersOf } from './panels/ring-pointers';
@@ -91,6 +93,8 @@ export class RunView implements PlayerListener {
   private readonly stateView: StateView;
   /** The events that explain the failure being shown. */
   private cause: FailureCause | undefined;
+  private failingKey = '';
+  private debugger: Debugger | undefined;
   /** Whether failures have a panel of their own. Runs that are shown side by side have none. */
   private hasFailurePanel = false;
   /** The node whose internal state is displayed. */
@@ -172,12 +176,16 @@ export class RunView implements PlayerListener {
 
   showFailure(response: ExplanationResponse): void {
     this.cause = response.explanation.cause;
+    this.failingKey = response.explanation.key ?? '';
     this.highlight = undefined;
     if (this.cause !== undefined) this.jump(this.cause.event, this.cause);
     if (!this.hasFailurePanel) return;
-    showFailure(this.view, this.outcome.checks, response, this.run, {
+    this.debugger = showFailure(this.view, this.outcome.checks, response, this.run, {
       explain: (check) => {
         this.request({ explainCheck: check });
+      },
+      follow: (event) => {
+        this.jump(event, undefined);
       },
       showTimeline: (event) => {
         if (event !== undefined) this.jump(event, undefined);
@@ -200,10 +208,10 @@ export class RunView implements PlayerListener {
     return () => drawRing(canvas, rows, [], columns, 0, [], undefined, ring);
   }
 
-  showStoreStates(states: readonly NodeStateResponse[], ring?: readonly PlacedNode[]): void {
+  showStoreStates(states: StateTable, ring?: readonly PlacedNode[]): void {
     this.storeStates.next();
     const panel = findPart(this.view, 'store-panel');
-    panel.replaceChildren(...drawStoreStates('Plug-in state', states, this.keyText));
+    panel.replaceChildren(...drawStoreStates('Plug-in state', states));
     panel.hidden = panel.childElementCount === 0;
     if (ring === undefined) return;
     this.pluginRing = ring;
@@ -356,6 +364,7 @@ export class RunView implements PlayerListener {
       this.timeLine.draw();
       this.draw();
     };
+    addEventListener('keydown', (event) => this.debugger?.onKey(event), { signal, capture: true });
     addEventListener('resize', drawAll, { signal });
     const colorScheme = matchMedia('(prefers-color-scheme: dark)');
     colorScheme.addEventListener('change', drawAll, { signal });
@@ -479,7 +488,8 @@ export class RunView implements PlayerListener {
     });
     if (this.inspectedNode !== undefined)
       this.states.request({ stateOf: this.inspectedNode, at: index });
-    if (outcome.hasPluginState === true) this.storeStates.request({ storeStatesAt: index });
+    if (outcome.hasPluginState === true)
+      this.storeStates.request({ storeStatesAt: index, key: this.keyText || this.failingKey });
     if (this.run.scenario.cluster.customStore === undefined && columns.keys.length > 1) {
       const [only] = this.shownKeys.size === 1 ? this.shownKeys : [];
       const selected = columns.keys[only ?? columns.key[this.highlight?.event ?? -1] ?? 0]!;

@@ -6,6 +6,7 @@ import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
 import { describeEvent } from '../analysis/explain/format/describe-event';
+import type { Story } from '../analysis/story/types';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
@@ -13,7 +14,7 @@ import { RunEvaluator } from '../application/run-evaluator';
 import { ownersOf, tokenRangeShares } from '../analysis/summary/ring-load';
 import { History } from '../history/history';
 import type { RunRecord } from '../history/run';
-import { type Address, isClient, parseAddress } from '../host/base/address';
+import { type Address, isClient, nodeName, parseAddress } from '../host/base/address';
 import { ringOf } from '../hash-table/ring/placement/initial-ring';
 import { escapeControlCharacters } from '../common/input-error';
 import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';
@@ -35,8 +36,8 @@ import { pluginRingAt } from './worker/plugin-ring';
 import { ownerOf, pluginsIn } from '../scenario/model/cluster-plugins';
 import { pluginStateOf } from '../analysis/explain/slice/state-changes';
 import { NodeInspector } from './worker/node-inspector';
+import { type StateTable, tabulate } from './worker/state-table';
 import type {
-  NodeStateResponse,
   WorkerResponse,
   ViewerOutcome,
   ViewerConflict,
@@ -64,6 +65,8 @@ const CAUSES_MAX = 10_000;
 const STORE_STATES_MAX = 10;
 /** In a larger cluster, a failure shows the state of only the nodes involved. */
 const ALL_STATES_MAX = 5;
+/** The table of states scrolls in the debugger, but elsewhere it displaces a diagram. */
+const FIELDS_MAX = { debugger: 40, other: 7 };
 const NO_RECORDED_STATE = {
   unavailable: 'To see the state of a recorded node, run: replay --until EVENT',
 };
@@ -89,7 +92,8 @@ page.onmessage = ({ data }) => {
     else if ('storeStatesAt' in data) {
       const nodes = addressesOf(run!.scenario.cluster);
       const ring = pluginRingAt(run!.scenario, states!, data.storeStatesAt);
-      page.postMessage({ storeStates: storeStates(data.storeStatesAt, nodes), ring });
+      const table = tabulate(statesAt(data.storeStatesAt, nodes), FIELDS_MAX.other, data.key);
+      page.postMessage({ storeStates: table, ring });
     } else if ('stateOf' in data) {
       const state = states === undefined ? NO_RECORDED_STATE : states.at(data.at, data.stateOf);
       page.postMessage({ nodeState: { node: data.stateOf, state } });
@@ -264,14 +268,31 @@ function explain(index: number): void {
 
 function explainCheck(check: number): void {
   const explanation = explainFailure(checks[check]!, history, run!, states);
-  const { cause, sequence } = explanation;
-  const { cluster } = run!.scenario;
-  const involved = (sequence?.lanes ?? []).map((name) => parseAddress(name)!);
-  const nodes = cluster.nodes <= ALL_STATES_MAX ? addressesOf(cluster) : involved;
-  const hasStates = cause !== undefined && showsState(cluster);
-  const found = hasStates ? storeStates(cause.event + 1, nodes) : [];
+  const { cause, sequence, story, key } = explanation;
+  const hasStates = cause !== undefined && showsState(run!.scenario.cluster);
+  const atFailure = (events: number) =>
+    tabulate(statesAt(events, nodesToShow(sequence?.lanes ?? [])), FIELDS_MAX.other, key);
+  const tables = story ? tabulateSteps(story, key) : hasStates ? [atFailure(cause.event + 1)] : [];
   const ring = hasStates ? pluginRingAt(run!.scenario, states!, cause.event + 1) : undefined;
-  page.postMessage({ failure: { check, explanation, states: found, ring } });
+  page.postMessage({ failure: { check, explanation, states: tables, ring } });
+}
+
+/** The fields keep their order from step to step: those that were read, then those that change. */
+function tabulateSteps({ reads, steps }: Story, key: string | undefined): StateTable[] {
+  const changes = steps.flatMap((step) => step.changes);
+  const paths = [...reads, ...changes].flatMap(({ path }) => [path, path.split(/[.[]/)[0]!]);
+  return steps.map(({ event, lastEvent }) => {
+    const nearest = steps.toSorted((a, b) => Math.abs(a.event - event) - Math.abs(b.event - event));
+    const nodes = nodesToShow(nearest.map(({ node }) => node));
+    return tabulate(statesAt(lastEvent, nodes), FIELDS_MAX.debugger, key, paths);
+  });
+}
+
+/** @param involved names of hosts, most relevant first */
+function nodesToShow(involved: readonly string[]): readonly Address[] {
+  const { cluster } = run!.scenario;
+  if (cluster.nodes <= ALL_STATES_MAX) return addressesOf(cluster);
+  return [...new Set(involved)].flatMap((name) => parseAddress(name) ?? []);
 }
 
 /** The state of other protocols is a membership view, which the table of nodes shows. */
@@ -282,12 +303,15 @@ function showsState(cluster: Scenario['cluster']): boolean {
 }
 
 /** Returns what a plug-in's `inspect()` returns on each node after some number of events. */
-function storeStates(events: number, nodes: readonly Address[]): NodeStateResponse[] {
+function statesAt(events: number, nodes: readonly Address[]): Map<string, unknown> {
   const shown = nodes.filter((node) => !isClient(node)).slice(0, STORE_STATES_MAX);
-  return shown.map((node) => {
-    const state = states!.at(events, node) as object | undefined;
-    return { node, state: state && (pluginStateOf(run!.scenario, state) ?? {}) };
-  });
+  const entries = shown
+    .sort((a, b) => a - b)
+    .map((node) => {
+      const state = states!.at(events, node) as object | undefined;
+      return [nodeName(node), state && (pluginStateOf(run!.scenario, state) ?? {})] as const;
+    });
+  return new Map(entries);
 }
 
 // Without an export, esbuild treats this entry point as CommonJS and wraps every module it imports.

@@ -136,8 +136,8 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     expect(await texts('.banner.failure')).toEqual([
       'c1 violated always(no order is counted twice) (bug.mjs:10)',
     ]);
-    expect(await page.locator('.source').textContent()).toMatch(/^bug.mjs:10\n.*redis.incr/s);
-    expect(await page.locator('.source .failing').textContent()).toMatch(/^> +10 +always\(/);
+    expect(await page.locator('.site').textContent()).toBe('bug.mjs:10');
+    expect(await page.locator('.source .current').textContent()).toMatch(/^ *always\(/);
   });
 
   test('explains a clicked course test', async () => {
@@ -162,7 +162,7 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     await page.goto(pathToFileURL(a.here.at('raft.run.html')).href);
     await page.locator('.shown').waitFor();
     expect(await page.locator('.verdict').textContent()).toBe('The run stopped with an exception.');
-    expect(await page.locator('.source').textContent()).toMatch(/^> +\d+ +throw new Error/m);
+    expect(await page.locator('.source .current').textContent()).toBe("throw new Error('oops');");
     await page.locator('.failure-panel .store-states', { hasText: 'commitIndex' }).waitFor();
     await page.locator('.store-panel', { hasText: 'commitIndex' }).waitFor();
     expect(await page.locator('.time-line').getAttribute('aria-label')).toContain('1 elected');
@@ -224,6 +224,9 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     expect(await tab.page.locator('.verdict.fail').textContent()).toBe(
       'The run reproduces the failure of acknowledgedWritesSurvive.',
     );
+    expect(await tab.page.locator('.words h2').textContent()).toBe(
+      'acknowledgedWritesSurvive failed',
+    );
     expect(await tab.page.locator('.shrink').textContent()).toBe('');
   });
 
@@ -264,16 +267,11 @@ schedule:
       );
       await open('twice.yaml', '--store', 'mine.ts');
       const { page } = tab;
-      await page.locator('.slice').first().waitFor();
-      const elections = await page.locator('.step', { hasText: 'elected' }).allTextContents();
+      const elections = await page.locator('.row', { hasText: 'elected' }).allTextContents();
       expect(elections).toHaveLength(2);
-      for (const row of elections) expect(row).toMatch(/vote \{term: (\d+)}.*elected \(term \1\)/);
-      expect(await page.locator('.slice span', { hasText: 'received requestVote' }).count()).toBe(
-        2,
-      );
-      expect(await page.locator('.slice').first().textContent()).toContain(
-        'isLeader: false → true',
-      );
+      for (const row of elections)
+        expect(row).toMatch(/vote \{term: (\d+)}.*isLeader: ?false ?→ ?true/);
+      expect(await page.locator('.row', { hasText: /requestVote.*from/ }).count()).toBe(2);
     });
 
     test('has a command that shrinks its generated faults', async () => {

@@ -14,7 +14,7 @@ describeInBrowser("a plug-in's ring", () => {
     await runCli(a.here, 'view', join(ROOT, 'examples/chord/split.yaml'), '--out', 'page.html');
     await page.goto(pathToFileURL(a.here.at('page.html')).href);
     expect(await page.locator('.failure-pointers').textContent()).toMatch(/^2 separate rings/);
-    expect(await page.locator('.slice').first().textContent()).toMatch(/changed successors: .* → /);
+    expect(await page.locator('.row').last().textContent()).toMatch(/successors: .* → /);
     await page.getByLabel('Simulated time').fill('2900');
     await page.locator('.pointers', { hasText: /^One ring of 6 nodes\.$/ }).waitFor();
   });

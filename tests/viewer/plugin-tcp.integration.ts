@@ -19,7 +19,7 @@ faults: [{ at: 450ms, crash: { nodes: n1, unsynced: lost, restartAfter: 10ms } }
     );
     await runCli(a.here, 'view', 'x.yaml', '--seed', '1', '--out', 'page.html');
     await tab.page.goto(pathToFileURL(a.here.at('page.html')).href);
-    await tab.page.locator('.slice', { hasText: 'sent tcp data "lock" to n1' }).first().waitFor();
+    await tab.page.locator('.row', { hasText: 'tcp data "lock" from' }).first().waitFor();
     expect(await tab.page.locator('body').textContent()).toContain(
       'violated the invariant oneHolder',
     );

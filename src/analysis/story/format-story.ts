@@ -10,7 +10,7 @@ import { formatChange } from '../explain/format/state-diff';
 import { timeOf } from '../explain/times';
 import { WIDTH, wrapLine } from '../wrap-line';
 import { formatStuck } from './stuck-text';
-import type { Source, Story, StoryStep } from './types';
+import type { Read, Source, Story, StoryStep } from './types';
 
 const ITEMS_MAX = 5;
 const READS_MAX = 3;
@@ -21,10 +21,7 @@ const INPUT_MAX = 90;
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
   const { headline, source, reads, steps, stuck } = story;
-  const values = reads.map(({ path, values }) => {
-    const all = Object.entries(values).map(([node, value]) => `${node} ${value}`);
-    return `  It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
-  });
+  const values = reads.map((read) => `  ${formatRead(read)}`);
   const title = source ? `${headline} (${formatSource(source)})` : headline;
   const wrap = (line: string) => abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
   const head = [title, ...abridge(values, READS_MAX)].flatMap(wrap);
@@ -39,6 +36,11 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
     const lines = [...head, '', ...rows, ...(omitted > 0 ? [note] : []), ...tail];
     if (lines.length <= linesMax || nearest.length === 1) return lines;
   }
+}
+
+export function formatRead({ path, values }: Read): string {
+  const all = Object.entries(values).map(([node, value]) => `${node} ${value}`);
+  return `It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
 }
 
 export function formatSource(source: Source | undefined): string {

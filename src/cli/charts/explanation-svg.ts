@@ -3,6 +3,7 @@
  * and the chain of events that caused it.
  */
 
+import columnsOf from 'string-width';
 import {
   type AppCalls,
   type Explanation,
@@ -12,7 +13,11 @@ import {
   sectionOf,
 } from '../../analysis/explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
-import { element, type Markup } from './markup';
+import { formatRead, formatSource } from '../../analysis/story/format-story';
+import { formatStuck } from '../../analysis/story/stuck-text';
+import type { Story } from '../../analysis/story/types';
+import { drawStory, type Shape } from '../../viewer/diagram/story-diagram';
+import { type Content, element, type Markup } from './markup';
 import { ARROW_ENDS } from './message-arrows';
 import { DIAGRAM_STYLE, messageDiagram } from './message-diagram';
 import { wrapText } from './text-wrap';
@@ -63,19 +68,44 @@ export function renderExplanationSvg(explanation: Explanation, about: string): s
     text.bottom += GAP;
     return [text.add(`${name!}:`, 'muted'), lines.map((line) => text.addLine(line, drawing))];
   });
-  const height = text.bottom + MARGIN;
+  return renderSvg(title, text.bottom, DIAGRAM_STYLE, [head, diagram.markup, body]);
+}
+
+/** Renders a failure of user code, with the same steps as the terminal and the viewer. */
+export function renderStorySvg(story: Story, ticks: TickLength, about: string): string {
+  const text = new TextFlow(MARGIN);
+  const title = story.headline + (story.source ? ` (${formatSource(story.source)})` : '');
+  const head = [
+    text.add(about, 'muted'),
+    text.add(title, 'title'),
+    story.reads.map((read) => text.add(formatRead(read), 'plain')),
+  ];
+  const { picture, height } = drawStory(story.steps, ticks, columnsOf);
+  const y = text.bottom + GAP;
+  const steps = element('svg', { y, height }, toMarkup(picture));
+  text.bottom = y + height + GAP;
+  const stuck = story.stuck ? formatStuck(story.stuck, ticks, formatSource) : [];
+  const tail = stuck.map((line) => text.add(line, 'plain', MARGIN + (line.search(/\S/) * GAP) / 2));
+  return renderSvg(title, text.bottom, readViewerAsset('steps.css'), [head, steps, tail]);
+}
+
+function toMarkup(shape: Shape | string): Content {
+  if (typeof shape === 'string') return shape;
+  return element(shape.name, shape.attributes, shape.content.map(toMarkup));
+}
+
+function renderSvg(title: string, bottom: number, style: string, content: Content): string {
+  const height = bottom + MARGIN;
   const size = { width: WIDTH, height, viewBox: `0 0 ${WIDTH} ${height}` };
   const box = { x: 0.5, y: 0.5, width: WIDTH - 1, height: height - 1, rx: 8 };
   const svg = element(
     'svg',
     { xmlns: 'http://www.w3.org/2000/svg', ...size, role: 'img' },
     element('title', {}, escapeControlCharacters(title)),
-    element('style', {}, readViewerAsset('colours.css') + STYLE + DIAGRAM_STYLE),
+    element('style', {}, readViewerAsset('colours.css') + STYLE + style),
     ARROW_ENDS,
     element('rect', { ...box, class: 'paper' }),
-    head,
-    diagram.markup,
-    body,
+    content,
   );
   return `${svg.source}\n`;
 }

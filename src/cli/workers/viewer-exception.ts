@@ -1,13 +1,11 @@
 /** Tells the viewer how a run ends: with which fingerprint and exception, or in an endless loop. */
 
-import { existsSync, readFileSync } from 'node:fs';
-import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { escapeControlCharacters } from '../../common/input-error';
-import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
 import { HANDLER_KINDS } from '../../application/last-handled';
 import { expecting } from '../../io/viewer-html';
 import type { EventView } from '../../host/base/events';
+import type { SourceSite } from '../../runtime/process-types';
 import type { ViewerRun } from '../../viewer/worker/protocol';
 import { endingAt } from '../../search/times';
 import { printProse } from '../terminal/terminal';
@@ -49,13 +47,11 @@ export async function withException({ scenario, seed }: SeededScenario): Promise
   printProse(`The run stops with an exception: ${line}`);
   if (!(error instanceof UserCodeError)) return { ...run, exception: { message: line } };
   const message = escapeControlCharacters(error.problem);
-  return { ...run, exception: { message, source: sourceAt(error.frame) } };
+  return { ...run, exception: { message, site: siteOf(error.frame) } };
 }
 
-/** Returns the numbered lines around the location of a stack frame. */
-function sourceAt(frame = ''): SourceExcerpt | undefined {
-  const [, location, number] = /^at (?:.*? \()?(.+):(\d+):\d+\)?$/.exec(frame) ?? [];
-  const path = location?.startsWith('file:') === true ? fileURLToPath(location) : location;
-  if (path === undefined || !existsSync(path)) return undefined;
-  return formatSourceExcerpt(basename(path), readFileSync(path, 'utf8'), Number(number));
+function siteOf(frame = ''): SourceSite | undefined {
+  const [, path, line] = /^at (?:.*? \()?(.+):(\d+):\d+\)?$/.exec(frame) ?? [];
+  if (path === undefined) return undefined;
+  return { file: path.startsWith('file:') ? fileURLToPath(path) : path, line: Number(line) };
 }

@@ -1,6 +1,7 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
-import { formatSourceExcerpt, type SourceExcerpt } from '../../common/source-excerpt';
+import { Debugger } from './debugger';
+import { drawSource, nameOfSite } from './source';
 import { describePointers, pointersOf } from './ring-pointers';
 import { element, findPart, link } from '../ui/dom';
 import type {
@@ -12,23 +13,28 @@ import type {
 import { drawSequence } from './sequence-diagram';
 import { drawStoreStates } from './store-states';
 
+const SOURCE_CONTEXT_LINES = 3;
+
 export interface FailureActions {
   /** Requests the explanation of the check with this index. */
   readonly explain: (check: number) => void;
+  /** Selects an event on the timeline, without scrolling there. */
+  readonly follow: (event: number) => void;
   /** Scrolls to the timeline, and selects an event if one is given. */
   readonly showTimeline: (event?: number) => void;
 }
 
+/** Returns the debugger, if the failure has one. */
 export function showFailure(
   view: HTMLElement,
   checks: readonly ViewerCheck[],
   { check: index, explanation, states, ring }: ExplanationResponse,
   run: ViewerRun,
-  { explain, showTimeline }: FailureActions,
-): void {
-  const { name, text, isExpectedToFail, isTest } = checks[index]!;
-  const { reason, sections, report, sequence, key, slice = [] } = explanation;
-  const source = run.exception?.source ?? sourceAt(explanation.site, run);
+  { explain, follow, showTimeline }: FailureActions,
+): Debugger | undefined {
+  const { name, text, isTest } = checks[index]!;
+  const { reason, sections, report, sequence, story, slice = [] } = explanation;
+  const site = run.exception?.site ?? explanation.site;
   const others = checks.flatMap((other, i) => {
     const choose = () => {
       explain(i);
@@ -40,22 +46,49 @@ export function showFailure(
     showTimeline();
   });
   const complete = element('pre', '', report.join('\n'));
-  const words = [
-    element(
-      'h2',
-      'fail',
-      `${name}${name === 'exception' ? '' : ' failed'}${isExpectedToFail === true ? ', as expected' : ''}`,
-    ),
-    element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),
-    ...(source === undefined ? [] : [drawSource(source)]),
-    ...(others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)]),
-    ...(ring === undefined
+  const details = element('details', 'report', element('summary', '', 'Complete report'), complete);
+  const alsoFailed =
+    others.length === 0 ? [] : [element('p', 'others muted', 'Also failed:', ...others)];
+  const ringParts =
+    ring === undefined
       ? []
       : [
           element('h3', '', 'Ring at the failure'),
           element('canvas', 'failure-ring'),
           element('p', 'failure-pointers', describePointers(pointersOf(ring))),
-        ]),
+        ];
+  const stuck = element('p', 'stuck', keepUnits(story?.stuckLines.join('\n') ?? ''));
+  const section = findPart(view, 'failure-panel');
+  section.hidden = false;
+  if (story !== undefined && story.steps.length > 0) {
+    const panel = new Debugger(story, states, run, follow);
+    const where = site ?? story.source;
+    const showWhere = () => {
+      panel.showSource(where);
+    };
+    const links = where ? [' ', link(nameOfSite(where), showWhere)] : [];
+    const words = [
+      element('h2', 'fail', keepUnits(story.headline), ...links),
+      ...story.readLines.map((line) => element('p', '', line)),
+      ...alsoFailed,
+    ];
+    const hint = element('p', 'muted', 'Click a step, or use the arrow keys.');
+    panel.root.prepend(element('div', 'words', ...words), element('div', 'head', hint, timeline));
+    panel.steps.append(stuck, element('div', '', ...ringParts));
+    section.replaceChildren(panel.root, details);
+    panel.root.style.setProperty('--above', `${panel.root.offsetTop}px`);
+    panel.steps.scrollTop = panel.steps.scrollHeight;
+    panel.show(story.steps.length - 1);
+    if (site !== undefined) showWhere();
+    return panel;
+  }
+  const words = [
+    element('h2', 'fail', name === 'exception' ? name : `${name} failed`),
+    element('p', 'symptom', isTest ? `This test ${text}.` : sentence(keepUnits(text))),
+    ...(site === undefined ? [] : drawSource(run, site, SOURCE_CONTEXT_LINES)),
+    ...alsoFailed,
+    stuck,
+    ...ringParts,
     ...(reason === ''
       ? []
       : [element('h3', '', 'What happened'), element('p', 'reason', keepUnits(reason))]),
@@ -64,42 +97,27 @@ export function showFailure(
       return element('div', 'evidence', element('h3', '', title), element('ul', '', ...items));
     }),
   ];
-  const details = element('details', 'report', element('summary', '', 'Complete report'), complete);
   const picture =
     sequence === undefined
       ? [complete]
       : [
           ...drawSequence(sequence, showTimeline),
           ...slice.flatMap(drawSteps),
-          ...drawStoreStates('Plug-in state at the failure', states, key),
+          ...states.flatMap((table) => drawStoreStates('Plug-in state at the failure', table)),
         ];
   const subject = sequence?.titles === undefined ? 'Messages involved' : 'Calls and faults';
   const title = element('h2', '', sequence === undefined ? 'Report' : subject);
-  const section = findPart(view, 'failure-panel');
   section.replaceChildren(
     element('div', 'words', ...words),
     element('div', 'picture', element('div', 'head', title, timeline), ...picture),
     ...(sequence === undefined ? [] : [details]),
   );
-  section.hidden = false;
-}
-
-function sourceAt(site = '', { programs = [] }: ViewerRun): SourceExcerpt | undefined {
-  const [, file = '', line] = /^(.*):(\d+)$/.exec(site) ?? [];
-  const text = programs.find(({ sources }) => file in sources)?.sources[file];
-  return text ? formatSourceExcerpt(file.replace(/.*\//, ''), text, Number(line)) : undefined;
+  return undefined;
 }
 
 function drawSteps({ title, lines }: ViewerSection): HTMLElement[] {
   const steps = lines.map((line) => element('span', '', `${keepUnits(line)}\n`));
   return [element('h2', '', title), element('pre', 'slice', ...steps)];
-}
-
-function drawSource(excerpt: SourceExcerpt): HTMLElement {
-  const lines = excerpt.map(({ text, isMarked }) =>
-    element('span', isMarked ? 'failing' : '', `${text}\n`),
-  );
-  return element('pre', 'source', ...lines);
 }
 
 /** Keeps a number and its time unit on one line. */

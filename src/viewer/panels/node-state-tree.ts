@@ -74,7 +74,7 @@ function entriesOf(value: unknown): [name: string, value: unknown][] {
  * Formats a value on one line, such as `member 3, state alive`. Stops adding entries once the line
  * is longer than `LINE_MAX`.
  */
-export function formatInline(value: unknown): string {
+function formatInline(value: unknown): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return String(value);
   const entries = entriesOf(value);

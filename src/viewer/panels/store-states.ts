@@ -1,52 +1,42 @@
-/** A table of what a custom store's `inspect()` returns, with one column per node. */
+/** Draws the state of a plug-in on each node. */
 
-import { nodeName } from '../../host/base/address';
+import type { StoryStep } from '../../analysis/story/types';
 import { element } from '../ui/dom';
-import type { NodeStateResponse } from '../worker/protocol';
-import { formatInline } from './node-state-tree';
+import type { StateTable } from '../worker/state-table';
 
-const ROWS_MAX = 7;
-
-/** Formats a list of records, such as a log, by its length and its newest entry. */
-function formatField(value: unknown): string {
-  const last: unknown = Array.isArray(value) ? value.at(-1) : undefined;
-  if (typeof last !== 'object') return formatInline(value);
-  const { length } = value as readonly unknown[];
-  return `${length} ${length === 1 ? 'entry:' : 'entries, last:'} ${formatInline(last)}`;
-}
+const CHANGES_MAX = 5;
 
 /**
- * @param states the state of each node's store; undefined for a node that is down
- * @param key if the state has a field with this name, as a map of keys does, only it is shown
- * @returns no elements if the store has no state to show
+ * @param step the step whose changes are marked
+ * @returns no elements if the plug-in has no state to show
  */
-export function drawStoreStates(
-  title: string,
-  states: readonly NodeStateResponse[],
-  key = '',
-): HTMLElement[] {
-  const fields = states.map(({ state }) => {
-    if (state === undefined) return undefined;
-    const isCompound = typeof state === 'object' && state !== null;
-    return new Map<string, unknown>(isCompound ? Object.entries(state) : [['state', state]]);
-  });
-  const all = [...new Set(fields.flatMap((each) => [...(each?.keys() ?? [])]))];
-  if (all.length === 0) return [];
-  const names = all.includes(key) ? [key] : all;
-  const rows = names.slice(0, ROWS_MAX).map((name) => {
-    const cells = fields.map((own) => {
-      const text = own === undefined ? 'down' : own.has(name) ? formatField(own.get(name)) : '–';
-      const cell = element('td', own?.has(name) === true ? '' : 'muted', text);
-      cell.title = text;
-      return cell;
+export function drawStoreStates(title: string, table: StateTable, step?: StoryStep): HTMLElement[] {
+  const { nodes, rows, omitted } = table;
+  if (rows.length === 0) return [];
+  const body = rows.map(({ path, cells }) => {
+    const changes = step?.changes.filter((each) => isWithin(each.path, path)) ?? [];
+    const drawn = cells.map((text, i) => {
+      if (text === undefined) return element('td', 'muted', 'down');
+      const [first] = nodes[i] === step?.node ? changes : [];
+      if (first === undefined) return element('td', '', text);
+      if (first.path === path && first.after === text)
+        return element('td', 'changed', `${first.before} → `, element('b', '', text));
+      const parts = changes.map((each) =>
+        element('p', '', element('b', '', `${each.path}: ${each.before} → ${each.after}`)),
+      );
+      return element('td', 'changed', text, ...parts.slice(0, CHANGES_MAX));
     });
-    return element('tr', '', element('th', '', name), ...cells);
+    return element('tr', '', element('th', '', path), ...drawn);
   });
-  const heads = states.map(({ node }) => element('th', '', nodeName(node)));
+  const heads = nodes.map((node) => element('th', node === step?.node ? 'active' : '', node));
   const head = element('thead', '', element('tr', '', element('td', ''), ...heads));
-  const more = names.length > ROWS_MAX ? ` (${ROWS_MAX} of ${names.length} fields)` : '';
+  const more = omitted > 0 ? ` (${rows.length} of ${rows.length + omitted} fields)` : '';
   return [
     element('h2', '', `${title}${more}`),
-    element('table', 'store-states', head, element('tbody', '', ...rows)),
+    element('div', 'store-states', element('table', '', head, element('tbody', '', ...body))),
   ];
+}
+
+function isWithin(path: string, field: string): boolean {
+  return path === field || path.startsWith(`${field}.`) || path.startsWith(`${field}[`);
 }

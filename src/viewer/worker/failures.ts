@@ -4,13 +4,24 @@ import { explainVerdict } from '../../analysis/explain/explain-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
 import type { Passes, PassResult } from '../../analysis/explain/passes';
 import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
+import { type Failure, hasStory, storyOf } from '../../analysis/story/story';
+import { formatRead, formatSource } from '../../analysis/story/format-story';
+import { formatStuck } from '../../analysis/story/stuck-text';
+import type { Story } from '../../analysis/story/types';
+import { drawStory } from '../diagram/story-diagram';
 import { explainTest } from '../../course/explain-test';
 import type { RunEvaluation } from '../../application/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
 import type { EventView } from '../../host/base/events';
 import type { NodeInspector } from './node-inspector';
-import type { FailureCause, ViewerCheck, ViewerExplanation, ViewerSection } from './protocol';
+import type {
+  FailureCause,
+  ViewerCheck,
+  ViewerExplanation,
+  ViewerSection,
+  ViewerStory,
+} from './protocol';
 import { buildSequence } from './sequence';
 import { buildStorySequence } from './story-sequence';
 import { formatExplanation, formatLine } from '../../analysis/explain/format-explanation';
@@ -23,6 +34,7 @@ const ORDER = ['fail', 'unknown', 'pass'];
 export interface ListedCheck {
   readonly check: ViewerCheck;
   readonly explain: (() => Passes<Explanation>) | undefined;
+  readonly failure?: Failure;
 }
 
 /** Returns the checks and tests, with failures first. */
@@ -48,6 +60,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
         hasFailed,
         event: first === undefined ? undefined : first - 1,
       },
+      failure: verdict,
       explain: hasFailed
         ? () => explainVerdict(scenario, verdict, expectation, counts.events)
         : undefined,
@@ -61,6 +74,7 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
 export function listException(message: string, event: number, run: RunRecord): ListedCheck {
   return {
     check: { name: 'exception', result: 'fail', text: message, hasFailed: true },
+    failure: { check: 'exception', reason: message, evidence: [event] },
     explain: () => explainOneEvent(run, event),
   };
 }
@@ -94,7 +108,7 @@ export function replayPasses<T>(
 }
 
 export function explainFailure(
-  { check, explain }: ListedCheck,
+  { check, explain, failure }: ListedCheck,
   history: History,
   run: RunRecord,
   states?: NodeInspector,
@@ -107,11 +121,16 @@ export function explainFailure(
   const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const report = formatExplanation(explanation, plan);
   const diagram = sectionOf(explanation, 'diagram', 'calls');
-  if (diagram === undefined) return { reason: '', sections: [], report };
+  const story =
+    failure && hasStory(run.scenario, failure.check)
+      ? formatForPage(replayPasses(storyOf(run.scenario, failure), history, run, states), run)
+      : undefined;
+  if (diagram === undefined) return { reason: '', sections: [], report, story };
   const reason = sectionOf(explanation, 'headline')!.text;
   const event = history.at(diagram.event - 1)!;
   if (diagram.role === 'calls') {
-    const site = 'source' in event ? event.source : undefined;
+    const [, file, line] = /^(.*):(\d+)$/.exec('source' in event ? event.source : '') ?? [];
+    const site = file === undefined ? undefined : { file, line: Number(line) };
     const cause = { event: event.id - 1, from: diagram.steps[0]!.time, messages: [] };
     return { site, reason, sections: [], report, cause, sequence: buildStorySequence(diagram) };
   }
@@ -129,7 +148,14 @@ export function explainFailure(
   };
   const sequence = buildSequence({ history, plan, diagram, hasSlice: slice.length > 0, check });
   const all = [...sections, ...('operation' in event ? describeQuorums(run) : [])];
-  return { reason, sections: all, report, cause, key: diagram.key, slice, sequence };
+  return { reason, sections: all, report, story, cause, key: diagram.key, slice, sequence };
+}
+
+function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
+  const { steps, reads, stuck } = story;
+  const { picture } = drawStory(steps, scenario);
+  const stuckLines = stuck ? formatStuck(stuck, scenario, formatSource) : [];
+  return { ...story, picture, readLines: reads.map(formatRead), stuckLines };
 }
 
 function describeQuorums({ scenario: { cluster } }: RunRecord): ViewerSection[] {

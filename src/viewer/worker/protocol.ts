@@ -3,14 +3,16 @@
 import type { RingPlace } from '../../plugins/running/plugin-api';
 import type { CompiledModule } from '../../plugins/loading/compiled-module';
 import type { ConflictTimeline, TimelineRow } from '../../analysis/linearizability/format-conflict';
-import type { CompiledProgram } from '../../runtime/process-types';
+import type { CompiledProgram, SourceSite } from '../../runtime/process-types';
 import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
 import type { FaultBand } from '../data/fault-bands';
+import type { Story } from '../../analysis/story/types';
+import type { Shape } from '../diagram/story-diagram';
+import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';
 import type { ByPlugin } from '../../scenario/builder/plugins';
-import type { SourceExcerpt } from '../../common/source-excerpt';
 
 /** The input from which the viewer reproduces a run. */
 export interface ViewerRun {
@@ -20,6 +22,8 @@ export interface ViewerRun {
   readonly recorded?: { readonly events: string; readonly notes: readonly string[] };
   /** The compiled modules of the scenario's plug-ins. */
   readonly modules?: ByPlugin<CompiledModule | CompiledProgram>;
+  /** The user's files in synchronous plug-ins, by path. A compiled program has its own. */
+  readonly sources?: Readonly<Record<string, string>>;
   /** The compiled programs of the scenario's `apps`. */
   readonly programs?: readonly CompiledProgram[];
   /** The file or directory named on the command line. It labels the run in a comparison. */
@@ -37,7 +41,7 @@ export interface ViewerRun {
    * The exception that ends the run, as the CLI describes it, and the line of the user's code that
    * threw. A browser has no source maps.
    */
-  readonly exception?: { readonly message: string; readonly source?: SourceExcerpt | undefined };
+  readonly exception?: { readonly message: string; readonly site?: SourceSite | undefined };
 }
 
 /**
@@ -74,22 +78,31 @@ export interface ViewerExplanation {
   readonly sections: readonly ViewerSection[];
   /** The output of the `explain` command. */
   readonly report: readonly string[];
+  /** For a failure of user code, the steps that led to it. They replace the other evidence. */
+  readonly story?: ViewerStory | undefined;
   /** The remaining fields are absent if no single event shows the failure. */
   readonly cause?: FailureCause;
   readonly key?: string | undefined;
   readonly sequence?: Sequence;
   /** The handler calls behind each operation or event of the failure. */
   readonly slice?: readonly ViewerSection[];
-  /** The line of an app at which it failed, as `file:line`. */
-  readonly site?: string | undefined;
+  /** The line of an app at which it failed. */
+  readonly site?: SourceSite | undefined;
+}
+
+/** The worker formats a story, because the formatters would add 80 KB to the page's script. */
+export interface ViewerStory extends Story {
+  readonly picture: Shape;
+  readonly readLines: readonly string[];
+  readonly stuckLines: readonly string[];
 }
 
 export interface ExplanationResponse {
   /** Index of the check in `ViewerOutcome.checks`. */
   readonly check: number;
   readonly explanation: ViewerExplanation;
-  /** The state of a custom store on the nodes involved, at the failure. */
-  readonly states: readonly NodeStateResponse[];
+  /** The state of a plug-in after each step of the story, or else at the failure. */
+  readonly states: readonly StateTable[];
   readonly ring: readonly PlacedNode[] | undefined;
 }
 
@@ -223,6 +236,8 @@ export interface NodeStateRequest {
 /** Requests the state of a custom store on every node after the first `storeStatesAt` events. */
 export interface StoreStatesRequest {
   readonly storeStatesAt: number;
+  /** The key to list first. */
+  readonly key: string;
 }
 
 export interface NodeStateResponse {
@@ -247,7 +262,7 @@ export type WorkerResponse =
   | { readonly explained: number; readonly lines: readonly string[] }
   | { readonly failure: ExplanationResponse }
   | {
-      readonly storeStates: readonly NodeStateResponse[];
+      readonly storeStates: StateTable;
       readonly ring: ExplanationResponse['ring'];
     }
   | { readonly keys: KeysResponse }

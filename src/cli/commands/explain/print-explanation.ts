@@ -5,6 +5,7 @@ import { explainEvent } from '../../../analysis/explain/explain-event';
 import type { Passes } from '../../../analysis/explain/passes';
 import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
 import type { Explanation } from '../../../analysis/explain/types';
+import { type Failure, hasStory, storyOf } from '../../../analysis/story/story';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
@@ -18,7 +19,7 @@ import {
 } from '../../../application/run-evaluator';
 import type { EventSink, EventView } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { renderExplanationSvg } from '../../charts/explanation-svg';
+import { renderExplanationSvg, renderStorySvg } from '../../charts/explanation-svg';
 import { formatFlag } from '../../files/scenario-file';
 import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
@@ -38,13 +39,24 @@ export interface ExplainRequest {
   readonly picture: SingleOutputFile | undefined;
 }
 
-function writeDiagram(
-  { picture, about }: ExplainRequest,
+/** @param failure if it is one of user code, the diagram shows its steps */
+async function writeDiagram(
+  { picture, about, scenario, runPasses }: ExplainRequest,
   explanations: readonly Explanation[],
   what: string,
-): void {
+  failure?: Failure,
+): Promise<void> {
   if (picture === undefined) return;
-  const [svg] = explanations.flatMap((each) => renderExplanationSvg(each, about) ?? []);
+  const isTold = failure !== undefined && hasStory(scenario, failure.check);
+  const [svg] = isTold
+    ? [
+        renderStorySvg(
+          await runPasses(storyOf(scenario, failure), () => undefined),
+          scenario,
+          about,
+        ),
+      ]
+    : explanations.flatMap((each) => renderExplanationSvg(each, about) ?? []);
   if (svg === undefined) throw new InputError('--svg', `no diagram is available for ${what}`);
   picture.write(svg);
   printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
@@ -55,7 +67,12 @@ export function parseEventId(text: string): number {
   return parseIntegerFlag('--event', text, 1, EXPLAINED_MAX);
 }
 
-export async function printEvent(request: ExplainRequest, id: number): Promise<void> {
+/** @param isLast whether the event's handler is the last that the run calls */
+export async function printEvent(
+  request: ExplainRequest,
+  id: number,
+  isLast = false,
+): Promise<void> {
   const { scenario, runPasses, printTitle, again } = request;
   // The events before a crash can still be explained.
   let crash: Error | undefined;
@@ -68,9 +85,10 @@ export async function printEvent(request: ExplainRequest, id: number): Promise<v
   }
   printTitle(`event ${id}`);
   print(found, scenario);
-  if (crash !== undefined)
-    printProse(escapeControlCharacters(`The run crashed: ${crash.message.split('\n')[0]!}`));
-  writeDiagram(request, [found], `event ${id}`);
+  const reason = `The run crashed: ${crash?.message.split('\n')[0]}`;
+  if (crash !== undefined) printProse(escapeControlCharacters(reason));
+  const failure = { check: 'crash', reason, evidence: [id], thrown: crash?.cause };
+  await writeDiagram(request, [found], `event ${id}`, isLast && crash ? failure : undefined);
   printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
 }
 
@@ -85,6 +103,7 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
   printTitle(name);
+  const first = found[0]!.verdict;
   const explanations = found.map(({ explanation }) => explanation);
   for (const [i, { verdict, explanation }] of found.entries()) {
     print(explanation, scenario);
@@ -93,7 +112,7 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
       printProse(escapeControlCharacters(`${result}.`));
       continue;
     }
-    writeDiagram(request, explanations, result);
+    await writeDiagram(request, explanations, result, first.verdict === 'fail' ? first : undefined);
     printProse(
       escapeControlCharacters(`${result}. Rerun:`),
       `${again} ${formatFlag('check', name)}`,
@@ -110,7 +129,7 @@ async function printTest(request: ExplainRequest, row: RubricRow): Promise<void>
   printProse(`This test verifies that ${purpose}.`);
   for (const line of cause) printProse(line);
   print(explanation, scenario);
-  writeDiagram(request, [explanation], test);
+  await writeDiagram(request, [explanation], test);
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}. Rerun:`;
   printProse(result, `${again} ${formatFlag('check', test)}`);
 }
@@ -128,7 +147,7 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   // A shrunk scenario lists its failure under `expectFailure`.
   const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
   const failure = pickCheckToExplain(evaluation)?.name ?? expected?.verdict.check;
-  if (last.hasCrashed) await printEvent(request, last.handled);
+  if (last.hasCrashed) await printEvent(request, last.handled, true);
   else if (failure !== undefined) await printCheck(request, failure);
   else {
     const siblings = await runPasses(explainSiblings(scenario));
@@ -140,7 +159,7 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
     }
     printTitle('the identical siblings');
     print(siblings, scenario);
-    writeDiagram(request, [siblings], 'the siblings');
+    await writeDiagram(request, [siblings], 'the siblings');
     printLine(`No check failed. Rerun: ${again}`);
   }
   return true;

@@ -1,0 +1,104 @@
+/** Steps through a failure of user code, with the state of the nodes and the source at each step. */
+
+import type { Source } from '../../analysis/story/types';
+import type { Shape } from '../diagram/story-diagram';
+import { element } from '../ui/dom';
+import type { ViewerRun, ViewerStory } from '../worker/protocol';
+import type { StateTable } from '../worker/state-table';
+import { drawSource } from './source';
+import { drawStoreStates } from './store-states';
+
+const SOURCE_CONTEXT_LINES = 300;
+const MOVES: Readonly<Record<string, number>> = {
+  ArrowUp: -1,
+  ArrowLeft: -1,
+  ArrowDown: 1,
+  ArrowRight: 1,
+};
+
+export class Debugger {
+  readonly steps = element('div', 'step-list');
+  private readonly state = element('div', 'step-state');
+  private readonly source = element('div', 'step-source');
+  readonly root = element('div', 'debugger', this.steps, this.state, this.source);
+  private readonly rows: readonly Element[];
+  private selected = 0;
+
+  /**
+   * @param states the state of the nodes after each step
+   * @param onSelect called with the index of the event of a step that the user selects
+   */
+  constructor(
+    private readonly story: ViewerStory,
+    private readonly states: readonly StateTable[],
+    private readonly run: ViewerRun,
+    private readonly onSelect: (event: number) => void,
+  ) {
+    this.steps.append(toNode(story.picture));
+    this.state.ariaLive = 'polite';
+    this.rows = [...this.steps.querySelectorAll('.row')];
+    for (const [i, row] of this.rows.entries()) {
+      row.addEventListener('click', () => {
+        this.select(i);
+      });
+    }
+  }
+
+  /** Takes the arrow keys from the timeline, unless that has the focus or most of the screen. */
+  onKey(event: KeyboardEvent): void {
+    const move = MOVES[event.key];
+    if (move === undefined || event.altKey || event.ctrlKey || event.metaKey) return;
+    const isInView = this.root.getBoundingClientRect().bottom > innerHeight / 2;
+    if (!isInView || (event.target as Element).closest('.shown') !== null) return;
+    event.preventDefault();
+    event.stopPropagation();
+    if (this.selected + move in this.rows) this.select(this.selected + move);
+  }
+
+  show(index: number): void {
+    const { steps } = this.story;
+    const step = steps[index]!;
+    this.rows[this.selected]!.classList.remove('selected');
+    this.rows[index]!.classList.add('selected');
+    this.selected = index;
+    const table = drawStoreStates(`State after step ${index + 1}`, this.states[index]!, step);
+    const hint = element('p', 'muted', 'To see the state of the nodes, define inspect().');
+    this.state.replaceChildren(...(table.length > 0 ? table : [hint]));
+    // A fault has no line, but the code around it should stay in view.
+    const near =
+      steps.findLast(({ source }, i) => source && i < index)?.source ?? this.story.source;
+    this.showSource(step.source ?? (near && { ...near, line: 0 }));
+    reveal(this.rows[index]!.firstElementChild, this.steps);
+    reveal(this.state.querySelector('.changed'), this.state.lastElementChild!);
+  }
+
+  showSource(site: Source | undefined): void {
+    const lines = site ? drawSource(this.run, site, SOURCE_CONTEXT_LINES) : [];
+    const hint = element('p', 'muted', 'The page has no source for this step.');
+    this.source.replaceChildren(...(lines.length > 0 ? lines : [hint]));
+    reveal(this.source.querySelector('.current'), this.source.lastElementChild!);
+  }
+
+  private select(index: number): void {
+    this.show(index);
+    this.onSelect(this.story.steps[index]!.event - 1);
+  }
+}
+
+function toNode(shape: Shape | string): Node | string {
+  if (typeof shape === 'string') return shape;
+  const created = document.createElementNS('http://www.w3.org/2000/svg', shape.name);
+  for (const [name, value] of Object.entries(shape.attributes))
+    created.setAttribute(name, String(value));
+  created.append(...shape.content.map(toNode));
+  return created;
+}
+
+/** Centers an element in its pane if it is hidden. `scrollIntoView` would also move the page. */
+function reveal(target: Element | null, pane: Element): void {
+  if (target === null) return;
+  const [box, frame] = [target.getBoundingClientRect(), pane.getBoundingClientRect()];
+  if (box.top < frame.top || box.bottom > frame.bottom)
+    pane.scrollTop += box.top - frame.top - Math.max(0, frame.height - box.height) / 2;
+  if (box.right > frame.right) pane.scrollLeft += box.right - frame.right;
+}
