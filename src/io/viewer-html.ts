@@ -36,12 +36,8 @@ export function readViewerAsset(name: string): string {
  * @throws InputError if the viewer has not been built, or a plug-in cannot be compiled for it
  */
 export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
-  return renderPage(
-    'page',
-    { run: runs.map(withModules).map(withPrograms) },
-    '',
-    runs.some(mayRunScripts),
-  );
+  const data = embedText('run', scriptSafeJson(runs.map(withModules).map(withPrograms)));
+  return renderPage('page', data, '', runs.some(mayRunScripts));
 }
 
 /** Makes the page warn if its run has another fingerprint than the run in Node.js. */
@@ -108,29 +104,23 @@ export function renderPlaygroundHtml(home?: string): string {
   const homeLink = home === undefined ? '' : `<a class="home" href="${home}">About ringsim</a>`;
   const reader = embedWorker('reader');
   const editor = [homeLink, readViewerAsset('playground.html'), reader].join('\n');
-  return renderPage('playground', { scenarios: readBundledScenarios() }, editor, true);
+  const data = embedCompressed('scenarios', JSON.stringify(readBundledScenarios()));
+  return renderPage('playground', data, editor, true);
 }
 
 /**
  * Assembles an HTML page with its styles, scripts and data inlined.
- * @param data values to embed as JSON, keyed by element ID
+ * @param data the element from which the script reads its input
  * @param hasLua whether to embed the Lua engine, which adds 130 KB
  */
-function renderPage(
-  name: string,
-  data: Readonly<Record<string, unknown>>,
-  editor: string,
-  hasLua: boolean,
-): string {
+function renderPage(name: string, data: string, editor: string, hasLua: boolean): string {
   const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
   const parts: Readonly<Record<string, string>> = {
     policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,
     editor,
     simulator: embedWorker('simulator', hasLua ? luaDefinition() : ''),
-    data: Object.entries(data)
-      .map(([id, value]) => embedText(id, scriptSafeJson(value)))
-      .join('\n'),
+    data,
     page: `<script>${script}</script>`,
     licences: embedText(
       'licences',
@@ -147,7 +137,11 @@ function embedText(id: string, text: string): string {
 
 /** Embeds the script of a web worker. The workers are most of the page, so they are compressed. */
 function embedWorker(name: string, prefix = ''): string {
-  return embedText(name, gzipSync(prefix + readViewerAsset(`${name}.js`)).toString('base64'));
+  return embedCompressed(name, prefix + readViewerAsset(`${name}.js`));
+}
+
+function embedCompressed(id: string, text: string): string {
+  return embedText(id, gzipSync(text).toString('base64'));
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The menu of example scenarios embedded in the page. */
 
-import { byId, element } from '../ui/dom';
+import { element } from '../ui/dom';
 import type { Draft } from './draft';
 
 /** Menu headings by subdirectory of `testcases`. The `course` group holds the `.conf` files. */
@@ -20,11 +20,11 @@ const FIRST = 'anomalies/S01-stale-read.fault.yaml';
 export type ExampleTexts = Readonly<Record<string, string>>;
 
 export class ExampleMenu {
-  private readonly texts = JSON.parse(byId('scenarios').textContent) as ExampleTexts;
   /** The menu entry that is selected when the text matches no example. */
   private readonly changed = element('option', '');
 
   constructor(
+    private readonly texts: ExampleTexts,
     private readonly menu: HTMLSelectElement,
     onChoose: (file: string) => void,
   ) {

@@ -6,21 +6,22 @@ import { Editor } from './editor';
 import { LatestRun } from './latest-run';
 import { decodeLink, encodeLink } from './share-link';
 import { type Draft, isConfFile } from './draft';
-import { ExampleMenu } from './example-menu';
+import { embeddedText } from '../worker/embedded-script';
+import { ExampleMenu, type ExampleTexts } from './example-menu';
 
 /** Debounce delay between the last edit and parsing. */
 const DEBOUNCE_MS = 300;
 const HINT = 'Edit the scenario to rerun it.';
 
 const seed = byId('seed') as HTMLInputElement;
-const examples = new ExampleMenu(byId('shipped') as HTMLSelectElement, (file) => {
-  // Navigate by URL, so that the browser's Back button restores the previous text.
-  const link = `#${String(new URLSearchParams({ file, seed: draft().seed }))}`;
-  // Assigning the same URL fragment fires no event, so open the example directly. This happens when
-  // the user's edits were too long to be stored in the fragment.
-  if (location.hash === link) void openLink();
-  else location.hash = link;
-});
+const examples = embeddedText('scenarios').then(
+  (json) =>
+    new ExampleMenu(
+      JSON.parse(json) as ExampleTexts,
+      byId('shipped') as HTMLSelectElement,
+      openExample,
+    ),
+);
 const latestRun = new LatestRun(byId('runs'));
 const editor = new Editor(byId('text'), readSoon);
 let file = '';
@@ -43,14 +44,23 @@ function open(opened: Draft): void {
   readNow();
 }
 
+function openExample(chosen: string): void {
+  // Navigate by URL, so that the browser's Back button restores the previous text.
+  const link = `#${String(new URLSearchParams({ file: chosen, seed: draft().seed }))}`;
+  // Assigning the same URL fragment fires no event, so open the example directly. This happens when
+  // the user's edits were too long to be stored in the fragment.
+  if (location.hash === link) void openLink();
+  else location.hash = link;
+}
+
 async function openLink(): Promise<void> {
   const { hash } = location;
   try {
-    const opened = await decodeLink(hash.slice(1), examples);
+    const opened = await decodeLink(hash.slice(1), await examples);
     // Ignore the result if the user has navigated to another link in the meantime.
     if (location.hash === hash) open(opened);
   } catch (error) {
-    if (file === '') open(examples.first);
+    if (file === '') open((await examples).first);
     showStatus(`Cannot open this link: ${(error as Error).message}.`, true);
   }
 }
@@ -72,9 +82,9 @@ function readNow(): void {
 async function read(): Promise<void> {
   const written = draft();
   const isLatest = () => JSON.stringify(written) === JSON.stringify(draft());
-  examples.choose(written);
+  (await examples).choose(written);
   const { scenario, seed: named, remarks } = await callParser('readDraft', written);
-  const link = await encodeLink(written, examples);
+  const link = await encodeLink(written, await examples);
   // Discard the result if the user has edited the text in the meantime.
   if (!isLatest()) return;
   editor.show(remarks);
@@ -90,7 +100,7 @@ async function read(): Promise<void> {
 }
 
 async function copyLink(): Promise<void> {
-  const link = await encodeLink(draft(), examples);
+  const link = await encodeLink(draft(), await examples);
   if (link === undefined) {
     showStatus('The scenario is too long for a link. Share it as a file instead.');
     return;

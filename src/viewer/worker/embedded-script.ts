@@ -1,9 +1,13 @@
 import { byId } from '../ui/dom';
 
-/** Decompresses a script that the page embeds as Base64 gzip, and returns a URL for `new Worker`. */
-export async function embeddedScriptUrl(id: string): Promise<string> {
+/** Decompresses a text that the page embeds as Base64 gzip. */
+export function embeddedText(id: string): Promise<string> {
   const compressed = Uint8Array.from(atob(byId(id).textContent), (byte) => byte.charCodeAt(0));
   const stream = new Blob([compressed]).stream().pipeThrough(new DecompressionStream('gzip'));
-  const script = await new Response(stream).arrayBuffer();
-  return URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
+  return new Response(stream).text();
+}
+
+/** Returns the URL of an embedded script, for `new Worker`. */
+export async function embeddedScriptUrl(id: string): Promise<string> {
+  return URL.createObjectURL(new Blob([await embeddedText(id)], { type: 'text/javascript' }));
 }
