@@ -81,6 +81,8 @@ function courseRun(nodes: number): Case['prepare'] {
  */
 function pluginCommand(directory: string, args: string[], exitCode = 0): Case['prepare'] {
   return ({ build, scratch }) => {
+    if (directory.startsWith(PACKAGES))
+      execute(['make', `${PACKAGES}/node_modules/.package-lock.json`], '.');
     const project = join(scratch, 'project');
     cpSync(directory, project, { recursive: true });
     mkdirSync(join(project, 'node_modules'));

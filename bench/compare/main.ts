@@ -1,8 +1,8 @@
-/** `make bench BASE=COMMIT`: compares the working tree's build with that of a commit. */
+/** `make bench BASE=COMMIT`: compares the working tree's build with that of a commit or a directory. */
 
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { IS_QUICK, printHeader, printRow } from '../report';
 import { BenchError, cachedBuild, resolveCommit } from './builds';
 import { CASES } from './cases';
@@ -24,14 +24,20 @@ function parseRounds(text: string): number | undefined {
   throw new BenchError(`ROUNDS=${text} must be an integer from 1 to 9999.`);
 }
 
+function selectBase(name: string): { commit: string; build: string } {
+  if (existsSync(join(name, 'dist/ringsim.js')))
+    return { commit: basename(resolve(name)), build: resolve(name) };
+  const commit = resolveCommit(name);
+  return { commit, build: cachedBuild(commit) };
+}
+
 function main(temporary: string): void {
   const names = selectCases(process.env['CASES'] ?? '');
   const chosenRounds = parseRounds(process.env['ROUNDS'] ?? '');
-  const commit = resolveCommit(process.env['BASE'] ?? '');
-  const base = { commit, build: cachedBuild(commit) };
+  const base = selectBase(process.env['BASE'] ?? '');
   const current = { commit: resolveCommit('HEAD'), build: process.cwd() };
   const testcases = join(base.build, 'testcases');
-  printHeader(['Case', 'Rounds', commit.slice(0, 8), 'Current', 'Ratio', 'Range', 'Logs']);
+  printHeader(['Case', 'Rounds', base.commit.slice(0, 8), 'Current', 'Ratio', 'Range', 'Logs']);
   for (const name of names) {
     const rounds = chosenRounds ?? CASES[name]!.rounds;
     const prepare = (side: typeof base) =>

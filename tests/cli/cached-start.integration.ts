@@ -63,6 +63,17 @@ test.each([
   expect(search('--seeds', String(runs))).toMatchObject({ runs, failures });
 });
 
+test('Ctrl-C during the first seed still prints how to resume', () => {
+  a.here.write(
+    'p.js',
+    `const interrupt = process.kill.bind(process, process.pid, 'SIGINT');
+    module.exports = { name: 'p', ownsNode: true, messages: {}, create() { interrupt(); for (;;); } };`,
+  );
+  const { code, lastLine } = run('search', 'a.yaml', '--protocol', './p.js', '--fail-fast');
+  expect(lastLine).toContain('Interrupted with 1000 seeds left. To resume:');
+  expect(code).toBe(130);
+});
+
 test('work that outlasts its CPU time is abandoned, and later work is not', async () => {
   const slices = async (result?: string) => {
     for (;;) {

@@ -28,6 +28,8 @@ export class SuspendedError extends Error {
   override readonly name = 'WasStopped';
 }
 
+class InterruptedError extends SuspendedError {}
+
 // Whether the watchdog thread can interrupt this thread with a signal. Only the main thread
 // receives signals, and Windows does not support them.
 const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
@@ -51,12 +53,14 @@ const nowMs = performance.now.bind(performance);
 /** The process's CPU time at which `withinCpuTime` abandons its work. */
 let abandonAtMs: number | undefined;
 
-/** Returns undefined if `work`, which must run in slices, is abandoned for its use of CPU time. */
+/** Returns undefined if `work`, which must run in slices, uses more CPU time or meets Ctrl-C. */
 export async function withinCpuTime<T>(ms: number, work: () => Promise<T>): Promise<T | undefined> {
   abandonAtMs = cpuMs() + ms;
   try {
     return await work();
   } catch (error) {
+    // The command's own handler decides how to end. It must not run inside the guards of a run.
+    if (error instanceof InterruptedError) process.emit('SIGINT', 'SIGINT');
     if (error instanceof SuspendedError) return undefined;
     throw error;
   } finally {
@@ -204,7 +208,9 @@ function withWatchdog<T>(work: (beginNext: () => void) => T, limitMs: number): T
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
     if (Atomics.load(numbers, PIECE) === piece + ENDED) throw new TimeLimitError(limitMs);
-    process.exit(INTERRUPTED);
+    if (abandonAtMs === undefined) process.exit(INTERRUPTED);
+    Atomics.store(numbers, PIECE, piece + (piece % 2) * DONE);
+    throw new InterruptedError();
   }
 }
 

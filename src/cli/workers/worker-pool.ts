@@ -13,7 +13,7 @@ import { SuspendedError, withinCpuTime } from '../process/time-limit';
  */
 const MANY_TASKS = 100;
 
-/** The CPU time for which the main thread tries the first task. Until then, Ctrl-C ends the process. */
+/** The CPU time for which the main thread tries the first task. */
 const TRIAL_MS = 1500;
 
 /** Runs one task. The result must depend only on the task number, not on the thread. */

@@ -74,7 +74,8 @@ function cacheDirectory(): string {
   const root = [XDG_CACHE_HOME, LOCALAPPDATA].find(Boolean) ?? join(HOME, '.cache');
   if (!isAbsolute(root)) throw new Error('the user has no cache directory');
   const directory = join(root, 'ringsim');
-  for (const each of [root, directory]) attempt(() => fs.mkdirSync(each, 0o700));
+  for (const each of [root, directory])
+    if (!fs.existsSync(each)) attempt(fs.mkdirSync.bind(fs, each, 0o700));
   requirePrivate(fs.statSync(directory));
   return directory;
 }
