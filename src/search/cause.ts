@@ -66,7 +66,7 @@ function exceptionOf({ scenario, seed }: SeededScenario, linesMax: number): read
   } catch (error) {
     const { message, cause: thrown } = error as Error;
     if (hasStory(scenario, CRASH)) {
-      const [what] = (thrown === undefined ? message : String(thrown as Error)).split('\n');
+      const [what] = String((thrown as Error | undefined) ?? message).split('\n');
       const reason = `The run crashed: ${what!}`;
       const passes = storyOf(scenario, { check: CRASH, reason, evidence: [handled.event], thrown });
       return formatStory(runPasses(seed, scenario, passes, true), scenario, linesMax);

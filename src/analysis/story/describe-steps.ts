@@ -93,7 +93,7 @@ function describeTrigger(trigger: SimulationEvent, context: StepContext): string
     const fault = context.faults.find(({ id }) => id === trigger.step);
     const ended = fault && 'heal' in fault && context.faults.find(({ id }) => id === fault.heal);
     if (ended) return `end of ${describeFault(ended, context.tickMicros)}`;
-    return (fault && describeFault(fault, context.tickMicros)) || trigger.text;
+    return (fault ? describeFault(fault, context.tickMicros) : '') || trigger.text;
   }
   if (kind !== 'started' && kind !== 'crashed') return describeAction(trigger, context);
   const { crash } = context.graph.crashes.findLast(

@@ -165,7 +165,7 @@ async function runOne(
     saver = runner.createSaver?.({ scenario, seed }, files);
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
     const tell = async (check?: string) =>
-      (isShown && (await runner.tell?.({ scenario, seed }, check))) || [];
+      isShown && runner.tell ? runner.tell({ scenario, seed }, check) : [];
     const recorded = await record(runner, scenario, seed, files, saver, isShown).catch(
       async (error: unknown) => {
         // An exception of a plug-in is the cause of the error that reports it.
