@@ -137,6 +137,8 @@ export interface ProcessHost {
   ): HostSocket | undefined;
   /** Takes a port, or a free one for 0. Returns undefined if it is in use. An app cannot listen. */
   listen?(port: number, accept: (socket: HostSocket) => SocketEvents): HostListener | undefined;
+  /** Returns the IP address of a host name, if the simulation gives it one. */
+  resolve?(name: string): string | undefined;
   /** Whether a socket is connecting, closing or waiting for a reply. */
   expectsInput(): boolean;
   /** Receives console output, usually one line with its line feed. */

@@ -1,5 +1,7 @@
 import { createSocket } from 'node:dgram';
 import { cluster, loadScenario, runScenario } from '../../src';
+import { searchScenario } from '../../src/jest/search';
+import { Explorer } from '../../src/search/order/explorer';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 
@@ -150,6 +152,7 @@ test('datagrams have names, and reach the sockets that they address', () => {
     socket.addMembership('239.0.0.1');
     await host.sleep(1);
     if (host.self === 1) return;
+    socket.setBroadcast(true);
     socket.send(Buffer.from([9, 255, 0, 9]), 1, 2, 7, host.ipOf(1));
     ['n1', '255.255.255.255', '239.0.0.1', '239.0.0.2', 'localhost', '10.0.0.9'].forEach((ip, i) => socket.send(Buffer.from([i]), 7, ip));
     socket.send('wrong port', 8, 'n1'); socket.send('dropped', 7, 'n1');`;
@@ -158,6 +161,24 @@ test('datagrams have names, and reach the sockets that they address', () => {
   expect(notesOf(load(body, { members, yaml }))).toEqual(
     ['ff00', '00', '01', '02'].map((hex) => [2, [hex, '10.0.0.2', 7]]),
   );
+});
+
+test.each([
+  ['', ['10.0.0.1', '10.0.0.2']],
+  ['socket.setMulticastLoopback(false)', ['10.0.0.2']],
+  ['socket.setMulticastTTL(0)', ['10.0.0.1']],
+])('multicast reaches the right nodes after `%s`', (setting, senders) => {
+  const body = `const socket = require('dgram').createSocket('udp4', (_, { address }) => note(address));
+    socket.bind(7, async () => {
+      socket.addMembership('239.0.0.1'); ${setting};
+      await host.sleep(host.self); socket.send('', 7, '239.0.0.1');
+    });`;
+  expect(notesOf(load(body)).map(([, sender]) => sender)).toEqual(senders);
+});
+
+test('dns knows the nodes', () => {
+  const scenario = load(`require('dns').lookup('n2', (_, address) => note(address));`);
+  expect(notesOf(scenario)).toEqual([[0, '10.0.0.2']]);
 });
 
 test.each([
@@ -173,6 +194,13 @@ test.each([
   ['process.exit(0);', 'ended its process'],
   [`require('net').connect(7, 'no node');`, 'not an address in the simulation; use host.ipOf'],
   [`require('net').createServer().listen('a.sock');`, 'Unix socket a.sock is not available'],
+  [`require('net').connect({ port: 7, lookup() {} });`, 'option lookup of net'],
+  [`require('net').connect({ port: 7, localAddress: '10.0.0.2' });`, 'localAddress'],
+  [`new (require('net').Socket)({ fd: 3 });`, 'option fd of net'],
+  [`require('http').createServer({ joinDuplicateHeaders: true });`, 'joinDuplicateHeaders of http'],
+  [`require('http').get('http://n1', { insecureHTTPParser: true });`, 'insecureHTTPParser of http'],
+  [`new Request('http://n1', { integrity: 'sha256-a' });`, 'option integrity of fetch'],
+  [`require('dgram').createSocket('udp4').bind({ fd: 3 });`, 'option fd of dgram'],
   [`require('tls').connect(7, 'n1');`, 'tls.connect is not available'],
   [`require('http2').createServer();`, 'http2.createServer is not available'],
   [
@@ -265,6 +293,35 @@ describe('an unsupported API', () => {
     const { code, stdout, stderr } = await search();
     expect([code, stderr]).toEqual([2, expect.stringMatching(PROBLEM)]);
     expect(stdout).not.toContain('Minimal');
+  });
+
+  test('is an error of the input in a test', () => {
+    const scenario = load(`await host.sleep(1); if (host.boot > 1) ${CALL}`, { members });
+    expect(() => {
+      searchScenario(scenario, { seeds: 20, faults: ['restart'] });
+    }).toThrow(expect.objectContaining({ name: 'InputError', place: 'mine.ts:2' }) as Error);
+  });
+
+  test('also ends a search if only the explorer reaches it', () => {
+    const explore = jest.spyOn(Explorer.prototype, 'explore');
+    const body = `node.onMessage = node.inspect = () => 0; await host.sleep(1); if (Math.random() < 0.01) ${CALL}`;
+    const scenario = load(body, {
+      members: `tolerates: ['restart', 'delay'], messages: { a: {} }, invariants: { a: () => true }`,
+    });
+    const errorOfExplorer = (seed: string) => {
+      explore.mockClear();
+      try {
+        searchScenario(scenario, { seeds: [seed], faults: true });
+      } catch (error) {
+        if (explore.mock.results.at(-1)?.value === true) return error;
+      }
+      return undefined;
+    };
+    // The timed run of a seed may reach the call first.
+    let error: unknown;
+    for (let seed = 1; seed <= 20; seed++) error ??= errorOfExplorer(String(seed));
+    expect(error).toMatchObject({ name: 'InputError', place: 'mine.ts:2' });
+    explore.mockRestore();
   });
 
   test('differs from an endless loop, which is a failure', async () => {

@@ -3,8 +3,19 @@
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
 import { UNNAMED_DATAGRAM } from '../running/async-api';
-import { callHost, unsupported } from '../../runtime/process/execution';
+import { lookup } from '../../runtime/process/dns';
+import { callHost, execution, unsupported } from '../../runtime/process/execution';
 import { nextTick } from '../../runtime/process/jobs';
+import {
+  failure,
+  invalidType,
+  type Peer,
+  portOf,
+  systemError,
+} from '../../runtime/process/node-errors';
+import { timerFunctions } from '../../runtime/process/timers';
+import { rejectOptions, unsupportedApi } from '../../runtime/process/unsupported';
+import { addressOf, ipOf, LOOPBACK } from './addresses';
 import { current } from './boot';
 
 export interface Datagram {
@@ -18,27 +29,31 @@ export interface Datagram {
 
 type Callback = (...args: unknown[]) => void;
 
+interface Options {
+  readonly type?: unknown;
+  readonly lookup?: typeof lookup;
+  readonly signal?: AbortSignal;
+  readonly recvBufferSize?: number;
+  readonly sendBufferSize?: number;
+}
+
 const FIRST_EPHEMERAL_PORT = 49152;
 const BYTES_MAX = 65507;
+const TTL_MAX = 255;
+/** The default of Linux, which reports twice the size that a program has set. */
+const BUFFER_BYTES = 106_496;
 const MULTICAST = /^2(2[4-9]|3\d)(\.\d+){3}$/;
 
-export function ipOf(node: number): string {
-  return `10.${node >> 16}.${(node >> 8) & 255}.${node & 255}`;
-}
-
-export function addressOf(ip: string): number | undefined {
-  const [, high = 0, middle = 0, low] = /^(?:10\.(\d+)\.(\d+)\.|n)(\d+)(:\d+)?$/.exec(ip) ?? [];
-  return Number(high) * 0x10000 + Number(middle) * 0x100 + Number(low) || undefined;
-}
+const isBroadcast = (ip: string) =>
+  ip.endsWith('.255') && !MULTICAST.test(ip) && !(addressOf(ip)! <= current.nodes.length);
 
 function receiversOf(ip: string): readonly number[] {
   const { host, nodes } = current;
-  if (['', 'localhost', '127.0.0.1', '0.0.0.0'].includes(ip)) return [host.self];
+  if (LOOPBACK.test(ip)) return [host.self];
+  if (MULTICAST.test(ip) || isBroadcast(ip)) return nodes;
   const node = addressOf(ip);
-  if (node !== undefined && node <= nodes.length) return [node];
-  if (MULTICAST.test(ip) || ip.endsWith('.255')) return nodes;
   // Shrinking removes nodes that a fixed list of peers may still name.
-  if (node !== undefined) return [];
+  if (node !== undefined) return node <= nodes.length ? [node] : [];
   unsupported(`${ip} is not the address of a simulated node; use host.ipOf(node)`);
 }
 
@@ -50,80 +65,289 @@ function kindOf(bytes: Buffer): string {
   throw new TypeError(`datagrams.kindOf returned ${kind}; add it to datagrams.kinds`);
 }
 
-const failure = (code: string, text: string) => Object.assign(new Error(text), { code });
-const popCallback = (args: unknown[]) =>
-  typeof args.at(-1) === 'function' ? (args.pop() as Callback) : undefined;
+/** Does not copy: as in Node.js, the bytes are read when the datagram leaves. */
+function viewOf(part: unknown): Buffer {
+  if (typeof part === 'string') return Buffer.from(part);
+  if (!ArrayBuffer.isView(part))
+    throw invalidType('buffer', 'string, Buffer, TypedArray or DataView');
+  return Buffer.from(part.buffer, part.byteOffset, part.byteLength);
+}
+
+function sliceOf(bytes: Buffer, ...range: unknown[]): Buffer {
+  const [offset, length] = range.map((each) => Number(each) >>> 0) as [number, number];
+  if (offset + length <= bytes.length) return bytes.subarray(offset, offset + length);
+  const name = offset > bytes.length ? 'offset' : 'length';
+  throw failure('ERR_BUFFER_OUT_OF_BOUNDS', `"${name}" is outside of buffer bounds`, RangeError);
+}
+
+function nameOf(address: unknown): string {
+  if (typeof (address ??= '') !== 'string') throw invalidType('address', 'string');
+  return address || '127.0.0.1';
+}
+
+const popCallback = (args: unknown[]) => {
+  while (args.length > 0 && args.at(-1) === undefined) args.pop();
+  return typeof args.at(-1) === 'function' ? (args.pop() as Callback) : undefined;
+};
+const alreadyConnected = () => failure('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already connected');
 
 class Socket extends EventEmitter {
-  #port = 0;
+  readonly type: unknown;
+  readonly #lookup: typeof lookup;
+  #local: Peer | undefined;
+  #peer: Peer | 'connecting' | undefined;
+  /** The calls that wait for `bind`, while it is in progress. */
+  #waiting: (() => void)[] | undefined;
   #isClosed = false;
-  #peer: unknown[] | undefined;
   readonly #groups = new Set<string | undefined>([undefined]);
+  readonly #settings = { broadcast: false, loopback: true, multicastTtl: 1, recv: 0, send: 0 };
+
+  constructor(type: unknown, listener?: unknown) {
+    super();
+    const options = (typeof type === 'object' && type !== null ? type : { type }) as Options;
+    const { signal, recvBufferSize: recv, sendBufferSize: send } = options;
+    [this.type, this.#lookup] = [options.type, options.lookup ?? lookup];
+    if (this.type !== 'udp4' && this.type !== 'udp6')
+      throw failure(
+        'ERR_SOCKET_BAD_TYPE',
+        'Bad socket type specified. Valid types are: udp4, udp6',
+        TypeError,
+      );
+    Object.assign(this.#settings, { recv: recv ?? BUFFER_BYTES, send: send ?? BUFFER_BYTES });
+    if (typeof listener === 'function') this.on('message', listener as Callback);
+    if (signal?.aborted) this.close();
+    signal?.addEventListener('abort', () => this.#isClosed || this.close());
+  }
 
   bind(...args: unknown[]): this {
     this.#requireOpen();
-    if (this.#port !== 0) throw failure('ERR_SOCKET_ALREADY_BOUND', 'Socket is already bound');
-    const { ports } = current;
+    if (this.#local ?? this.#waiting)
+      throw failure('ERR_SOCKET_ALREADY_BOUND', 'Socket is already bound');
     const done = popCallback(args);
-    let port = Number((args[0] as { port?: unknown } | undefined)?.port ?? args[0]);
-    if (!port) for (port = FIRST_EPHEMERAL_PORT; ports.has(port);) port++;
-    if (ports.has(port)) {
-      nextTick(() => this.emit('error', failure('EADDRINUSE', `bind EADDRINUSE 0.0.0.0:${port}`)));
-      return this;
-    }
-    ports.set((this.#port = port), (from, { data, sourcePort, group }: Datagram) => {
-      const sender = { address: ipOf(from), family: 'IPv4', port: sourcePort, size: data.length };
-      const [peerPort, ip = ''] = this.#peer ?? [];
-      if (this.#peer && (Number(peerPort) !== sourcePort || receiversOf(ip as string)[0] !== from))
+    const [first, second] = args;
+    const given = (
+      typeof first === 'object' ? first : { port: first, address: second }
+    ) as Partial<Peer> | null;
+    rejectOptions('dgram', given, ['fd']);
+    if (done) this.once('listening', done);
+    const waiting = (this.#waiting = []) as (() => void)[];
+    const fail = (error: unknown) => {
+      this.#waiting = undefined;
+      if (done) this.off('listening', done);
+      this.emit('error', error);
+    };
+    // eslint-disable-next-line @typescript-eslint/prefer-nullish-coalescing -- so does Node.js
+    this.#resolve(given?.address || (this.type === 'udp4' ? '0.0.0.0' : '::'), fail, (address) => {
+      const { ports } = current;
+      let port = Number(given?.port) & 0xffff;
+      if (!port) for (port = FIRST_EPHEMERAL_PORT; ports.has(port);) port++;
+      if (ports.has(port)) {
+        fail(systemError('bind', 'EADDRINUSE', { address, port }));
         return;
-      if (this.#groups.has(group)) this.emit('message', Buffer.from(data, 'latin1'), sender);
+      }
+      ports.set(port, this.#receive.bind(this));
+      [this.#local, this.#waiting] = [{ address, port }, undefined];
+      this.emit('listening');
+      for (const call of waiting) call();
     });
-    return this.#announce('listening', done);
+    return this;
   }
 
-  connect(...args: unknown[]): void {
-    if (this.#port === 0) this.bind();
-    this.#announce('connect', popCallback(args));
-    this.#peer = args;
+  connect(port: unknown, ...args: unknown[]): void {
+    const done = popCallback(args);
+    const peer = { port: portOf(port, 1), address: nameOf(args[0]) };
+    if (this.#peer) throw alreadyConnected();
+    this.#peer = 'connecting';
+    const fail = (error: unknown) => {
+      this.#peer = undefined;
+      if (done) done(error);
+      else this.emit('error', error);
+    };
+    this.#whenResolved(peer.address, fail, (address) => {
+      if (isBroadcast(address) && !this.#settings.broadcast) {
+        fail(systemError('connect', 'EACCES', peer));
+        return;
+      }
+      this.#peer = { ...peer, address };
+      if (done) this.once('connect', done);
+      nextTick(() => this.emit('connect'));
+    });
   }
 
   send(message: unknown, ...args: unknown[]): void {
-    this.#requireOpen();
     const done = popCallback(args);
-    let bytes = Buffer.concat([message].flat().map((part) => Buffer.from(part as string)));
-    if (typeof args[1] === 'number') {
-      const [offset, length] = args.splice(0, 2) as [number, number];
-      bytes = Buffer.from(bytes.subarray(offset, offset + length));
-    }
-    const [given, ip = ''] = (this.#peer ?? args) as [unknown, string?];
-    const port = Number(given);
-    if (!(port > 0 && port <= 0xffff)) throw failure('ERR_SOCKET_BAD_PORT', `Invalid port ${port}`);
-    if (this.#port === 0) this.bind();
-    const error = bytes.length > BYTES_MAX ? failure('EMSGSIZE', 'send EMSGSIZE') : null;
-    if (done) nextTick(done, error, bytes.length);
-    if (error) return;
-    const [data, group] = [bytes.toString('latin1'), MULTICAST.test(ip) ? ip : undefined];
+    const peer = typeof this.#peer === 'object' ? this.#peer : undefined;
+    const hasRange = peer ? typeof args[1] === 'number' : Boolean(args[2]) || Boolean(args[3]);
+    const parts = hasRange
+      ? [sliceOf(viewOf(message), ...args.splice(0, 2))]
+      : [message].flat().map(viewOf);
+    if (peer && hasRange && args.some(Boolean)) throw alreadyConnected();
+    const target = peer ?? { port: portOf(args[0], 1), address: nameOf(args[1]) };
+    this.#requireOpen();
+    const transmit = (ip: string) => {
+      const bytes = Buffer.concat(parts);
+      const code = this.#transmit(bytes, ip, target.port);
+      // Without a callback, Node.js reports nothing.
+      if (done && code) nextTick(done, systemError('send', code, peer ? undefined : target));
+      else if (done) nextTick(done, null, bytes.length);
+    };
+    if (peer) transmit(peer.address);
+    else this.#whenResolved(target.address, done ?? this.emit.bind(this, 'error'), transmit);
+  }
+
+  sendto(message: unknown, ...args: unknown[]): void {
+    this.send(message, ...args);
+  }
+
+  #transmit(bytes: Buffer, ip: string, port: number): 'EMSGSIZE' | 'EACCES' | undefined {
+    const { broadcast, loopback, multicastTtl } = this.#settings;
+    if (bytes.length > BYTES_MAX) return 'EMSGSIZE';
+    if (isBroadcast(ip) && !broadcast) return 'EACCES';
+    const { host, ports } = current;
+    const group = MULTICAST.test(ip) ? ip : undefined;
+    const receivers = receiversOf(ip).filter(
+      (node) => !group || (node === host.self ? loopback : multicastTtl > 0),
+    );
     callHost(() => {
-      const datagram: Datagram = { kind: kindOf(bytes), data, port, sourcePort: this.#port, group };
-      for (const node of receiversOf(ip)) current.host.send(node, datagram);
+      const [data, sourcePort] = [bytes.toString('latin1'), this.#local!.port];
+      const datagram: Datagram = { kind: kindOf(bytes), data, port, sourcePort, group };
+      for (const node of receivers) host.send(node, datagram);
+    });
+    // Another node would answer with ICMP, which a network may always drop.
+    const isLocal = LOOPBACK.test(ip) || addressOf(ip) === host.self;
+    if (this.#peer && isLocal && !ports.has(port))
+      timerFunctions.setImmediate(
+        () => this.#isClosed || this.emit('error', systemError('recvmsg', 'ECONNREFUSED')),
+      );
+    return undefined;
+  }
+
+  #receive(from: number, { data, sourcePort: port, group }: Datagram): void {
+    const peer = this.#peer;
+    if (typeof peer === 'object' && (peer.port !== port || receiversOf(peer.address)[0] !== from))
+      return;
+    const sender = { address: ipOf(from), family: 'IPv4', port, size: data.length };
+    if (this.#groups.has(group)) this.emit('message', Buffer.from(data, 'latin1'), sender);
+  }
+
+  /** A lookup takes a `nextTick` even for an IP address, and a socket that closes meanwhile does nothing. */
+  #resolve(name: string, fail: Callback, use: (ip: string) => void): void {
+    this.#lookup(name, this.type === 'udp4' ? 4 : 6, (error: unknown, ip: string) => {
+      if (error) fail(error);
+      else if (!this.#isClosed) use(ip);
     });
   }
 
-  close(done?: Callback): this {
-    this.#requireOpen();
-    this.#isClosed = true;
-    current.ports.delete(this.#port);
-    return this.#announce('close', done);
+  /** Binds the socket first, if necessary. */
+  #whenResolved(name: string, fail: Callback, use: (ip: string) => void): void {
+    if (!this.#local && !this.#waiting) this.bind();
+    const { site } = execution;
+    const start = () => {
+      execution.site = site;
+      this.#resolve(name, fail, use);
+    };
+    if (this.#waiting) this.#waiting.push(start);
+    else start();
   }
 
-  address = () => ({ address: ipOf(current.host.self), family: 'IPv4', port: this.#port });
-  disconnect = () => (this.#peer = undefined);
-  addMembership = (group: string) => void this.#groups.add(group);
-  dropMembership = (group: string) => void this.#groups.delete(group);
+  close(done?: unknown): this {
+    this.#requireOpen();
+    if (typeof done === 'function') this.once('close', done as Callback);
+    if (this.#waiting?.length) this.#waiting.push(() => this.close());
+    else {
+      this.#isClosed = true;
+      if (this.#local) current.ports.delete(this.#local.port);
+      nextTick(() => this.emit('close'));
+    }
+    return this;
+  }
 
-  #announce(event: string, listener: Callback | undefined): this {
-    nextTick(() => this.emit(event));
-    return listener ? this.once(event, listener) : this;
+  address(): object {
+    this.#requireBound('getsockname');
+    return withFamily(this.#local!);
+  }
+
+  remoteAddress(): object {
+    this.#requireOpen();
+    if (typeof this.#peer === 'object') return withFamily(this.#peer);
+    throw failure('ERR_SOCKET_DGRAM_NOT_CONNECTED', 'Not connected');
+  }
+
+  disconnect(): void {
+    this.remoteAddress();
+    this.#peer = undefined;
+  }
+
+  addMembership(group: string): void {
+    this.#requireGroup('addMembership', group);
+    this.#groups.add(group);
+  }
+
+  dropMembership(group: string): void {
+    this.#requireGroup('dropMembership', group);
+    if (!this.#groups.delete(group)) throw systemError('dropMembership', 'EADDRNOTAVAIL');
+  }
+
+  setBroadcast(isEnabled: unknown): void {
+    this.#requireBound('setBroadcast');
+    this.#settings.broadcast = Boolean(isEnabled);
+  }
+
+  setMulticastLoopback(isEnabled: unknown): unknown {
+    this.#requireBound('setMulticastLoopback');
+    this.#settings.loopback = Boolean(isEnabled);
+    return isEnabled;
+  }
+
+  setMulticastTTL(ttl: unknown): number {
+    return (this.#settings.multicastTtl = this.#ttlOf('setMulticastTTL', ttl, 0));
+  }
+
+  /** No router lies between two nodes. */
+  setTTL(ttl: unknown): number {
+    return this.#ttlOf('setTTL', ttl, 1);
+  }
+
+  /** A node has one interface. */
+  setMulticastInterface(address: unknown): void {
+    if (typeof address !== 'string') throw invalidType('interfaceAddress', 'string');
+    this.#requireBound('setMulticastInterface');
+  }
+
+  #ttlOf(syscall: string, ttl: unknown, lowest: number): number {
+    if (typeof ttl !== 'number') throw invalidType('ttl', 'number');
+    if (ttl < lowest || ttl > TTL_MAX) throw systemError(syscall, 'EINVAL');
+    this.#requireBound(syscall);
+    return ttl;
+  }
+
+  setRecvBufferSize = (size: number) => void this.#bufferSize('recv', size);
+  setSendBufferSize = (size: number) => void this.#bufferSize('send', size);
+  getRecvBufferSize = () => this.#bufferSize('recv', 0);
+  getSendBufferSize = () => this.#bufferSize('send', 0);
+
+  /** A size of 0 only reads. A buffer never fills, because code takes no time. */
+  #bufferSize(buffer: 'recv' | 'send', size: number): number {
+    if (size >>> 0 !== size)
+      throw failure('ERR_SOCKET_BAD_BUFFER_SIZE', 'Invalid buffer size', TypeError);
+    if (!this.#local) throw failure('ERR_SOCKET_BUFFER_SIZE', 'The socket is not bound');
+    return 2 * (this.#settings[buffer] = size || this.#settings[buffer]);
+  }
+
+  #requireGroup(syscall: string, group: string): void {
+    this.#requireOpen();
+    if (!group)
+      throw failure(
+        'ERR_MISSING_ARGS',
+        'The "multicastAddress" argument must be specified',
+        TypeError,
+      );
+    if (!MULTICAST.test(group) && !/^ff.*:/i.test(group)) throw systemError(syscall, 'EINVAL');
+  }
+
+  #requireBound(syscall: string): void {
+    this.#requireOpen();
+    if (!this.#local) throw systemError(syscall, 'EBADF');
   }
 
   #requireOpen(): void {
@@ -131,16 +355,24 @@ class Socket extends EventEmitter {
   }
 }
 
-const WITHOUT_EFFECT = `ref unref setBroadcast setTTL setMulticastTTL setMulticastInterface
-  setMulticastLoopback setRecvBufferSize setSendBufferSize`;
-for (const name of WITHOUT_EFFECT.split(/\s+/)) {
-  Reflect.set(Socket.prototype, name, function (this: Socket) {
-    return this;
-  });
+const withFamily = ({ address, port }: Peer) => ({
+  address,
+  family: address.includes(':') ? 'IPv6' : 'IPv4',
+  port,
+});
+
+/** A node runs until it is stopped, whatever its sockets do. */
+function self(this: Socket): Socket {
+  return this;
 }
+
+Object.assign(Socket.prototype, {
+  ...{ ref: self, unref: self, getSendQueueSize: () => 0, getSendQueueCount: () => 0 },
+  addSourceSpecificMembership: unsupportedApi('dgram.Socket.addSourceSpecificMembership'),
+  dropSourceSpecificMembership: unsupportedApi('dgram.Socket.dropSourceSpecificMembership'),
+});
 
 export const dgram = {
   Socket,
-  createSocket: (_: unknown, listener?: Callback) =>
-    listener ? new Socket().on('message', listener) : new Socket(),
+  createSocket: (type: unknown, listener?: unknown) => new Socket(type, listener),
 };

@@ -1,6 +1,7 @@
 /** Runs the program as the module of an async plug-in, instead of as a process. */
 
 import type { PluginHost } from '../running/plugin-api';
+import { mapDefined } from '../../common/omit-undefined';
 import { APPS_EPOCH_MS } from '../../runtime/process-types';
 import type { PluginLoader } from './loader';
 import { share } from '../../runtime/process/built-in-changes';
@@ -12,6 +13,7 @@ import { probes } from '../../runtime/process/probes';
 import { virtualProcess } from '../../runtime/process/process';
 import { VirtualPromise } from '../../runtime/process/promise';
 import { Files } from '../../simulation/file-system';
+import { addressOf, ipOf } from './addresses';
 import { Boot, current } from './boot';
 import { dgram } from './dgram';
 import { libraries } from './libraries';
@@ -34,6 +36,7 @@ function followCurrentBoot(): void {
   host.random = () => current.host.random.below(WORD) / WORD;
   host.connect = (name, port, events) => tcp().connect(name, port, events);
   host.listen = (port, accept) => tcp().listen(port, accept);
+  host.resolve = (name) => mapDefined(addressOf(name), ipOf);
   Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
   Object.defineProperty(virtualProcess, 'pid', {
     get: () => PIDS_PER_NODE * current.host.self + current.host.boot,

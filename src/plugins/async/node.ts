@@ -13,9 +13,10 @@ import type {
 } from '../running/store-api';
 import { callHost, currentFrame, currentSite, execution } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
+import { addressOf, ipOf } from './addresses';
 import { type Boot, current } from './boot';
 import { copy } from './copy';
-import { addressOf, type Datagram, ipOf } from './dgram';
+import type { Datagram } from './dgram';
 import type { ActingNode } from './loader';
 import { call, type Envelope, onReply, onRequest } from './requests';
 import { tcp } from './tcp';

@@ -10,8 +10,8 @@ import type {
 import { program } from '../../runtime/process/current-realm';
 import { callHost } from '../../runtime/process/execution';
 import { type Timeout, timerFunctions } from '../../runtime/process/timers';
+import { addressOf, ipOf, LOOPBACK } from './addresses';
 import { type Boot, current, lastJobs } from './boot';
-import { addressOf, ipOf } from './dgram';
 
 const SEGMENT_BYTES_MAX = 0xffff;
 const ARGUMENTS_MAX = 8192;
@@ -25,7 +25,6 @@ const SPLIT_ODDS = 4;
 const PROBE_TIMEOUT_MS = 10_000;
 /** The range of Linux. */
 const EPHEMERAL_PORTS = { first: 32768, count: 28232 };
-const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
 
 type Accept = (socket: HostSocket) => SocketEvents;
 type Failure = Parameters<SocketEvents['failed']>[0];

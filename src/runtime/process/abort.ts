@@ -21,6 +21,22 @@ export class Event {
   constructor(readonly type: string) {}
 }
 
+export class CustomEvent extends Event {
+  readonly detail: unknown;
+
+  constructor(type: string, init?: { detail?: unknown }) {
+    super(type);
+    this.detail = init?.detail ?? null;
+  }
+}
+
+export class MessageEvent extends Event {
+  constructor(type: string, init?: object) {
+    super(type);
+    Object.assign(this, { data: null, origin: '', lastEventId: '', source: null, ports: [] }, init);
+  }
+}
+
 export class EventTarget {
   #listeners: readonly { type: string; listener: Listener; once: boolean }[] = [];
 

@@ -9,6 +9,9 @@ import { partialApi, rejectApi } from './unsupported';
 
 type Data = string | Uint8Array;
 
+/** One draw has 32 bits. */
+const RANDOM_VALUES = 0x1_0000_0000;
+
 export function random(): number {
   spend(1);
   return host.random();
@@ -40,7 +43,9 @@ function randomInt(...args: unknown[]): number | undefined {
   const bounds = args.filter((arg) => typeof arg === 'number');
   const [min = 0, max = 0] = bounds.length === 1 ? [0, ...bounds] : bounds;
   if (max <= min) throw new RangeError('The value of "max" is out of range');
-  return deliver(min + Math.floor(random() * (max - min)), args.at(-1));
+  const range = max - min;
+  const share = range > RANDOM_VALUES ? random() + random() / RANDOM_VALUES : random();
+  return deliver(min + Math.min(Math.floor(share * range), range - 1), args.at(-1));
 }
 
 function algorithmOf(name: string): CHash {

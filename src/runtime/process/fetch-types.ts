@@ -4,7 +4,7 @@ import { Buffer } from 'buffer';
 import { Readable } from 'stream';
 import { AbortSignal } from './abort';
 import { validateHeaderName, validateHeaderValue } from './http-outgoing';
-import { rejectApi, withStandIns } from './unsupported';
+import { rejectApi, rejectOptions, withStandIns } from './unsupported';
 
 type HeadersInit = Iterable<readonly [string, unknown]> | Record<string, unknown>;
 
@@ -181,15 +181,20 @@ class Body {
   }
 }
 
-export type RequestInit = Partial<Pick<Request, 'method' | 'redirect' | 'signal'>> & {
+export type RequestInit = Partial<
+  Pick<Request, 'method' | 'redirect' | 'signal' | 'cache' | 'mode'>
+> & {
   readonly headers?: HeadersInit;
   readonly body?: unknown;
+  readonly referrer?: string;
 };
 
 export class Request extends Body {
   readonly url: string;
   readonly method: string;
   readonly redirect: string;
+  readonly cache: string;
+  readonly mode: string;
   readonly signal: AbortSignal;
 
   constructor(input: Request | URL | string, init?: RequestInit | null) {
@@ -201,6 +206,10 @@ export class Request extends Body {
     this.url = new URL(url).href;
     this.method = (init?.method ?? base?.method ?? 'GET').toUpperCase();
     this.redirect = init?.redirect ?? base?.redirect ?? 'follow';
+    this.cache = init?.cache ?? base?.cache ?? 'default';
+    this.mode = init?.mode ?? base?.mode ?? 'cors';
+    rejectOptions('fetch', init, ['dispatcher', 'integrity']);
+    if (/^http/.test(init?.referrer ?? '')) rejectApi('fetch with a referrer');
     this.signal = init?.signal ?? base?.signal ?? new AbortSignal();
     if (body !== undefined && body !== null && /^(GET|HEAD)$/.test(this.method))
       throw new TypeError('Request with GET/HEAD method cannot have body.');
@@ -235,6 +244,10 @@ export class Response extends Body {
     if (!response.headers.has('content-type'))
       response.headers.set('content-type', 'application/json');
     return response;
+  }
+
+  static error(): never {
+    rejectApi('Response.error');
   }
 
   static redirect(location: string | URL, status = 302): Response {

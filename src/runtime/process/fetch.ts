@@ -6,7 +6,7 @@ import { Headers, Request, type RequestInit, Response } from './fetch-types';
 import { agentPerBoot } from './http-agent';
 import { ClientRequest } from './http-client';
 import { type IncomingMessage, pairsOf } from './http-incoming';
-import { failure } from './net-socket';
+import { failure } from './node-errors';
 import { rejectApi } from './unsupported';
 
 export { Headers, Request, Response };
@@ -16,13 +16,19 @@ const CONNECT_TIMEOUT_MS = 10_000;
 const SILENCE_TIMEOUT_MS = 300_000;
 const agent = agentPerBoot({ keepAlive: true, timeout: 4000 });
 
-const DEFAULT_HEADERS = Object.entries({
+const DEFAULT_HEADERS = {
   accept: '*/*',
   'accept-language': '*',
   'sec-fetch-mode': 'cors',
   'user-agent': 'node',
   'accept-encoding': 'gzip, deflate',
-});
+};
+const NO_CACHE = { pragma: 'no-cache', 'cache-control': 'no-cache' };
+const CACHE_HEADERS: Record<string, Record<string, string>> = {
+  'no-store': NO_CACHE,
+  reload: NO_CACHE,
+  'no-cache': { 'cache-control': 'max-age=0' },
+};
 
 /** Node.js reports a close differently from a reset, which has a system call. */
 function networkError(message: string, error: Error & { code?: string }): Error {
@@ -34,14 +40,13 @@ function networkError(message: string, error: Error & { code?: string }): Error 
 }
 
 export async function fetch(input: Request | URL | string, init?: RequestInit): Promise<Response> {
-  if (init && 'dispatcher' in init && init.dispatcher) rejectApi('fetch with a dispatcher');
   let request = new Request(input, init);
   let body = Request.take(request);
   for (let redirects = 0; ; redirects++) {
     const response = await exchange(request, body);
     const { status } = response;
     const location = /^30[12378]$/.test(String(status)) ? response.headers.get('location') : null;
-    const { url, method, headers, redirect, signal } = request;
+    const { url, method, headers, redirect, signal, cache, mode } = request;
     if (location === null || redirect === 'manual')
       return Object.assign(response, {
         type: 'basic',
@@ -58,11 +63,20 @@ export async function fetch(input: Request | URL | string, init?: RequestInit): 
     for (const name of becomesGet ? ['content-type', 'content-length'] : []) headers.delete(name);
     if (next.origin !== new URL(url).origin)
       ['authorization', 'cookie'].forEach(headers.delete.bind(headers));
-    request = new Request(next, { method: becomesGet ? 'GET' : method, headers, signal });
+    request = new Request(next, {
+      method: becomesGet ? 'GET' : method,
+      headers,
+      signal,
+      cache,
+      mode,
+    });
   }
 }
 
-function exchange({ url, method, headers, signal }: Request, body: Buffer | Readable | null) {
+function exchange(
+  { url, method, headers, signal, cache, mode }: Request,
+  body: Buffer | Readable | null,
+) {
   const { protocol, host } = new URL(url);
   if (protocol !== 'http:') rejectApi(`${protocol.slice(0, -1)} in fetch`);
   signal.throwIfAborted();
@@ -71,7 +85,12 @@ function exchange({ url, method, headers, signal }: Request, body: Buffer | Read
     ['connection', 'keep-alive'],
     ...Headers.asWritten(headers).filter(([name]) => !/^(host|connection)$/i.test(name)),
   ];
-  all.push(...DEFAULT_HEADERS.filter(([name]) => !headers.has(name)));
+  const defaults = Object.entries({
+    ...DEFAULT_HEADERS,
+    'sec-fetch-mode': mode,
+    ...CACHE_HEADERS[cache],
+  });
+  all.push(...defaults.filter(([name]) => !headers.has(name)));
   if (Buffer.isBuffer(body) && !headers.has('content-length'))
     all.push(['content-length', String(body.length)]);
   return new Promise<Response>((resolve, reject) => {

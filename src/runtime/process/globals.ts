@@ -1,7 +1,15 @@
 /** Fills the global object of the process. */
 
 import { Buffer } from 'buffer';
-import { AbortController, AbortSignal, DOMException, Event, EventTarget } from './abort';
+import {
+  AbortController,
+  AbortSignal,
+  CustomEvent,
+  DOMException,
+  Event,
+  EventTarget,
+  MessageEvent,
+} from './abort';
 import { addBase64Url } from './base64url';
 import { share } from './built-in-changes';
 import { virtualConsole } from './console';
@@ -17,9 +25,14 @@ import { structuredClone } from './structured-clone';
 import { timerFunctions } from './timers';
 import { partialApi, unsupportedApi, withStandIns } from './unsupported';
 
-const UNSUPPORTED = `Atomics Blob BroadcastChannel CompressionStream DecompressionStream EventSource
-  File FormData MessageChannel PerformanceObserver ReadableStream TransformStream WebAssembly
-  WebSocket WritableStream eval`.split(/\s+/);
+const UNSUPPORTED = `Atomics Blob BroadcastChannel ByteLengthQueuingStrategy CompressionStream
+  CountQueuingStrategy Crypto CryptoKey DecompressionStream EventSource File FormData MessageChannel
+  MessagePort Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
+  PerformanceObserverEntryList PerformanceResourceTiming ReadableByteStreamController ReadableStream
+  ReadableStreamBYOBReader ReadableStreamBYOBRequest ReadableStreamDefaultController
+  ReadableStreamDefaultReader SubtleCrypto TextDecoderStream TextEncoderStream TransformStream
+  TransformStreamDefaultController WebAssembly WebSocket WritableStream
+  WritableStreamDefaultController WritableStreamDefaultWriter eval`.split(/\s+/);
 
 /** These globals are evaluated when the program first reads one of them. */
 const OF_FETCH = ['fetch', 'Headers', 'Request', 'Response'] as const;
@@ -54,7 +67,15 @@ export function installGlobals(): void {
     });
   }
   Object.assign(globalThis, timerFunctions, {
-    ...{ AbortController, AbortSignal, DOMException, Event, EventTarget },
+    ...{
+      AbortController,
+      AbortSignal,
+      CustomEvent,
+      DOMException,
+      Event,
+      EventTarget,
+      MessageEvent,
+    },
     ...{ Buffer, FinalizationRegistry, WeakRef, queueMicrotask, structuredClone },
     // A process has no other thread to share memory with.
     SharedArrayBuffer: class SharedArrayBuffer extends ArrayBuffer {},

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { EventEmitter } from 'events';
 import { net } from './net';
 import { timers } from './timers';
+import { rejectOptions } from './unsupported';
 
 export interface Target {
   readonly host?: string | undefined;
@@ -47,6 +48,8 @@ export class Agent extends EventEmitter {
   keepAlive: boolean;
   maxSockets: number;
   maxFreeSockets: number;
+  maxTotalSockets: number;
+  keepAliveMsecs: number | undefined;
   readonly sockets: Lists<Socket> = {};
   readonly freeSockets: Lists<Socket> = {};
   readonly requests: Lists<[Waiter, Target]> = {};
@@ -56,6 +59,22 @@ export class Agent extends EventEmitter {
     this.keepAlive = options.keepAlive ?? false;
     this.maxSockets = options.maxSockets ?? Infinity;
     this.maxFreeSockets = options.maxFreeSockets ?? 256;
+    this.maxTotalSockets = options.maxTotalSockets ?? Infinity;
+    this.keepAliveMsecs = options.keepAliveMsecs;
+  }
+
+  get totalSocketCount(): number {
+    return [this.sockets, this.freeSockets].flatMap((lists) => Object.values(lists).flat()).length;
+  }
+
+  /** Probes are sent only on request: one a second for each idle connection would slow a search. */
+  keepSocketAlive(socket: Socket): boolean {
+    if (this.keepAliveMsecs !== undefined) socket.setKeepAlive(true, this.keepAliveMsecs);
+    return true;
+  }
+
+  reuseSocket(_socket: Socket, request: Waiter): void {
+    request.reusedSocket = true;
   }
 
   getName({ host = 'localhost', port = '' }: Target = {}): string {
@@ -74,9 +93,14 @@ export class Agent extends EventEmitter {
       (this.sockets[name] ??= []).push(socket);
       request.onSocket(socket.ref().setTimeout(target.timeout ?? this.options.timeout ?? 0));
     };
-    request.reusedSocket = reused !== undefined;
-    if (reused) use(remove(this.freeSockets, name, reused)!);
-    else if ((this.sockets[name]?.length ?? 0) >= this.maxSockets)
+    rejectOptions('http.Agent', this, ['createSocket']);
+    if (reused) {
+      this.reuseSocket(reused, request);
+      use(remove(this.freeSockets, name, reused)!);
+    } else if (
+      (this.sockets[name]?.length ?? 0) >= this.maxSockets ||
+      this.totalSocketCount >= this.maxTotalSockets
+    )
       (this.requests[name] ??= []).push([request, target]);
     else {
       connectWith(
@@ -95,7 +119,10 @@ export class Agent extends EventEmitter {
     const release = (isReusable: boolean) => {
       remove(this.sockets, name, remove(this.freeSockets, name, socket));
       if (isReusable) (this.freeSockets[name] ??= []).push(socket.unref());
-      const next = remove(this.requests, name, this.requests[name]?.[0]);
+      // A request to another host may be waiting for `maxTotalSockets`.
+      const starved = Object.keys(this.requests).find((each) => !isReusable && !this.sockets[each]);
+      const queue = this.requests[name] ? name : (starved ?? name);
+      const next = remove(this.requests, queue, this.requests[queue]?.[0]);
       if (next) this.addRequest(...next);
     };
     const dropIfFree = () => this.freeSockets[name]?.includes(socket) && socket.destroy();
@@ -106,7 +133,8 @@ export class Agent extends EventEmitter {
       close: release.bind(undefined, false),
       free: () => {
         release(true);
-        if (!this.keepAlive || this.freeSockets[name]?.[this.maxFreeSockets]) dropIfFree();
+        const hasRoom = this.keepAlive && !this.freeSockets[name]?.[this.maxFreeSockets];
+        if (!hasRoom || !this.keepSocketAlive(socket)) dropIfFree();
       },
       agentRemove: () => {
         for (const [event, listener] of listeners) socket.off(event, listener);

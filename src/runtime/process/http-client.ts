@@ -4,11 +4,19 @@ import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
 import { abortable, type AbortSignal } from './abort';
 import { Agent, type Connect, connectWith, globalAgent, type Target } from './http-agent';
-import { IncomingMessage, MAX_HEADER_SIZE, NEXT, type Pairs, readMessages } from './http-incoming';
+import {
+  IncomingMessage,
+  MAX_HEADER_SIZE,
+  NEXT,
+  type Pairs,
+  readMessages,
+  UNSUPPORTED_OPTIONS,
+} from './http-incoming';
 import { type Done, type HeaderList, OutgoingMessage, validateHeaderName } from './http-outgoing';
 import { KEEP_ALIVE_MARGIN_MS, labelOf } from './http-server';
 import { nextTick } from './jobs';
-import { failure } from './net-socket';
+import { failure } from './node-errors';
+import { rejectOptions } from './unsupported';
 import { urlToHttpOptions } from './url';
 
 interface Options extends Target {
@@ -98,6 +106,7 @@ export class ClientRequest extends OutgoingMessage {
   }
 
   _implicitHeader(): void {
+    for (const each of [this, this.#options]) rejectOptions('http', each, UNSUPPORTED_OPTIONS);
     const defaults: Pairs = [['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']];
     const [line, label] = [`${this.method} ${this.path} HTTP/1.1`, labelOf(this.method, this.path)];
     this._storeHead(line, label, defaults, !USUALLY_WITHOUT_BODY.test(this.method));

@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import { HTTPParser } from 'http-parser-js';
 import { Readable } from 'stream';
-import { failure } from './net-socket';
+import { failure } from './node-errors';
 
 export const MAX_HEADER_SIZE = 16_384;
 
@@ -85,12 +85,20 @@ export class IncomingMessage extends Readable {
 /** What follows a head, as the parser numbers it. After an upgrade, the bytes are not HTTP. */
 export const NEXT = { body: 0, noBody: 1, upgrade: 2 } as const;
 
+export type Part = 'head' | 'body' | undefined;
+
+/** The options and properties of servers and requests that would change how they parse or send. */
+export const UNSUPPORTED_OPTIONS = `insecureHTTPParser joinDuplicateHeaders uniqueHeaders
+  maxHeadersCount rejectNonStandardBodyWrites httpAllowHalfOpen`.split(/\s+/);
+
 interface Reader {
   readonly Message: typeof IncomingMessage;
   readonly maxHeaderSize: number;
   onHead(message: IncomingMessage, keepsAlive: boolean): number;
   onUpgrade(message: IncomingMessage, rest: Buffer): void;
   onError(error: Error): void;
+  /** Called after each chunk and each message, with the part of a message that is incomplete. */
+  onWait?(part: Part): void;
 }
 
 const parseError = (code: string, reason: string) => failure(code, `Parse Error: ${reason}`);
@@ -133,6 +141,7 @@ export function readMessages(socket: Socket, type: 'REQUEST' | 'RESPONSE', reade
   };
   parser[HTTPParser.kOnMessageComplete] = () => {
     message.complete = true;
+    reader.onWait?.(undefined);
     message.push(null);
     socket.resume();
   };
@@ -147,6 +156,10 @@ export function readMessages(socket: Socket, type: 'REQUEST' | 'RESPONSE', reade
       stop();
       Reflect.set(socket, 'readableFlowing', null);
       reader.onUpgrade(message, chunk.subarray(used as number));
+    } else {
+      const { state, line } = parser as unknown as { state: string; line: string };
+      if (state.startsWith('BODY')) reader.onWait?.('body');
+      else if (state === 'HEADER' || line !== '') reader.onWait?.('head');
     }
   };
   // The end of the connection completes a response that has no length.

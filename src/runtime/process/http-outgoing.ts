@@ -6,7 +6,8 @@ import { Writable } from 'stream';
 import { type Pairs, pairsOf } from './http-incoming';
 import { nextTick } from './jobs';
 import { labelNextWrite } from './net';
-import { failure } from './net-socket';
+import { failure } from './node-errors';
+import { rejectOptions } from './unsupported';
 
 export type Done = (error?: Error | null) => void;
 type Value = string | number | readonly string[];
@@ -140,6 +141,7 @@ export abstract class OutgoingMessage extends Writable {
    * @param framesBody whether to add a header that says where the body ends
    */
   protected _storeHead(line: string, label: string, defaults: Pairs, framesBody: boolean): void {
+    rejectOptions('http', this, ['strictContentLength']);
     const added = defaults.filter(([name]) => !this.hasHeader(name));
     if (framesBody && !this.hasHeader('content-length') && !this.hasHeader('transfer-encoding')) {
       this.chunkedEncoding = this._contentLength === null;

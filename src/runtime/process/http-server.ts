@@ -2,13 +2,22 @@
 
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
+import { omitUndefined } from '../../common/omit-undefined';
 import { VirtualDate } from './date';
-import { IncomingMessage, MAX_HEADER_SIZE, NEXT, type Pairs, readMessages } from './http-incoming';
+import {
+  IncomingMessage,
+  MAX_HEADER_SIZE,
+  NEXT,
+  type Pairs,
+  type Part,
+  readMessages,
+  UNSUPPORTED_OPTIONS,
+} from './http-incoming';
 import { type Done, type HeaderList, OutgoingMessage, validateHeaderValue } from './http-outgoing';
 import { net } from './net';
-import { failure } from './net-socket';
-import { type Timeout, timerFunctions } from './timers';
-import { partialApi, unsupportedApi } from './unsupported';
+import { failure } from './node-errors';
+import { monotonicMs, type Timeout, timerFunctions } from './timers';
+import { partialApi, rejectApi, rejectOptions, unsupportedApi } from './unsupported';
 
 export const { STATUS_CODES } = partialApi('http', {}) as { STATUS_CODES: Record<number, string> };
 
@@ -65,6 +74,14 @@ export class ServerResponse extends OutgoingMessage {
     this._withSocket((socket) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'));
   }
 
+  writeProcessing(): void {
+    this._withSocket((socket) => socket.write('HTTP/1.1 102 Processing\r\n\r\n'));
+  }
+
+  writeEarlyHints(): never {
+    rejectApi('http.ServerResponse.writeEarlyHints');
+  }
+
   assignSocket(socket: Socket): void {
     this.emit('socket', (this.socket = socket));
   }
@@ -79,6 +96,7 @@ const utcNow = () => (Reflect.construct(VirtualDate, []) as Date).toUTCString();
 
 const DEFAULTS = {
   keepAliveTimeout: 5000,
+  headersTimeout: 60_000,
   requestTimeout: 300_000,
   maxHeaderSize: MAX_HEADER_SIZE,
   requireHostHeader: true,
@@ -94,16 +112,21 @@ export class Server extends NetServer {
   timeout = 0;
   maxRequestsPerSocket = 0;
   declare keepAliveTimeout: number;
+  declare headersTimeout: number;
   declare requestTimeout: number;
   readonly #options: typeof DEFAULTS;
   /** The unfinished responses of each connection. The first one has the socket. */
   readonly #connections = new Map<Socket, ServerResponse[]>();
 
   constructor(...args: unknown[]) {
-    super({ allowHalfOpen: true });
-    this.#options = { ...DEFAULTS, ...(typeof args[0] === 'object' && args[0]) };
-    this.keepAliveTimeout = this.#options.keepAliveTimeout;
-    this.requestTimeout = this.#options.requestTimeout;
+    const given = omitUndefined({ ...(typeof args[0] === 'object' && args[0]) });
+    super({ ...given, allowHalfOpen: true });
+    rejectOptions('http', given, UNSUPPORTED_OPTIONS);
+    const { keepAliveTimeout, headersTimeout, requestTimeout } = (this.#options = {
+      ...DEFAULTS,
+      ...given,
+    });
+    Object.assign(this, { keepAliveTimeout, headersTimeout, requestTimeout });
     if (typeof args.at(-1) === 'function') this.on('request', args.at(-1) as () => void);
     this.on('connection', this.#serve.bind(this));
   }
@@ -131,6 +154,20 @@ export class Server extends NetServer {
     const responses: ServerResponse[] = [];
     let requests = 0;
     let deadline: Timeout | undefined;
+    let startMs: number | undefined;
+    rejectOptions('http', this, UNSUPPORTED_OPTIONS);
+    // Both limits count from the start of a request, or of the connection. Zero means none.
+    const onWait = (part: Part) => {
+      deadline?.close();
+      startMs = part && (startMs ?? monotonicMs());
+      const limits = [this.requestTimeout, part === 'head' ? this.headersTimeout : 0].filter(
+        Boolean,
+      );
+      if (startMs === undefined || limits.length === 0) return;
+      deadline = timerFunctions
+        .setTimeout(expire, startMs + Math.min(...limits) - monotonicMs())
+        .unref();
+    };
     const onError = (error: Error & { code?: string }) => {
       socket.off('error', onError).on('error', () => undefined);
       if (this.emit('clientError', error, socket)) return;
@@ -152,11 +189,6 @@ export class Server extends NetServer {
     const listeners = Object.entries({
       error: onError,
       end: () => socket.end(),
-      data: () => {
-        const isReceiving = responses.at(-1)?.req.complete === false && this.requestTimeout > 0;
-        if (!isReceiving) deadline = void deadline?.close();
-        else deadline ??= timerFunctions.setTimeout(expire, this.requestTimeout).unref();
-      },
       timeout: () => {
         const [response] = responses;
         const request = response?.req.complete === false ? response.req : undefined;
@@ -182,6 +214,7 @@ export class Server extends NetServer {
       Message: this.#options.IncomingMessage,
       maxHeaderSize: this.#options.maxHeaderSize,
       onError,
+      onWait,
       onHead: (request, keepsAlive) => {
         socket.setTimeout(this.timeout);
         if (request.upgrade && (request.method === 'CONNECT' || this.listenerCount('upgrade') > 0))
@@ -195,12 +228,14 @@ export class Server extends NetServer {
         return NEXT.body;
       },
       onUpgrade: (request, rest) => {
+        onWait(undefined);
         for (const [name, listener] of listeners) socket.off(name, listener);
         this.#connections.delete(socket);
         if (!this.emit(eventOf(request), request, socket, rest)) socket.destroy();
       },
     });
     for (const [name, listener] of listeners) socket.on(name, listener);
+    onWait('head');
     this.#connections.set(
       Object.assign(socket.setTimeout(this.timeout), { server: this }),
       responses,

@@ -1,6 +1,7 @@
 /** The `nextTick` queue and the microtask queue. */
 
 import { execution, HEAVY_STEPS, spend } from './execution';
+import { invalidType } from './node-errors';
 
 interface Job {
   readonly run: () => void;
@@ -44,9 +45,7 @@ export const ticks = new JobQueue();
 export const microtasks = new JobQueue();
 
 export function requireCallback(callback: unknown): void {
-  if (typeof callback === 'function') return;
-  const error = new TypeError('The "callback" argument must be of type function');
-  throw Object.assign(error, { code: 'ERR_INVALID_ARG_TYPE' });
+  if (typeof callback !== 'function') throw invalidType('callback', 'function');
 }
 
 export function nextTick(callback: (...args: unknown[]) => void, ...args: unknown[]): void {

@@ -6,6 +6,7 @@ import { share } from './built-in-changes';
 import { virtualConsole } from './console';
 import { nodeCrypto } from './crypto';
 import { host, program } from './current-realm';
+import { dnsPromises, lookup } from './dns';
 import { handles, turn } from './event-loop';
 import { events } from './events';
 import { callHost, siteWithCallers, execution, unsupported } from './execution';
@@ -54,9 +55,6 @@ class AsyncResource {
     return callback.apply(self, args);
   }
 }
-
-/** A simulated host's name is also its address. Connecting to an unknown one stops the run. */
-const dnsPromises = { lookup: (address: string) => Promise.resolve({ address, family: 4 }) };
 
 const os = {
   arch: () => virtualProcess.arch,
@@ -107,7 +105,7 @@ export const PARTIAL: Record<string, () => object> = {
   buffer: () => ({ ...(require('buffer') as object), atob, btoa, isUtf8 }),
   crypto: () => nodeCrypto,
   diagnostics_channel: () => ({ channel, tracingChannel }),
-  dns: () => ({ promises: requireBuiltIn('dns/promises') }),
+  dns: () => ({ lookup, promises: requireBuiltIn('dns/promises') }),
   'dns/promises': () => dnsPromises,
   events: () => events,
   fs: () => ({ ...files().fs, promises: requireBuiltIn('fs/promises') }),

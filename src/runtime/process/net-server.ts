@@ -6,7 +6,8 @@ import { host } from './current-realm';
 import { turn } from './event-loop';
 import { execution } from './execution';
 import { nextTick } from './jobs';
-import { adopt, failure, portOf, Socket, systemError, targetOf } from './net-socket';
+import { adopt, Socket, targetOf } from './net-socket';
+import { failure, portOf, systemError } from './node-errors';
 
 type Listener = (socket: Socket) => void;
 

@@ -8,7 +8,9 @@ import { host, program } from './current-realm';
 import { handles, turn } from './event-loop';
 import { callHost, currentSite, execution, refuse } from './execution';
 import { nextTick } from './jobs';
+import { failure, invalidType, type Peer, portOf, systemError } from './node-errors';
 import { type Timeout, timerFunctions } from './timers';
+import { rejectOptions } from './unsupported';
 
 type Done = (error?: Error | null) => void;
 
@@ -16,6 +18,8 @@ interface Target {
   readonly allowHalfOpen?: boolean;
   readonly highWaterMark?: number;
   readonly host?: string | undefined;
+  readonly family?: unknown;
+  readonly localAddress?: string;
   readonly keepAlive?: boolean;
   readonly keepAliveInitialDelay?: number;
   readonly port?: unknown;
@@ -25,15 +29,9 @@ interface Target {
 }
 
 /** The options that would make a socket behave differently. Released apps may pass them. */
-const UNSUPPORTED_OPTIONS = program.plugin ? ['fd', 'onread', 'localPort', 'blockList'] : [];
-const ERRNOS = {
-  EPIPE: -32,
-  EADDRINUSE: -98,
-  ECONNRESET: -104,
-  ETIMEDOUT: -110,
-  ECONNREFUSED: -111,
-  ECANCELED: -125,
-};
+const UNSUPPORTED_OPTIONS = program.plugin
+  ? ['fd', 'onread', 'localPort', 'blockList', 'lookup']
+  : [];
 /** Linux counts this time in whole seconds, and has this default. */
 const KEEP_ALIVE_MS = { min: 1000, default: 7_200_000 };
 
@@ -78,6 +76,7 @@ export class Socket extends Duplex {
   constructor(options: Target = {}) {
     const { allowHalfOpen = false, highWaterMark, signal } = options;
     super({ allowHalfOpen, emitClose: false, highWaterMark, ...(signal && { signal }) });
+    rejectOptions('net', options, UNSUPPORTED_OPTIONS);
     this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
   }
 
@@ -125,7 +124,14 @@ export class Socket extends Duplex {
         : 'pass $REDIS_URL to the program in env or args, and connect to that';
       refuse(`${name}:${port} is not an address in the simulation; ${advice}`);
     }
+    const { localAddress: own } = this.#connection.addresses ?? {};
+    if (
+      program.plugin &&
+      (target.family === 6 || ![own, '0.0.0.0'].includes(target.localAddress ?? own))
+    )
+      refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
     this.connecting = true;
+    if (target.keepAlive) this.setKeepAlive(true, target.keepAliveInitialDelay);
     if (target.timeout !== undefined) this.setTimeout(target.timeout);
     return this.#setRef(this.#hasRef);
   }
@@ -285,12 +291,7 @@ export class Socket extends Duplex {
   }
 
   setTimeout(delayMs: number, listener?: () => void): this {
-    if (typeof delayMs !== 'number')
-      throw failure(
-        'ERR_INVALID_ARG_TYPE',
-        'The "msecs" argument must be of type number.',
-        TypeError,
-      );
+    if (typeof delayMs !== 'number') throw invalidType('msecs', 'number');
     if (!(delayMs >= 0 && delayMs < Infinity))
       throw failure('ERR_OUT_OF_RANGE', 'The value of "msecs" is out of range.', RangeError);
     this.timeout = delayMs;
@@ -329,35 +330,12 @@ export class Socket extends Duplex {
   }
 }
 
-interface Peer {
-  readonly address: string;
-  readonly port: number;
-}
-
-export function failure(code: string, message: string, type = Error): Error {
-  return Object.assign(new type(message), { code });
-}
-
-export function systemError(syscall: string, code: keyof typeof ERRNOS, peer?: Peer): Error {
-  const message = `${syscall} ${code}${peer ? ` ${peer.address}:${peer.port}` : ''}`;
-  return Object.assign(new Error(message), { errno: ERRNOS[code], code, syscall }, peer);
-}
-
-export function portOf(given: unknown): number {
-  const port = given === '' ? NaN : Number(given);
-  if (Number.isInteger(port) && port >= 0 && port <= 0xffff) return port;
-  const message = `Port should be >= 0 and < 65536. Received ${String(given)}.`;
-  throw failure('ERR_SOCKET_BAD_PORT', message, RangeError);
-}
-
 /** Reads the arguments of `connect` or `listen`. */
 export function targetOf([first, second]: unknown[]): Target {
   let target: Target = { port: first, host: typeof second === 'string' ? second : undefined };
   if (typeof first === 'object' && first !== null) target = first;
   else if (typeof first === 'string' && Number.isNaN(Number(first))) target = { path: first };
   if (target.path) refuse(`the Unix socket ${target.path} is not available in the simulation`);
-  for (const option of UNSUPPORTED_OPTIONS)
-    if (Reflect.get(target, option))
-      refuse(`the option ${option} of net is not available in the simulation`);
+  rejectOptions('net', target, UNSUPPORTED_OPTIONS);
   return target;
 }

@@ -40,6 +40,12 @@ export function rejectApi(name: string): never {
   return reject(`${name} is not available in the simulation${fix}`);
 }
 
+/** Stops the run if one of these options or properties is set. */
+export function rejectOptions(owner: string, given: unknown, names: readonly string[]): void {
+  const name = names.find((each) => Boolean(Reflect.get(Object(given) as object, each)));
+  if (name) refuse(`the option ${name} of ${owner} is not available in the simulation`);
+}
+
 /** Returns a function that stops the run, as do all of its properties. */
 export function unsupportedApi(name: string): unknown {
   // Not an arrow function, so that it also works with `new` and `extends`.

@@ -19,11 +19,21 @@ function show(value: unknown): string {
   return typeof value === 'string' ? value : inspect(value);
 }
 
+/** Whether an object's `toString` is not one of those that the language defines. */
+function hasOwnText(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null || value instanceof Date) return false;
+  const method = (value as { toString?: unknown }).toString;
+  const isStandard = [{}, [], Error.prototype].some(
+    (each) => Reflect.get(each, 'toString') === method,
+  );
+  return typeof method === 'function' && !isStandard;
+}
+
 const PLACEHOLDERS: Record<string, (value: unknown) => unknown> = {
-  '%s': show,
-  '%d': Number,
-  '%f': Number,
-  '%i': (value) => Math.trunc(Number(value)),
+  '%s': (value) => (hasOwnText(value) ? String(value) : show(value)),
+  '%d': (value) => inspect(typeof value === 'bigint' ? value : Number(value)),
+  '%f': (value) => parseFloat(String(value)),
+  '%i': (value) => inspect(typeof value === 'bigint' ? value : parseInt(String(value))),
   '%j': JSON.stringify,
   '%o': inspect,
   '%O': inspect,

@@ -47,6 +47,34 @@ const PRELUDE = `
 `;
 
 compareWithNode(PRELUDE, {
+  'a client that is slow to send its headers gets 408': `
+    const server = () => http.createServer({ headersTimeout: 50, connectionsCheckingInterval: 10 }, log);
+    log(await answer(server()), await answer(server(), 'GET / HTTP/1.1\\r\\nHo'));`,
+  'requestTimeout also covers the headers': `
+    const server = http.createServer({ connectionsCheckingInterval: 10 }, log);
+    return answer(Object.assign(server, { headersTimeout: 0, requestTimeout: 50 }), 'GET /');`,
+  'maxTotalSockets limits the connections to all hosts': `
+    const agent = new http.Agent({ maxTotalSockets: 1 }), handler = (request, response) => response.end(request.url);
+    await serving(handler, (a) => serving(handler, async (b) => {
+      const replies = [a + '/1', b + '/2', a + '/3'].map((url) => reply(http.get(url, { agent })));
+      log(agent.totalSocketCount, Object.values(agent.requests).flat().length, await Promise.all(replies));
+    }));`,
+  'a subclass of Agent decides whether to keep a connection': `
+    for (const keeps of [true, false]) {
+      const agent = new (class extends http.Agent { keepSocketAlive() { return keeps; } })({ keepAlive: true });
+      await serving((_, response) => response.end(), async (url) => {
+        await reply(http.get(url, { agent }));
+        await new Promise(setImmediate);
+        const second = http.get(url, { agent });
+        log(await reply(second), second.reusedSocket);
+      });
+    }`,
+  'the options cache and mode of fetch are headers': `
+    await serving(({ headers }, response) => response.end([headers.pragma, headers['cache-control'], headers['sec-fetch-mode']].join()), async (url) => {
+      for (const init of [{ cache: 'no-store' }, { cache: 'no-cache' }, { cache: 'reload', mode: 'no-cors' }, { cache: 'force-cache' }])
+        log(await (await fetch(url, init)).text());
+    });`,
+  writeProcessing: `return answer((_, response) => { response.writeProcessing(); response.end(); }, GET());`,
   'a response has a length if end supplies its body, and chunks otherwise': `
     for (const handler of [
       (_, response) => response.end('héllo'),

@@ -1,6 +1,16 @@
 import { compareWithNode } from './compare-with-node';
 
 compareWithNode(`const { format } = require('util');`, {
+  'util.format': `
+    const values = [{ toString: () => 'own' }, new (class { toString() { return 'inherited'; } })(), new URL('udp://a:1'),
+      Buffer.from('bytes'), 5n, -0, '12.5px', '0x1f', null, undefined, true];
+    for (const value of values) log(format('%s %d %i', value, value, value), format('%f', value === 0 ? 1 : value));
+    log(format('%s %s %s', [1], { a: 1 }, new Date(0)));`,
+  'the events of the web': `
+    log(new CustomEvent('a', { detail: 1 }).detail, new CustomEvent('a').detail, new MessageEvent('b', { data: 2 }).data);
+    log(({}) instanceof MessagePort, typeof TextEncoderStream);`,
+  'a large random integer has random low bits': `
+    return new Set(Array.from({ length: 400 }, () => require('crypto').randomInt(2 ** 40) % 4)).size;`,
   localeCompare: `
     let state = 1;
     const below = (bound) => (state = (state * 48271) % 2147483647) % bound;

@@ -1,0 +1,12 @@
+/** The IP addresses and host names of nodes. */
+
+export const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+
+export function ipOf(node: number): string {
+  return `10.${node >> 16}.${(node >> 8) & 255}.${node & 255}`;
+}
+
+export function addressOf(ip: string): number | undefined {
+  const [, high = 0, middle = 0, low] = /^(?:10\.(\d+)\.(\d+)\.|n)(\d+)(:\d+)?$/.exec(ip) ?? [];
+  return Number(high) * 0x10000 + Number(middle) * 0x100 + Number(low) || undefined;
+}

@@ -1,0 +1,44 @@
+/** Errors with the codes and fields that Node.js gives them. */
+
+const ERRNOS = {
+  EBADF: -9,
+  EACCES: -13,
+  EINVAL: -22,
+  EPIPE: -32,
+  EMSGSIZE: -90,
+  EADDRINUSE: -98,
+  EADDRNOTAVAIL: -99,
+  ECONNRESET: -104,
+  ETIMEDOUT: -110,
+  ECONNREFUSED: -111,
+  ECANCELED: -125,
+};
+
+export interface Peer {
+  readonly address: string;
+  readonly port: number;
+}
+
+export function failure(code: string, message: string, type = Error): Error {
+  return Object.assign(new type(message), { code });
+}
+
+export function systemError(syscall: string, code: keyof typeof ERRNOS, peer?: Peer): Error {
+  const message = `${syscall} ${code}${peer ? ` ${peer.address}:${peer.port}` : ''}`;
+  return Object.assign(new Error(message), { errno: ERRNOS[code], code, syscall }, peer);
+}
+
+export function invalidType(name: string, type: string): Error {
+  return failure(
+    'ERR_INVALID_ARG_TYPE',
+    `The "${name}" argument must be of type ${type}`,
+    TypeError,
+  );
+}
+
+export function portOf(given: unknown, lowest = 0): number {
+  const port = given === '' ? NaN : Number(given);
+  if (Number.isInteger(port) && port >= lowest && port <= 0xffff) return port;
+  const message = `Port should be >= ${lowest} and < 65536. Received ${String(given)}.`;
+  throw failure('ERR_SOCKET_BAD_PORT', message, RangeError);
+}
