@@ -58,6 +58,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/page/playground.js',
     'dist/page/reader.js',
     'dist/page/simulator.js',
+    'dist/page/steps.css',
     'dist/ringsim.js',
     'dist/vitest.mjs',
     'docs/stale-read.svg',
