@@ -16,7 +16,7 @@ import type { StoryStep } from './types';
 /** These only open, maintain or close a connection. */
 const HANDSHAKE = /^tcp (connect|accept|window|probe|alive|end)$/;
 /** The history adds this to a message whose name is also that of a built-in one. */
-const QUALIFIER = /^(store|protocol)\./;
+export const QUALIFIER = /^(store|protocol)\./;
 
 export interface StepContext extends TimedPlan {
   readonly graph: CallGraph;

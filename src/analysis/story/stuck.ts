@@ -16,6 +16,7 @@ import type { PassResult } from '../explain/passes';
 import { EventTrace } from '../explain/trace/event-trace';
 import { MessageTracker, type TrackedMessage } from '../explain/trace/message-tracker';
 import type { ExplainContext } from '../explain/types';
+import { QUALIFIER } from './describe-steps';
 import { ITEMS_MAX } from './stuck-text';
 import type { MissingMessages, NodeStep, OpenCall, StoryStep, Stuck, StuckNode } from './types';
 
@@ -146,7 +147,14 @@ export class StuckWatcher implements PluginSink {
       const { count = 0, heldTicks: longest = 0 } = groups.get(key) ?? {};
       const heldTicks = Math.max(longest, (outcome === 'waiting' ? this.trace.now : fateAt) - time);
       const isLast = id >= (this.arrived.get(routeOf(message)) ?? 0);
-      const latest = { event: outcome === 'late' ? fateId : id, time, name, from, to, isLast };
+      const latest = {
+        event: outcome === 'late' ? fateId : id,
+        time,
+        name: name.replace(QUALIFIER, ''),
+        from,
+        to,
+        isLast,
+      };
       groups.set(key, { ...latest, outcome, reason, count: count + 1, heldTicks });
     }
     const rank = ({ from, to }: MissingMessages) =>
