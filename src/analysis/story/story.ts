@@ -21,7 +21,7 @@ import { describeSteps } from './describe-steps';
 import { PropertyReader } from './property-reader';
 import { isFault, selectCalls } from './select-calls';
 import { SourceFinder } from './source-finder';
-import { anchorsOf, StuckWatcher, withSources } from './stuck';
+import { anchorsOf, isLiveness, StuckWatcher, withSources } from './stuck';
 import type { Story } from './types';
 
 const PROPERTIES = ['invariants', 'eventually'];
@@ -69,8 +69,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const isAtEnd = isConvergenceCheck(check) || cited.length === 0;
   let last = isAtEnd ? Infinity : Math.max(...cited);
   if (check === 'eventually' && cited.length > 0) last = yield* findViolationEnd(cited[0]!);
-  const isLiveness = isConvergenceCheck(check) || check === 'availability';
-  const watcher = isLiveness ? new StuckWatcher(scenario, last) : undefined;
+  const watcher = isLiveness(check) ? new StuckWatcher(scenario, last) : undefined;
   const reader = new PropertyReader(cited[0], last);
   const latest = new Map<string, number>();
   const first = watchChanges(
@@ -83,7 +82,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
     },
   );
   const run =
-    isProperty || isLiveness || isAtEnd
+    isProperty || watcher !== undefined || isAtEnd
       ? yield { ...first, sinks: [...first.sinks, reader, ...(watcher ? [watcher] : [])] }
       : undefined;
   const { source = sourceOfError(thrown), reads } = reader.finish();

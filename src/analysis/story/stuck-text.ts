@@ -79,7 +79,8 @@ function firstOf<T>(items: readonly T[], describe: (item: T) => string[], noun: 
 }
 
 function listOf(items: readonly string[]): string {
-  return abridge([...new Set(items)], ITEMS_MAX).join(', ');
+  const sorted = [...new Set(items)].sort().sort((a, b) => a.length - b.length);
+  return abridge(sorted, ITEMS_MAX).join(', ');
 }
 
 function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {

@@ -7,6 +7,7 @@ import { isMessageName } from '../../host/base/segment';
 import type { CallObserver } from '../../plugins/async/loader';
 import type { PluginHost } from '../../plugins/running/plugin-api';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
+import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import { typicalTicks } from '../../simulation/network/delay';
 import { contextOf } from '../explain/explanation';
@@ -31,6 +32,11 @@ interface Boot {
   readonly awaited: Set<OpenCall>;
   /** The latest call of each kind to each peer, if it timed out. */
   readonly timedOut: Map<string, OpenCall>;
+}
+
+/** Whether a check fails because something never happened. */
+export function isLiveness(check: string): boolean {
+  return isConvergenceCheck(check) || check === 'availability';
 }
 
 export class StuckWatcher implements PluginSink {
@@ -76,8 +82,8 @@ export class StuckWatcher implements PluginSink {
     const ifCounts = (change: () => unknown) => this.latest <= this.last && change();
     const now = () => ({ event: this.latest, time: this.trace.now });
     monitor.create = (host, options) => {
-      const { self, setTimer, cancel } = host;
-      const node = nodeName(self);
+      const original = { ...host };
+      const node = nodeName(host.self);
       const restartedAt = host.boot > 1 ? this.trace.now : undefined;
       const boot: Boot = {
         restartedAt,
@@ -98,8 +104,8 @@ export class StuckWatcher implements PluginSink {
           });
       };
       const spies: Pick<PluginHost, 'setTimer' | 'cancel'> = {
-        setTimer: (delay, callback) => {
-          const timer = setTimer(delay, () => {
+        setTimer: (delay, callback: () => unknown) => {
+          const timer = original.setTimer(delay, () => {
             ifCounts(() => timers.delete(timer) && (boot.lastTimer = now()));
             return callback();
           });
@@ -108,7 +114,7 @@ export class StuckWatcher implements PluginSink {
         },
         cancel: (timer) => {
           ifCounts(() => timers.delete(timer));
-          cancel(timer);
+          original.cancel(timer);
         },
       };
       return monitor.plugin.create(Object.assign(host, spies, { onCall }), options);

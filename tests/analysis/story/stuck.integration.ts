@@ -115,4 +115,5 @@ test('the explanation follows the nodes beyond the point at which the property w
   const passes = explanationOf(scenario, { expectation: { check: 'eventually' } });
   const text = unwrap(formatExplanation(runPasses('1', scenario, passes), scenario));
   expect(text).toContain('n2 changed state: "joining" → "gave up"');
+  expect(text).toContain('No later one arrived.');
 });

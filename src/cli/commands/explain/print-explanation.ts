@@ -26,6 +26,7 @@ import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
+import { withStuckSection } from '../../../analysis/story/stuck-section';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;
@@ -106,7 +107,7 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
   const first = found[0]!.verdict;
   const explanations = found.map(({ explanation }) => explanation);
   for (const [i, { verdict, explanation }] of found.entries()) {
-    print(explanation, scenario);
+    print(await runPasses(withStuckSection(scenario, { verdict, explanation })), scenario);
     const result = formatVerdictLine(verdict, scenario);
     if (i < found.length - 1) {
       printProse(escapeControlCharacters(`${result}.`));
