@@ -100,7 +100,7 @@ test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'
 );
 
 test('a signal stops a shrink whose candidate hangs, and the failure is printed', async () => {
-  scenarioWith(`if (peers === 1) { console.log('stuck'); ${LOOP} }`);
+  scenarioWith(`if (peers === 1) { require('node:fs').writeSync(1, 'stuck'); ${LOOP} }`);
   const args = [APPLICATION, 'search', 'mine.yaml', '--seeds', '1'];
   const child = spawn(process.execPath, args, { cwd: a.here.path, env: ENVIRONMENT });
   let output = '';
@@ -135,9 +135,10 @@ test('timers that fill the heap end a search with an error that names them', () 
   expect(stdout + stderr).toMatch(/heap is almost full.*its timer period/);
 });
 
-test('console output does not corrupt the JSON of a search', () => {
+test('console output does not corrupt JSON', () => {
   scenarioWith(`console.log('hello');`);
-  const { stdout, stderr } = searchWithJson();
+  expect(() => JSON.parse(searchWithJson().stdout) as unknown).not.toThrow();
+  const { stdout, stderr } = a.here.run('run', 'mine.yaml', '--json', '--no-logs');
   expect(() => JSON.parse(stdout) as unknown).not.toThrow();
   expect(stderr).toContain('[n1, tick 1000] hello');
 });
