@@ -209,7 +209,7 @@ export class Request extends Body {
     this.cache = init?.cache ?? base?.cache ?? 'default';
     this.mode = init?.mode ?? base?.mode ?? 'cors';
     rejectOptions('fetch', init, ['dispatcher', 'integrity']);
-    if (/^http/.test(init?.referrer ?? '')) rejectApi('fetch with a referrer');
+    if (String(init?.referrer).startsWith('http')) rejectApi('fetch with a referrer');
     this.signal = init?.signal ?? base?.signal ?? new AbortSignal();
     if (body !== undefined && body !== null && /^(GET|HEAD)$/.test(this.method))
       throw new TypeError('Request with GET/HEAD method cannot have body.');
