@@ -102,6 +102,11 @@ export class PropertyMonitor implements ViewStore {
     return this.check();
   }
 
+  /** Returns a running node's state, and calls `inspect` only if `update` has not kept its result. */
+  stateOf(address: Address, node: PluginNode): unknown {
+    return (this.timed.has(address) ? undefined : this.byAddress.get(address)) ?? node.inspect?.();
+  }
+
   /** Returns the states that depend on a clock, as of their latest `inspect`. */
   timedStates(): Map<Address, unknown> {
     return new Map(Array.from(this.timed.keys(), (node) => [node, this.byAddress.get(node)]));

@@ -18,7 +18,7 @@ import { isObject, refuse } from './execution';
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const sharedObjects = program.plugin ? new Map(realm.sharedObjects) : realm.sharedObjects;
 
-/** The changed properties: the simulator's version during a turn, and else the process's. */
+/** The changed properties, each in the version that is not in place. */
 export type Changes = Map<object, Properties>;
 
 let inactive: Changes = new Map();
@@ -28,6 +28,9 @@ let areGuardsInPlace = false;
 
 /** The function to call before the program changes each object of a reused library. */
 export const watchers: { byObject?: WeakMap<object, () => void> } = {};
+
+/** Swapping a property through a proxy is several times slower. */
+export const proxyTargets = new Map<object, object>();
 
 /** The boots of a plug-in also share the objects of the runtime. */
 export function share<T>(value: T, name: string): T {
@@ -108,17 +111,30 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
 );
 
 export function applyBuiltInChanges(changes = inactive, isGuarded = true): void {
+  // Only turns see the runtime's own objects, so those keep a boot's changes until another one runs.
+  if (changes !== inactive) {
+    inactive.forEach(swapOwn);
+    changes.forEach(swapOwn);
+  }
   inactive = changes;
   // A boot that has changed a built-in is likely to do so again.
   areGuardsInPlace = isGuarded || inactive.size > 0;
   if (!areGuardsInPlace) return;
   for (const { owner, name, guard } of GUARDS) owner[name] = guard;
-  inactive.forEach(swap);
+  inactive.forEach(swapNative);
 }
 
 export function undoBuiltInChanges(): void {
-  if (changesSoFar().size > 0) inactive.forEach(swap);
+  if (changesSoFar().size > 0) inactive.forEach(swapNative);
   if (areGuardsInPlace) for (const { owner, name, native } of GUARDS) owner[name] = native;
+}
+
+function swapOwn(properties: Properties, target: object): void {
+  if (!realm.sharedObjects.has(target)) swap(properties, proxyTargets.get(target) ?? target);
+}
+
+function swapNative(properties: Properties, target: object): void {
+  if (realm.sharedObjects.has(target)) swap(properties, target);
 }
 
 function swap(properties: Properties, target: object): void {

@@ -1,5 +1,6 @@
 /** `process` and `performance`. They describe the same machine on every platform. */
 
+import { proxyTargets } from './built-in-changes';
 import { stderr, stdout, virtualConsole } from './console';
 import { host, program } from './current-realm';
 import { exit, processEvents, raise } from './event-loop';
@@ -39,15 +40,18 @@ export function virtualPath(file: string): string {
   return `${DIRECTORY}/${file.replace(/^(\.\.\/)+/, '')}`;
 }
 
+const variables = { ...host.env };
+const env = new Proxy(variables, {
+  set: (all, name, value) => Reflect.set(all, name, String(value)),
+});
+proxyTargets.set(env, variables);
+
 export const virtualProcess = Object.assign(processEvents, {
   [Symbol.toStringTag]: 'process',
   argv: ['node', virtualPath(program.file), ...host.args],
   execArgv: [],
   execPath: 'node',
-  env: new Proxy(
-    { ...host.env },
-    { set: (env, name, value) => Reflect.set(env, name, String(value)) },
-  ),
+  env,
   pid: host.pid,
   ppid: 1,
   argv0: 'node',

@@ -140,8 +140,8 @@ export class Explorer {
     return (this.cluster = new BareCluster(this.setup, schedule, validates));
   }
 
-  private observe({ nodes, stepper }: BareCluster): void {
-    const change = this.shapes.changeOf(nodes);
+  private observe({ nodes, stepper, monitor }: BareCluster): void {
+    const change = this.shapes.changeOf(nodes, monitor);
     if (change === 0) return;
     const { deliver = '' } = stepper.steps[stepper.steps.length - 1] ?? {};
     this.changes.add(change + this.source.limits.kinds.indexOf(deliver), stepper);

@@ -3,6 +3,7 @@
  * counts as its length and its last item, and the order of the nodes does not count.
  */
 
+import type { PropertyMonitor } from '../../plugins/running/property-monitor';
 import type { BareNode } from './bare-node';
 import { STATE_HASHES } from './explored';
 
@@ -30,7 +31,7 @@ export class StateShapes {
   private readonly places: Place[] = [{ index: 0, hash: 0, children: new Map() }];
 
   /** Returns a hash of which fields have risen or fallen since the previous call; 0 if none has. */
-  changeOf(nodes: Nodes): number {
+  changeOf(nodes: Nodes, monitor: PropertyMonitor): number {
     const { places } = this;
     let change = 0;
     for (const node of nodes) {
@@ -38,7 +39,7 @@ export class StateShapes {
       const before = node.leaves;
       const leaves = (node.leaves = places.map(() => 0));
       node.hasRun = false;
-      this.flatten(node.code?.inspect?.(), places[0], leaves, 0);
+      this.flatten(node.code && monitor.stateOf(node.self, node.code), places[0], leaves, 0);
       for (let i = 0; i < before.length; i++) {
         const value = leaves[i]!;
         if (value !== before[i])
