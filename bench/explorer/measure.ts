@@ -20,8 +20,12 @@ function userShareOf(work: () => void): number {
   work();
   // A session with its own thread answers at once.
   session.post('Profiler.stop', (_, { profile: { nodes, samples = [] } }) => {
-    const own = nodes.filter(({ callFrame }) => USER_CODE.test(callFrame.url)).map(({ id }) => id);
-    share = samples.filter((id) => own.includes(id)).length / samples.length;
+    // Some frames of a compiled program lack its URL, but not its script's ID.
+    const named = nodes.filter(({ callFrame }) => USER_CODE.test(callFrame.url));
+    const scripts = new Set(named.map(({ callFrame }) => callFrame.scriptId));
+    const own = nodes.filter(({ callFrame }) => scripts.has(callFrame.scriptId));
+    const ids = new Set(own.map(({ id }) => id));
+    share = samples.filter((id) => ids.has(id)).length / samples.length;
   });
   return share;
 }
