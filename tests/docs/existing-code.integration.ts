@@ -23,7 +23,7 @@ test("the guide's Jest test finds the bug, and passes with the fix", () => {
   a.here.write('bank.test.js', search!);
   a.here.write('jest.config.json', '{ "transform": {} }');
   const runJest = () => a.here.shell(`'${ROOT}/node_modules/.bin/jest' 2>&1`).stdout;
-  expect(runJest()).toMatch(/protocol: \.\.\/adapter\.js.*noCoinIsCreated.*1 failed/s);
+  expect(runJest()).toMatch(/noCoinIsCreated.*bank\.js:\d+.*View: .*1 failed/s);
   a.here.write(
     'bank.js',
     a.here.read('bank.js').replace('add(1)', `if (error.cause?.code === 'ECONNREFUSED') $&`),

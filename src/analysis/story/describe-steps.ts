@@ -50,7 +50,7 @@ export function describeSteps(selected: Map<Call, number>, context: StepContext)
       input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(trigger, context),
       isFault: isFault(trigger),
       cause: cause < 0 ? undefined : cause,
-      source: finder.sources.get(call),
+      source: finder.sourceOf(call),
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
       effects: [

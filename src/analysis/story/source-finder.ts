@@ -5,6 +5,7 @@ import { EVENT_LEVELS } from '../../history/history';
 import type { EventView } from '../../host/base/events';
 import type { LineObserver } from '../../plugins/async/loader';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
+import { formatSite } from '../../runtime/process-types';
 import { diffStates, formatState, snapshotOf } from '../explain/format/state-diff';
 import type { Call, CallGraph } from '../explain/slice/call-graph';
 import { isFault } from './select-calls';
@@ -16,7 +17,9 @@ const ACTIONS = ['send', 'record', 'recordServed', 'updateView'];
 
 export class SourceFinder implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
-  readonly sources = new Map<Call, Source>();
+  private readonly sources = new Map<Call, Source>();
+  /** If a call changed the state in a nested function, the line that called that function. */
+  private readonly callers = new Map<Call, Source>();
   /** The console output of each call. */
   readonly printed = new Map<Call, string[]>();
   private running: Call | undefined;
@@ -39,6 +42,16 @@ export class SourceFinder implements PluginSink {
 
   get isDone(): boolean {
     return this.left.size === 0 && this.running === undefined;
+  }
+
+  /** A helper that several lines call, such as `save`, says less than its caller. */
+  sourceOf(call: Call): Source | undefined {
+    const [source, caller] = [this.sources.get(call), this.callers.get(call)];
+    const isShared = [...this.callers].some(
+      ([other, each]) =>
+        each !== caller && formatSite(this.sources.get(other)) === formatSite(source),
+    );
+    return caller && isShared ? { file: caller.file, line: caller.line } : source;
   }
 
   on({ id, cause }: EventView): void {
@@ -114,6 +127,8 @@ export class SourceFinder implements PluginSink {
     if (line === undefined) return;
     if (isFirst || hasChanged || frame === (open.frame ??= frame))
       this.sources.set(open.call, { file: line.file, line: line.line });
+    const [caller] = line.callers ?? [];
+    if (hasChanged && caller && frame !== open.frame) this.callers.set(open.call, caller);
     if (hasChanged) this.open = undefined;
   };
 

@@ -11,7 +11,12 @@ import type {
   StoreNode,
   StoreOperation,
 } from '../running/store-api';
-import { callHost, currentFrame, currentSite, execution } from '../../runtime/process/execution';
+import {
+  callHost,
+  currentFrame,
+  execution,
+  siteWithCallers,
+} from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/promise';
 import { addressOf, ipOf } from './addresses';
 import { type Boot, current } from './boot';
@@ -141,7 +146,7 @@ export function synchronousNode(
   if (onLine !== undefined)
     boot.onLine = () => {
       const before = { ...execution };
-      onLine(currentSite(), currentFrame(), inspect);
+      onLine(siteWithCallers(), currentFrame(), inspect);
       Object.assign(execution, before);
     };
   return handlers;

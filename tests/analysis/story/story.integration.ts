@@ -115,3 +115,15 @@ test.search(until('50ms'), { seeds: 1, events: 'messages' }, (run) => {
   expect(report).toMatch(/\d+ more lines.*pass \{count: \d+\} from n1/s);
   expect(report.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
 }, 120_000);
+
+test('a change in a shared helper is shown at the line that called it', () => {
+  const code = `module.exports = require('ringsim').protocol({ name: 'sum', create() {
+    let sum = 0;
+    const add = (amount) => { sum += amount; };
+    setTimeout(() => add(1), 10);
+    setTimeout(() => add(2), 20);
+    return { inspect: () => ({ sum }) };
+  }, invariants: { isLow: (nodes) => nodes.get('n1').sum < 3 } });`;
+  const text = output(code, yamlOf(1, 'expect: [invariants]'), 'run mine.yaml --no-logs');
+  expect(text).toMatch(/mine.js:4 sum: 0 → 1\n.*mine.js:5 sum: 1 → 3/);
+});
