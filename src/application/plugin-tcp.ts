@@ -27,7 +27,9 @@ export class PluginTcp implements EventSink {
   private readonly inFlight = new Map<number, Sent>();
   /** The event that first caused each segment, so that explanations can follow a later attempt. */
   private readonly causes = new WeakMap<Segment, number>();
-  private latestEvent = 0;
+  /** By node. A machine without a process rejects segments because of that crash. */
+  private readonly crashes = new Map<number, number>();
+  private currentCause = 0;
 
   constructor(
     private readonly kernel: Kernel,
@@ -39,7 +41,7 @@ export class PluginTcp implements EventSink {
   on(event: ViewFor<PluginTcp>): void {
     const { kernel, machines, inFlight } = this;
     const { kind, id, node, cause } = event;
-    this.latestEvent = id;
+    this.currentCause = id;
     if (event.kind === 'sent') {
       const { to, data: message } = event;
       if (!isSegment(message!)) return;
@@ -47,9 +49,10 @@ export class PluginTcp implements EventSink {
       this.causes.set(message, cause);
       machines.onSent(node, to, message);
     } else if (kind === 'started') machines.onStarted(node);
-    else if (kind === 'crashed' || kind === 'stopped')
+    else if (kind === 'crashed' || kind === 'stopped') {
+      this.crashes.set(node, id);
       machines.onCrashed(node, kernel.unpowered.has(node));
-    else {
+    } else {
       const sent = inFlight.get(cause);
       inFlight.delete(cause);
       if (sent === undefined || kind === 'delivered') return;
@@ -57,14 +60,17 @@ export class PluginTcp implements EventSink {
       if (!hasArrived) this.sendAfter(RETRANSMIT_TICKS, sent);
       // The network drops what was sent to an earlier boot, but a real one would not.
       else if (kernel.isUp(sent[1])) this.sendAfter(0, sent);
-      else machines.onUnclaimed(...sent);
+      else {
+        this.currentCause = this.crashes.get(sent[1]) ?? id;
+        machines.onUnclaimed(...sent);
+      }
     }
   }
 
   /** Even without a delay, this leaves the current event, because a listener must not emit events. */
   private sendAfter(ticks: number, [from, to, segment]: Sent): void {
     const { kernel } = this;
-    const cause = this.causes.get(segment) ?? this.latestEvent;
+    const cause = this.causes.get(segment) ?? this.currentCause;
     kernel.at(kernel.now + ticks, 'faults', () => {
       kernel.log.cause = cause;
       this.send(from, to, segment);

@@ -1,5 +1,7 @@
 import { resolve } from 'node:path';
 import { loadScenario, runScenario } from '../../src';
+import { BareCluster } from '../../src/search/order/bare-cluster';
+import { BareSetup } from '../../src/search/order/bare-setup';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
 
@@ -156,4 +158,71 @@ test('a search shrinks a race to the steps that deliver data, and names them', a
   const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
   expect(saved.match(/deliver: [^,]+/g)).toEqual(Array(4).fill('deliver: tcp data'));
   expect(stdout).toMatch(/n1 .*tcp data "lock" from n2/);
+});
+
+describe('a connection to a node that is down', () => {
+  function loadDialer(yaml: string) {
+    a.here.write(
+      'mine.js',
+      `const net = require('node:net');
+      module.exports = require('ringsim').protocol({ name: 'mine',
+        create({ self }) {
+          const errors = [];
+          if (self === 2) net.createServer().listen(7);
+          return { errors, inspect: () => ({ errors }) };
+        },
+        actions: { dial: ({ errors }) => net.connect(7, 'n2').on('error', ({ code }) => errors.push(code)) },
+        invariants: { accepted: (nodes) => !nodes.get('n1')?.errors.includes('ECONNREFUSED') } });`,
+    );
+    a.here.write('x.yaml', `protocol: mine.js\nduration: 1s\ncluster: { nodes: 2 }\n${yaml}`);
+    return loadScenario(a.here.at('x.yaml'));
+  }
+
+  test.each([
+    ['is refused after a crash', '', 'accepted'],
+    ['gets no answer after a power failure', ', unsynced: lost', undefined],
+  ])('%s, in the explorer as in the simulator', (_, unsynced, broken) => {
+    const scenario = loadDialer(
+      `schedule: { steps: [{ crash: n2${unsynced} }, { act: dial, to: n1 }] }`,
+    );
+    const bare = new BareCluster(new BareSetup(scenario, '1'), scenario.schedule!);
+    expect(bare.play(100)?.site).toBe(broken);
+    expect(runScenario(scenario).events.where({ kind: 'invariantViolated' })[0]?.name).toBe(broken);
+  });
+
+  test('is traced to the crash in a report', async () => {
+    loadDialer('faults: [{ at: 10ms, crash: n2 }, { at: 20ms, act: { name: dial, to: n1 } }]');
+    const { stdout } = await runCli(a.here, 'run', 'x.yaml', '--seed=1', '--no-logs');
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/n2 crash .*sent tcp refuse.*tcp refuse from n2/);
+  });
+});
+
+test('a protocol and a store have separate ports', () => {
+  const serve = (name: string) =>
+    `require('node:http').createServer((_, response) => response.end('${name}')).listen(80);
+    const ask = async () => (await fetch('http://n' + (3 - host.self))).text();`;
+  a.here.write(
+    'protocol.js',
+    `module.exports = { name: 'mine', async: true, noticeTicks: () => 1000, events: { noted: {} },
+      create(host) {
+        ${serve('protocol')}
+        setTimeout(async () => host.record({ kind: 'noted', value: await ask() }), 100);
+        return {};
+      } };`,
+  );
+  a.here.write(
+    'store.js',
+    `module.exports = { name: 'mine', async: true, create(host) {
+      ${serve('store')}
+      return { onOperation: async (_, respond) => respond('ok', await ask()) };
+    } };`,
+  );
+  a.here.write(
+    'x.yaml',
+    `protocol: protocol.js\nstore: store.js\nduration: 1s\ncluster: { nodes: 2, replication: { n: 1, r: 1, w: 1 } }
+workload: { operations: [{ at: 100ms, operation: read, key: k, coordinator: n1 }] }`,
+  );
+  const scenario = loadScenario(a.here.at('x.yaml'));
+  expect(notesOf(scenario)).toEqual(['104 protocol']);
+  expect(runScenario(scenario).operations).toMatchObject([{ outcome: 'ok', value: 'store' }]);
 });
