@@ -24,9 +24,10 @@ require('node:http').createServer(async (request, response) => {
   response.writeHead(data.has(url) ? 200 : 404).end(data.get(url));
 }).listen(4000);`;
 
-const { content: ON_OPERATION } = codeBlocksOf('docs/guides/existing-code.md').find(({ content }) =>
-  content.includes('onOperation'),
-)!;
+const blockWith = (text: string) =>
+  codeBlocksOf('docs/guides/existing-code.md').find(({ content }) => content.includes(text))!
+    .content;
+const ON_OPERATION = blockWith('onOperation');
 
 const ADAPTER = `module.exports = { name: 'black-box', async: true, ownsNode: true,
   operations: ['read', 'put'], tolerates: ['delay', 'partition'],
@@ -35,8 +36,7 @@ const ADAPTER = `module.exports = { name: 'black-box', async: true, ownsNode: tr
     require('./server');
     return { ${ON_OPERATION} };
   } };`;
-const CLIENTS =
-  'workload: { clients: 2, ratePerClient: 10/s, keys: 2, mix: { read: 50%, put: 50% } }';
+const CLIENTS = blockWith('workload').replace('expect: [linearizable]', '');
 
 function load(yaml: string, isCached = false, adapter = ADAPTER) {
   a.here.write('server.js', SERVER);
@@ -80,7 +80,29 @@ test('a call that times out is unknown, so a later read may see its write', () =
   expect(expected).toMatchObject([{ result: 'pass' }]);
 });
 
-test('any other rejection fails the run', () => {
+test("the guide's adapter survives a server that is not listening", () => {
   const scenario = load(LATE_WRITE, false, ADAPTER.replace('localhost:4000', 'localhost:4001'));
+  expect(runScenario(scenario).operations[0]).toMatchObject({ outcome: 'unknown' });
+});
+
+test('a rejection fails the run, unless it is a timeout', () => {
+  const uncaught = ADAPTER.replace('.catch(() => [])', '');
+  const { operations } = runScenario(load(LATE_WRITE, false, uncaught));
+  expect(operations[0]).toMatchObject({ outcome: 'unknown' });
+  const scenario = load(LATE_WRITE, false, uncaught.replace('localhost:4000', 'localhost:4001'));
   expect(() => runScenario(scenario)).toThrow('fetch failed');
+});
+
+test('late responses fail a correct server only if clients retry, and the report says so', async () => {
+  const yaml = `${CLIENTS.replace('10/s, keys: 2', '50/s, keys: 1')}
+faults: [{ at: 100ms, link: { latency: 150ms, messages: [200 PUT /k1], for: 1s } }]`;
+  load(yaml);
+  expect(await cli('run x.yaml --seed 1 --no-logs')).toMatch(/^exit 0/);
+  load(yaml.replace(', retries: 0', ''));
+  expect(await cli('run x.yaml --seed 1 --no-logs')).toMatch(/^exit 1.*`workload.retries: 0`/);
+});
+
+test('an error names the member that rules out an operation', () => {
+  const scenario = load(CLIENTS, false, ADAPTER.replace("operations: ['read', 'put'],", ''));
+  expect(() => runScenario(scenario)).toThrow(/create cannot have the result.*`operations`/);
 });

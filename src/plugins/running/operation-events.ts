@@ -56,8 +56,13 @@ export function resultFieldsOf(
   value: unknown,
 ): Ending & { readonly value: string } {
   const allowed = ['ok', ...REJECTIONS[type], 'unknown', 'refused'];
-  if (!allowed.includes(result))
-    throw new TypeError(`${type} cannot have the result ${result}: expected ${allowed.join(', ')}`);
+  if (!allowed.includes(result)) {
+    // A workload sends creates even if its mix has none.
+    const advice = type === 'create' ? '. To receive no creates, list the `operations`' : '';
+    throw new TypeError(
+      `${type} cannot have the result ${result}: expected ${allowed.join(', ')}${advice}`,
+    );
+  }
   const returnsValue = result === 'ok' && (type === 'read' || type === 'increment');
   const { outcome, reason } = ENDINGS[result];
   if (!returnsValue) return { outcome, reason, value: written };

@@ -30,8 +30,9 @@ export function repeatedWrite({ subject, calls }: Thread, context: ExplainContex
       return type === 'operation' && from.startsWith('c') && isSameOperation(fields(), subject);
     });
   const how = requests.length > 1 ? 'was retried, and ' : '';
+  const advice = how && ' Unless the store should detect retries, set `workload.retries: 0`.';
   const count = events.length === 2 ? 'twice' : `${events.length} times`;
-  const text = `Client ${write.client}'s ${describeOperation(write, context)} ${how}${verb} ${count}: first ${place(events[0]!)}, and last ${place(events.at(-1)!)}.`;
+  const text = `Client ${write.client}'s ${describeOperation(write, context)} ${how}${verb} ${count}: first ${place(events[0]!)}, and last ${place(events.at(-1)!)}.${advice}`;
   // A retry with a single success is routine.
   const path = ends.length > 1 ? [...calls.keys()].filter((call) => calls.get(call) === 0) : [];
   return [{ text, calls: path }];
