@@ -6,30 +6,18 @@ import { storyOf } from '../../analysis/story/story';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
-import { silenceConsole } from '../../simulation/leak-guard';
 import { MembershipMistakes } from './membership-mistakes';
 import { StoreMistakes } from './store-mistakes';
 
-/** The first run has already printed the student's console output. */
-const SILENCE = {
-  kinds: ['started', 'delivered', 'timer', 'command'],
-  on: silenceConsole,
-} as const;
-
-/** Returns the indented lines to print for each test. There are none for built-in code. */
+/**
+ * Returns the indented lines to print for each test. There are none for built-in code. The caller
+ * should mute the console, because the first run has already printed the student's output.
+ */
 export function* describeMistakes(
   scenario: Scenario,
   tests: readonly string[],
 ): Passes<string[][]> {
   if (pluginsIn(scenario.cluster).length === 0) return [];
-  const passes = describeAll(scenario, tests);
-  let pass = passes.next();
-  while (pass.done !== true)
-    pass = passes.next(yield { ...pass.value, sinks: [SILENCE, ...pass.value.sinks] });
-  return pass.value.map((lines) => lines.map(escapeControlCharacters));
-}
-
-function* describeAll(scenario: Scenario, tests: readonly string[]): Passes<string[][]> {
   const finder = scenario.cluster.customStore
     ? new StoreMistakes(scenario)
     : new MembershipMistakes(scenario);
@@ -42,7 +30,7 @@ function* describeAll(scenario: Scenario, tests: readonly string[]): Passes<stri
     else if (first < i) lines.push([`  cause    the same as for ${tests[first]!}`]);
     else lines.push([`  cause    ${mistake.text}`, ...(yield* locate(scenario, mistake.event))]);
   }
-  return lines;
+  return lines.map((each) => each.map(escapeControlCharacters));
 }
 
 /** Names the line of the step in which an event occurred, and of the step that sent its input. */
@@ -56,7 +44,7 @@ function* locate(scenario: Scenario, event: number | undefined): Passes<string[]
   });
   const step = steps.findLast((each) => each.event <= event);
   const sender = steps[step?.cause ?? -1];
-  const input = /^(?:protocol\.)?(\S*)/.exec(step?.input ?? '')![1]!;
+  const input = /^\S*/.exec(step?.input ?? '')![0];
   const places = [
     sender?.source && `${formatSource(sender.source)}, where ${sender.node} sent ${input}`,
     step?.source && `${formatSource(step.source)}, where ${step.node} handled ${input}`,

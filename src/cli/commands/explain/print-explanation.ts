@@ -25,6 +25,7 @@ import type { SingleOutputFile } from '../../files/single-output-file';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
+import { withoutConsoleAsync } from '../../workers/without-console';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
 import { withStuckSection } from '../../../analysis/story/stuck-section';
 
@@ -125,7 +126,10 @@ async function printTest(request: ExplainRequest, row: RubricRow): Promise<void>
   const { scenario, runPasses, printTitle, again } = request;
   const { test, purpose, points, of, expected, found } = row;
   const explanation = points < of ? await runPasses(explainTest(scenario, test)) : [];
-  const [cause = []] = points < of ? await runPasses(describeMistakes(scenario, [test])) : [];
+  const [cause = []] =
+    points < of
+      ? await withoutConsoleAsync(() => runPasses(describeMistakes(scenario, [test])))
+      : [];
   printTitle(test);
   printProse(`This test verifies that ${purpose}.`);
   for (const line of cause) printProse(line);

@@ -26,6 +26,7 @@ import {
 import { parseSeeds } from '../../flags/seeds';
 import { type CheckedRun, runAndCheckAll } from '../../workers/checked-runs';
 import { runPasses } from '../../workers/drive-run';
+import { withoutConsoleAsync } from '../../workers/without-console';
 import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
 import { formatAllRuns, REPORTED_MAX } from '../run/sweep';
 import { type Column, formatTable } from '../../terminal/table';
@@ -341,7 +342,9 @@ async function printFirstFailures(
       continue;
     }
     const names = ofSeed.map(({ test }) => test);
-    const causes = await runPasses({ scenario, seed }, describeMistakes(scenario, names));
+    const causes = await withoutConsoleAsync(() =>
+      runPasses({ scenario, seed }, describeMistakes(scenario, names)),
+    );
     for (const [i, first] of ofSeed.entries()) {
       printLine('');
       printProse(

@@ -21,6 +21,7 @@ import type { Plugins } from '../../../scenario/builder/plugins';
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { warn } from '../../terminal/terminal';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
+import { withoutConsoleAsync } from '../../workers/without-console';
 import type { FaultMode } from '../../../search/saved-search';
 import { switchFlag, textFlag } from '../../flags/flag-types';
 
@@ -161,7 +162,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
     advance,
     describeMistakes: async (seeded, tests) => {
       const { describeMistakes } = await import('../../../course/mistakes/describe-mistakes.js');
-      return runPasses(seeded, describeMistakes(seeded.scenario, tests));
+      return withoutConsoleAsync(() => runPasses(seeded, describeMistakes(seeded.scenario, tests)));
     },
   });
 }
