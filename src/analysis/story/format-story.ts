@@ -1,6 +1,5 @@
 /** Renders a story as text of 80 columns. */
 
-import { siteOf } from '../../common/failure-site';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluralize } from '../../common/pluralize';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
@@ -9,8 +8,9 @@ import { abridge } from '../explain/format/abridge';
 import { formatChange } from '../explain/format/state-diff';
 import { timeOf } from '../explain/times';
 import { WIDTH, wrapLine } from '../wrap-line';
+import { formatSource, withSource } from './format-source';
 import { formatStuck } from './stuck-text';
-import type { Read, Source, Story, StoryStep } from './types';
+import type { Read, Story, StoryStep } from './types';
 
 const ITEMS_MAX = 5;
 const READS_MAX = 3;
@@ -22,10 +22,10 @@ const INPUT_MAX = 90;
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
   const { headline, source, reads, steps, stuck } = story;
   const values = reads.map((read) => `  ${formatRead(read)}`);
-  const title = source ? `${headline} (${formatSource(source)})` : headline;
+  const title = withSource(headline, source);
   const wrap = (line: string) => abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
   const head = [title, ...abridge(values, READS_MAX)].flatMap(wrap);
-  const end = stuck ? ['', ...formatStuck(stuck, scenario, formatSource)] : [];
+  const end = stuck ? ['', ...formatStuck(stuck, scenario)] : [];
   const tail = end.map(escapeControlCharacters).flatMap(wrapLine);
   if (steps.length === 0) return [...head, ...tail];
   const nearest = steps.toSorted((a, b) => a.distance - b.distance || b.event - a.event);
@@ -41,10 +41,6 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
 export function formatRead({ path, values }: Read): string {
   const all = Object.entries(values).map(([node, value]) => `${node} ${value}`);
   return `It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
-}
-
-export function formatSource(source: Source | undefined): string {
-  return source === undefined ? '' : siteOf([`${source.file}:${source.line}`]);
 }
 
 /** Lists what a step did. A reply is left out if there is more to say. */

@@ -4,7 +4,6 @@ import type { Scenario } from '../../scenario/model/scenario';
 import type { ExplainedVerdict } from '../explain/explain-check';
 import type { Passes } from '../explain/passes';
 import type { Explanation } from '../explain/types';
-import { formatSource } from './format-story';
 import { hasStory, storyOf } from './story';
 import { isLiveness } from './stuck';
 import { formatStuck } from './stuck-text';
@@ -16,5 +15,5 @@ export function* withStuckSection(
   const { check, verdict: result } = verdict;
   if (result !== 'fail' || !isLiveness(check) || !hasStory(scenario, check)) return explanation;
   const { stuck } = yield* storyOf(scenario, verdict);
-  return explanation.toSpliced(1, 0, { lines: formatStuck(stuck!, scenario, formatSource) });
+  return explanation.toSpliced(1, 0, { lines: formatStuck(stuck!, scenario) });
 }

@@ -3,20 +3,16 @@
 import { pluralize } from '../../common/pluralize';
 import { abridge } from '../explain/format/abridge';
 import { durationOf, type TickLength, timeOf } from '../explain/times';
-import type { MissingMessages, NodeStep, OpenCall, Source, Stuck, StuckNode } from './types';
+import { withSource } from './format-source';
+import type { MissingMessages, NodeStep, OpenCall, Stuck, StuckNode } from './types';
 
 export const ITEMS_MAX = 3;
 const STATE_WIDTH = 70;
 const FATES = { late: 'delivered', waiting: 'still in flight', lost: 'lost' };
 
 /** Returns lines that are neither escaped nor wrapped. */
-export function formatStuck(
-  { time, nodes, messages }: Stuck,
-  ticks: TickLength,
-  formatSource: (source: Source) => string,
-): string[] {
-  const at = ({ time, source }: NodeStep) =>
-    timeOf(time, ticks) + (source ? ` (${formatSource(source)})` : '');
+export function formatStuck({ time, nodes, messages }: Stuck, ticks: TickLength): string[] {
+  const at = ({ time, source }: NodeStep) => withSource(timeOf(time, ticks), source);
   const describeCalls = (calls: OpenCall[]) => {
     const call = calls[0]!;
     const what = `${call.name} to ${listOf(calls.map(({ to }) => to))}, sent at ${at(call)}`;

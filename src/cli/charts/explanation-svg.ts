@@ -13,7 +13,8 @@ import {
   sectionOf,
 } from '../../analysis/explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
-import { formatRead, formatSource } from '../../analysis/story/format-story';
+import { withSource } from '../../analysis/story/format-source';
+import { formatRead } from '../../analysis/story/format-story';
 import { formatStuck } from '../../analysis/story/stuck-text';
 import type { Story } from '../../analysis/story/types';
 import { drawStory, type Shape } from '../../viewer/diagram/story-diagram';
@@ -74,7 +75,7 @@ export function renderExplanationSvg(explanation: Explanation, about: string): s
 /** Renders a failure of user code, with the same steps as the terminal and the viewer. */
 export function renderStorySvg(story: Story, ticks: TickLength, about: string): string {
   const text = new TextFlow(MARGIN);
-  const title = story.headline + (story.source ? ` (${formatSource(story.source)})` : '');
+  const title = withSource(story.headline, story.source);
   const head = [
     text.add(about, 'muted'),
     text.add(title, 'title'),
@@ -84,7 +85,7 @@ export function renderStorySvg(story: Story, ticks: TickLength, about: string): 
   const y = text.bottom + GAP;
   const steps = element('svg', { y, height }, toMarkup(picture));
   text.bottom = y + height + GAP;
-  const stuck = story.stuck ? formatStuck(story.stuck, ticks, formatSource) : [];
+  const stuck = story.stuck ? formatStuck(story.stuck, ticks) : [];
   const tail = stuck.map((line) => text.add(line, 'plain', MARGIN + (line.search(/\S/) * GAP) / 2));
   return renderSvg(title, text.bottom, readViewerAsset('steps.css'), [head, steps, tail]);
 }

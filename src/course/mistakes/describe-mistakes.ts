@@ -1,7 +1,7 @@
 /** Replays a run of a student's protocol or store to say why its tests lost points, and where. */
 
 import type { Passes } from '../../analysis/explain/passes';
-import { formatSource } from '../../analysis/story/format-story';
+import { formatSource } from '../../analysis/story/format-source';
 import { storyOf } from '../../analysis/story/story';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';

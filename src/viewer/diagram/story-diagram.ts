@@ -4,7 +4,8 @@
  */
 
 import { timeOf, type TickLength } from '../../analysis/explain/times';
-import { formatSource, outcomeOf } from '../../analysis/story/format-story';
+import { formatSource } from '../../analysis/story/format-source';
+import { outcomeOf } from '../../analysis/story/format-story';
 import type { StoryStep } from '../../analysis/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { wordsOf, wrapWords } from '../../common/word-wrap';

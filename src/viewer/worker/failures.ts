@@ -5,7 +5,7 @@ import { explainEvent } from '../../analysis/explain/explain-event';
 import type { Passes, PassResult } from '../../analysis/explain/passes';
 import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
 import { type Failure, hasStory, storyOf } from '../../analysis/story/story';
-import { formatRead, formatSource } from '../../analysis/story/format-story';
+import { formatRead } from '../../analysis/story/format-story';
 import { formatStuck } from '../../analysis/story/stuck-text';
 import type { Story } from '../../analysis/story/types';
 import { drawStory } from '../diagram/story-diagram';
@@ -154,7 +154,7 @@ export function explainFailure(
 function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
   const { steps, reads, stuck } = story;
   const { picture } = drawStory(steps, scenario);
-  const stuckLines = stuck ? formatStuck(stuck, scenario, formatSource) : [];
+  const stuckLines = stuck ? formatStuck(stuck, scenario) : [];
   return { ...story, picture, readLines: reads.map(formatRead), stuckLines };
 }
 
