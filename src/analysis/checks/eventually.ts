@@ -92,8 +92,10 @@ export class Eventually implements EventSink {
       faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && hasEffect(step, 'links'));
     const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd, this.drainedAt(plan));
     const time = (tick: number) => formatTime(tick, this.scenario.tickMicros);
-    const lastOf = (tick: number) =>
-      `the last ${tick > since ? (tick === deadlines.lastAction.protocol ? 'action' : 'operation') : 'fault or start'} was at ${time(tick)}`;
+    const lastOf = (tick: number) => {
+      const action = tick === deadlines.lastAction.protocol ? 'action' : 'operation';
+      return `the last ${tick > since ? action : 'fault or start'} was at ${time(tick)}`;
+    };
     const startOf = ({ lastAction }: Violation) => Math.max(since, lastAction);
     const isLate = (each: Violation) => Math.min(each.until, now) > deadlines.after(startOf(each));
     const late = [...this.latest].flatMap(

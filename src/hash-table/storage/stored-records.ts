@@ -12,7 +12,8 @@ import { Replay } from './replay';
 /**
  * Why the records cannot be read: a file has a `newer` format or is `damaged`, or the data is
  * `incomplete` because the node lost its storage and has not finished rebuilding. If that
- * storage was in this directory, the data is `setAside` instead. A directory of `lsm` storage must be read with `readTableRecords`.
+ * storage was in this directory, the data is `setAside` instead. A directory of `lsm` storage must
+ * be read with `readTableRecords`.
  */
 export type StoredRecordsProblem = 'newer' | 'damaged' | 'incomplete' | 'setAside' | 'lsm';
 

@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { refuse } from '../../runtime/process/execution';
+import { failure } from '../../runtime/process/node-errors';
 
 export const O = { WRONLY: 1, RDWR: 2, CREAT: 64, EXCL: 128, TRUNC: 512, APPEND: 1024 };
 export const [O_DSYNC, O_DIRECTORY] = [4096, 65536];
@@ -20,8 +21,7 @@ export interface Options {
 }
 
 export function invalid(kind: 'TYPE' | 'VALUE', name: string, expected: string): never {
-  const error = new TypeError(`The "${name}" argument must be ${expected}`);
-  throw Object.assign(error, { code: `ERR_INVALID_ARG_${kind}` });
+  throw failure(`ERR_INVALID_ARG_${kind}`, `The "${name}" argument must be ${expected}`, TypeError);
 }
 
 export function pathOf(given: unknown): string {
@@ -35,8 +35,8 @@ export function pathOf(given: unknown): string {
 export function integerOf(given: unknown, name: string, max = Number.MAX_SAFE_INTEGER): number {
   if (typeof given !== 'number') invalid('TYPE', name, 'of type number');
   if (Number.isInteger(given) && given >= 0 && given <= max) return given;
-  const error = new RangeError(`The value of "${name}" is out of range. Received ${given}`);
-  throw Object.assign(error, { code: 'ERR_OUT_OF_RANGE' });
+  const message = `The value of "${name}" is out of range. Received ${given}`;
+  throw failure('ERR_OUT_OF_RANGE', message, RangeError);
 }
 
 export const modeOf = (mode: unknown): number =>

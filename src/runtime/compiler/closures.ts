@@ -1,6 +1,6 @@
 /**
  * Makes a library's code show the variables and private fields that outlive a call, which no
- * reflection can reach. See `LibraryState`.
+ * reflection can reach. See `SavedState`.
  */
 
 import type { AnyNode } from 'acorn';

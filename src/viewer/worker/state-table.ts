@@ -1,7 +1,7 @@
 /** Formats what a plug-in's `inspect()` returns as a table, with one column per node. */
 
 import { formatValue } from '../../analysis/explain/format/message-fields';
-import { snapshotOf } from '../../analysis/explain/format/state-diff';
+import { isCompound, snapshotOf } from '../../analysis/explain/format/state-diff';
 
 export interface StateTable {
   readonly nodes: readonly string[];
@@ -51,8 +51,4 @@ function formatField(value: unknown): string {
     return `${value.length} entries, last: ${formatField(value.at(-1))}`;
   const text = formatValue(value, ITEMS_MAX);
   return text.length > CELL_MAX ? `${text.slice(0, CELL_MAX)}…` : text;
-}
-
-function isCompound(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
 }

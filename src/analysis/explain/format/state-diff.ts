@@ -50,7 +50,7 @@ export function diffStates(before: unknown, after: unknown, path = ''): Change[]
   );
 }
 
-function isCompound(value: unknown): value is object {
+export function isCompound(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null;
 }
 
