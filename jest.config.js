@@ -1,3 +1,6 @@
+// Tests and the commands that they start must not use the developer's own cache.
+process.env['XDG_CACHE_HOME'] = require('node:path').join(__dirname, '.build');
+
 /** @type {import('jest').Config} */
 module.exports = {
   testEnvironment: '<rootDir>/scripts/jest/environment.js',

@@ -29,8 +29,9 @@ export const QUICK = 'MAX_NNB: 3\nCRUD_TEST: CREATE\n';
 /** Too few nodes for three replicas after two failures, so T3 part 2, T4 and T5 lose points. */
 export const SHORT = 'MAX_NNB: 4\nCRUD_TEST: READ\n';
 
-/** The environment variables that a process needs in order to start. */
-const NEEDED = /^(PATH|HOME|TMPDIR|TEMP|TMP|SYSTEMROOT|COMSPEC|PATHEXT|USERPROFILE|APPDATA)$/i;
+/** The environment variables that a process needs in order to start, and the tests' cache. */
+const NEEDED =
+  /^(PATH|HOME|XDG_CACHE_HOME|TMPDIR|TEMP|TMP|SYSTEMROOT|COMSPEC|PATHEXT|USERPROFILE|APPDATA)$/i;
 
 /**
  * A minimal environment for child processes, so that make, terminal and CI variables do not leak
