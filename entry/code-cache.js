@@ -9,6 +9,10 @@ const { Script } = require('node:vm');
 const zlib = require('node:zlib');
 
 const CHECKSUM_BYTES = 4;
+/** Each installation, command and version of Node.js adds a file of a few megabytes. */
+const FILES_MAX = 32;
+/** The compiler's entries have longer names, and it removes them itself. */
+const FILE_NAME = /^[\da-f]{1,8}\.cache/;
 
 /** Loading node:crypto is slow, but Node.js has `crc32` only since 20.15. */
 function checksumOf(...parts) {
@@ -63,6 +67,13 @@ function userCacheFile(name) {
   }
 }
 
+function removeOldest(directory) {
+  const names = fs.readdirSync(directory).filter((name) => FILE_NAME.test(name));
+  const files = names.map((name) => join(directory, name));
+  files.sort((a, b) => fs.statSync(b).mtimeMs - fs.statSync(a).mtimeMs);
+  for (const file of files.slice(FILES_MAX)) fs.rmSync(file, { force: true });
+}
+
 // `import()` fails in cached code, and in whatever that code evaluates itself.
 globalThis[Symbol.for('ringsim.evaluate')] = (source) => (0, eval)(source);
 
@@ -94,6 +105,7 @@ module.exports = (bundle, use = '') => {
       if (isCached || userFile === undefined) return;
       try {
         writeBytecode(userFile, source, script.createCachedData());
+        removeOldest(dirname(userFile));
       } catch {
         // Without a cache, runs only start more slowly.
       }

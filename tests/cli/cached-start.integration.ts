@@ -1,6 +1,6 @@
 /** The commands that start from cached bytecode, and the search that starts on the main thread. */
 
-import { readFileSync, statSync } from 'node:fs';
+import { mkdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   withinCpuTime,
@@ -29,6 +29,22 @@ test('a second run reuses the bytecode of the first, and plug-ins can still use 
     expect([code, stderr, fingerprint]).toEqual([0, '', first.fingerprint]);
   }
   expect([before.length, saved()]).toEqual([1, before]);
+});
+
+test('saving bytecode removes the oldest, and no other file', () => {
+  mkdirSync(a.here.at('ringsim'), 0o700);
+  const others = [`${'a'.repeat(64)}.cache`, 'notes.txt'];
+  const old = Array.from({ length: 40 }, (_, i) => `${i}.cache`);
+  for (const [i, name] of [...others, ...old].entries())
+    utimesSync(a.here.at(a.here.write(`ringsim/${name}`, '')), i, i);
+  run('run', 'a.yaml');
+  const left = a.here.list('ringsim');
+  expect(left).toEqual(expect.arrayContaining([...others, ...old.slice(-31)]));
+  expect(left).toHaveLength(others.length + 32);
+});
+
+test("the tests' commands do not use the developer's cache", () => {
+  expect(a.here.shell('echo $XDG_CACHE_HOME').stdout).toBe(`${join(ROOT, '.build')}\n`);
 });
 
 test('the bundle calls import(), which fails in cached code, only for replay and serve', () => {
