@@ -17,8 +17,12 @@ export function targetsOf(node: AnyNode): (AnyNode | null)[] {
     case 'ForInStatement':
     case 'ForOfStatement':
       return [node.left];
-    case 'UnaryExpression':
-      return node.operator === 'delete' ? [node.argument] : [];
+    case 'UnaryExpression': {
+      const target =
+        node.argument.type === 'ChainExpression' ? node.argument.expression : undefined;
+      // Wrapping the object in `a?.b.c` would end the chain early.
+      return node.operator === 'delete' ? [target?.optional ? target : node.argument] : [];
+    }
     case 'UpdateExpression':
     case 'RestElement':
       return [node.argument];

@@ -151,7 +151,7 @@ export class Boot implements TimerQueue {
   /**
    * Runs a callback and all jobs that follow from it, and throws any error that they leave unhandled.
    * @param isGuarded whether to notice changes that `Object.assign` and the like make to built-ins.
-   *   That is slow, and polyfills make them while they load.
+   *   That is slow, and polyfills make them while they load. Reusable libraries always need it.
    */
   turn<T>(callback: () => T, site = NO_SITE, isGuarded = false): T {
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- the globals follow this variable
@@ -162,7 +162,7 @@ export class Boot implements TimerQueue {
     resetSteps();
     resetImmediates();
     openTurn.abort = abortTurn;
-    beginTurn(this.changes, isGuarded);
+    beginTurn(this.changes, isGuarded || program.plugin!.libraryBytes > 0);
     try {
       const result = callback();
       settle();

@@ -9,6 +9,7 @@
 import { isSame, propertyOf, setProperty } from '../../runtime/built-ins';
 import { changesSoFar, changing } from '../../runtime/process/built-in-changes';
 import { program as compiled } from '../../runtime/process/current-realm';
+import { generatedCode } from '../../runtime/process/function';
 import { microtasks, ticks } from '../../runtime/process/jobs';
 import type { LibraryCache } from '../../runtime/process-types';
 import { current } from './boot';
@@ -33,6 +34,12 @@ let recording: Instance | undefined;
 export const libraries = {
   /** Is defined while a load is being recorded. */
   expose: undefined as Expose | undefined,
+  /** A proxy hides its target and its handler. */
+  exposing: (Class: new (...args: unknown[]) => object) =>
+    function (...args: unknown[]) {
+      for (const each of args) libraries.expose?.(() => each);
+      return new Class(...args);
+    },
   /** Defines a module that is evaluated on demand. */
   lazy: (define: () => Main, bytes: number): Main => recording?.lazy(define, bytes) ?? define(),
   run(program: Program): unknown {
@@ -156,6 +163,7 @@ class Instance {
     const bind = Reflect.get(Function.prototype, 'bind');
     const { expose } = this;
     let isRepeatable = true as boolean;
+    const { withVariables } = generatedCode;
     current.host = new Proxy(host, {
       get: (_, name: string): unknown => {
         if (!FACTS.includes(name)) isRepeatable = false;
@@ -183,6 +191,7 @@ class Instance {
       this.isOpen =
         hasReturned &&
         isRepeatable &&
+        generatedCode.withVariables === withVariables &&
         ticks.isEmpty &&
         microtasks.isEmpty &&
         current.lastId === lastId;

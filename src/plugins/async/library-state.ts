@@ -25,6 +25,8 @@ export interface Variable {
 
 type Collection = Map<unknown, unknown> & Set<unknown>;
 const COLLECTIONS = [Map, Set, WeakMap, WeakSet];
+/** A sparse list can be too long to copy. */
+const LIST_ITEMS_MAX = 2 ** 21;
 
 /** The built-in classes that keep no hidden state, or whose state `SavedState` reads. */
 const TRANSPARENT =
@@ -32,6 +34,8 @@ const TRANSPARENT =
 
 /** Whether an object is an instance of a class such as `Promise` or `Socket`, or is a generator. */
 function hasHiddenState(object: object, properties: Properties): boolean {
+  // Async generators are the runtime's own, so no built-in prototype identifies them.
+  if (Symbol.asyncIterator in object && 'next' in object) return true;
   let builtIn = Object.getPrototypeOf(object) as object | null;
   while (builtIn !== null && !isShared(builtIn))
     builtIn = Object.getPrototypeOf(builtIn) as object | null;
@@ -44,13 +48,26 @@ function hasHiddenState(object: object, properties: Properties): boolean {
   );
 }
 
+/** A decoder may hold the first bytes of a character. */
+function flushing(decoder: { decode(): string }): Cell {
+  const restore = () => {
+    try {
+      decoder.decode();
+    } catch {
+      // With `fatal`, it rejects those bytes, but it has dropped them too.
+    }
+    return true;
+  };
+  return { hasChanged: () => false, restore };
+}
+
 export class SavedState {
   /** False if some of the state cannot be read. */
   isComplete = true;
   private readonly cells: Cell[] = [];
   /** The cells that have changed before, or that could change unnoticed, as a registry does. */
   private readonly volatile = new Set<Cell>();
-  private readonly objects = new Set<object>();
+  private readonly objects = new Set<object>([globalThis]);
   private readonly prototypes = new Set<unknown>();
   private readonly listeners = new Set<unknown>();
   private readonly watchers = new Map<object, () => void>();
@@ -136,25 +153,30 @@ export class SavedState {
       if (native && 'keys' in (native as object)) this.addCollection(object as Collection, native);
       else if (native) this.weak.set(object as Collection, native);
     }
-    const isEmptyList = Array.isArray(object) && object.length === 0;
     const cell = {
       hasChanged: () => changedKeys(object, saved).length > 0,
       restore: () =>
-        (isEmptyList && object.length === 0) ||
         changedKeys(object, saved).every((key) => setProperty(object, key, saved.get(key))),
     };
     this.watchers.set(object, () => this.volatile.add(cell));
-    // The watcher sees only the program's assignments, not those of `push`, `on` or `exec`.
-    const isEmitter = saved.has('_events') && !saved.has('constructor');
-    if (isEmitter) this.listeners.add(saved.get('_events')!.value);
-    if (
-      isEmptyList ||
-      isEmitter ||
-      this.listeners.has(object) ||
-      (object instanceof RegExp && object.global)
-    )
-      this.volatile.add(cell);
     this.cells.push(cell);
+    // The watcher sees only the program's assignments, not those of `push`, `on` or `exec`.
+    const isEmitter = '_events' in object && !saved.has('constructor');
+    if (isEmitter) this.listeners.add(saved.get('_events')?.value);
+    const hasLastIndex = object instanceof RegExp && (object.global || object.sticky);
+    if (isEmitter || hasLastIndex || this.listeners.has(object)) this.volatile.add(cell);
+    else if (Array.isArray(object)) this.addList(object, cell);
+    else if (object instanceof TextDecoder) this.addVolatile(flushing(object));
+  }
+
+  /** Libraries have thousands of lists, so a boot compares only their items, which is much faster. */
+  private addList(list: unknown[], whole: Cell): void {
+    if (list.length > LIST_ITEMS_MAX) this.isComplete = false;
+    if (!this.isComplete || Object.isFrozen(list)) return;
+    const saved = Array.from({ length: list.length }, (_, i) => list[i]);
+    const hasChanged = () =>
+      list.length !== saved.length || saved.some((item, i) => !Object.is(item, list[i]));
+    this.addVolatile({ hasChanged, restore: () => !hasChanged() || whole.restore() });
   }
 
   private addVolatile(cell: Cell): void {

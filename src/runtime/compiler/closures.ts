@@ -51,6 +51,7 @@ export class Closures {
     const params = 'params' in node ? node.params : 'param' in node ? [node.param] : [];
     const declared = new Set(params.flatMap(namesIn));
     if (/^(Function|Class)/.test(node.type)) declared.add('this');
+    if (node.type.startsWith('Function')) declared.add('arguments');
     const opening = BLOCK.test(node.type) ? this.reserve(node) : undefined;
     this.scopes.push({ node, isDeferred, declared, uses: new Map(), captures: new Map(), opening });
   }
@@ -60,6 +61,9 @@ export class Closures {
     const { declared, uses } = scope;
     if (scope.node === parent && 'body' in parent && parent.body === node)
       scope.opening = this.reserve(node);
+    const isConstructed = parent.type === 'NewExpression' && parent.callee === node;
+    if (isConstructed && node.type === 'Identifier' && node.name === 'Proxy')
+      this.editor.wrap(node.start, node.end, '($sim.libraries.exposing(', '))')();
     if (node.type === 'Identifier') note(uses, node.name, false);
     else if (node.type === 'ThisExpression') note(uses, 'this', false);
     else if (node.type === 'PropertyDefinition' && node.key.type === 'PrivateIdentifier')

@@ -105,7 +105,7 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
     const guard = (target: unknown, ...args: unknown[]) =>
       isShared(target)
         ? native(changing(target), ...adapt(target as object, args))
-        : native(target, ...args);
+        : native(changing(target), ...args);
     return { owner, name, native, guard };
   }),
 );

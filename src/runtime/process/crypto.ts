@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import type { CHash } from '@noble/hashes/utils';
+import { share } from './built-in-changes';
 import { host } from './current-realm';
 import { callHost, spend } from './execution';
 import { nextTick } from './jobs';
@@ -74,6 +75,9 @@ class Hash {
     return encoding === undefined ? bytes : bytes.toString(encoding);
   }
 }
+
+// No export leads to the class, so a library's hash would pass for plain data.
+share(Hash, 'crypto.Hash');
 
 export const webCrypto = partialApi('webcrypto', { getRandomValues: fill, randomUUID });
 

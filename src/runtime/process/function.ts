@@ -9,6 +9,9 @@ import { refuseFeature } from './unsupported';
 /** The compiler never sees generated code, so these would create native promises. */
 const ASYNCHRONOUS = /\basync\s*(function\b|\*|\(|[\w$]+\s*(=>|\())|\bimport\s*\(/;
 
+/** Nothing exposes the variables of generated code, so a library that has any cannot be reused. */
+export const generatedCode = { withVariables: 0 };
+
 export function VirtualFunction(...parts: unknown[]): unknown {
   const body = String(parts.length === 0 ? '' : parts.pop());
   const code = `return function anonymous(${parts.join()}\n) {\n${body}\n}`;
@@ -41,6 +44,7 @@ function prepare(code: string, origin: string): string {
     refuseFeature(
       `asynchronous code in ${origin} would create a native promise; move it to a file`,
     );
+  if (/\b(var|let|const)\b/.test(code)) generatedCode.withVariables++;
   const { parse } = require('acorn') as typeof import('acorn');
   const characters = code.split('');
   const visit = (node: unknown) => {

@@ -88,6 +88,34 @@ const RESTORED = {
   global: 'globalThis.shared = { n: 0 }; const next = () => ++globalThis.shared.n',
   'captured timer and process':
     'const { env } = process, wait = setTimeout; const next = () => (wait(() => {}, 5), +(env.N = +(env.N ?? 0) + 1))',
+  'nonempty list': 'const all = [0]; const next = () => all.push(0) - 1',
+  pool: 'const free = Array.from({ length: 999 }, (_, i) => 999 - i); const next = () => free.pop()',
+  'list of the same length':
+    'const all = [0]; const next = () => all.splice(0, 1, all[0] + 1)[0] + 1',
+  'Object.assign':
+    'const state = { n: 0 }; const next = () => Object.assign(state, { n: state.n + 1 }).n',
+  'saved Reflect.set':
+    'const { set } = Reflect, state = { n: 0 }; const next = () => set(state, "n", state.n + 1) && state.n',
+  'patched prototype':
+    "class A {} const next = () => Object.defineProperty(A.prototype, 'n', { value: (new A().n ?? 0) + 1, configurable: true }).n",
+  'patched built-in': 'let n = 0; Array.prototype.id = () => ++n; const next = () => [].id()',
+  'optional delete':
+    'const free = { ...Array(99).fill(0) }; let n = 0; const next = () => delete free?.[n++] && 99 - Object.keys(free).length',
+  'sticky expression':
+    "const all = /./y; const next = () => (all.test('.'.repeat(999)), all.lastIndex)",
+  arguments: 'const next = (function () { return () => ++arguments[0].n })({ n: 0 })',
+  proxy:
+    'const ids = new Proxy({ n: 0 }, { get: (state) => ++state.n }); const next = () => ids.next',
+  'weak entry of a built-in':
+    'const all = new WeakMap(); const next = () => all.set(globalThis, (all.get(globalThis) ?? 0) + 1).get(globalThis)',
+  'second listener':
+    "const bus = new (process.getBuiltinModule('events'))().on('x', Date).on('x', Date); const next = () => bus.on('x', next).listenerCount('x') - 2",
+  'emitter without a constructor':
+    "const bus = Object.create(process.getBuiltinModule('events').prototype); const next = () => bus.on('x', next).listenerCount('x')",
+  'mixed-in emitter':
+    "const bus = Object.assign(() => {}, process.getBuiltinModule('events').prototype); const next = () => bus.on('x', next).listenerCount('x')",
+  'text decoder':
+    "const text = new TextDecoder(); let n = 0; const next = () => text.decode(Uint8Array.of(0xa9, 0xc3), { stream: true }) === (n ? 'é' : '\\ufffd') && ++n",
   'unread clock': 'const now = Date.now; let unread = now(), n = 0; const next = () => ++n',
 };
 
@@ -97,6 +125,22 @@ const EVALUATED_AGAIN = {
   date: 'const date = new Date(0); const next = () => date.setTime(+date + 1)',
   timer: 'let n = NaN; setTimeout(() => (n = 0), 1); const next = () => ++n',
   job: 'let n = NaN; queueMicrotask(() => (n = 0)); const next = () => ++n',
+  'generated code': "const next = new Function('let n = 0; return () => ++n')()",
+  hash: "const sum = process.getBuiltinModule('crypto').createHash('sha256'); let n = 0; const next = () => (n || sum.digest(), ++n)",
+  'string decoder':
+    "const text = new (process.getBuiltinModule('string_decoder').StringDecoder)(); let n = 0; const next = () => text.write(Buffer.from([0xa9, 0xc3])) === (n ? 'é' : '\\ufffd') && ++n",
+  'abort signal':
+    'const stop = new AbortController(); let n = 0; const next = () => (n || !stop.signal.aborted) && (stop.abort(), ++n)',
+  'event target':
+    "const bus = new EventTarget(); let n; const next = () => (bus.addEventListener('x', () => n++), (n = 0), bus.dispatchEvent(new Event('x')), n)",
+  stream:
+    "const pipe = new (process.getBuiltinModule('stream').Readable)({ read() {} }); const next = () => (pipe.push('x'), pipe.readableLength)",
+  'search parameters':
+    "const all = new URLSearchParams(); const next = () => (all.append('x', ''), all.getAll('x').length)",
+  'async generator':
+    'const ids = (async function* () {})(); let n = 0; const next = () => ids && ++n',
+  socket:
+    "const udp = process.getBuiltinModule('dgram').createSocket('udp4'); let n = 0; const next = () => udp && ++n",
   'random number': 'let n = Math.random() * 0; const next = () => ++n',
 };
 
@@ -133,8 +177,9 @@ describe.each(['cjs', 'mjs'])('in a package of %s files', (format) => {
     expect(explore().hasFailed).toBe(true);
   });
 
-  test('a change that no assignment shows is found, and is not blamed on the plug-in', () => {
-    write('const all = [0]; const next = () => all.push(0) - 1', COUNTS, format);
+  test('a change that nothing reports is found, and is not blamed on the plug-in', () => {
+    const library = 'const one = { n: 0, next() { return (super.n = this.n + 1) } }';
+    write(`${library}; const next = () => one.next()`, COUNTS, format);
     const { hasFailed, leaks } = explore();
     expect([hasFailed, leaks < 10]).toEqual([false, true]);
   });
