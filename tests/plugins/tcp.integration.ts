@@ -34,6 +34,7 @@ function notesOf(scenario: ReturnType<typeof load>, node = 'n1', seed = 1): stri
   return events.map(({ time, fields }) => `${time} ${String(fields['value'])}`);
 }
 
+const SEEDS = Array.from({ length: 12 }, (_, i) => i + 1);
 const ECHO = 'socket.pipe(socket);';
 const READ = `socket.on('data', (chunk) => note(String(chunk)));`;
 const WRITE_LATER = `${READ} setTimeout(() => socket.write('x'), 480);`;
@@ -59,8 +60,7 @@ test('bytes arrive once and in order, despite loss, duplication and reordering',
 
 test('the seed splits and joins writes', () => {
   const scenario = load(`socket.write('ab'); socket.write('cd');`, READ);
-  const seeds = Array.from({ length: 12 }, (_, i) => i + 1);
-  const chunks = new Set(seeds.map((seed) => notesOf(scenario, 'n2', seed).join()));
+  const chunks = new Set(SEEDS.map((seed) => notesOf(scenario, 'n2', seed).join()));
   expect(chunks).toContain('23 abcd');
   expect(chunks.size).toBeGreaterThan(1);
 });
@@ -71,7 +71,6 @@ test('a closed port refuses', () => {
 
 test.each([
   ['{ at: 10ms, crash: { nodes: n2 } }', '22 ECONNREFUSED'],
-  ['{ at: 100ms, crash: { nodes: n2 } }', '22 connect,101 ECONNRESET'],
   ['{ at: 100ms, crash: { nodes: n2, unsynced: lost } }', '22 connect'],
   [
     '{ at: 100ms, crash: { nodes: n2, unsynced: lost, restartAfter: 10ms } }',
@@ -87,13 +86,67 @@ test.each([
     '{ at: 100ms, link: { from: n1, loss: 100%, messages: [tcp data], for: 500ms } }',
     '22 connect,702 x',
   ],
-  [
-    '{ when: { event: sent, node: n2, messages: [tcp data] }, crash: { nodes: n2 } }',
-    /x,50\d ECONNRESET$/,
-  ],
 ])('a client sees %s', (fault, expected) => {
   const notes = notesOf(load(WRITE_LATER, ECHO, `faults: [${fault}]`)).join();
-  expect(notes).toEqual(typeof expected === 'string' ? expected : expect.stringMatching(expected));
+  expect(notes).toBe(expected);
+});
+
+describe('a process crash', () => {
+  const CRASH = '{ at: 100ms, crash: { nodes: n2 } }';
+  const LOSS = '{ at: 20ms, link: { from: n2, loss: 100%, for: 50ms } }';
+
+  test.each([
+    ['an idle connection', READ, '', CRASH, ['22 connect,101 ECONNRESET', '22 connect,101 end']],
+    [
+      'a connection with lost segments, which arrive before its end',
+      READ,
+      `socket.write('x');`,
+      `${LOSS}, ${CRASH}`,
+      ['101 ECONNRESET', '222 connect,222 x,222 end'],
+    ],
+    [
+      'a connection whose writer waits',
+      'socket.resume().write(Buffer.alloc(1200000));',
+      '',
+      CRASH,
+      ['22 connect,101 ECONNRESET'],
+    ],
+  ])('closes %s', (_, client, server, faults, expected) => {
+    const scenario = load(client, server, `faults: [${faults}]`);
+    const seen = new Set(SEEDS.map((seed) => notesOf(scenario, 'n1', seed).join()));
+    expect([...seen].sort()).toEqual(expected);
+  });
+
+  test.each([
+    ['error', 1],
+    ['end', 1],
+    ['close', 0],
+  ])('makes the search of a client that reconnects on %s exit with %i', async (event, code) => {
+    a.here.write(
+      'mine.js',
+      `const net = require('node:net');
+      module.exports = require('ringsim').protocol({ name: 'mine', tolerates: ['delay', 'restart'],
+        create({ self }) {
+          let isStranded = false;
+          const dial = () => {
+            let retry;
+            const redial = () => (retry ??= setTimeout(dial, 100));
+            net.connect(7, 'n2').resume().on('${event}', redial)
+              .on('error', ({ code }) => code === 'ECONNREFUSED' && redial())
+              .on('close', () => (isStranded = !retry));
+          };
+          if (self === 1) dial();
+          else net.createServer((socket) => socket.resume().on('error', () => {})).listen(7);
+          return { inspect: () => ({ isStranded }) };
+        },
+        invariants: { reconnects: (nodes) => !nodes.get('n1')?.isStranded } });`,
+    );
+    a.here.write('x.yaml', 'protocol: mine.js\nduration: 3s\ncluster: { nodes: 2 }');
+    const search = await runCli(a.here, 'search', 'x.yaml', '--faults', '--seeds=8', '--jobs=1');
+    expect(search.code).toBe(code);
+    for (const saved of code === 0 ? [] : /shrunk\/\S+yaml/.exec(search.stdout)!)
+      expect((await runCli(a.here, 'run', saved, '--no-logs')).stdout).toContain('reconnects');
+  });
 });
 
 test.each([

@@ -11,20 +11,20 @@ export const SEGMENT_KIND = 'tcp segment';
 const STORE_SEGMENT_KIND = `store.${SEGMENT_KIND}`;
 export const SEGMENT_TYPES = [
   ...(['connect', 'accept', 'refuse'] as const),
-  ...(['data', 'end', 'reset', 'window', 'probe', 'alive'] as const),
+  ...(['data', 'end', 'reset', 'window', 'probe', 'alive', 'close'] as const),
 ];
 
 export interface Segment extends Message {
   /**
    * An `end` may carry the last data. A `window` lets the receiver write more, and `alive` answers
-   * a keep-alive `probe`.
+   * a keep-alive `probe`. A crash sends `close`, which the receiver takes for `end` or `reset`.
    */
   readonly type: (typeof SEGMENT_TYPES)[number];
   /** Unique in a run. */
   readonly connection: string;
   readonly port: number;
   readonly sourcePort: number;
-  /** Orders the `accept`, `data` and `end` segments of one direction. */
+  /** Orders the `accept`, `data`, `end` and `close` segments of one direction. */
   readonly sequence: number;
   /** One Latin-1 character per byte. */
   readonly data: string;
@@ -54,13 +54,18 @@ export function isMessageName(name: string, kinds: readonly string[]): boolean {
 
 /** Whether a segment only opens or maintains a connection. A schedule needs no step for those. */
 export function isAutomatic({ type }: Segment): boolean {
-  return type !== 'data' && type !== 'end' && type !== 'reset';
+  return type !== 'data' && type !== 'end' && type !== 'reset' && type !== 'close';
+}
+
+/** Whether a segment takes the next sequence number of its direction. */
+export function isOrdered({ type }: Pick<Segment, 'type'>): boolean {
+  return type === 'accept' || type === 'data' || type === 'end';
 }
 
 /** Returns what a machine answers to a segment for which it has no socket. */
 export function rejectionOf(segment: Segment): Segment | undefined {
   const { kind, type, connection, port: sourcePort, sourcePort: port } = segment;
-  if (['refuse', 'reset', 'window', 'alive'].includes(type)) return undefined;
+  if (['refuse', 'reset', 'window', 'alive', 'close'].includes(type)) return undefined;
   const answer = type === 'connect' ? 'refuse' : 'reset';
   return { kind, type: answer, connection, port, sourcePort, sequence: 0, data: '' };
 }

@@ -1,6 +1,6 @@
 /** The connections behind a plug-in's module `net`. Their segments are the plug-in's messages. */
 
-import { rejectionOf, SEGMENT_KIND, type Segment } from '../../host/base/segment';
+import { isOrdered, rejectionOf, SEGMENT_KIND, type Segment } from '../../host/base/segment';
 import type {
   HostListener,
   HostSocket,
@@ -21,6 +21,8 @@ const WINDOW_BYTES = 1 << 20;
 const CREDIT_BYTES = WINDOW_BYTES / 2;
 /** One in this many reads returns only a part of the bytes that have arrived. */
 const SPLIT_ODDS = 4;
+/** One in this many connections to a crashed process is reset. The others end. */
+const RESET_ODDS = 2;
 /** Node.js has Linux send ten keep-alive probes, a second apart. */
 const PROBE_TIMEOUT_MS = 10_000;
 /** The range of Linux. */
@@ -206,7 +208,8 @@ class End implements HostSocket {
   receive(segment: Segment): void {
     const { type } = segment;
     this.setKeepAlive(this.keepAliveMs);
-    if (isOrdered(segment)) {
+    if (type === 'close') this.receive({ ...segment, type: this.outcomeOfCrash() });
+    else if (isOrdered(segment)) {
       this.early.set(segment.sequence, segment);
       for (let next; (next = this.early.get(this.received)) !== undefined;) {
         this.early.delete(this.received++);
@@ -218,6 +221,11 @@ class End implements HostSocket {
     } else if (type === 'probe') this.send({ type: 'alive' });
     else if (type !== 'alive') this.fail(type === 'refuse' ? 'ECONNREFUSED' : 'ECONNRESET');
     lastJobs.add(this.read);
+  }
+
+  /** Linux resets if the process left input unread, which is certain while a writer waits. */
+  private outcomeOfCrash(): 'end' | 'reset' {
+    return this.isFull || current.host.random.below(RESET_ODDS) === 0 ? 'reset' : 'end';
   }
 
   private receiveInOrder({ type, data }: Segment): void {
@@ -285,8 +293,4 @@ class End implements HostSocket {
     this.keepAliveTimer?.close();
     this.stack.ends.delete(`${this.connection} ${this.localPort}`);
   }
-}
-
-function isOrdered({ type }: Content): boolean {
-  return type === 'accept' || type === 'data' || type === 'end';
 }
