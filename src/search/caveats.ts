@@ -13,6 +13,7 @@ export const CAVEAT_KINDS = [
   'unconfirmed',
   'untestedSyncs',
   'sampled',
+  'noPowerFailures',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -30,7 +31,7 @@ export function caveatsOf(kind: CaveatKind, subjects: readonly string[] = ['']):
 
 const FOR_ORDER_RUNS =
   'most need `delay` under `tolerates`; see docs/reference/generated-faults.md';
-const FOR_SYNCS = 'add `power-failure` to `tolerates`, and set `disk.fsync`';
+const FOR_POWER = 'add `power-failure` to `tolerates`, and ';
 const FOR_CHANGES = 'stop the clients earlier to see every change';
 
 /** @param all the number of runs in the search */
@@ -41,6 +42,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
       .map(({ subject, runs }) => subject + (runs < all ? ` (${runs} of ${all} runs)` : ''));
     return subjects.length === 0 ? [] : [`${title}: ${subjects.join(', ')}`];
   };
+  const forPower = caveats.some(({ kind }) => kind === 'noPowerFailures') ? FOR_POWER : '';
   return [
     ...line('Checked on the scenario as written, without generated faults', 'asWritten'),
     ...line('Undecided on the scenario as written', 'undecidedAsWritten'),
@@ -52,7 +54,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(
-      `Plug-ins whose syncs no power failure can interrupt (${FOR_SYNCS})`,
+      `Plug-ins whose syncs no power failure can interrupt (${forPower}set \`disk.fsync\`)`,
       'untestedSyncs',
       all,
     ),

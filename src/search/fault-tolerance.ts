@@ -8,6 +8,7 @@ import { parameterOf } from '../membership/core/parameters';
 import { hasHybridTime } from '../hash-table/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import type { Expectation } from '../scenario/model/expectation';
+import { type Caveat, caveatsOf } from './caveats';
 import type { FaultKind } from './generate/fault-kind';
 import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
@@ -57,15 +58,17 @@ export function isTolerated(
   return isNamed && allows(faultClass) && needs.every((name) => allows(CLASS_OF[name]));
 }
 
-/** Returns the plug-ins with a disk, unless the power can fail while one of their syncs is pending. */
-export function untestedSyncs(scenario: Scenario): string[] {
+/** Names the plug-ins with a disk, unless the power can fail while one of their syncs is pending. */
+export function untestedSyncs(scenario: Scenario): Caveat[] {
   const { cluster, disk } = scenario;
   const allows = (kind: FaultKindName) =>
     isTolerated({ needs: [kind] }, faultToleranceOf(scenario));
   const takesTime = disk.latencyTicks + (disk.fsyncTicks ?? 0) > 0;
-  return pluginsIn(cluster).flatMap(({ name, usesDisk }) =>
+  const names = pluginsIn(cluster).flatMap(({ name, usesDisk }) =>
     !usesDisk || (allows('power-failure') && (takesTime || allows('slow-disk'))) ? [] : name,
   );
+  const intolerant = allows('power-failure') ? [] : names;
+  return [...caveatsOf('untestedSyncs', names), ...caveatsOf('noPowerFailures', intolerant)];
 }
 
 /**

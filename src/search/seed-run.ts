@@ -71,7 +71,7 @@ function* mainRun(seed: SearchSeed): OptionalRun {
     assert === undefined || scenario.expect.some(({ check }) => check === name);
   const timed = yield* runWithFaults(seed, {}, counts);
   const run = yield* searchOrders(seed, timed, counts);
-  const untested = caveatsOf('untestedSyncs', mode === 'survivable' ? untestedSyncs(scenario) : []);
+  const untested = mode === 'survivable' ? untestedSyncs(scenario) : [];
   return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
 }
 

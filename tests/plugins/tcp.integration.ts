@@ -194,14 +194,14 @@ test('an unused import of net keeps the fingerprint', () => {
 
 test('an explanation follows a lost segment to the handler that wrote it', async () => {
   const yaml = 'faults: [{ at: 21ms, link: { from: n1, loss: 100%, for: 5ms } }]';
-  const scenario = load(`socket.write('x');`, READ, yaml);
+  const scenario = load(`socket.write('x\\n');`, READ, yaml);
   const [note] = runScenario(scenario, { seed: 1 }).events.where({
     kind: 'storeEvent',
     node: 'n2',
   });
   const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed=1', `--event=${note!.id}`);
   expect(stdout.replace(/\s+/g, ' ')).toMatch(
-    /received tcp data from n1.*sent tcp data "x" to n2 \(not received[^)]*\), n2/,
+    /received tcp data from n1.*sent tcp data "x\\n" to n2 \(not received[^)]*\), n2/,
   );
 });
 

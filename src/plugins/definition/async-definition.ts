@@ -5,7 +5,7 @@ import { SEGMENT_KIND, SEGMENT_TYPES } from '../../host/base/segment';
 import type { Transports } from '../../runtime/process-types';
 import { REPLY_SUFFIX, UNNAMED_DATAGRAM } from '../running/async-api';
 import { fields } from '../running/field-types';
-import { datagramField } from '../running/value-fields';
+import { datagramField, streamField } from '../running/value-fields';
 import { type Members, type Reject, rejecter, tableOf, unknownKeys } from './plugin-definition';
 
 const port = fields.unsigned(0xffff);
@@ -19,7 +19,7 @@ const SEGMENT = {
   type: fields.oneOf(...SEGMENT_TYPES),
   label: fields.optional(fields.text(0xffff)),
   summary: fields.optional(fields.text(0xffff)),
-  data: datagramField,
+  data: streamField,
   connection: fields.text(0xff),
   sequence: fields.counter,
   port,

@@ -32,8 +32,8 @@ export const jsonField: Field<unknown> = {
   plain: (value) => parse(stringify(value)),
 };
 
-/** The bytes of a datagram, one in each character, so that text stays readable in explanations. */
-export const datagramField: Field<string> = {
+/** Bytes, one in each character, so that text stays readable in explanations. */
+const bytesField = (escaped: RegExp): Field<string> => ({
   ...text(0xffff),
   size: (value) => 2 + value.length,
   write: (value, writer) => {
@@ -43,7 +43,7 @@ export const datagramField: Field<string> = {
   read: (reader) => reader.narrow(reader.u16()),
   plain(value) {
     const printable = value.replace(
-      /[^ -~]/g,
+      escaped,
       (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
     );
     try {
@@ -52,4 +52,7 @@ export const datagramField: Field<string> = {
       return printable;
     }
   },
-};
+});
+
+export const datagramField = bytesField(/[^ -~]/g);
+export const streamField = bytesField(/[^ -~\t\r\n]/g);

@@ -12,6 +12,7 @@ import { createApplication } from '../../../src/application/create-application';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { OrderRun } from '../../../src/search/order/order-run';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
+import { caveatLines } from '../../../src/search/caveats';
 import { runSeedSync } from '../../../src/search/seed-run';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { runCli } from '../../support/run-cli';
@@ -165,4 +166,6 @@ test.each<[FaultKindName[], '0ms' | '5ms', boolean]>([
   );
   const { caveats } = runSeedSync({ scenario, seed: '1' }, 'survivable').result;
   expect(caveats!.some(({ kind }) => kind === 'untestedSyncs')).toBe(isNoted);
+  const asksForPower = caveatLines(caveats!, 1).join().includes('add `power-failure`');
+  expect(asksForPower).toBe(!tolerates.includes('power-failure'));
 });
