@@ -63,3 +63,22 @@ test.each([
   const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed', '1');
   expect(stdout.replace(/\s+/g, ' ')).toContain(expected);
 });
+
+test('fetch tells an end from a reset if a crash cuts a body short', () => {
+  a.here.write(
+    'plugin.js',
+    `const http = require('node:http');
+    module.exports = require('ringsim').protocol({ name: 'cut', events: { failed: {} }, create(host) {
+      const note = ({ message, cause }) => host.record({ kind: 'failed', line: message + ' ' + cause.code });
+      if (host.self === 2) http.createServer((_, response) => response.write('a')).listen(80);
+      else for (let i = 0; i < 12; i++)
+        setTimeout(() => fetch('http://n2').then((response) => response.text()).catch(note), 20);
+      return {};
+    } });`,
+  );
+  const yaml = 'duration: 1s\ncluster: { nodes: 2 }\nfaults: [{ at: 100ms, crash: n2 }]';
+  a.here.write('x.yaml', `protocol: ./plugin.js\n${yaml}`);
+  const { events } = runScenario(loadScenario(a.here.at('x.yaml')), { seed: 1 });
+  const lines = events.where({ kind: 'storeEvent' }).map(({ fields }) => fields['line']);
+  expect(new Set(lines)).toEqual(new Set(['terminated ECONNRESET', 'terminated UND_ERR_SOCKET']));
+});

@@ -127,7 +127,11 @@ function exchange(
       content = isCompressed
         ? (require('./zlib') as typeof import('./zlib')).createUnzip()
         : new PassThrough();
-      message.on('error', onError).pipe(content);
+      // The message only says that it was aborted. The request knows whether a reset did that.
+      message.on('error', (error: Error) => {
+        onError(request.errored ?? error);
+      });
+      message.pipe(content);
       content.on('error', () => undefined).on('close', () => message.destroy());
       content.on('close', forgetSignal);
       if (!hasBody) content.resume();
