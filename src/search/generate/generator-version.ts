@@ -4,5 +4,5 @@
  */
 export const GENERATOR_VERSION = 10;
 
-/** The version if a plug-in has libraries. The scenarios are the same, but not the explorer's budget. */
+/** The version if a plug-in has libraries, which change the explorer's budget, or TCP, which adds faults. */
 export const LIBRARY_GENERATOR_VERSION = 11;

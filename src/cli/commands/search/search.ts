@@ -25,7 +25,7 @@ import {
 } from '../../../search/saved-search';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
-import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import { pluginsIn, usesTcp } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import {
   GENERATOR_VERSION,
@@ -74,6 +74,8 @@ export const search = command({
 /** Flags whose values are stored in a search's result file. */
 const STORED_FLAGS = ['seeds', 'faults', 'fault-kinds', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
+/** The releases in which a seed means the same as in this one, if the fault generator is the same. */
+const RESUMABLE_VERSIONS = [VERSION, '0.6.0', '0.2.0'];
 const JOBS_MAX = 256;
 const OUT_OF_TIME = 'Stopped at the time limit,';
 
@@ -236,8 +238,7 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
       `cannot resume this search, because its seeds came from a different fault generator; start a new search, or print its results with ${formatCommand('search')} --merge`,
     );
   }
-  // Without generated faults, a seed means the same in version 0.2.0 as in this version.
-  if ([VERSION, '0.2.0'].includes(saved.search.ringsim)) return saved;
+  if (RESUMABLE_VERSIONS.includes(saved.search.ringsim)) return saved;
   const { ringsim } = saved.search;
   throw new InputError(
     path,
@@ -245,15 +246,15 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
   );
 }
 
-/** @throws InputError if seeds have already run with another budget for the explorer */
+/** @throws InputError if seeds have already run with other faults, or another budget for the explorer */
 function withGenerator({ found }: SavedSearch, search: Search, { cluster }: Scenario): Search {
   const hasLibraries = pluginsIn(cluster).some(({ libraryBytes }) => libraryBytes > 0);
-  if (search.faults === 'none' || !hasLibraries) return search;
+  if (search.faults === 'none' || !(hasLibraries || usesTcp(cluster))) return search;
   if (found.runs === 0 || search.generator === LIBRARY_GENERATOR_VERSION)
     return { ...search, generator: LIBRARY_GENERATOR_VERSION };
   throw new InputError(
     '--resume',
-    `cannot resume this search, because its seeds explored fewer schedules of a plug-in with libraries; start a new search, or print its results with ${formatCommand('search')} --merge`,
+    `cannot resume this search, because the seeds of a plug-in with libraries or TCP have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
   );
 }
 

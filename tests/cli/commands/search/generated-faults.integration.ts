@@ -80,6 +80,21 @@ test('a search that injects nothing is undecided', async () => {
   expect([code, lastLine]).toEqual([3, expect.stringContaining('it injected no fault')]);
 });
 
+test.each([
+  ['0.6.0', 0],
+  ['0.5.0', 2],
+])('resuming a search of %s with this generator exits with %i', async (ringsim, code) => {
+  a.here.write('small.yaml', SMALL);
+  await runCli(a.here, ...'search small.yaml --faults --seeds 1 --out old.json'.split(' '));
+  const saved = JSON.parse(a.here.read('old.json')) as { search: object };
+  const seeds = { first: 1, last: 2 };
+  const search = { ...saved.search, ringsim, seeds };
+  a.here.write('old.json', JSON.stringify({ ...saved, version: 5, search, part: seeds }));
+  expect((await runCli(a.here, 'search', '--resume', 'old.json')).code).toBe(code);
+  const merged = await runCli(a.here, 'search', '--merge', 'old.json', '--json');
+  expect(merged.json()).toMatchObject({ runs: code === 0 ? 2 : 1 });
+});
+
 describe('a result file of format version 1', () => {
   /** Writes the file that version 0.2 would have saved after two of four seeds. */
   async function saveOld(...flags: string[]): Promise<void> {
