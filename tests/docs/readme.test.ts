@@ -9,7 +9,7 @@ import {
 } from '../support/documents';
 
 const BLOCKS = codeBlocksOf('README.md');
-/** `examples.integration.ts` runs the Jest test. */
+/** `readme.integration.ts` runs the search. */
 const TRANSCRIPTS = transcriptsOf(BLOCKS.find(({ info }) => info === 'console')!.content);
 
 const a = tempDirectoryPerTest();
