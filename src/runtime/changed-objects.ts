@@ -9,6 +9,15 @@ export function changedObjects(node: AnyNode): AnyNode[] {
   );
 }
 
+/** Whether a node changes an object that `changedObjects` has no expression for. */
+export function changesUnseen(node: AnyNode): boolean {
+  return targetsOf(node).some(
+    (target) =>
+      target?.type === 'ChainExpression' ||
+      (target?.type === 'MemberExpression' && target.object.type === 'Super'),
+  );
+}
+
 /** Returns what a node assigns to or deletes. */
 export function targetsOf(node: AnyNode): (AnyNode | null)[] {
   switch (node.type) {

@@ -34,12 +34,15 @@ let recording: Instance | undefined;
 export const libraries = {
   /** Is defined while a load is being recorded. */
   expose: undefined as Expose | undefined,
-  /** A proxy hides its target and its handler. */
-  exposing: (Class: new (...args: unknown[]) => object) =>
-    function (...args: unknown[]) {
-      for (const each of args) libraries.expose?.(() => each);
-      return new Class(...args);
-    },
+
+  /** Stands in for the global, because a proxy hides its target and its handler. */
+  Proxy: new Proxy(Proxy, {
+    construct: (_, args: [object, object]): object => new Proxy(...exposeAll(args)),
+    get: (_, key): unknown =>
+      key === 'revocable'
+        ? (...args: [object, object]) => Proxy.revocable(...exposeAll(args))
+        : Reflect.get(Proxy, key),
+  }),
   /** Defines a module that is evaluated on demand. */
   lazy: (define: () => Main, bytes: number): Main => recording?.lazy(define, bytes) ?? define(),
   run(program: Program): unknown {
@@ -57,6 +60,11 @@ export const libraries = {
     return steps.next().value!();
   },
 };
+
+function exposeAll<T extends unknown[]>(values: T): T {
+  for (const each of values) libraries.expose?.(() => each);
+  return values;
+}
 
 function factOf(host: object, name: string): unknown {
   const fact: unknown = Reflect.get(host, name);
@@ -173,9 +181,10 @@ class Instance {
     });
     // A bound function hides its receiver and its arguments.
     Function.prototype.bind = function (this: Main, ...args: [unknown]) {
-      for (const each of [this, ...args]) libraries.expose?.(() => each);
+      exposeAll([this, ...args]);
       return bind.apply(this, args) as unknown;
     };
+
     [recording, libraries.expose, this.isLoading] = [this, expose, true];
     let hasReturned = false;
     try {
@@ -188,6 +197,7 @@ class Instance {
       changesSoFar();
       current.host = host;
       Function.prototype.bind = bind;
+
       this.isOpen =
         hasReturned &&
         isRepeatable &&

@@ -4,7 +4,7 @@
  */
 
 import type { AnyNode } from 'acorn';
-import { targetsOf } from '../changed-objects';
+import { changesUnseen, targetsOf } from '../changed-objects';
 import type { Editor } from './editor';
 
 /** The names that some code mentions, each with whether the code assigns to it. */
@@ -25,6 +25,8 @@ const BLOCK = /^(Program|BlockStatement|StaticBlock|SwitchCase|ClassBody)$/;
 /** The nodes that declare variables for their body. */
 const HEAD = /Function|^For|^CatchClause$/;
 const PATTERN = /Pattern$|^RestElement$/;
+/** Exposing an object whose state cannot be saved makes every boot evaluate the libraries. */
+const HIDDEN_STATE = 'new Date(0)';
 
 function namesIn(node: AnyNode | null | undefined): string[] {
   if (!node) return [];
@@ -61,9 +63,7 @@ export class Closures {
     const { declared, uses } = scope;
     if (scope.node === parent && 'body' in parent && parent.body === node)
       scope.opening = this.reserve(node);
-    const isConstructed = parent.type === 'NewExpression' && parent.callee === node;
-    if (isConstructed && node.type === 'Identifier' && node.name === 'Proxy')
-      this.editor.wrap(node.start, node.end, '($sim.libraries.exposing(', '))')();
+    if (changesUnseen(node)) this.scopes[0]!.declared.add(HIDDEN_STATE);
     if (node.type === 'Identifier') note(uses, node.name, false);
     else if (node.type === 'ThisExpression') note(uses, 'this', false);
     else if (node.type === 'PropertyDefinition' && node.key.type === 'PrivateIdentifier')

@@ -103,7 +103,7 @@ export function instrument(
   const own = runs.map((run, i) => (i % 2 === 0 ? '$load();' : run)).join('');
   const loads = runs.map((run, i) => (i % 2 === 0 ? run : '\nyield;')).join('');
   const generator = `function* ($load) { yield ${main('', own)};\n${imports}\n${loads}\n}`;
-  const script = `${PROLOGUE}\nfunction $main() { return $sim.libraries.run(${generator}) }`;
+  const script = `${PROLOGUE}\nfunction $main() { const { Proxy } = $sim.libraries; return $sim.libraries.run(${generator}) }`;
   return { script, assertions, libraryBytes };
 }
 

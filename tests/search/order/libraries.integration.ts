@@ -106,6 +106,10 @@ const RESTORED = {
   arguments: 'const next = (function () { return () => ++arguments[0].n })({ n: 0 })',
   proxy:
     'const ids = new Proxy({ n: 0 }, { get: (state) => ++state.n }); const next = () => ids.next',
+  'proxy under another name':
+    'const P = Proxy, ids = new P({ n: 0 }, { get: (state) => ++state.n }); const next = () => ids.next',
+  'revocable proxy':
+    'const { proxy } = Proxy.revocable({ n: 0 }, { get: (state) => ++state.n }); const next = () => proxy.next',
   'weak entry of a built-in':
     'const all = new WeakMap(); const next = () => all.set(globalThis, (all.get(globalThis) ?? 0) + 1).get(globalThis)',
   'second listener':
@@ -141,6 +145,10 @@ const EVALUATED_AGAIN = {
     'const ids = (async function* () {})(); let n = 0; const next = () => ids && ++n',
   socket:
     "const udp = process.getBuiltinModule('dgram').createSocket('udp4'); let n = 0; const next = () => udp && ++n",
+  'assignment to super':
+    'const one = { n: 0, next() { return (super.n = this.n + 1) } }; const next = () => one.next()',
+  'delete in an optional chain':
+    'const all = { free: { ...Array(99).fill(0) } }; let n = 0; const next = () => delete all?.free[n++] && 99 - Object.keys(all.free).length',
   'random number': 'let n = Math.random() * 0; const next = () => ++n',
 };
 
