@@ -28,7 +28,6 @@ export async function driveRun(
   shouldStop: () => boolean = () => false,
   onCrash?: (error: Error) => void,
 ): Promise<RunRecord> {
-  // A schedule emits events while it handles a crash, so listeners must subscribe before it does.
   const application = await startRun(scenario, seed, typeof sinks === 'function' ? [] : sinks);
   if (typeof sinks === 'function')
     for (const sink of sinks(application)) application.subscribe(sink);

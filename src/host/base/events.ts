@@ -222,6 +222,9 @@ export class EventLog {
   private readonly names: string[] = [];
   private readonly sinks: EventSink[][] = Array.from({ length: 256 }, () => []);
   private readonly view = new NamedEvent();
+  private isDispatching = false;
+  /** Events that sinks emitted. They wait, so that every sink sees whole events in ID order. */
+  private readonly nested: { sinks: readonly EventSink[]; view: PackedEvent }[] = [];
 
   /**
    * @param recorded the protocols' event kinds, numbered from 32 to 255
@@ -295,7 +298,7 @@ export class EventLog {
     c: number,
     data: unknown,
   ): void {
-    const view = this.view;
+    const view = this.isDispatching ? this.view.copy() : this.view;
     view.id = id;
     view.time = this.time;
     view.node = node;
@@ -305,6 +308,19 @@ export class EventLog {
     view.b = b;
     view.c = c;
     view.data = data;
-    for (const sink of sinks) sink.on(view as EventView);
+    if (this.isDispatching) {
+      this.nested.push({ sinks, view });
+      return;
+    }
+    this.isDispatching = true;
+    try {
+      for (const sink of sinks) sink.on(view as EventView);
+      while (this.nested.length > 0) {
+        const next = this.nested.shift()!;
+        for (const sink of next.sinks) sink.on(next.view as EventView);
+      }
+    } finally {
+      this.isDispatching = false;
+    }
   }
 }

@@ -92,3 +92,30 @@ test('two event kinds cannot share a number', () => {
   ];
   expect(() => new EventLog(kinds)).toThrow('left');
 });
+
+test('an event that a sink emits waits until all sinks have seen the current one', () => {
+  const log = new EventLog([]);
+  const sink = recordingSink('crashed', 'dropped');
+  const drop = (node: number) => log.emit(KERNEL_EVENTS.dropped, node, ...NONE);
+  log.subscribe({
+    kinds: ['crashed'],
+    on: (event) => [drop(event.node + 1), drop(event.node + 2)],
+  });
+  log.subscribe(sink);
+  log.emit(KERNEL_EVENTS.crashed, 1, ...NONE);
+  expect(sink.seen.map(({ id, kind, node }) => [id, kind, node])).toEqual([
+    [1, 'crashed', 1],
+    [2, 'dropped', 2],
+    [3, 'dropped', 3],
+  ]);
+});
+
+test('events are still dispatched after a sink has thrown', () => {
+  const log = new EventLog([]);
+  const sink = recordingSink('started');
+  log.subscribe({ kinds: ['crashed'], on: () => JSON.parse('') as unknown });
+  log.subscribe(sink);
+  expect(() => log.emit(KERNEL_EVENTS.crashed, 1, ...NONE)).toThrow();
+  log.emit(KERNEL_EVENTS.started, 1, ...NONE);
+  expect(sink.seen).toHaveLength(1);
+});
