@@ -1,5 +1,6 @@
 /** `test.seeds`: defines one test per seed and adds a replay command to each failure. */
 
+import { sep } from 'node:path';
 import { inspect, types } from 'node:util';
 import { detectShell } from '../io/detect-shell';
 import { type RunningTest, testCommand } from './test-command';
@@ -148,8 +149,17 @@ export function appendToError(thrown: unknown, line: string): unknown {
   // that look like frames.
   const end = stack.indexOf(message) + message.length;
   const frames = stack.slice(Math.max(end, 0)).search(/\n\s+at /) + Math.max(end, 0);
-  if (stack !== '') error.stack = `${stack.slice(0, frames)}\n\n${line}${stack.slice(frames)}`;
+  if (stack !== '')
+    error.stack = `${stack.slice(0, frames)}\n\n${line}${withoutOwnCallers(stack.slice(frames))}`;
   return error;
+}
+
+/** Removes the frames that called the user's code. Jest hides them only under `node_modules`. */
+function withoutOwnCallers(stack: string): string {
+  const isOwn = (frame: string) => frame.includes(__dirname + sep) || frame.includes('evalmachine');
+  const frames = stack.split('\n');
+  const first = frames.findIndex((frame) => /\.\w+:\d+/.test(frame) && !isOwn(frame));
+  return frames.filter((frame, i) => first < 0 || i < first || !isOwn(frame)).join('\n');
 }
 
 function isThenable(value: unknown): value is PromiseLike<unknown> {
