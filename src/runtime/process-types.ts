@@ -139,6 +139,8 @@ export interface ProcessHost {
   listen?(port: number, accept: (socket: HostSocket) => SocketEvents): HostListener | undefined;
   /** Returns the IP address of a host name, if the simulation gives it one. */
   resolve?(name: string): string | undefined;
+  /** Announces an HTTP request. Returns undefined unless a report is being written. */
+  onRequest?: (host: string, label: string, site?: SourceSite) => EndCall | undefined;
   /** Whether a socket is connecting, closing or waiting for a reply. */
   expectsInput(): boolean;
   /** Receives console output, usually one line with its line feed. */
@@ -152,6 +154,9 @@ export interface CommandOrigin {
   /** Adds the packages that made the call, and how to replace them, to a refusal. */
   withAdvice(problem: string): string;
 }
+
+/** Reports that a call has got its reply, or else why it never will. */
+export type EndCall = (failure?: 'timed out' | 'was aborted' | 'failed') => unknown;
 
 export interface HostListener {
   readonly port: number;

@@ -3,7 +3,7 @@
 import { explainCheck } from '../analysis/explain/explain-check';
 import { formatExplanation } from '../analysis/explain/format-explanation';
 import { formatStory } from '../analysis/story/format-story';
-import { hasStory, storyOf, storyOfCheck } from '../analysis/story/story';
+import { crashOf, hasStory, storyOf, storyOfCheck } from '../analysis/story/story';
 import { wrapLine } from '../analysis/wrap-line';
 import { createApplication } from '../application/create-application';
 import { runPasses } from '../application/explain-run';
@@ -66,9 +66,7 @@ function exceptionOf({ scenario, seed }: SeededScenario, linesMax: number): read
   } catch (error) {
     const { message, cause: thrown } = error as Error;
     if (hasStory(scenario, CRASH)) {
-      const [what] = String((thrown as Error | undefined) ?? message).split('\n');
-      const reason = `The run crashed: ${what!}`;
-      const passes = storyOf(scenario, { check: CRASH, reason, evidence: [handled.event], thrown });
+      const passes = storyOf(scenario, crashOf(error as Error, handled.event));
       return formatStory(runPasses(seed, scenario, passes, true), scenario, linesMax);
     }
     const frames = (thrown as Error | undefined)?.stack?.match(/(?<=^ +at ).*/gm) ?? [];

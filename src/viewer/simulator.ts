@@ -150,7 +150,9 @@ function runOnce(given: ViewerRun): void {
   const evaluation = error === undefined ? evaluator.finish(run) : undefined;
   const message =
     given.exception?.message ?? escapeControlCharacters((error?.message ?? '') + siteSuffix(error));
-  checks = evaluation ? listChecks(evaluation, run) : [listException(message, lastHandled(), run)];
+  checks = evaluation
+    ? listChecks(evaluation, run)
+    : [listException(message, error!, lastHandled(), run)];
   const columns = buildColumns(history);
   const conflicts = evaluation === undefined ? [] : linearizable.map(conflictOf);
   const outcome: ViewerOutcome = {

@@ -83,6 +83,26 @@ describeInBrowser('a failure of user code', () => {
     expect(await texts('.row')).toEqual(rows);
   });
 
+  test.each([
+    ['a property', ELECTION.content.replace('if (await', "console.log('hi'); if (await")],
+    ['an exception', ELECTION.content.replace(' votes++', '\n if (++votes > 1) null.x')],
+  ])('numbers the steps of %s as the terminal does', async (_, code) => {
+    a.here.write('election.js', code);
+    a.here.write('x.yaml', TWO_LEADERS.replace('expectFailure', 'expect'));
+    const { stdout, stderr } = a.here.run('run', 'x.yaml', '--no-logs');
+    const pattern = /^ +(\d+) +n\d +(timer|vote|reply|restart)(?:.*(election.js:\d+))?/gm;
+    const steps = [...(stdout + stderr).matchAll(pattern)];
+    const printed = steps.map(
+      ([, , input, site = '']) => expect.stringMatching(`${input}.*${site}$`) as unknown,
+    );
+    for (const command of ['view', 'explain'] as const) {
+      await open(command);
+      expect(await texts('.row')).toEqual(printed);
+      expect(await texts('.row > text:first-of-type')).toEqual(steps.map(([, number]) => number));
+      expect((await texts('.words, text')).join()).not.toMatch(/in event \d|%s/);
+    }
+  });
+
   test('keeps source, names and values as text', async () => {
     const text = JSON.stringify(HOSTILE);
     a.here.write(

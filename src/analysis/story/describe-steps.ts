@@ -47,7 +47,7 @@ export function describeSteps(selected: Map<Call, number>, context: StepContext)
       lastEvent: (effects.at(-1) ?? trigger).id,
       time: trigger.time,
       node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
-      input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(trigger, context),
+      input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(call, context),
       isFault: isFault(trigger),
       cause: cause < 0 ? undefined : cause,
       source: finder.sourceOf(call),
@@ -84,9 +84,10 @@ function describeRequest({ operation, key, value }: Record<string, unknown>): st
   return `${String(operation)} ${quoteValue(key as string)}${written}`;
 }
 
-function describeTrigger(trigger: SimulationEvent, context: StepContext): string {
+function describeTrigger(call: Call, context: StepContext): string {
+  const { trigger } = call;
   const { kind } = trigger;
-  if (kind === 'timer') return 'timer';
+  if (kind === 'timer') return context.finder.abandoned.get(call) ?? 'timer';
   if (kind === 'acted') return `action ${trigger.name}(${trigger.value})`;
   if (kind === 'command' && 'operation' in trigger) return describeRequest({ ...trigger });
   if (kind === 'changed') {

@@ -17,6 +17,8 @@ const READS_MAX = 3;
 const HEAD_LINES_MAX = 6;
 const INPUT_COLUMN_MAX = 24;
 const INPUT_MAX = 90;
+/** A liveness failure describes fewer nodes if its steps would otherwise get fewer lines. */
+const STEP_LINES = 10;
 
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
@@ -25,10 +27,16 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   const title = withSource(headline, source);
   const wrap = (line: string) => abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
   const head = [title, ...abridge(values, READS_MAX)].flatMap(wrap);
-  const end = stuck ? ['', ...formatStuck(stuck, scenario)] : [];
-  const tail = end.map(escapeControlCharacters).flatMap(wrapLine);
+  const tails = [3, 2, 1].map((nodesMax) => {
+    const end = stuck ? ['', ...formatStuck(stuck, scenario, nodesMax)] : [];
+    return end.map(escapeControlCharacters).flatMap(wrapLine);
+  });
+  const tail = tails.find((end) => head.length + STEP_LINES + end.length <= linesMax) ?? tails[2]!;
   if (steps.length === 0) return [...head, ...tail];
-  const nearest = steps.toSorted((a, b) => a.distance - b.distance || b.event - a.event);
+  const isSuspect = ({ node }: StoryStep) => Number(node === stuck?.nodes[0]?.node);
+  const nearest = steps.toSorted(
+    (a, b) => a.distance - b.distance || isSuspect(b) - isSuspect(a) || b.event - a.event,
+  );
   for (; ; nearest.pop()) {
     const omitted = steps.length - nearest.length;
     const note = `Left out ${pluralize(omitted, 'less direct step')}; the viewer shows them all.`;

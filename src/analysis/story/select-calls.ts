@@ -1,6 +1,7 @@
 /** Selects the handler calls and faults that led to some events. */
 
-import type { Schedule } from '../../scenario/parts/schedule';
+import { isMessageName } from '../../host/base/segment';
+import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import type { Call, CallGraph } from '../explain/slice/call-graph';
 import { settersOf, threadOf } from '../explain/slice/threads';
 
@@ -22,26 +23,36 @@ export function selectCalls(
   graph: CallGraph,
   anchors: readonly number[],
   hasChanged: (call: Call) => boolean,
-  schedule: Schedule | undefined,
+  { schedule, cluster }: Scenario,
   idle?: readonly number[],
 ): Map<Call, number> {
   const queue: Call[][] = [];
   const add = (calls: readonly (Call | undefined)[], distance: number) =>
     (queue[distance] ??= []).push(...calls.filter((call) => call !== undefined));
+  const { calls } = graph;
+  const before = ({ trigger }: Call) =>
+    calls.filter((each) => each.trigger.id < trigger.id && each.trigger.node === trigger.node);
   for (const id of anchors) {
     const call = graph.callOf.get(id);
     const operation = call?.effects.find((each) => each.id === id && 'request' in each);
     add([call], 0);
-    if (operation) add([...threadOf(operation, graph).calls.keys()], DISTANCE.reply);
+    const thread = operation ? [...threadOf(operation, graph).calls.keys()] : [];
+    add(thread, DISTANCE.reply);
+    // The last operation got its result from what earlier ones left on its nodes.
+    if (id === Math.max(...anchors))
+      for (const each of thread)
+        add([before(each).findLast((c) => !thread.includes(c) && hasChanged(c))], DISTANCE.message);
   }
-  const { calls } = graph;
   for (const [age, call] of calls
     .filter(({ trigger }) => isFault(trigger))
     .reverse()
     .entries())
     add([call], DISTANCE.fault + (age >> 1));
+  // A schedule does not choose the messages of a built-in protocol.
+  const kinds = pluginMessagesOf(cluster);
   const chosen = calls.filter(
-    ({ input }) => input && input.sentAt <= (schedule?.until ?? Infinity),
+    ({ input }) =>
+      input && input.sentAt <= (schedule?.until ?? Infinity) && isMessageName(input.type, kinds),
   );
   if (schedule !== undefined) add(chosen.reverse(), DISTANCE.schedule);
   const found = new Map<Call, number>();
@@ -51,12 +62,10 @@ export function selectCalls(
       found.set(call, distance);
       // Before a node got stuck, it only repeated rounds that went well.
       if (idle !== undefined && distance >= DISTANCE.timer) continue;
-      const { trigger, input, effects } = call;
+      const { input, effects } = call;
       // An operation begins with its request, whatever the client did before.
       if (effects.some(({ kind }) => kind === 'asked')) continue;
-      const earlier = calls.filter(
-        (each) => each.trigger.id < trigger.id && each.trigger.node === trigger.node,
-      );
+      const earlier = before(call);
       // The other replies to a broadcast complete its quorum, often without a visible change.
       const asker = input?.sender.input?.sender;
       const replies = earlier.filter((each) => asker && each.input?.sender.input?.sender === asker);

@@ -2,8 +2,9 @@
 
 import { sourceOfCaller, sourceOfError } from '../../common/failure-site';
 import { EVENT_LEVELS } from '../../history/history';
+import { nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
-import type { LineObserver } from '../../plugins/async/loader';
+import type { CallObserver, LineObserver } from '../../plugins/async/loader';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { formatSite } from '../../runtime/process-types';
 import { diffStates, formatState, snapshotOf } from '../explain/format/state-diff';
@@ -22,6 +23,8 @@ export class SourceFinder implements PluginSink {
   private readonly callers = new Map<Call, Source>();
   /** The console output of each call. */
   readonly printed = new Map<Call, string[]>();
+  /** The request that each call gave up, as in `vote to n2 timed out`. */
+  readonly abandoned = new Map<Call, string>();
   private running: Call | undefined;
   private readonly left: Set<Call>;
   /** The running call, until its line is certain. */
@@ -74,9 +77,10 @@ export class SourceFinder implements PluginSink {
   readonly onPrint = (...values: unknown[]): void => {
     const { running, printed } = this;
     if (running === undefined) return;
-    const words = values.map((each) =>
-      typeof each === 'string' ? each : formatState(snapshotOf(each)),
-    );
+    // An async plug-in's text comes formatted already.
+    const words = values
+      .slice(values[0] === '%s' ? 1 : 0)
+      .map((each) => (typeof each === 'string' ? each : formatState(snapshotOf(each))));
     if (!printed.has(running)) printed.set(running, []);
     printed.get(running)!.push(`printed ${formatState(words.join(' '))}`);
   };
@@ -84,7 +88,8 @@ export class SourceFinder implements PluginSink {
   watch(monitor: PropertyMonitor): void {
     const { create, isAsync } = monitor.plugin;
     monitor.create = (host, options) => {
-      if (isAsync) return create(Object.assign(host, { onLine: this.onLine }), options);
+      const { onLine, onCall } = this;
+      if (isAsync) return create(Object.assign(host, { onLine, onCall }), options);
       const actions = Object.entries(host).filter(([name]) => ACTIONS.includes(name));
       for (const [name, action] of actions) Reflect.set(host, name, this.spyOn(action));
       const setTimer = host.setTimer.bind(host);
@@ -110,6 +115,11 @@ export class SourceFinder implements PluginSink {
       });
     };
   }
+
+  private readonly onCall: CallObserver = (peer, name) => (failure) => {
+    if (failure && this.running)
+      this.abandoned.set(this.running, `${name} to ${nodeName(peer)} ${failure}`);
+  };
 
   /** Chooses the line that first changed the state, or else the last of the outermost function. */
   private readonly onLine: LineObserver = (line, frame, inspect) => {

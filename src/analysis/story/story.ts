@@ -34,6 +34,12 @@ export interface Failure extends Pick<Verdict, 'check' | 'reason' | 'evidence'> 
   readonly isExact?: boolean;
 }
 
+/** @param event ID of the event whose handler threw */
+export function crashOf({ message, cause: thrown }: Error, event: number): Failure {
+  const [what] = String((thrown as Error | undefined) ?? message).split('\n');
+  return { check: 'crash', reason: `The run crashed: ${what!}`, evidence: [event], thrown };
+}
+
 /** The built-in store has explanations of its own, even if it runs on a custom protocol. */
 export function hasStory({ cluster }: Scenario, check: string): boolean {
   const reads = traitsOfCheck(check)?.reads ?? 'counts';
@@ -124,7 +130,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const changesOf = ({ trigger, effects }: Call) =>
     [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
   const hasChanged = (call: Call) => changesOf(call).length > 0;
-  const selected = selectCalls(graph, anchors, hasChanged, scenario.schedule, stuck && idle);
+  const selected = selectCalls(graph, anchors, hasChanged, scenario, stuck && idle);
 
   const exact = failure.isExact
     ? cited.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
@@ -147,6 +153,9 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
     event?.kind === 'invariantViolated'
       ? `${event.data.name} failed${event.data.detail && `: ${JSON.stringify(event.data.detail)}`}`
       : reason;
-  const steps = describeSteps(selected, context);
+  // The finder sees only lines that complete.
+  const steps = describeSteps(selected, context).map((step) =>
+    thrown !== undefined && source && step.event === last ? { ...step, source } : step,
+  );
   return { headline, source, reads, steps, stuck: stuck && withSources(stuck, steps) };
 }

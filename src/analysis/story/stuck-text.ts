@@ -11,13 +11,14 @@ const STATE_WIDTH = 70;
 const FATES = { late: 'delivered', waiting: 'still in flight', lost: 'lost' };
 
 /** Returns lines that are neither escaped nor wrapped. */
-export function formatStuck({ time, nodes, messages }: Stuck, ticks: TickLength): string[] {
+export function formatStuck(stuck: Stuck, ticks: TickLength, nodesMax = ITEMS_MAX): string[] {
+  const { time, nodes, messages } = stuck;
   const at = ({ time, source }: NodeStep) => withSource(timeOf(time, ticks), source);
   const describeCalls = (calls: OpenCall[]) => {
     const call = calls[0]!;
     const what = `${call.name} to ${listOf(calls.map(({ to }) => to))}, sent at ${at(call)}`;
-    if (call.timeout === undefined) return `    Still awaits the reply to ${what}.`;
-    return `    Its call of ${what}, timed out at ${at(call.timeout)}.`;
+    if (call.end === undefined) return `    Still awaits the reply to ${what}.`;
+    return `    Its call of ${what}, ${call.end.failure} at ${at(call.end)}.`;
   };
   const describeTimers = ({ condition, timers, lastTimer, restartedAt }: StuckNode) => {
     if (condition !== 'up') return ` It is ${condition}.`;
@@ -33,7 +34,7 @@ export function formatStuck({ time, nodes, messages }: Stuck, ticks: TickLength)
     const cut =
       state.length > room * STATE_WIDTH ? `${state.slice(0, room * STATE_WIDTH)}...` : state;
     const since = lastChange ? at(lastChange) : 'its start';
-    const alike = groupsOf(calls, ({ name, timeout }) => `${name} ${!timeout}`).slice(0, room);
+    const alike = groupsOf(calls, ({ name, end }) => `${name} ${end?.failure}`).slice(0, room);
     return [
       `  ${node} ${cut}, unchanged since ${since}.${describeTimers(each)}`,
       ...alike.map(describeCalls),
@@ -61,17 +62,18 @@ export function formatStuck({ time, nodes, messages }: Stuck, ticks: TickLength)
   const kinds = groupsOf(messages, (each) =>
     [each.name, each.outcome, each.reason, each.isLast].join(),
   );
+  const missing = firstOf(kinds, ITEMS_MAX, describeMessages, 'kind');
   return [
     `State at ${timeOf(time, ticks)}:`,
-    ...firstOf(nodes, describeNode, 'node'),
-    ...(kinds.length > 0 ? ['Held or lost:', ...firstOf(kinds, describeMessages, 'kind')] : []),
+    ...firstOf(nodes, nodesMax, describeNode, 'node'),
+    ...(kinds.length > 0 ? ['Held or lost:', ...missing] : []),
   ];
 }
 
-function firstOf<T>(items: readonly T[], describe: (item: T) => string[], noun: string): string[] {
-  const left = items.length - ITEMS_MAX;
+function firstOf<T>(items: readonly T[], max: number, show: (item: T) => string[], noun: string) {
+  const left = items.length - max;
   const rest = left > 0 ? [`  ... and ${pluralize(left, `other ${noun}`)}`] : [];
-  return [...items.slice(0, ITEMS_MAX).flatMap(describe), ...rest];
+  return [...items.slice(0, max).flatMap(show), ...rest];
 }
 
 function listOf(items: readonly string[]): string {

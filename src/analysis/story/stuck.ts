@@ -30,8 +30,8 @@ interface Boot {
   readonly restartedAt: number | undefined;
   lastTimer?: NodeStep;
   readonly awaited: Set<OpenCall>;
-  /** The latest call of each kind to each peer, if it timed out. */
-  readonly timedOut: Map<string, OpenCall>;
+  /** The latest call of each kind to each peer, if it failed. */
+  readonly failed: Map<string, OpenCall>;
 }
 
 /** Whether a check fails because something never happened. */
@@ -89,18 +89,18 @@ export class StuckWatcher implements PluginSink {
         restartedAt,
         timers: new Set(),
         awaited: new Set(),
-        timedOut: new Map(),
+        failed: new Map(),
       };
-      const { timers, awaited, timedOut } = boot;
+      const { timers, awaited, failed } = boot;
       ifCounts(() => this.boots.set(node, boot));
       const onCall: CallObserver = (peer, name, source) => {
         const call = { name, to: nodeName(peer), source, ...now() };
         ifCounts(() => awaited.add(call));
-        return (isTimeout) =>
+        return (failure) =>
           ifCounts(() => {
             awaited.delete(call);
-            timedOut.delete(`${name} ${peer}`);
-            if (isTimeout) timedOut.set(`${name} ${peer}`, { ...call, timeout: now() });
+            failed.delete(`${name} ${peer}`);
+            if (failure) failed.set(`${name} ${peer}`, { ...call, end: { ...now(), failure } });
           });
       };
       const spies: Pick<PluginHost, 'setTimer' | 'cancel'> = {
@@ -127,7 +127,7 @@ export class StuckWatcher implements PluginSink {
     const nodes = [...states].map(([address, state]): StuckNode => {
       const [node, condition] = [nodeName(address), trace.lifecycles.stateOf(address)];
       const boot = condition === 'down' ? undefined : this.boots.get(node);
-      const calls = boot ? [...boot.awaited, ...boot.timedOut.values()] : [];
+      const calls = boot ? [...boot.awaited, ...boot.failed.values()] : [];
       const { timers, lastTimer, restartedAt } = boot ?? {};
       const lastChange = changes.get(node);
       const waits = { timers: timers?.size, lastTimer, restartedAt, calls };
@@ -177,7 +177,7 @@ export class StuckWatcher implements PluginSink {
 export function anchorsOf({ nodes, messages }: Stuck): { active: number[]; idle: number[] } {
   const shown = nodes.slice(0, ITEMS_MAX);
   const changes = shown.flatMap(({ lastChange }) => lastChange ?? []);
-  const calls = shown.flatMap((each) => each.calls.slice(0, 1)).map((call) => call.timeout ?? call);
+  const calls = shown.flatMap((each) => each.calls.slice(0, 1)).map((call) => call.end ?? call);
   const active = [...changes, ...calls, ...messages.slice(0, ITEMS_MAX)].map(({ event }) => event);
   return { active, idle: shown.flatMap(({ lastTimer }) => lastTimer?.event ?? []) };
 }

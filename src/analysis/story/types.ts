@@ -76,11 +76,11 @@ export interface NodeStep extends Pick<StoryStep, 'event' | 'time' | 'source'> {
   readonly isIdle?: boolean | undefined;
 }
 
-/** A `host.call` that awaits its reply, or that timed out and has not succeeded since. */
+/** A `host.call` or HTTP request that awaits its reply, or that failed and has not succeeded since. */
 export interface OpenCall extends NodeStep {
   readonly name: string;
   readonly to: string;
-  readonly timeout?: NodeStep;
+  readonly end?: NodeStep & { readonly failure: string };
 }
 
 /**

@@ -36,6 +36,8 @@ function followCurrentBoot(): void {
   host.random = () => current.host.random.below(WORD) / WORD;
   host.connect = (name, port, events) => tcp().connect(name, port, events);
   host.listen = (port, accept) => tcp().listen(port, accept);
+  host.onRequest = (name, label, site) =>
+    current.host.onCall?.(addressOf(name) ?? current.host.self, label, site);
   host.resolve = (name) => mapDefined(addressOf(name), ipOf);
   Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
   Object.defineProperty(virtualProcess, 'pid', {

@@ -2,7 +2,7 @@
 
 import type { AsyncDefinition, RequestDeclarations } from '../running/async-api';
 import type { PluginHost } from '../running/plugin-api';
-import type { SourceSite } from '../../runtime/process-types';
+import type { EndCall, SourceSite } from '../../runtime/process-types';
 import type { Runtime } from '../../runtime/realm';
 
 /** @param api what the program receives when it imports `ringsim` */
@@ -27,12 +27,8 @@ export type LineObserver = (
   inspect: () => unknown,
 ) => void;
 
-/** Called for each `host.call`. Returns a function to call when the reply or the timeout comes. */
-export type CallObserver = (
-  peer: number,
-  kind: string,
-  line: SourceSite | undefined,
-) => (isTimeout: boolean) => unknown;
+/** Called for each `host.call` and HTTP request. */
+export type CallObserver = (peer: number, kind: string, line: SourceSite | undefined) => EndCall;
 
 /** Evaluates the module afresh, and finds its definition with `select`. */
 export type LoadedPlugin = (select: (exports: unknown) => unknown) => {

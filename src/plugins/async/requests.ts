@@ -40,7 +40,7 @@ export function call(
   const onEnd = current.host.onCall?.(peer, kind, currentSite());
   return new VirtualPromise((resolve, reject) => {
     const expire = () => {
-      onEnd?.(true);
+      onEnd?.('timed out');
       current.waiting.delete(id);
       const time = typeof timeout === 'number' ? `${timeout} ticks` : timeout;
       const error = new Error(`n${peer} did not reply to ${kind} in ${time}`);
@@ -71,7 +71,7 @@ export function onRequest(
 
 export function onReply({ call, value }: Envelope): void {
   const { resolve, timer, onEnd } = current.waiting.get(call) ?? {};
-  onEnd?.(false);
+  onEnd?.();
   current.waiting.delete(call);
   if (timer !== undefined) current.host.cancel(timer);
   resolve?.(copy(value));

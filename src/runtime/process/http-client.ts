@@ -2,7 +2,10 @@
 
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
+import type { EndCall } from '../process-types';
 import { abortable, type AbortSignal } from './abort';
+import { host as simulator } from './current-realm';
+import { currentSite } from './execution';
 import { Agent, type Connect, connectWith, globalAgent, type Target } from './http-agent';
 import {
   IncomingMessage,
@@ -57,6 +60,7 @@ export class ClientRequest extends OutgoingMessage {
   readonly #options: Options;
   /** Whether the socket now belongs to the agent, or to the protocol of an upgrade. */
   #isReleased = false;
+  readonly #endCall: EndCall | undefined;
 
   constructor(...args: unknown[]) {
     super({ autoDestroy: false });
@@ -77,6 +81,7 @@ export class ClientRequest extends OutgoingMessage {
     validateHeaderName(method, 'Method');
     [this.method, this.path] = [method.toUpperCase(), path];
     const host = (this.host = options.hostname ?? options.host ?? 'localhost');
+    this.#endCall = simulator.onRequest?.(host, labelOf(this.method, path), currentSite());
     const defaultPort = options.defaultPort ?? this.agent?.defaultPort ?? 80;
     const port = Number(options.port ?? defaultPort);
     this._setAll(options.headers);
@@ -159,12 +164,14 @@ export class ClientRequest extends OutgoingMessage {
         if (status < 200 || this.destroyed) return NEXT.noBody;
         const hasBody = this.method !== 'HEAD' && status !== 304 && status !== 204;
         this.shouldKeepAlive &&= keepsAlive;
+        this.#endCall?.();
         this.res = Object.assign(response, { req: this }).on('end', onEnd);
         if (!this.emit('response', response)) response.resume();
         return hasBody ? NEXT.body : NEXT.noBody;
       },
       onUpgrade: (response, rest) => {
         release();
+        this.#endCall?.();
         this.res = response;
         socket.emit('agentRemove');
         const event = this.method === 'CONNECT' ? 'connect' : 'upgrade';
@@ -177,6 +184,7 @@ export class ClientRequest extends OutgoingMessage {
   }
 
   override _destroy(error: Error | null, done: Done): void {
+    if (this.res === null) this.#endCall?.(this.socket?.destroyed ? 'failed' : 'was aborted');
     if (!this.#isReleased) this.socket?.destroy();
     if (this.res?.complete === false) this.res.destroy(failure('ECONNRESET', 'aborted'));
     const isQuiet = this.res !== null || (this.aborted && this.socket === null);

@@ -4,7 +4,7 @@ import { explainVerdict } from '../../analysis/explain/explain-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
 import type { Passes, PassResult } from '../../analysis/explain/passes';
 import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
-import { type Failure, hasStory, storyOf } from '../../analysis/story/story';
+import { crashOf, type Failure, hasStory, storyOf } from '../../analysis/story/story';
 import { formatRead } from '../../analysis/story/format-story';
 import { formatStuck } from '../../analysis/story/stuck-text';
 import type { Story } from '../../analysis/story/types';
@@ -70,12 +70,12 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
   return [...tests, ...checks].sort((a, b) => rank(a) - rank(b));
 }
 
-/** @param event ID of the event whose handler threw */
-export function listException(message: string, event: number, run: RunRecord): ListedCheck {
+/** @param id ID of the event whose handler threw */
+export function listException(text: string, error: Error, id: number, run: RunRecord): ListedCheck {
   return {
-    check: { name: 'exception', result: 'fail', text: message, hasFailed: true },
-    failure: { check: 'exception', reason: message, evidence: [event] },
-    explain: () => explainOneEvent(run, event),
+    check: { name: 'exception', result: 'fail', text, hasFailed: true },
+    failure: crashOf(error, id),
+    explain: () => explainOneEvent(run, id),
   };
 }
 

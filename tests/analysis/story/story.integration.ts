@@ -111,6 +111,8 @@ test.search(until('50ms'), { seeds: 1, events: 'messages' }, (run) => {
   const [matcher, search] = Array.from(project.run().values(), (each) => each.failureMessages[0]!);
   project.remove();
   expect(matcher).toMatch(/isLow failed \(mine.js:18\).*mine.js:13 +seen: 58 → 60/s);
+  expect(search).toMatch(/at .*a\.test\.js:\d+/);
+  expect(search).not.toMatch(/core\.js|evalmachine/);
   const [report = ''] = search!.split(/\n +at /);
   expect(report).toMatch(/\d+ more lines.*pass \{count: \d+\} from n1/s);
   expect(report.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
@@ -126,4 +128,53 @@ test('a change in a shared helper is shown at the line that called it', () => {
   }, invariants: { isLow: (nodes) => nodes.get('n1').sum < 3 } });`;
   const text = output(code, yamlOf(1, 'expect: [invariants]'), 'run mine.yaml --no-logs');
   expect(text).toMatch(/mine.js:4 sum: 0 → 1\n.*mine.js:5 sum: 1 → 3/);
+});
+
+test('the step that throws has the line of the exception', () => {
+  const code = ELECTION.replace('if (isGranted) votes++', 'votes += isGranted.by.length').replace(
+    'Infinity)',
+    'Infinity).then((reply) => reply)',
+  );
+  const text = output(code, yamlOf(3), 'run mine.yaml --no-logs');
+  expect(text).toMatch(/reply true from n\d mine.js:10\n/);
+});
+
+test("the steps of a store's schedule leave out the built-in membership protocol", () => {
+  const code = `module.exports = require('ringsim').keyValueStore({
+    name: 'forgetful', async: true, messages: { unused: {} },
+    create: () => ({ onMessage() {}, onOperation: (_, respond) => respond('ok', 'wrong') }),
+  });`;
+  const yaml = `store: ./mine.js\nduration: 5s\ncluster: { nodes: 3, replication: {} }
+workload: { operations: [{ at: 2s, operation: read, key: k, coordinator: n1 }] }
+schedule: { from: 4s, steps: [] }\nexpect: [linearizable]`;
+  const text = output(code, yaml, 'run mine.yaml --no-logs');
+  expect(text).toMatch(/^ 1 .*read "k"/m);
+  expect(text).not.toMatch(/gossip|Left out/);
+});
+
+test('a short report of a stale read has the change that the read saw', () => {
+  const code = `module.exports = require('ringsim').keyValueStore({
+    name: 'expiring', async: true, requests: { run: {} },
+    create(host) {
+      let stored;
+      setTimeout(() => (stored &&= 'old'), 2500);
+      return {
+        async onOperation({ value }, respond) {
+          const others = Array.from({ length: 20 }, () => host.call(3, { kind: 'run' }));
+          const [result] = await Promise.all([host.call(2, { kind: 'run', value }), ...others]);
+          respond('ok', result);
+        },
+        onRequest: { run: (_, { value }) => (stored = value || stored) },
+        inspect: () => ({ stored }),
+      };
+    },
+  });`;
+  const yaml = `store: ./mine.js\nduration: 5s\ncluster: { nodes: 3, replication: {} }
+workload:
+  operations:
+    - { at: 2s, operation: put, key: k, value: new, coordinator: n1 }
+    - { at: 3s, operation: read, key: k, coordinator: n1 }
+expect: [linearizable]`;
+  const text = output(code, yaml, 'run mine.yaml --no-logs');
+  expect(text).toMatch(/stored: "new" → "old".*Left out/s);
 });

@@ -117,3 +117,29 @@ test('the explanation follows the nodes beyond the point at which the property w
   expect(text).toContain('n2 changed state: "joining" → "gave up"');
   expect(text).toContain('No later one arrived.');
 });
+
+test('a step says which call its timer ended', () => {
+  const { story } = report(joinOnce('1000'), PARTITION);
+  expect(story.steps.map(({ input }) => input)).toContain('join to n1 timed out');
+});
+
+test.each([
+  ['4000/join`', 'Still awaits the reply to GET /join to n1, sent at 500 ms (p.js:9).'],
+  ['4000/join`, { signal: AbortSignal.timeout(100) }', '(p.js:9), was aborted at 600 ms.'],
+  ['4001/join`', 'Its call of GET /join to n1, sent at 500 ms (p.js:9), failed at 502 ms.'],
+])('an HTTP request to port %s counts as a call', (rest, expected) => {
+  const server = `require('http').createServer((q, r) => q.url === '/ok' && r.end()).listen(4000);
+    setTimeout(() => fetch('http://n1:4000/ok'), 10);`;
+  const source = joinOnce('0', server).replace(/host.call\(.*\)/, `fetch(\`http://n1:${rest})`);
+  const { text } = report(source, '');
+  expect(text).toContain(expected);
+  expect(text).not.toContain('reply to GET /ok');
+});
+
+test('in a short report, the other nodes make room for the steps of the first', () => {
+  const scenario = load(joinOnce('1000'), 'network: { maxMessageSize: 100B }', 4);
+  const story = runPasses('1', scenario, storyOfCheck(scenario, 'eventually'))!;
+  const lines = formatStory(story, scenario, 16);
+  expect(lines.length).toBeLessThanOrEqual(16);
+  expect(unwrap(lines)).toMatch(/n2 +join to n1 timed out.*and 3 other nodes/s);
+});

@@ -5,7 +5,7 @@ import { explainEvent } from '../../../analysis/explain/explain-event';
 import type { Passes } from '../../../analysis/explain/passes';
 import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
 import type { Explanation } from '../../../analysis/explain/types';
-import { type Failure, hasStory, storyOf } from '../../../analysis/story/story';
+import { type Failure, crashOf, hasStory, storyOf } from '../../../analysis/story/story';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
@@ -89,8 +89,12 @@ export async function printEvent(
   print(found, scenario);
   const reason = `The run crashed: ${crash?.message.split('\n')[0]}`;
   if (crash !== undefined) printProse(escapeControlCharacters(reason));
-  const failure = { check: 'crash', reason, evidence: [id], thrown: crash?.cause };
-  await writeDiagram(request, [found], `event ${id}`, isLast && crash ? failure : undefined);
+  await writeDiagram(
+    request,
+    [found],
+    `event ${id}`,
+    isLast && crash ? crashOf(crash, id) : undefined,
+  );
   printLine(`Explained event ${id}. Rerun: ${again} --event ${id}`);
 }
 
