@@ -101,7 +101,9 @@ export class ClientRequest extends OutgoingMessage {
       );
     }
     if (this.hasHeader('expect')) this.flushHeaders();
-    const target = { ...options, host, port, path: options.socketPath, signal: undefined };
+    const overrides = { host, port, path: options.socketPath, signal: undefined };
+    // V8 is slow to add properties to a copy that a spread has made.
+    const target = Object.assign({}, options, overrides);
     if (this.agent) this.agent.addRequest(this, target);
     else {
       connectWith(createConnection!, target, (error, socket) => {

@@ -17,7 +17,9 @@ const SINGLE =
 export type Pairs<T = string> = (readonly [string, T])[];
 
 export function pairsOf<T>(flat: readonly T[]): Pairs<T> {
-  return flat.flatMap((name, i) => (i % 2 === 0 ? [[String(name), flat[i + 1]!] as const] : []));
+  const pairs: Pairs<T> = [];
+  for (let i = 0; i < flat.length; i += 2) pairs.push([String(flat[i]), flat[i + 1]!]);
+  return pairs;
 }
 
 function distinct(raw: readonly string[]): Record<string, string[]> {
@@ -27,14 +29,15 @@ function distinct(raw: readonly string[]): Record<string, string[]> {
 }
 
 function joined(raw: readonly string[]): Record<string, string> {
-  const join = (name: string, values: string[]) =>
-    SINGLE.test(name) ? values[0] : values.join(name === 'cookie' ? '; ' : ', ');
-  return Object.fromEntries(
-    Object.entries(distinct(raw)).map(([name, values]) => [
-      name,
-      (name === 'set-cookie' ? values : join(name, values)) as string,
-    ]),
-  );
+  const headers: Record<string, string | string[]> = {};
+  for (const [written, value] of pairsOf(raw)) {
+    const name = written.toLowerCase();
+    const old = Object.hasOwn(headers, name) ? headers[name] : undefined;
+    if (old === undefined) headers[name] = name === 'set-cookie' ? [value] : value;
+    else if (Array.isArray(old)) old.push(value);
+    else if (!SINGLE.test(name)) headers[name] = old + (name === 'cookie' ? '; ' : ', ') + value;
+  }
+  return headers as Record<string, string>;
 }
 
 export class IncomingMessage extends Readable {

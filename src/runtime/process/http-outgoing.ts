@@ -32,12 +32,13 @@ export function validateHeaderValue(name: string, value: Value | undefined): voi
 }
 
 function linesOf(headers: Iterable<readonly [string, Value]>): string {
-  const lines = [...headers].flatMap(([name, value]) =>
-    Array.isArray(value) && /^cookie$/i.test(name)
-      ? `${name}: ${value.join('; ')}\r\n`
-      : [value].flat().map((each) => `${name}: ${each}\r\n`),
-  );
-  return `${lines.join('')}\r\n`;
+  let lines = '';
+  for (const [name, value] of headers) {
+    if (!Array.isArray(value)) lines += `${name}: ${value as string}\r\n`;
+    else if (/^cookie$/i.test(name)) lines += `${name}: ${value.join('; ')}\r\n`;
+    else for (const each of value) lines += `${name}: ${each}\r\n`;
+  }
+  return `${lines}\r\n`;
 }
 
 function summaryOf(body: Buffer): string {
