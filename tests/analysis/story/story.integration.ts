@@ -94,6 +94,18 @@ test('a long story omits its most distant steps, and locates synchronous code', 
   expect(text).toMatch(/^Left out \d\d less direct steps/m);
 });
 
+test('a report of many different exceptions stays short, and names no event', () => {
+  const cases = Array.from({ length: 20 }, (_, i) => `if (kind === ${i}) throw new Error('no');`);
+  const code = COUNTER.replace(
+    "if (count === 70) throw new RangeError('too high');",
+    `const kind = count === 50 && host.random.below(20);\n${cases.join('\n')}`,
+  );
+  const text = output(code, yamlOf(2), 'search mine.yaml --seeds 40 --jobs 1');
+  expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
+  expect(text).toMatch(/^\.\.\. and \d\d more/m);
+  expect(text).not.toMatch(/in event|tick/);
+}, 120_000);
+
 test('an exception is a story too', () => {
   const text = output(COUNTER, yamlOf(2), 'run mine.yaml --no-logs');
   expect(text).toContain('The run crashed: RangeError: too high (mine.js:12)');

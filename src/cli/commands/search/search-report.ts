@@ -39,6 +39,8 @@ import type { Scheduled } from './search-runs';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
+/** The same for a report with a plug-in's story, which must fit on one screen. */
+const PRINTED_WITH_STORY_MAX = 4;
 /** The usual height of a failure and its replay command. */
 const GROUP_LINES = 3;
 /** `explain` would keep the cause of every event of a runaway run in memory. */
@@ -107,7 +109,9 @@ export async function printSearch(
     return code;
   }
   let answer: Reproducer | undefined;
-  for (const failure of failures.slice(0, PRINTED_MAX)) {
+  let room = PRINTED_MAX;
+  for (const [index, failure] of failures.entries()) {
+    if (index >= room) break;
     // Shrinking takes a while, so the failure is printed first.
     printGroup(failure.check, failure, runs);
     printCommands(replayOnly(failure, search));
@@ -117,12 +121,15 @@ export async function printSearch(
     if ((reproducer === undefined && !isBrief) || report.shrinking?.directory !== undefined)
       printCommands(commands);
     answer ??= reproducer;
+    if (answer?.faults !== undefined && report.shrinking?.directory === undefined)
+      room = PRINTED_WITH_STORY_MAX;
   }
-  for (const group of undecided.slice(0, PRINTED_MAX)) {
+  const undecidedRoom = room === PRINTED_MAX ? room : Math.max(0, room - failures.length);
+  for (const group of undecided.slice(0, undecidedRoom)) {
     printGroup(`${group.check} undecided`, group, runs);
     printCommands(replayOnly(group, search));
   }
-  const more = [failures, undecided].reduce((sum, all) => sum + all.slice(PRINTED_MAX).length, 0);
+  const more = failures.slice(room).length + undecided.slice(undecidedRoom).length;
   if (more > 0) printLine(`... and ${more} more; use --json for the full list`);
   if (hasOtherGenerator(search))
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
@@ -175,9 +182,12 @@ export function formatSeedRange(range: SeedRange): string {
 }
 
 function printGroup(title: string, group: FailureGroup, all: number): void {
-  const { reason, example = reason, runs, seed } = group;
+  const { reason, example = reason, runs, seed, crash } = group;
+  // The line of an exception says more than the event that the simulator was handling.
+  const text =
+    crash?.isHang === false ? example.replace(/(?<=:\d+\)), in event \d+: .*/, '') : example;
   const where = `in ${formatShare(runs, all)} (first seed: ${seed})`;
-  printLine(escapeControlCharacters(`${title}, ${where}: ${example}`));
+  printLine(escapeControlCharacters(`${title}, ${where}: ${text}`));
 }
 
 function printCommands({ replay, explain, view, shrink }: Commands): void {
@@ -267,6 +277,7 @@ async function reproduce(
       : await withGeneratedFaults({ scenario: written, seed }, faults);
   const { shrinkFailure } = await import('./shrink-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);
-  const others = (found.failures.length + found.undecided.length - 1) * GROUP_LINES;
+  const groups = found.failures.length + found.undecided.length;
+  const others = Math.min(groups - 1, PRINTED_WITH_STORY_MAX) * GROUP_LINES;
   return withoutConsoleAsync(() => shrinkFailure(written, seeded, failure, signal, out, others));
 }
