@@ -8,7 +8,7 @@ import { timed } from '../cpu-time';
 
 const { SCENARIO = '', STEPS, JEST_WORKER_ID } = process.env;
 /** A plug-in's files and packages have a URL. An async one's are compiled into one program. */
-const USER_CODE = /^ringsim-program$|^file:.*(?<!measure)\.[cm]?[jt]s$/;
+const USER_CODE = /^ringsim-program$|^file:.*(?<!measure)\.[cm]?[jt]s(\?compiled)?$/;
 
 /** Returns the share of the profiler's samples that are in the plug-in or its packages. */
 function userShareOf(work: () => void): number {
