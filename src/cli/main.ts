@@ -4,6 +4,7 @@ import { isMainThread } from 'node:worker_threads';
 import { runCommandLine } from './command-line';
 import { writeInBackground } from './process/background-output';
 import { forceExit } from './process/force-exit';
+import { allowWatchdog } from './process/watchdog';
 import { handleWriteErrors } from './terminal/terminal';
 
 // Only plug-ins use the console, and their output must not mix with the JSON.
@@ -19,6 +20,7 @@ const EXIT_GRACE_MS = 1000;
 if (isMainThread) {
   const isServer = ['serve', 'proxy', 'cluster'].includes(process.argv[2] ?? '');
   handleWriteErrors({ areFatal: !isServer });
+  allowWatchdog();
   if (isServer) writeInBackground([process.stdout, process.stderr]);
   // Processes spawned by `cluster` must exit with their parent, even if it dies while they are
   // starting.

@@ -23,8 +23,16 @@ setInterval(() => {
   last = now;
 }, ${INTERVAL_MS});`;
 
+let isAllowed = false;
+
+/** The watchdog outlives its command, so only a process that ends with that command may have one. */
+export function allowWatchdog(): void {
+  isAllowed = true;
+}
+
 /** @param message the process's last words, for stderr */
 export function killIfStuck(afterMs: number, message: string): void {
+  if (!isAllowed) return;
   // A breakpoint looks the same.
   if (process.execArgv.some((flag) => flag.startsWith('--inspect'))) return;
   const worker = new Worker(WATCHDOG, {
