@@ -89,7 +89,7 @@ function requirePrivate({ uid, mode }: fs.Stats): void {
 function read(file: string, key: string): unknown {
   const descriptor = fs.openSync(file, 'r');
   try {
-    // Whoever can write to a parent directory could have replaced ours since it was checked.
+    // A user with write access to a parent may have replaced this directory after the check.
     requirePrivate(fs.fstatSync(descriptor));
     const content = fs.readFileSync(descriptor, 'utf8');
     const json = content.slice(CHECKSUM_LENGTH);
