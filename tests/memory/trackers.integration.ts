@@ -71,7 +71,8 @@ test.each<[string, () => EventSink, number]>([
   ['OperationCounter', () => new OperationCounter(), 50_000],
 ])('%s uses bounded memory', (_name, make, slack) => {
   const busy = new Busy([make()]);
-  busy.operate(ROUNDS);
+  // A full Map doubles its capacity once more, when it first runs out of room for deleted entries.
+  busy.operate(2 * ROUNDS);
   const early = liveBytes();
   busy.operate(ROUNDS);
   expect(liveBytes() - early).toBeLessThan(slack);
