@@ -89,7 +89,7 @@ function formatSteps(all: readonly StoryStep[], shown: Set<StoryStep>, scenario:
     const text = isNarrow ? row.outcome : row.input + (row.outcome && ` ⇒ ${row.outcome}`);
     const indent = ' '.repeat(Math.min(head.length + 2, WIDTH / 2));
     const [first, ...rest] = text
-      .split(/(?<=[;⇒] )/)
+      .split(/(?<=[;\u21d2] )/)
       .flatMap((phrase) => (head.length + 2 + phrase.length > WIDTH ? wordsOf(phrase) : phrase));
     const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
     return lines.map((line) => line.trimEnd());
