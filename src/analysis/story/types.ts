@@ -1,8 +1,16 @@
 /** A failure of user code as plain data. The terminal, Jest, the SVG and the viewer all render it. */
 
+import type { Verdict } from '../../history/verdict';
 import type { SourceSite } from '../../runtime/process-types';
 import type { Change } from '../explain/format/state-diff';
 import type { HostState } from '../state/lifecycles';
+
+/** A failed verdict, or an exception with the ID of the event whose handler threw. */
+export interface Failure extends Pick<Verdict, 'check' | 'reason' | 'evidence'> {
+  readonly thrown?: unknown;
+  /** Whether to show the very lines that caused the evidence and sent its inputs. */
+  readonly isExact?: boolean;
+}
 
 export interface Story {
   /** What failed, without a final period: `oneLeader failed`. */
