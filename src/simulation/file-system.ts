@@ -40,6 +40,8 @@ const UNSYNCED_NAMES_MAX = 63;
 /** The methods that take a name act on the files of the root directory. */
 export class Files {
   readonly root = new Directory();
+  /** What the last power failure discarded, such as `unsynced writes to log`. */
+  losses: string[] = [];
   /** The unsynced changes to directories, oldest first. Each is atomic. */
   private journal: (readonly Naming[])[] = [];
 
@@ -129,13 +131,16 @@ export class Files {
    */
   losePower(unsynced: Unsynced, draws: RandomSource): void {
     const kept = unsynced === 'torn' ? draws.below(this.journal.length + 1) : 0;
-    for (const change of this.journal.splice(0).slice(0, kept)) applyNames(change, 'durable');
-    const entries = new Set<Entry>([this.root]);
-    for (const entry of entries) {
+    const journal = this.journal.splice(0);
+    for (const change of journal.slice(0, kept)) applyNames(change, 'durable');
+    const undone = [...new Set(journal.slice(kept).map(describeChange))];
+    this.losses = undone.length > 0 ? [`${undone.join(', ')} (directory not synced)`] : [];
+    const entries = new Map<Entry, string>([[this.root, '']]);
+    for (const [entry, name] of entries) {
       if ('names' in entry) {
         entry.names = new Map(entry.durable);
-        for (const child of entry.names.values()) entries.add(child);
-      } else entry.losePower(unsynced, draws);
+        for (const [childName, child] of entry.names) entries.set(child, childName);
+      } else if (entry.losePower(unsynced, draws)) this.losses.push(`unsynced writes to ${name}`);
     }
   }
 
@@ -158,6 +163,12 @@ export class Files {
     this.changeNames([this.root, name, file]);
     return file;
   }
+}
+
+function describeChange([first, second]: readonly Naming[]): string {
+  const [, name, entry] = first!;
+  if (second !== undefined) return `the rename of ${name} to ${second[1]}`;
+  return `the ${entry === undefined ? 'removal' : 'creation'} of ${name}`;
 }
 
 function applyNames(change: readonly Naming[], version: keyof Directory): void {
@@ -227,12 +238,15 @@ export class SimulatedFile {
     return seen;
   }
 
-  losePower(unsynced: Unsynced, draws: RandomSource): void {
+  /** Returns whether anything was lost. */
+  losePower(unsynced: Unsynced, draws: RandomSource): boolean {
     const { weight } = this;
     const changes = this.takeChanges();
     // Choose a random byte at which the power fails, and persist only the writes before it.
-    if (unsynced === 'torn') this.persistPrefix(changes, draws.below(weight + 1), draws);
+    const kept = unsynced === 'torn' ? draws.below(weight + 1) : 0;
+    if (unsynced === 'torn') this.persistPrefix(changes, kept, draws);
     this.visibleSize = this.size;
+    return kept < weight;
   }
 
   rot([from, to]: readonly [number, number], draws: RandomSource): number | undefined {

@@ -184,3 +184,19 @@ test('unsynced directory changes are flushed once they exceed a limit', () => {
   files.losePower('lost', NO_DRAWS);
   expect([held(files, 'f1'), held(files, 'f2')]).toEqual([[], undefined]);
 });
+
+test('a power failure lists what it discarded', () => {
+  const files = synced(1);
+  files.append('f', bytes(2));
+  files.append('g', bytes(3));
+  files.rename('g', 'h');
+  files.unlink('f');
+  files.losePower('lost', NO_DRAWS);
+  expect(files.losses).toEqual([
+    'the creation of g, the rename of g to h, the removal of f (directory not synced)',
+    'unsynced writes to f',
+  ]);
+  files.append('f', bytes(2));
+  files.losePower('torn', drawing(0, 1));
+  expect(files.losses).toEqual([]);
+});
