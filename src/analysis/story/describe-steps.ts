@@ -49,13 +49,14 @@ export function describeSteps(selected: Map<Call, number>, context: StepContext)
       node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
       input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(call, context),
       isFault: isFault(trigger),
+      isTimer: trigger.kind === 'timer',
       cause: cause < 0 ? undefined : cause,
       source: finder.sourceOf(call),
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
       effects: [
         ...new Set(effects.flatMap((each) => describeEffect(each, context))),
-        ...(finder.printed.get(call) ?? []),
+        ...(finder.remarks.get(call) ?? []),
       ],
       distance: selected.get(call)!,
     };
@@ -100,9 +101,13 @@ function describeTrigger(call: Call, context: StepContext): string {
   const { crash } = context.graph.crashes.findLast(
     ({ crash }) => crash.node === trigger.node && crash.id <= trigger.id,
   ) ?? { crash: trigger };
-  const isUnsynced = Reflect.get(stepOf(crash, context) ?? {}, 'unsynced') !== undefined;
+  const isUnsynced = isPowerFailure(crash, context);
   if (kind === 'crashed') return isUnsynced ? 'power failure' : (trigger.ending ?? 'crash');
   return trigger.boot === 1 ? 'start' : isUnsynced ? 'power failure, restart' : 'restart';
+}
+
+function isPowerFailure(crash: SimulationEvent, context: StepContext): boolean {
+  return Reflect.get(stepOf(crash, context) ?? {}, 'unsynced') !== undefined;
 }
 
 function describeEffect(event: SimulationEvent, context: StepContext): string[] {
@@ -116,7 +121,9 @@ function describeEffect(event: SimulationEvent, context: StepContext): string[] 
     case 'answered':
       return [`${event.operation} ${quoteValue(event.key)} ${describeResult(event)}`];
     case 'stored': {
-      const isLost = graph.crashBeforeSync({ id: event.cause, node: event.node });
+      const crash = graph.crashBeforeSync({ id: event.cause, node: event.node });
+      // Unsynced data survives the crash of a process.
+      const isLost = crash !== undefined && isPowerFailure(crash, context);
       return graph.diskOperations.get(event.id) === 'append' && isLost ? ['append not synced'] : [];
     }
     default:

@@ -7,21 +7,20 @@ import type { Passes } from '../explain/passes';
 import { watchChanges } from '../explain/slice/state-changes';
 import { findViolationEnd } from '../explain/violation-end';
 import { PropertyReader } from './property-reader';
+import type { Selection } from './select-calls';
 import { anchorsOf, isLiveness, StuckWatcher } from './stuck';
 import type { Failure, Read, Story } from './types';
 
 export const PROPERTIES = ['invariants', 'eventually'];
 const ANCHORS_MAX = 12;
+/** Only this many of the latest changes are compared with what a property read. */
+const WRITES_MAX = 200;
 
-export interface Ending extends Omit<Story, 'steps'> {
+export interface Ending extends Omit<Story, 'steps'>, Selection {
   /** ID of the last event that counts, or Infinity for the end of the run. */
   readonly last: number;
   /** The number of events in the run, or Infinity if it was not replayed. */
   readonly eventCount: number;
-  /** The events whose steps and causes the story shows. */
-  readonly anchors: readonly number[];
-  /** For a liveness failure, the events whose steps it shows without their causes. */
-  readonly idle: readonly number[] | undefined;
 }
 
 export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending> {
@@ -34,6 +33,7 @@ export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending
 
   const watcher = isLiveness(check) ? new StuckWatcher(scenario, last) : undefined;
   const reader = new PropertyReader(cited[0], last);
+  /** The last event that changed each part of a state, as in `n1 log[2].term`. */
   const lastWrites = new Map<string, number>();
   const watching = watchChanges(
     scenario,
@@ -41,35 +41,61 @@ export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending
     () => true,
     (id, { node, changes }) => {
       watcher?.onChange(id, node);
-      for (const { path } of changes) lastWrites.set(fieldKey(node, path), id);
+      for (const { path } of changes) lastWrites.set(`${node} ${path}`, id);
     },
   );
   const sinks = [...watching.sinks, reader, ...(watcher ? [watcher] : [])];
   const needsStates = isProperty || watcher !== undefined || isAtEnd;
   const run = needsStates ? yield { ...watching, sinks } : undefined;
 
-  const { source = sourceOfError(thrown), reads } = reader.finish();
+  const { source = sourceOfError(thrown), reads, leaves } = reader.finish();
   const stuck = watcher?.finish(run!, watching.states, suspectsOf(reason, reads));
-  const { active = [], idle } = stuck ? anchorsOf(stuck) : {};
+  const { active = [], idle = [] } = stuck ? anchorsOf(stuck) : {};
+  const writes = [...lastWrites].sort(([, a], [, b]) => b - a);
+  const seen = writesSeen(writes, leaves);
   // An eventual property is cited when it first was false, which says nothing about why it stayed so.
-  const causes = [...(check === 'eventually' ? [] : cited), ...writesOf(reads, lastWrites)];
+  const causes = [
+    ...(check === 'eventually' ? [] : cited),
+    ...lastOfFields(seen.length > 0 ? seen : writes),
+  ];
   const anchors = [...causes.slice(0, ANCHORS_MAX), ...active];
+  // A node may be stuck because of any field, such as a flag that it never cleared.
+  const near = stuck
+    ? lastOfFields(writes.filter(([path]) => path.startsWith(`${stuck.nodes[0]?.node} `)))
+    : seen.map(([, id]) => id);
   const headline = headlineOf(reader.event) ?? reason;
   const eventCount = run?.counts.events ?? Infinity;
-  return { headline, source, reads, stuck, last, eventCount, anchors, idle };
+  const isShallow = stuck !== undefined || failure.isExact === true;
+  return {
+    headline,
+    source,
+    reads,
+    stuck,
+    last,
+    eventCount,
+    anchors,
+    near: near.slice(0, ANCHORS_MAX),
+    idle,
+    isShallow,
+  };
 }
 
-/** Identifies a top-level field of a node's state. */
-function fieldKey(node: string, path: string): string {
-  return `${node} ${/^[^.[]*/.exec(path)![0]}`;
+/** The path of a part of a state, and the ID of the event that last changed it. */
+type Write = readonly [path: string, id: number];
+
+/** Returns the writes that determined the values of some leaves. */
+function writesSeen(writes: readonly Write[], leaves: readonly string[]): Write[] {
+  const isWithin = (path: string, whole: string) =>
+    path.startsWith(whole) && /^($|[.[])/.test(path.slice(whole.length));
+  return writes
+    .slice(0, WRITES_MAX)
+    .filter(([path]) => leaves.some((leaf) => isWithin(path, leaf) || isWithin(leaf, path)));
 }
 
-/** Returns the last write of each field that was read, or else of every field, latest first. */
-function writesOf(reads: readonly Read[], lastWrites: ReadonlyMap<string, number>): number[] {
-  const read = reads.flatMap(({ path, values }) =>
-    Object.keys(values).flatMap((node) => lastWrites.get(`${node} ${path}`) ?? []),
-  );
-  return (read.length > 0 ? read : [...lastWrites.values()]).sort((a, b) => b - a);
+/** Takes writes with the latest first, and returns the last to each top-level field. */
+function lastOfFields(writes: readonly Write[]): number[] {
+  const byField = new Map(writes.toReversed().map(([path, id]) => [path.split(/[.[]/)[0], id]));
+  return [...byField.values()].sort((a, b) => b - a);
 }
 
 /** Returns the nodes that the failure points to, most likely first. */

@@ -34,8 +34,13 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   const tail = tails.find((end) => head.length + STEP_LINES + end.length <= linesMax) ?? tails[2]!;
   if (steps.length === 0) return [...head, ...tail];
   const isSuspect = ({ node }: StoryStep) => Number(node === stuck?.nodes[0]?.node);
+  const hasEffect = (step: StoryStep) => Number(step.changes.length + step.effects.length > 0);
   const nearest = steps.toSorted(
-    (a, b) => a.distance - b.distance || isSuspect(b) - isSuspect(a) || b.event - a.event,
+    (a, b) =>
+      a.distance - b.distance ||
+      isSuspect(b) - isSuspect(a) ||
+      hasEffect(b) - hasEffect(a) ||
+      b.event - a.event,
   );
   for (; ; nearest.pop()) {
     const omitted = steps.length - nearest.length;
@@ -65,9 +70,7 @@ export function outcomeOf({ changes, effects, sent }: StoryStep): string {
 }
 
 function formatSteps(all: readonly StoryStep[], shown: Set<StoryStep>, scenario: Scenario) {
-  // The times of a schedule matter only if it waits, or ends before the failure.
-  const { steps, until } = scenario.schedule ?? {};
-  const hasTimes = steps?.some((step) => 'waitTicks' in step) !== false || until !== undefined;
+  const hasTimes = needsTimes(all, scenario);
   const rows = [...shown]
     .sort((a, b) => a.event - b.event)
     .map((step) => ({
@@ -94,6 +97,14 @@ function formatSteps(all: readonly StoryStep[], shown: Set<StoryStep>, scenario:
     const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
     return lines.map((line) => line.trimEnd());
   });
+}
+
+/** The times of a schedule matter only if it waits or ends, or if a timer overtakes a message. */
+function needsTimes(steps: readonly StoryStep[], { schedule }: Scenario): boolean {
+  if (schedule === undefined || schedule.until !== undefined) return true;
+  const isOvertaken = ({ cause }: StoryStep, index: number) =>
+    cause !== undefined && steps.slice(cause + 1, index).some(({ isTimer }) => isTimer);
+  return schedule.steps.some((step) => 'waitTicks' in step) || steps.some(isOvertaken);
 }
 
 /** Keeps the end of an input, which names its sender. */

@@ -6,10 +6,17 @@ import { type EventView, hasKind } from '../../host/base/events';
 import type { Property } from '../../plugins/running/plugin-api';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { nodeName } from '../../host/base/address';
+import { formatValue } from '../explain/format/message-fields';
 import { formatState, snapshotOf } from '../explain/format/state-diff';
-import type { Story } from './types';
+import type { Read, Story } from './types';
 
-type Findings = Pick<Story, 'source' | 'reads'>;
+/** About four lines. */
+const WHOLE_WIDTH_MAX = 280;
+
+interface Findings extends Pick<Story, 'source' | 'reads'> {
+  /** The innermost fields of plain objects that the property read, as in `n1 votes.yes`. */
+  readonly leaves: readonly string[];
+}
 
 export class PropertyReader implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
@@ -43,23 +50,28 @@ export class PropertyReader implements PluginSink {
       const property = plugin[table](options).get(event?.data.name ?? '');
       if (property !== undefined) return trace(property, ...args);
     }
-    return found ?? { reads: [] };
+    return found ?? { reads: [], leaves: [] };
   }
 }
 
 function trace(property: Property, ...[, run]: Parameters<Property>): Findings {
-  const reads = new Map<string, Record<string, string>>();
+  const reads = new Map<string, Record<string, unknown>>();
   const note = (path: string, node: string, value: unknown) =>
-    reads.set(path, { ...reads.get(path), [node]: formatState(snapshotOf(value)) });
-  const watched = (node: string, state: unknown) => {
-    if (Object.prototype.toString.call(state) !== '[object Object]')
-      return (note('state', node, state), state);
+    reads.set(path, { ...reads.get(path), [node]: snapshotOf(value) });
+  const leaves = new Set<string>();
+  const watched = (node: string, object: unknown, prefix = ''): unknown => {
+    if (!isPlain(object)) return (note('state', node, object), object);
     const get = (_: object, key: string | symbol) => {
-      const value: unknown = Reflect.get(state as object, key);
-      if (typeof key === 'string' && typeof value !== 'function') note(key, node, value);
+      const value: unknown = Reflect.get(object, key);
+      if (typeof key !== 'string' || typeof value === 'function') return value;
+      if (prefix === '') note(key, node, value);
+      // The proxy of a frozen object must return its very members.
+      if (isPlain(value) && !Object.isFrozen(object))
+        return watched(node, value, `${prefix}${key}.`);
+      leaves.add(`${node} ${prefix}${key}`);
       return value;
     };
-    return new Proxy(state as object, { get });
+    return new Proxy(object, { get });
   };
   const errorOf = (...args: Parameters<Property>) => {
     try {
@@ -77,5 +89,23 @@ function trace(property: Property, ...[, run]: Parameters<Property>): Findings {
   };
   const trap = new Proxy(new Map<never, never>(), { get });
   const source = sourceOfError(errorOf(trap, { ...run, byAddress: trap }));
-  return { source, reads: Array.from(reads, ([path, values]) => ({ path, values })) };
+  return { source, reads: formatReads(reads), leaves: [...leaves] };
+}
+
+function isPlain(value: unknown): value is object {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+/** Any item may be the one that broke the property, so the values are whole if they all fit. */
+function formatReads(reads: ReadonlyMap<string, Record<string, unknown>>): Read[] {
+  const formatWith = (format: (value: unknown) => string) =>
+    Array.from(reads, ([path, values]) => ({
+      path,
+      values: Object.fromEntries(Object.entries(values).map(([n, each]) => [n, format(each)])),
+    }));
+  const whole = formatWith((each) =>
+    each === undefined ? formatState(each) : formatValue(each, WHOLE_WIDTH_MAX, WHOLE_WIDTH_MAX),
+  );
+  const width = whole.flatMap(({ values }) => Object.values(values)).join('').length;
+  return width <= WHOLE_WIDTH_MAX ? whole : formatWith(formatState);
 }

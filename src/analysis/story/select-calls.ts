@@ -1,6 +1,7 @@
 /** Selects the handler calls and faults that led to some events. */
 
 import { isMessageName } from '../../host/base/segment';
+import { REPLY_SUFFIX } from '../../plugins/running/async-api';
 import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
 import type { Call, CallGraph } from '../explain/slice/call-graph';
 import { settersOf, threadOf } from '../explain/slice/threads';
@@ -14,17 +15,26 @@ export function isFault(event: { readonly kind: string; readonly boot?: number }
   return FAULTS.includes(event.kind) || (event.kind === 'started' && event.boot !== 1);
 }
 
+export interface Selection {
+  /** The events whose calls are selected with their causes. */
+  readonly anchors: readonly number[];
+  /** The same, for events that led to the failure less directly. */
+  readonly near: readonly number[];
+  /** The events whose calls are selected without their causes. */
+  readonly idle: readonly number[];
+  /** Whether only near causes matter, as when a node repeated rounds that went well until it got stuck. */
+  readonly isShallow: boolean;
+}
+
 /**
  * Returns the distance of each call, oldest call first.
  * @param hasChanged whether a call changed the state of its node
- * @param idle for a liveness failure, events whose calls are selected without their causes
  */
 export function selectCalls(
   graph: CallGraph,
-  anchors: readonly number[],
+  { anchors, near, idle, isShallow }: Selection,
   hasChanged: (call: Call) => boolean,
   { schedule, cluster }: Scenario,
-  idle?: readonly number[],
 ): Map<Call, number> {
   const queue: Call[][] = [];
   const add = (calls: readonly (Call | undefined)[], distance: number) =>
@@ -43,11 +53,13 @@ export function selectCalls(
       for (const each of thread)
         add([before(each).findLast((c) => !thread.includes(c) && hasChanged(c))], DISTANCE.message);
   }
-  for (const [age, call] of calls
-    .filter(({ trigger }) => isFault(trigger))
-    .reverse()
-    .entries())
-    add([call], DISTANCE.fault + (age >> 1));
+  add(
+    near.map((id) => graph.callOf.get(id)),
+    DISTANCE.message,
+  );
+  const faults = calls.filter(({ trigger }) => isFault(trigger));
+  for (const [age, call] of faults.reverse().entries())
+    add([call], (hasChanged(call) ? DISTANCE.message : DISTANCE.fault) + (age >> 1));
   // A schedule does not choose the messages of a built-in protocol.
   const kinds = pluginMessagesOf(cluster);
   const chosen = calls.filter(
@@ -60,8 +72,7 @@ export function selectCalls(
     for (const call of queue[distance] ?? []) {
       if (found.has(call) || found.size === STEPS_MAX) continue;
       found.set(call, distance);
-      // Before a node got stuck, it only repeated rounds that went well.
-      if (idle !== undefined && distance >= DISTANCE.timer) continue;
+      if (isShallow && distance >= DISTANCE.timer) continue;
       const { input, effects } = call;
       // An operation begins with its request, whatever the client did before.
       if (effects.some(({ kind }) => kind === 'asked')) continue;
@@ -73,8 +84,18 @@ export function selectCalls(
       add(replies, distance + DISTANCE.reply);
       add(settersOf([call]), distance + DISTANCE.timer);
       add([earlier.findLast(hasChanged)], distance + DISTANCE.state);
+      // A function that awaits a reply continues in the reply's step, and may get stuck there.
+      if (isShallow) add(repliesTo(call), distance + DISTANCE.reply);
     }
-  for (const call of (idle ?? []).flatMap((id) => graph.callOf.get(id) ?? []))
+  for (const call of idle.flatMap((id) => graph.callOf.get(id) ?? []))
     found.set(call, Math.min(found.get(call) ?? Infinity, DISTANCE.message));
   return new Map([...found].sort(([a], [b]) => a.trigger.id - b.trigger.id));
+}
+
+function repliesTo({ outputs }: Call): Call[] {
+  return outputs.flatMap(({ type, receivers }) =>
+    receivers
+      .flatMap((each) => each.outputs)
+      .flatMap((answer) => (answer.type === type + REPLY_SUFFIX ? answer.receivers : [])),
+  );
 }

@@ -5,6 +5,7 @@ import { EVENT_LEVELS } from '../../history/history';
 import { nodeName } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { CallObserver, LineObserver } from '../../plugins/async/loader';
+import type { HostWithFiles } from '../../plugins/running/program-disk';
 import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { formatSite } from '../../runtime/process-types';
 import { diffStates, formatState, snapshotOf } from '../explain/format/state-diff';
@@ -16,19 +17,36 @@ import type { Source } from './types';
 const LINES_MAX = 500;
 const ACTIONS = ['send', 'record', 'recordServed', 'updateView'];
 
+interface OpenCall {
+  readonly call: Call;
+  /** Whether the call continues after a disk operation. */
+  readonly isResumed?: boolean;
+  /** How many lines have run, and the state after the last. */
+  lines: number;
+  state?: unknown;
+  /** Identifies the outermost function. */
+  frame?: number;
+}
+
 export class SourceFinder implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
   private readonly sources = new Map<Call, Source>();
   /** If a call changed the state in a nested function, the line that called that function. */
   private readonly callers = new Map<Call, Source>();
-  /** The console output of each call. */
-  readonly printed = new Map<Call, string[]>();
+  /** The console output of each call, and what a boot found missing from its files. */
+  readonly remarks = new Map<Call, string[]>();
   /** The request that each call gave up, as in `vote to n2 timed out`. */
   readonly abandoned = new Map<Call, string>();
   private running: Call | undefined;
+  /** The calls that have not begun. */
   private readonly left: Set<Call>;
+  /** The calls that have changed nothing so far. One may continue after a disk operation. */
+  private readonly unchanged: Set<Call>;
+  /** The IDs of the latest event, and of the last that belongs to one of the calls. */
+  private latest = 0;
+  private readonly last: number;
   /** The running call, until its line is certain. */
-  private open: { call: Call; lines: number; state?: unknown; frame?: number } | undefined;
+  private open: OpenCall | undefined;
   /** The call whose running line has just caused an exact event. */
   private exactCall: Call | undefined;
 
@@ -41,10 +59,12 @@ export class SourceFinder implements PluginSink {
     // No handler ends the call of a fault, so it would take the line of the next one.
     const hasHandler = ({ trigger }: Call) => !isFault(trigger) || trigger.kind === 'started';
     this.left = new Set([...calls].filter(hasHandler));
+    this.unchanged = new Set(this.left);
+    this.last = Math.max(0, ...[...this.left].map(({ effects }) => effects.at(-1)?.id ?? 0));
   }
 
   get isDone(): boolean {
-    return this.left.size === 0 && this.running === undefined;
+    return this.left.size === 0 && this.latest >= this.last && this.running === undefined;
   }
 
   /** A helper that several lines call, such as `save`, says less than its caller. */
@@ -57,9 +77,12 @@ export class SourceFinder implements PluginSink {
     return caller && isShared ? { file: caller.file, line: caller.line } : source;
   }
 
-  on({ id, cause }: EventView): void {
+  on({ id, kind, cause }: EventView): void {
     const call = this.graph.callOf.get(id);
     if (call && this.left.delete(call)) this.open = { call: (this.running = call), lines: 0 };
+    else if (kind === 'stored' && call && this.unchanged.has(call))
+      this.open = { call: (this.running = call), lines: 0, isResumed: true };
+    this.latest = id;
     if (this.exact.includes(id) && call?.trigger.id !== id)
       this.exactCall = this.graph.callOf.get(cause);
   }
@@ -71,25 +94,35 @@ export class SourceFinder implements PluginSink {
   private settle(source: Source | undefined): void {
     if (source === undefined) return;
     this.sources.set(this.exactCall!, { file: source.file, line: source.line });
+    this.unchanged.delete(this.exactCall!);
     this.open = this.exactCall = undefined;
   }
 
-  readonly onPrint = (...values: unknown[]): void => {
-    const { running, printed } = this;
+  private remark(text: string): void {
+    const { running, remarks } = this;
     if (running === undefined) return;
+    if (!remarks.has(running)) remarks.set(running, []);
+    remarks.get(running)!.push(text);
+  }
+
+  readonly onPrint = (...values: unknown[]): void => {
+    if (this.running === undefined) return;
     // An async plug-in's text comes formatted already.
     const words = values
       .slice(values[0] === '%s' ? 1 : 0)
       .map((each) => (typeof each === 'string' ? each : formatState(snapshotOf(each))));
-    if (!printed.has(running)) printed.set(running, []);
-    printed.get(running)!.push(`printed ${formatState(words.join(' '))}`);
+    this.remark(`printed ${formatState(words.join(' '))}`);
   };
 
   watch(monitor: PropertyMonitor): void {
     const { create, isAsync } = monitor.plugin;
     monitor.create = (host, options) => {
       const { onLine, onCall } = this;
-      if (isAsync) return create(Object.assign(host, { onLine, onCall }), options);
+      if (isAsync) {
+        const { files } = (host as unknown as HostWithFiles).programDisk();
+        for (const loss of files.losses.splice(0)) this.remark(`lost ${loss}`);
+        return create(Object.assign(host, { onLine, onCall }), options);
+      }
       const actions = Object.entries(host).filter(([name]) => ACTIONS.includes(name));
       for (const [name, action] of actions) Reflect.set(host, name, this.spyOn(action));
       const setTimer = host.setTimer.bind(host);
@@ -135,11 +168,13 @@ export class SourceFinder implements PluginSink {
     const isFirst = open.lines === 1;
     const hasChanged = !isFirst && diffStates(before, open.state).length > 0;
     if (line === undefined) return;
-    if (isFirst || hasChanged || frame === (open.frame ??= frame))
+    if (hasChanged || (!open.isResumed && (isFirst || frame === (open.frame ??= frame))))
       this.sources.set(open.call, { file: line.file, line: line.line });
     const [caller] = line.callers ?? [];
     if (hasChanged && caller && frame !== open.frame) this.callers.set(open.call, caller);
-    if (hasChanged) this.open = undefined;
+    if (!hasChanged) return;
+    this.unchanged.delete(open.call);
+    this.open = undefined;
   };
 
   /** Chooses the line that first called a function, or else the last that read an input's field. */

@@ -60,7 +60,7 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   const { headline, source, reads, stuck, last } = ending;
   const { graph, changesOf, plan } = yield* recordCalls(scenario, ending);
   const hasChanged = (call: Call) => changesOf(call).length > 0;
-  const selected = selectCalls(graph, ending.anchors, hasChanged, scenario, ending.idle);
+  const selected = selectCalls(graph, ending, hasChanged, scenario);
 
   const exact = failure.isExact
     ? failure.evidence.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
@@ -80,8 +80,8 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
 }
 
 /** Records the faults, and the handler calls near the ending's events with the changes they made. */
-function* recordCalls(scenario: Scenario, { anchors, idle = [], last, eventCount }: Ending) {
-  const graph = new CallGraph([...anchors, ...idle, Math.min(last, eventCount)]);
+function* recordCalls(scenario: Scenario, { anchors, near, idle, last, eventCount }: Ending) {
+  const graph = new CallGraph([...anchors, ...near, ...idle, Math.min(last, eventCount)]);
   const on = (view: EventView) => {
     // The handler of the last event still has its effects.
     if (view.id <= last || view.cause === last) graph.on(view, () => 0);

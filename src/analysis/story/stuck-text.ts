@@ -2,6 +2,7 @@
 
 import { pluralize } from '../../common/pluralize';
 import { abridge } from '../explain/format/abridge';
+import { cutText } from '../explain/format/state-diff';
 import { durationOf, type TickLength, timeOf } from '../explain/times';
 import { withSource } from './format-source';
 import type { MissingMessages, NodeStep, OpenCall, Stuck, StuckNode } from './types';
@@ -20,6 +21,8 @@ export function formatStuck(stuck: Stuck, ticks: TickLength, nodesMax = ITEMS_MA
     if (call.end === undefined) return `    Still awaits the reply to ${what}.`;
     return `    Its call of ${what}, ${call.end.failure} at ${at(call.end)}.`;
   };
+  const describeDelivery = (step: NodeStep) =>
+    `    It last received ${cutText(step.input!, STATE_WIDTH)} at ${at(step)}.`;
   const describeTimers = ({ condition, timers, lastTimer, restartedAt }: StuckNode) => {
     if (condition !== 'up') return ` It is ${condition}.`;
     if (timers !== 0)
@@ -29,14 +32,14 @@ export function formatStuck(stuck: Stuck, ticks: TickLength, nodesMax = ITEMS_MA
   };
   // The first node gets twice the room of the others.
   const describeNode = (each: StuckNode) => {
-    const { node, state, lastChange, calls } = each;
+    const { node, state, lastChange, lastDelivery, calls } = each;
     const room = each === nodes[0] ? 2 : 1;
-    const cut =
-      state.length > room * STATE_WIDTH ? `${state.slice(0, room * STATE_WIDTH)}...` : state;
+    const cut = cutText(state, room * STATE_WIDTH);
     const since = lastChange ? at(lastChange) : 'its start';
     const alike = groupsOf(calls, ({ name, end }) => `${name} ${end?.failure}`).slice(0, room);
     return [
       `  ${node} ${cut}, unchanged since ${since}.${describeTimers(each)}`,
+      ...(lastDelivery?.input ? [describeDelivery(lastDelivery)] : []),
       ...alike.map(describeCalls),
     ];
   };

@@ -42,6 +42,7 @@ export function isLiveness(check: string): boolean {
 export class StuckWatcher implements PluginSink {
   readonly kinds = EVENT_LEVELS.messages;
   private readonly changes = new Map<string, NodeStep>();
+  private readonly deliveries = new Map<string, NodeStep>();
   private readonly boots = new Map<string, Boot>();
   private readonly messages = new MessageTracker(Infinity);
   /** By `routeOf`, the ID of the latest message that has arrived. */
@@ -55,11 +56,14 @@ export class StuckWatcher implements PluginSink {
     private readonly last: number,
   ) {
     const lateTicks = LATE_FACTOR * Math.ceil(typicalTicks(scenario.network.delay));
+    const kinds = pluginMessagesOf(scenario.cluster);
     const on = (event: EventView, sendOrder: () => number) => {
       if (event.kind === 'sent') this.messages.track(event, sendOrder());
       if (!hasKind(event, ['delivered', 'lost', 'dropped'])) return;
       const message = this.messages.recordFate(event);
       if (message?.fate !== 'arrived') return;
+      if (isMessageName(message.type, kinds))
+        this.deliveries.set(message.to, { event: event.id, time: event.time });
       const route = routeOf(message);
       this.arrived.set(route, Math.max(message.id, this.arrived.get(route) ?? 0));
       if (message.fateAt - message.sentAt <= lateTicks) this.messages.all.delete(message.id);
@@ -130,7 +134,10 @@ export class StuckWatcher implements PluginSink {
       const calls = boot ? [...boot.awaited, ...boot.failed.values()] : [];
       const { timers, lastTimer, restartedAt } = boot ?? {};
       const lastChange = changes.get(node);
-      const waits = { timers: timers?.size, lastTimer, restartedAt, calls };
+      const delivery = this.deliveries.get(node);
+      const lastDelivery =
+        delivery && delivery.event > (lastChange?.event ?? 0) ? delivery : undefined;
+      const waits = { lastDelivery, timers: timers?.size, lastTimer, restartedAt, calls };
       return { node, condition, state: formatValue(state), lastChange, ...waits };
     });
     const rank = ({ node }: StuckNode) => suspects.indexOf(node) + 1 || suspects.length + 1;
@@ -179,21 +186,23 @@ export function anchorsOf({ nodes, messages }: Stuck): { active: number[]; idle:
   const changes = shown.flatMap(({ lastChange }) => lastChange ?? []);
   const calls = shown.flatMap((each) => each.calls.slice(0, 1)).map((call) => call.end ?? call);
   const active = [...changes, ...calls, ...messages.slice(0, ITEMS_MAX)].map(({ event }) => event);
-  return { active, idle: shown.flatMap(({ lastTimer }) => lastTimer?.event ?? []) };
+  const idle = shown.flatMap(({ lastTimer, lastDelivery }) => [lastTimer, lastDelivery]);
+  return { active, idle: idle.flatMap((step) => step?.event ?? []) };
 }
 
-/** Completes each node's last change and last timer from their steps. */
+/** Completes each node's last change, timer and message from their steps. */
 export function withSources(stuck: Stuck, steps: readonly StoryStep[]): Stuck {
   const located = (node: string, moment: NodeStep | undefined): NodeStep | undefined => {
     const id = moment?.event ?? 0;
     const step = steps.find((s) => s.node === node && s.event <= id && id <= s.lastEvent);
     const isIdle = step && step.changes.length + step.sent.length + step.effects.length === 0;
-    return moment && { ...moment, source: step?.source, isIdle };
+    return moment && { ...moment, source: step?.source, input: step?.input, isIdle };
   };
   const nodes = stuck.nodes.map((each) => ({
     ...each,
     lastChange: located(each.node, each.lastChange),
     lastTimer: located(each.node, each.lastTimer),
+    lastDelivery: located(each.node, each.lastDelivery),
   }));
   return { ...stuck, nodes };
 }

@@ -46,6 +46,7 @@ export interface StoryStep {
   /** Such as `timer`, `vote {term: 2} from n3` or `restart`. */
   readonly input: string;
   readonly isFault: boolean;
+  readonly isTimer: boolean;
   /** The index of the step that sent the input. */
   readonly cause?: number | undefined;
   /** The line that first changed the state, or else one that shows what the handler did. */
@@ -72,6 +73,8 @@ export interface StuckNode {
   /** The formatted result of `inspect()`. */
   readonly state: string;
   readonly lastChange?: NodeStep | undefined;
+  /** The last message that the node handled, if it came after the last change. */
+  readonly lastDelivery?: NodeStep | undefined;
   /** The number of timers that are set, and the last that fired in this boot. */
   readonly timers?: number | undefined;
   readonly lastTimer?: NodeStep | undefined;
@@ -80,6 +83,7 @@ export interface StuckNode {
 }
 
 export interface NodeStep extends Pick<StoryStep, 'event' | 'time' | 'source'> {
+  readonly input?: string | undefined;
   /** Whether the step changed, sent and recorded nothing. */
   readonly isIdle?: boolean | undefined;
 }

@@ -143,3 +143,31 @@ test('in a short report, the other nodes make room for the steps of the first', 
   expect(lines.length).toBeLessThanOrEqual(16);
   expect(unwrap(lines)).toMatch(/n2 +join to n1 timed out.*and 3 other nodes/s);
 });
+
+test('shows the reply after which a function returned early, and a message that is ignored', () => {
+  const source = `module.exports = require('ringsim').protocol({
+  name: 'busy', requests: { ask: {} }, messages: { nudge: {} }, settleTime: '2s',
+  create(host) {
+    let [isBusy, round] = [false, 0];
+    async function ask() {
+      isBusy = true;
+      if (await host.call(2, { kind: 'ask' })) return;
+      isBusy = false;
+    }
+    if (host.self === 1) setTimeout(ask, 100), setTimeout(() => round++, 500);
+    else setInterval(() => host.send(1, { kind: 'nudge' }), 1000);
+    return {
+      onRequest: { ask: () => true },
+      onMessage() {
+        if (!isBusy) round = 9;
+      },
+      inspect: () => ({ isBusy, round }),
+    };
+  },
+  eventually: { done: (nodes) => nodes.get('n1').round === 9 },
+});`;
+  const { text } = report(source, '');
+  expect(text).toMatch(/n1 +timer +p\.js:6 +isBusy: false → true/);
+  expect(text).toMatch(/n1 +reply true from n2 +p\.js:7/);
+  expect(text).toContain('It last received nudge from n2 at 7.001 s (p.js:15).');
+});

@@ -39,17 +39,18 @@ function formatContent({ type, label, summary = '', data, port }: Segment): stri
   return data === '' ? '' : formatValue(data);
 }
 
-export function formatValue(value: unknown, itemsMax = ITEMS_MAX): string {
+export function formatValue(value: unknown, itemsMax = ITEMS_MAX, innerMax = ITEMS_MAX): string {
+  const formatInner = (each: unknown) => formatValue(each, innerMax, innerMax);
   if (typeof value === 'string') return quoteValue(value);
   if (typeof value !== 'object' || value === null) return String(value);
   if (Array.isArray(value)) {
     const rest = value.length > itemsMax ? [`${value.length - itemsMax} more`] : [];
-    return `[${[...value.slice(0, itemsMax).map((each) => formatValue(each)), ...rest].join(', ')}]`;
+    return `[${[...value.slice(0, itemsMax).map(formatInner), ...rest].join(', ')}]`;
   }
   if ('ttlTicks' in value && 'request' in value && 'type' in value) {
     const { type, key, value: written } = value as StoreOperation;
     return `${type} ${quoteValue(key)}${written === '' ? '' : ` ${quoteValue(written)}`}`;
   }
   const fields = Object.entries(value).filter(([, each]) => each !== undefined);
-  return `{${fields.map(([name, each]) => `${name}: ${formatValue(each)}`).join(', ')}}`;
+  return `{${fields.map(([name, each]) => `${name}: ${formatInner(each)}`).join(', ')}}`;
 }

@@ -55,6 +55,11 @@ export function isCompound(value: unknown): value is Record<string, unknown> {
 }
 
 export function formatState(value: unknown): string {
-  const text = value === undefined ? 'none' : formatValue(value, SHORT_LIST);
-  return text.length > VALUE_WIDTH_MAX ? `${text.slice(0, VALUE_WIDTH_MAX)}...` : text;
+  return value === undefined ? 'none' : cutText(formatValue(value, SHORT_LIST), VALUE_WIDTH_MAX);
+}
+
+/** Shortens a formatted value, and drops the start of an item that does not fit. */
+export function cutText(text: string, widthMax: number): string {
+  if (text.length <= widthMax) return text;
+  return `${text.slice(0, widthMax).replace(/(?<=, )[^,]{0,20}$/, '')}...`;
 }
