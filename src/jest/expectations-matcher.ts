@@ -4,6 +4,7 @@ import { evaluateGrade } from '../application/course-evaluator';
 import type { Run } from '../application/run';
 import { describeResult } from '../application/run-evaluator';
 import { isExplainable } from '../history/verdict';
+import { mistakeLines } from './explanation';
 import type { MatcherContext, MatcherResult } from './matcher';
 import { requireRun } from './observation';
 import { buildResult } from './result';
@@ -17,10 +18,12 @@ export function toMeetExpectations(this: MatcherContext, received: unknown): Mat
     throw new TypeError(`${NAME} requires the Run that runScenario or finish returns`);
   if (grade !== undefined) {
     const { summary, unmet } = evaluateGrade(grade);
+    const tests = unmet.map(({ name }) => name);
+    const causes = tests.length === 0 || this.isNot === true ? [] : mistakeLines(run, tests);
     return buildResult(this, run, NAME, [], {
       pass: unmet.length === 0,
       expected: 'full points',
-      received: [summary, ...unmet.map(({ line }) => line)],
+      received: [summary, ...unmet.flatMap(({ line }, i) => [line, ...(causes[i] ?? [])])],
     });
   }
   if (expected.length === 0)

@@ -8,7 +8,14 @@ import { createApplication } from '../application/create-application';
 import { ReactorError } from '../simulation/execution-context';
 import type { Scenario } from '../scenario/model/scenario';
 import { expecting, recordedViewerRun, renderViewerHtml, whyNotShown } from '../io/viewer-html';
-import { type CheckToExplain, explainRun, explanationOf } from '../application/explain-run';
+import {
+  type CheckToExplain,
+  explainRun,
+  explanationOf,
+  runPasses,
+} from '../application/explain-run';
+import { describeMistakes } from '../course/mistakes/describe-mistakes';
+import { withoutConsole } from '../simulation/leak-guard';
 import { replayScenario } from '../history/replay-scenario';
 import { matcherLogOf } from '../search/assertion';
 import { causeOf } from '../search/cause';
@@ -60,6 +67,12 @@ function storyLines(run: ObservedRun, what: number | CheckToExplain | undefined)
   const options = { check: expectation.check, linesTaken: MESSAGE_LINES_MAX };
   const lines = causeOf({ scenario, seed: run.seed }, options);
   return lines.length === 0 ? [] : [...lines, ''];
+}
+
+/** Returns, for each test of the course that lost points, what the student's code did and where. */
+export function mistakeLines(run: ObservedRun, tests: readonly string[]): string[][] {
+  const scenario = replayScenario(run.record());
+  return withoutConsole(() => runPasses(run.seed, scenario, describeMistakes(scenario, tests)));
 }
 
 function commandsFor(running: RunningTest, run: ObservedRun, isExplained: boolean): string[] {

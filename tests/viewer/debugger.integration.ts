@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf } from '../support/documents';
+import { GOSSIP } from '../support/examples';
 import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = tempDirectoryPerTest();
@@ -32,9 +33,13 @@ describeInBrowser('a failure of user code', () => {
   const tab = tabPerTest();
   const texts = (selector: string) => tab.page.locator(selector).allTextContents();
 
-  async function open(command: 'view' | 'explain', ...flags: string[]): Promise<void> {
+  async function open(
+    command: 'view' | 'explain',
+    scenario = 'x.yaml',
+    ...flags: string[]
+  ): Promise<void> {
     const [flag, file] = command === 'view' ? ['--out', 'x.html'] : ['--svg', 'x.svg'];
-    expect(a.here.run(command, 'x.yaml', ...flags, flag, file).stderr).toBe('');
+    expect(a.here.run(command, scenario, ...flags, flag, file).stderr).toBe('');
     await tab.page.setViewportSize({ width: 1440, height: 900 });
     await tab.page.goto(pathToFileURL(a.here.at(file)).href);
     await tab.page.locator('.steps').waitFor();
@@ -151,6 +156,24 @@ describeInBrowser('a failure of user code', () => {
     expect((await texts('text')).join()).toMatch(end);
   });
 
+  test("shows the mistake behind a student's lost points at its line", async () => {
+    a.here.write(
+      'mine.ts',
+      GOSSIP.replace('silence >= options.removeTicks', 'silence >= 3').replace(
+        'silence < options.removeTicks / 2',
+        'silence < 2',
+      ),
+    );
+    a.here.write('x.conf', readFileSync('testcases/singlefailure.conf', 'utf8'));
+    await open('view', 'x.conf', '--protocol', 'mine.ts');
+    expect((await texts('.words h2')).join()).toMatch(/^\w+ failed: n\d+ removed .* was alive/);
+    expect((await texts('.source .current')).join()).toContain("'removed'");
+    const rows = await texts('.row');
+    expect(rows.length).toBeLessThan(10);
+    await open('explain', 'x.conf', '--protocol', 'mine.ts', '--check', 'accuracy');
+    expect(await texts('.row')).toEqual(rows);
+  });
+
   test('opens the state of a store on the failing key', async () => {
     const store = readFileSync('examples/quorum-store.ts', 'utf8');
     const state = 'return Object.fromEntries(this.entries);';
@@ -161,7 +184,7 @@ describeInBrowser('a failure of user code', () => {
     );
     const stale = readFileSync('testcases/anomalies/S01-stale-read.fault.yaml', 'utf8');
     a.here.write('x.yaml', stale);
-    await open('view', '--store', 'mine.ts');
+    await open('view', 'x.yaml', '--store', 'mine.ts');
     expect((await texts('.step-state tbody tr'))[0]).toMatch(/^data\.cart.*"v1".*"v0"/);
     await tab.page.locator('.store-panel tbody tr:first-child', { hasText: 'data.cart' }).waitFor();
   });

@@ -3,10 +3,12 @@
 import type { Passes } from '../../analysis/explain/passes';
 import { formatSource } from '../../analysis/story/format-source';
 import { storyOf } from '../../analysis/story/story';
+import type { Failure } from '../../analysis/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { MembershipMistakes } from './membership-mistakes';
+import type { Mistake } from './mistake';
 import { StoreMistakes } from './store-mistakes';
 
 /**
@@ -17,12 +19,7 @@ export function* describeMistakes(
   scenario: Scenario,
   tests: readonly string[],
 ): Passes<string[][]> {
-  if (pluginsIn(scenario.cluster).length === 0) return [];
-  const finder = scenario.cluster.customStore
-    ? new StoreMistakes(scenario)
-    : new MembershipMistakes(scenario);
-  const run = yield { sinks: [finder], isEnough: () => false };
-  const mistakes = tests.map((test) => finder.mistakeOf(test, run));
+  const mistakes = yield* findMistakes(scenario, tests);
   const lines: string[][] = [];
   for (const [i, mistake] of mistakes.entries()) {
     const first = mistakes.findIndex((each) => each?.text === mistake?.text);
@@ -33,15 +30,33 @@ export function* describeMistakes(
   return lines.map((each) => each.map(escapeControlCharacters));
 }
 
+/** Returns undefined unless some steps of a student's code made the test lose points. */
+export function* failureOfTest(scenario: Scenario, test: string): Passes<Failure | undefined> {
+  const [mistake] = yield* findMistakes(scenario, [test]);
+  if (mistake?.event === undefined) return undefined;
+  return failureAt(mistake.event, `${test} failed: ${mistake.text.replace(/\.$/, '')}`);
+}
+
+function* findMistakes(
+  scenario: Scenario,
+  tests: readonly string[],
+): Passes<(Mistake | undefined)[]> {
+  if (pluginsIn(scenario.cluster).length === 0) return [];
+  const finder = scenario.cluster.customStore
+    ? new StoreMistakes(scenario)
+    : new MembershipMistakes(scenario);
+  const run = yield { sinks: [finder], isEnough: () => false };
+  return tests.map((test) => finder.mistakeOf(test, run));
+}
+
+function failureAt(event: number, reason = ''): Failure {
+  return { check: '', reason, evidence: [event], isExact: true };
+}
+
 /** Names the line of the step in which an event occurred, and of the step that sent its input. */
 function* locate(scenario: Scenario, event: number | undefined): Passes<string[]> {
   if (event === undefined) return [];
-  const { steps } = yield* storyOf(scenario, {
-    check: '',
-    reason: '',
-    evidence: [event],
-    isExact: true,
-  });
+  const { steps } = yield* storyOf(scenario, failureAt(event));
   const step = steps.findLast((each) => each.event <= event);
   const sender = steps[step?.cause ?? -1];
   const input = /^\S*/.exec(step?.input ?? '')![0];

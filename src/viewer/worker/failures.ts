@@ -10,6 +10,7 @@ import { formatStuck } from '../../analysis/story/stuck-text';
 import type { Failure, Story } from '../../analysis/story/types';
 import { drawStory } from '../diagram/story-diagram';
 import { explainTest } from '../../course/explain-test';
+import { failureOfTest } from '../../course/mistakes/describe-mistakes';
 import type { RunEvaluation } from '../../application/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
@@ -34,6 +35,7 @@ const ORDER = ['fail', 'unknown', 'pass'];
 export interface ListedCheck {
   readonly check: ViewerCheck;
   readonly explain: (() => Passes<Explanation>) | undefined;
+  /** Absent for a test of the course. */
   readonly failure?: Failure;
 }
 
@@ -108,7 +110,7 @@ export function replayPasses<T>(
 }
 
 export function explainFailure(
-  { check, explain, failure }: ListedCheck,
+  { check, explain, failure: failed }: ListedCheck,
   history: History,
   run: RunRecord,
   states?: NodeInspector,
@@ -121,6 +123,8 @@ export function explainFailure(
   const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
   const report = formatExplanation(explanation, plan);
   const diagram = sectionOf(explanation, 'diagram', 'calls');
+  const failure =
+    failed ?? replayPasses(failureOfTest(run.scenario, check.name), history, run, states);
   const story =
     failure && hasStory(run.scenario, failure.check)
       ? formatForPage(replayPasses(storyOf(run.scenario, failure), history, run, states), run)

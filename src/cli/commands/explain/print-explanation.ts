@@ -10,7 +10,7 @@ import type { Failure } from '../../../analysis/story/types';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
-import { describeMistakes } from '../../../course/mistakes/describe-mistakes';
+import { describeMistakes, failureOfTest } from '../../../course/mistakes/describe-mistakes';
 import type { RubricRow } from '../../../course/grade/rubric-row';
 import { HANDLER_KINDS } from '../../../application/last-handled';
 import {
@@ -139,7 +139,9 @@ async function printTest(request: ExplainRequest, row: RubricRow): Promise<void>
   printProse(`This test verifies that ${purpose}.`);
   for (const line of cause) printProse(line);
   print(explanation, scenario);
-  await writeDiagram(request, [explanation], test);
+  const isDrawn = points < of && request.picture !== undefined;
+  const failure = isDrawn ? await runPasses(failureOfTest(scenario, test)) : undefined;
+  await writeDiagram(request, [explanation], test, failure);
   const result = `${test}: ${points} of ${of} points: ${expected}; found ${found}. Rerun:`;
   printProse(result, `${again} ${formatFlag('check', test)}`);
 }

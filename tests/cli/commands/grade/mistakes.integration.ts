@@ -2,6 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import '../../../../src/jest';
+import { loadScenario, runScenario } from '../../../../src/index';
+import type quorumStore from '../../../../examples/quorum-store';
+import { loadPlugin } from '../../../../src/plugins/loading/load-plugin';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 import { QUICK, ROOT, tempDirectoryPerTest } from '../../../support/cli-program';
 import { patchedProtocol } from '../../../support/custom-protocol';
@@ -231,4 +235,14 @@ test('a run names the line of an async protocol that removed a live node, and lo
   expect(sourcesIn(stdout.slice(stdout.indexOf('accuracy:')))).toEqual([removal]);
   expect(log).toHaveBeenCalledTimes(1);
   log.mockRestore();
+});
+
+test('Jest names the mistake and its line', () => {
+  a.here.write('x.conf', QUICK);
+  plant(QUORUM, [['else respond(reply.result);', '']]);
+  const store = loadPlugin(a.here.path, 'mine.ts').definition() as typeof quorumStore;
+  const run = runScenario(loadScenario(a.here.at('x.conf'), { store }));
+  expect(() => {
+    expect(run).toMeetExpectations();
+  }).toThrow(/cause +n\d+ never called respond.*mine\.ts:\d+, where/s);
 });
