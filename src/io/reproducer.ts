@@ -75,7 +75,7 @@ export function createReproducer(
     notes.push(`Shrink further: ${commandFor('shrink', file)}`);
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
-  const faults = hasStory(scenario, check) ? neededFaults(scenario) : undefined;
+  const faults = hasStory(scenario, check) ? neededFaults(shrunk) : undefined;
   return { file, scenario: text, isMinimal, changes, cause, view, notes, faults };
 }
 
@@ -107,9 +107,13 @@ export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}
   const end = [...notes, ...(view === undefined ? [] : [`View: ${view}`])];
   // A plug-in's story has the steps of the scenario.
   if (faults !== undefined && file !== undefined)
-    return [...cause, '', `${title} scenario, saved as ${file}`, ...end].map(
-      escapeControlCharacters,
-    );
+    return [
+      ...(isShrunk ? ['After shrinking:'] : []),
+      ...cause,
+      '',
+      `${title} scenario, saved as ${file}`,
+      ...end,
+    ].map(escapeControlCharacters);
   return [
     ...(changes.length === 0 ? [] : [...changes, '']),
     `${title} scenario${file === undefined ? '' : `, saved as ${file}`}:`,

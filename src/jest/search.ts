@@ -33,6 +33,7 @@ import {
   shortenError,
   withReplay,
 } from './seeds';
+import type { Report } from './shrink-failure';
 import { runningScript, type RunningTest } from './test-command';
 import { NOTHING_ASSERTED, watchAssertion } from './watch-assertion';
 
@@ -127,6 +128,7 @@ function prepareSearch(
     return error;
   };
   let repeatPass: (() => AssertionResult) | undefined;
+  let report: Report | undefined;
   const runSeed = ({ seed }: SeedContext): SeedResult => {
     const written = scenarioFor({ seed });
     const runOf = (scenario: Scenario) => runAsWritten(scenario, { seed, events });
@@ -139,28 +141,34 @@ function prepareSearch(
     const run = runSeedSync({ scenario: written, seed }, mode, seedOptions);
     if (run.result.failure === undefined) return run.result;
     const original = run.asserted?.failure;
-    if (original === undefined)
-      throw errorOf(withoutConsole(() => failureLines(written, run, seed, shrink, running())));
+    if (original === undefined) {
+      report = withoutConsole(() => reportFailure(written, run, seed, shrink, running()));
+      throw errorOf(report.lines);
+    }
     const asserted = { ...watched!, written, scenario: run.scenario, seed, run: runOf, repeatPass };
-    const { failure, lines } = shrink
+    const found = shrink
       ? withoutConsole(() =>
           loadShrinker().shrinkFailedAssertion(asserted, original, running().testPath, site.stack),
         )
       : { failure: original, lines: [] };
-    const { check, reason, thrown } = failure;
+    report = found;
+    const { check, reason, thrown } = found.failure;
     const verdict = check === ASSERTION ? 'the assertion failed' : `${check}: failed: ${reason}`;
     const title = prose(`${written.name}, seed ${seed}: ${verdict}`);
     // With the assertion's own error, the test runner shows its diff and source line.
     const error = typeof thrown === 'string' ? errorOf([thrown]) : thrown;
     const isShortened = shrink && !isReplay() && hasStory(written, check);
-    throw appendToError(isShortened ? shortenError(error) : error, [...title, ...lines].join('\n'));
+    throw appendToError(
+      isShortened ? shortenError(error) : error,
+      [...title, ...found.lines].join('\n'),
+    );
   };
   const search = () => {
     const results = new ResultAccumulator();
     // Unlike the other clocks, `uptime` keeps running under fake timers.
     const deadline = process.uptime() + maxMs / 1000;
     for (const [index, seed] of list.entries()) {
-      const run = () => withReplay(runSeed, seed, running) as SeedResult;
+      const run = () => withReplay(runSeed, seed, running, () => report?.needed) as SeedResult;
       results.add(index, isReplay() ? run() : withoutConsole(run));
       if (process.uptime() >= deadline) break;
     }
@@ -181,24 +189,24 @@ function prose(text: string): string[] {
   return wrapLine(escapeControlCharacters(text));
 }
 
-function failureLines(
+function reportFailure(
   written: Scenario,
   { scenario, result }: SeedRun,
   seed: string,
   shrinks: boolean,
   { testPath }: RunningTest,
-): string[] {
+): Report {
   const failure = result.failure!;
   const { check, code, reason, isAsWritten } = failure;
   const verdict = code === UNEXPECTED_PASS ? 'passed (expected to fail)' : 'failed';
   const where = isAsWritten === true ? ' without generated faults' : '';
   const report = shrinks
     ? loadShrinker().shrinkFailure(written, { scenario, seed }, failure, testPath)
-    : [];
+    : { lines: [] };
   const title = `${scenario.name}, seed ${seed}${where}: ${check}: ${verdict}: ${reason}`;
   // The test runner's `expect` throws several colored lines.
   const lines = check === CRASH ? stripVTControlCharacters(title).split('\n') : [title];
-  return [...lines.flatMap(prose), ...report];
+  return { ...report, lines: [...lines.flatMap(prose), ...report.lines] };
 }
 
 /** @param found the results of runs of which none failed, with indexes in place of the seeds */

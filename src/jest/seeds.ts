@@ -77,16 +77,21 @@ export function listOf(seeds: number | readonly string[]): readonly string[] {
   );
 }
 
-/** Calls `body` with a seed. If it throws or rejects, appends the replay command to the error. */
+/**
+ * Calls `body` with a seed. If it throws or rejects, appends the replay command to the error.
+ * @param lastLine returns a line to follow the command, if any
+ */
 export function withReplay(
   body: (context: SeedContext) => unknown,
   seed: string,
   running: () => RunningTest,
+  lastLine?: () => string | undefined,
 ): unknown {
   // By the time a concurrent test fails, another may have started.
   const test = { ...running() };
   const fail = (error: unknown): never => {
-    throw appendToError(error, `Replay: ${replayCommand(seed, test)}`);
+    const lines = [`Replay: ${replayCommand(seed, test)}`, lastLine?.() ?? []];
+    throw appendToError(error, lines.flat().join('\n'));
   };
   executing = test;
   try {

@@ -33,15 +33,21 @@ const MESSAGE_MAX = 300;
 /** The lines that a test runner adds to a report, such as an excerpt of the source. */
 const RUNNER_LINES = 4;
 
+export interface Report {
+  readonly lines: readonly string[];
+  /** For a failure of user code, the sentence that names the faults that it needs. */
+  readonly needed?: string | undefined;
+}
+
 /** Returns no lines if the failure cannot be shrunk, such as a check that passed unexpectedly. */
 export function shrinkFailure(
   written: Scenario,
   { scenario, seed }: SeededScenario,
   failure: FailureIdentity,
   testPath: string | undefined,
-): readonly string[] {
+): Report {
   const shrunk = finish(shrink(scenario, seed, failure, SEARCH_EFFORT), seed);
-  if (shrunk === undefined) return [];
+  if (shrunk === undefined) return { lines: [] };
   const changes = changeLines(written, scenario, shrunk.scenario);
   return report(
     {
@@ -63,7 +69,7 @@ export function shrinkFailedAssertion(
   original: AssertionFailure,
   testPath: string | undefined,
   callStack: string,
-): { readonly failure: AssertionFailure; readonly lines: readonly string[] } {
+): Report & { readonly failure: AssertionFailure } {
   const { written, scenario: whole, seed } = asserted;
   const result = shrinkAssertion(asserted, original);
   const isShrunk = typeof result !== 'string';
@@ -96,7 +102,7 @@ export function shrinkFailedAssertion(
     ...causeOf({ scenario, seed }, { linesTaken }),
   ];
   const found = { scenario, seed, isMinimal, check, changes, cause };
-  return { failure, lines: report(found, testPath, { isShrunk }) };
+  return { failure, ...report(found, testPath, { isShrunk }) };
 }
 
 /** Returns the start of a failure's message as one line. Long lines are dumps of the values. */
@@ -127,12 +133,12 @@ function report(
   shrunk: Parameters<typeof createReproducer>[0],
   testPath: string | undefined,
   options?: Parameters<typeof reproducerLines>[1],
-): string[] {
+): Report {
   const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
   const commandFor = (name: string, file: string) => `npx ringsim ${name} ${file}`;
   const reproducer = createReproducer({ ...shrunk, scenario }, commandFor);
-  const needed = reproducer.faults ? [describeNeeded(reproducer.faults)] : [];
-  return ['', ...reproducerLines(reproducer, options), ...needed];
+  const needed = reproducer.faults && describeNeeded(reproducer.faults);
+  return { lines: ['', ...reproducerLines(reproducer, options)], needed };
 }
 
 /**

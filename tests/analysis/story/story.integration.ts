@@ -126,6 +126,7 @@ test.search(until('50ms'), { seeds: 1, events: 'messages' }, (run) => {
   expect(search).toMatch(/at .*a\.test\.js:\d+/);
   expect(search).not.toMatch(/core\.js|evalmachine/);
   const [report = ''] = search!.split(/\n +at /);
+  expect(report).toMatch(/\nReplay: .*\nFaults needed: none\.$/s);
   expect(report).toMatch(/\d+ more lines.*pass \{count: \d+\} from n1/s);
   expect(report.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
 }, 120_000);
@@ -189,4 +190,131 @@ workload:
 expect: [linearizable]`;
   const text = output(code, yaml, 'run mine.yaml --no-logs');
   expect(text).toMatch(/stored: "new" → "old".*Left out/s);
+});
+
+test("a run's report starts with the cause, and leaves room for a long summary", () => {
+  const idle = Array.from({ length: 12 }, (_, i) => `{ at: ${i + 1}ms, start: n1 }`);
+  const yaml = yamlOf(2, `expect: [invariants]\nfaults: [${idle.join()}]`).replace('5s', '70ms');
+  const lines = output(COUNTER, yaml, 'run mine.yaml --no-logs').trimEnd().split('\n');
+  expect(lines[2]).toBe('isLow failed (mine.js:18)');
+  expect(lines.length).toBeLessThanOrEqual(REPORT_LINES_MAX);
+});
+
+test('the write of a nested value that the property read outlasts later writes beside it', () => {
+  const code = `module.exports = require('ringsim').protocol({ name: 'nested', create() {
+    const counts = { debt: 0, noise: 0, done: 0 };
+    setTimeout(() => (counts.debt = 7), 10);
+    setInterval(() => counts.noise++, 20);
+    setTimeout(() => (counts.done = 1), 3010);
+    return { inspect: () => ({ counts }) };
+  }, invariants: { paid(nodes) { const { debt, done } = nodes.get('n1').counts; return !(done && debt) } } });`;
+  const text = output(code, yamlOf(1, 'expect: [invariants]'), 'run mine.yaml --no-logs');
+  expect(text).toContain('mine.js:3 counts.debt: 0 → 7');
+});
+
+test('the values that a property read are whole if they fit, and else cut between items', () => {
+  const reportOf = (length: number) => {
+    const code = `module.exports = require('ringsim').protocol({ name: 'list', create: () => ({
+      inspect: () => ({ seen: Object.fromEntries(Array.from({ length: ${length} }, (_, i) => ['node' + i, [1, 2, 3, 4, 5]])) }),
+    }), invariants: { isEmpty: (nodes) => !nodes.get('n1').seen } });`;
+    return output(code, yamlOf(1), 'run mine.yaml --no-logs').replaceAll('\n', '');
+  };
+  expect(reportOf(4)).toContain('node3: [1, 2, 3, 4, 5]}.');
+  expect(reportOf(40)).toMatch(/It read seen: n1 \{node0: \[1, 2, 3, 2 more\], .*, \.\.\./);
+});
+
+test('a schedule has times only if a timer overtakes one of its messages', () => {
+  const code = `module.exports = require('ringsim').protocol({ name: 'late', messages: { knock: {} }, create(host) {
+    let [isOpen, isHeard] = [false, false];
+    setTimeout(() => (host.self === 1 ? host.send(2, { kind: 'knock' }) : (isOpen = true)), 100 * host.self);
+    return { onMessage: () => void (isHeard = true), inspect: () => ({ isOpen, isHeard }) };
+  }, invariants: { apart: (nodes) => [...nodes.values()].every((n) => !(n.isOpen && n.isHeard)) } });`;
+  const [wake, deliver] = ['{ wake: n2 }', '{ deliver: knock, from: n1, to: n2 }'];
+  const reportOf = (...steps: string[]) => {
+    const yaml = yamlOf(2, `schedule: { steps: [{ wake: n1 }, ${steps.join()}] }`);
+    return output(code, yaml, 'run mine.yaml --no-logs');
+  };
+  expect(reportOf(wake, deliver)).toMatch(/^ 3 \d+ ms n2 knock from n1/m);
+  expect(reportOf(deliver, wake)).toMatch(/^ 2 n2 knock from n1/m);
+});
+
+test('a power failure says what it lost, and a handler has its line after a disk operation', () => {
+  const code = `const fs = require('fs');
+  module.exports = require('ringsim').protocol({ name: 'saver', async create(host) {
+    let isSaved = fs.existsSync('/tmp/state');
+    if (host.boot === 1) setTimeout(async () => {
+      await fs.promises.writeFile('/tmp/new', 'x');
+      await fs.promises.rename('/tmp/new', '/tmp/state');
+      isSaved = true;
+    }, 10);
+    return { inspect: () => ({ isSaved, boot: host.boot }) };
+  }, invariants: { durable: (nodes) => [...nodes.values()].every((n) => n.isSaved || n.boot === 1) } });`;
+  const crash = 'faults: [{ at: 1s, crash: { nodes: n1, restartAfter: 1ms, unsynced: lost } }]';
+  const yaml = yamlOf(1, `disk: { latency: 2ms }\n${crash}`);
+  const text = output(code, yaml, 'run mine.yaml --no-logs').replaceAll('\n', '');
+  expect(text).toContain('mine.js:7 isSaved: false → true');
+  expect(text).toContain('the rename of new to state (directory not synced)');
+});
+
+test.each([
+  ['delay', 'setTimeout(() => {}, 50);', 'isStale = true'],
+  [
+    'delay, pause',
+    'setTimeout(() => (isExpired = true), 50);',
+    'isStale = !isExpired && Date.now() - start > 200',
+  ],
+])(
+  'a search names only the faults that the failure needs: %s',
+  (faults, timer, onSecond) => {
+    const code = `module.exports = require('ringsim').protocol({ name: 'pair', messages: { a: {}, b: {} },
+      tolerates: ['delay', 'partition', 'pause'],
+      create(host) {
+        const start = Date.now();
+        let isStale = false, isExpired = false, hasA = false;
+        if (host.self === 2) ${timer}
+        else { host.send(2, { kind: 'a' }); setTimeout(() => host.send(2, { kind: 'b' }), 300); }
+        return {
+          onMessage(_, { kind }) { if (kind === 'a') hasA = true; else if (!hasA) ${onSecond}; },
+          inspect: () => ({ isStale }),
+        };
+      },
+      invariants: { fresh: (nodes) => !nodes.get('n2')?.isStale } });`;
+    const command = 'search mine.yaml --fault-kinds delay,partition,pause --fail-fast --jobs 1';
+    expect(output(code, yamlOf(2), command)).toContain(`Faults needed: ${faults}.`);
+  },
+  120_000,
+);
+
+test('the replay of a generated run that throws does not warn about its checks', () => {
+  const code = ELECTION.replace("console.log('asked by', from);", 'if (from < votedFor) null.x;');
+  const text = output(code, yamlOf(3), 'search mine.yaml --faults --fail-fast --jobs 1');
+  expect(text).toContain('After shrinking:\nThe run crashed');
+  const { stdout, stderr } = a.here.run(.../Replay: \S+ (.*)/.exec(text)![1]!.split(' '));
+  expect(stdout).toContain('The run crashed');
+  expect(stderr).not.toContain('warning');
+}, 120_000);
+
+test.each([
+  ['', false],
+  [', unsynced: lost', true],
+])('an unsynced append is pointed out only before a power failure%s', (unsynced, isShown) => {
+  const code = `module.exports = require('ringsim').protocol({ name: 'log', records: { mark: {} }, create(host) {
+    let isMarked = false;
+    setTimeout(() => ((isMarked = true), host.disk.append({ kind: 'mark' })), 10);
+    return { inspect: () => ({ isMarked, boot: host.boot }) };
+  }, invariants: { kept: (nodes) => [...nodes.values()].every((n) => n.isMarked || n.boot === 1) } });`;
+  const crash = `faults: [{ at: 1s, crash: { nodes: n1, restartAfter: 1ms${unsynced} } }]`;
+  const text = output(code, yamlOf(1, crash), 'run mine.yaml --no-logs');
+  expect(text).toContain('isMarked: false → true');
+  expect(text.includes('not synced')).toBe(isShown);
+});
+
+test('a message that the end of a schedule drops counts as a loss', () => {
+  const code = `module.exports = require('ringsim').protocol({ name: 'once', messages: { hello: {} }, create(host) {
+    let isGreeted = host.self === 1;
+    if (host.self === 1) setTimeout(() => host.send(2, { kind: 'hello' }), 10);
+    return { onMessage: () => void (isGreeted = true), inspect: () => ({ isGreeted }) };
+  }, settleTime: '1s', eventually: { greeted: (nodes) => nodes.get('n2').isGreeted } });`;
+  const yaml = yamlOf(2, 'schedule: { until: 1s, steps: [] }');
+  expect(output(code, yaml, 'shrink mine.yaml')).toMatch(/Faults\s+needed:\s+loss,\s+delay\./);
 });

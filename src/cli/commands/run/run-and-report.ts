@@ -52,6 +52,8 @@ import type { FaultMode } from '../../../search/saved-search';
 
 /** A story takes several replays, so a longer run leaves it to `explain`. */
 const TOLD_EVENTS_MAX = 1_000_000;
+/** The lines of figures and verdicts that fit on a screen with the longest story. */
+const USUAL_LINES = 8;
 
 export interface ReportFlags {
   readonly files: readonly string[];
@@ -81,8 +83,11 @@ export interface Runner {
     seed: string,
     sinks: readonly EventSink[],
   ): Application | Promise<Application>;
-  /** Returns the steps behind a plug-in's failed check or, without `check`, its exception. */
-  tell?(seeded: SeededScenario, check?: string): Promise<readonly string[]>;
+  /**
+   * Returns the steps behind a plug-in's failed check or, without `check`, its exception.
+   * @param linesTaken the lines that the report has beyond the usual ones
+   */
+  tell?(seeded: SeededScenario, check?: string, linesTaken?: number): Promise<readonly string[]>;
   /** Processes about `maxEvents` events, and returns whether the run is complete. */
   advance(application: Application, maxEvents: number): boolean | Promise<boolean>;
   /** Returns the lines that say why each of these tests of the course lost points. */
@@ -164,13 +169,13 @@ async function runOne(
   try {
     saver = runner.createSaver?.({ scenario, seed }, files);
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
-    const tell = async (check?: string) =>
-      isShown && runner.tell ? runner.tell({ scenario, seed }, check) : [];
+
     const recorded = await record(runner, scenario, seed, files, saver, isShown).catch(
       async (error: unknown) => {
         // An exception of a plug-in is the cause of the error that reports it.
-        if (error instanceof InputError && error.cause)
-          for (const line of await tell()) printLine(line);
+        const isTold = isShown && error instanceof InputError && error.cause !== undefined;
+        const story = isTold ? await runner.tell?.({ scenario, seed }) : undefined;
+        if (story?.length) printLine(`\n${story.join('\n')}\n`);
         throw error;
       },
     );
@@ -187,13 +192,8 @@ async function runOne(
     };
     files.commit();
     saver?.commit();
-    const { expected: all = [] } = recorded.evaluation;
-    const failed = all.filter(({ verdict }) => verdict.verdict === 'fail');
-    const { verdict } = failed.find(({ result }) => result === 'fail') ?? failed[0] ?? {};
-    const isShort = recorded.run.counts.events <= TOLD_EVENTS_MAX;
-    const story = verdict && isShort ? await tell(verdict.check) : [];
     if (!flags.json)
-      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? [], story);
+      await printReport(report, scenario, flags, runner, saver?.summaryLines() ?? []);
     const { evaluation, ...fields } = report;
     const { grade, expected, result } = evaluation;
     const outcome = grade === undefined ? { expected } : { grade };
@@ -263,30 +263,47 @@ async function record(
   };
 }
 
+function figureLines(report: Report, written: readonly string[]): string[] {
+  const { run, operations, wallSeconds, measures, evaluation } = report;
+  const limits = (evaluation.expected ?? []).flatMap(({ verdict, result }) => {
+    const hasLimits = verdict.check === 'appsPass' || verdict.isSampled === true;
+    const isPass = verdict.verdict === 'pass' && result === 'pass';
+    return hasLimits && isPass ? `${verdict.check}: passed: ${verdict.reason}` : [];
+  });
+  return [
+    ...summaryLines(run, operations, wallSeconds, measures),
+    ...randomValueLines(report.drawn),
+    ...written,
+    ...limits.map(escapeControlCharacters),
+  ];
+}
+
+/** Prefers a check that failed unexpectedly. */
+function checkToTell({ run, evaluation: { expected = [] } }: Report): string | undefined {
+  if (run.counts.events > TOLD_EVENTS_MAX) return undefined;
+  const failed = expected.filter(({ verdict }) => verdict.verdict === 'fail');
+  return (failed.find(({ result }) => result === 'fail') ?? failed[0])?.verdict.check;
+}
+
 async function printReport(
   report: Report,
   scenario: Scenario,
   flags: ReportFlags,
   runner: Runner,
   written: readonly string[],
-  story: readonly string[],
 ): Promise<void> {
   const color = await loadColors();
   const { result, summary, unmet } = report.evaluation;
-  if (!flags.quiet) {
-    printLine('');
-    const { run, operations, wallSeconds, measures } = report;
-    const figures = summaryLines(run, operations, wallSeconds, measures);
-    for (const line of [...figures, ...randomValueLines(report.drawn), ...written]) printLine(line);
-    for (const { verdict, result } of report.evaluation.expected ?? []) {
-      const hasLimits = verdict.check === 'appsPass' || verdict.isSampled === true;
-      if (hasLimits && verdict.verdict === 'pass' && result === 'pass')
-        printLine(escapeControlCharacters(`${verdict.check}: passed: ${verdict.reason}`));
-    }
+  const idle = ineffectiveStepLines(report.idleSteps).map(escapeControlCharacters);
+  const figures = flags.quiet ? [] : figureLines(report, written);
+  const check = flags.quiet ? undefined : checkToTell(report);
+  if (check !== undefined) {
+    const linesTaken = Math.max(0, figures.length + idle.length + unmet.length - USUAL_LINES);
+    const story = await runner.tell?.({ scenario, seed: report.run.seed }, check, linesTaken);
+    if (story?.length) printLine(`\n${story.join('\n')}`);
   }
-  for (const line of story) printLine(line);
-  for (const line of ineffectiveStepLines(report.idleSteps))
-    printLine(escapeControlCharacters(line));
+  if (!flags.quiet) printLine('');
+  for (const line of [...figures, ...idle]) printLine(line);
   const failuresFirst = unmet.toSorted((a, b) => Number(a.isUndecided) - Number(b.isUndecided));
   // With --quiet, the points in the last line stand for the course's tests.
   if (scenario.rubric === undefined) for (const { line } of failuresFirst) printLine(line);

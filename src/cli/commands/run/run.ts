@@ -117,7 +117,6 @@ export interface RunFlags extends ReportFlags {
   readonly saveOptions: SaveOptions;
 }
 
-const SUMMARY_LINES = 4;
 const LEVELS = Object.keys(EVENT_LEVELS) as EventLevel[];
 
 async function runCommand(flags: RunFlags): Promise<number> {
@@ -142,6 +141,8 @@ async function runCommand(flags: RunFlags): Promise<number> {
     prepare: async (seeded) => {
       if (flags.faults === 'none') return seeded;
       const generated = await withGeneratedFaults(seeded, flags.faults);
+      // A run that throws evaluates no checks.
+      if (generated.crashTick !== undefined) return generated;
       const { withOmittedChecks } = await import('../../../search/generate/checks.js');
       const { expect = [], expectFailure = [] } =
         withOmittedChecks(seeded.scenario, generated.scenario) ?? {};
@@ -151,12 +152,12 @@ async function runCommand(flags: RunFlags): Promise<number> {
     },
     createSaver: (seeded, files) => new RunSaver(seeded, flags.saveOptions, files, flags.files),
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
-    tell: async (seeded, check = 'crash') => {
+    tell: async (seeded, check = 'crash', linesTaken = 0) => {
       if (pluginsIn(seeded.scenario.cluster).length === 0) return [];
       const { hasStory } = await import('../../../analysis/story/story.js');
       if (!hasStory(seeded.scenario, check)) return [];
       const { causeOf } = await import('../../../search/cause.js');
-      return ['', ...causeOf(seeded, { check, linesTaken: SUMMARY_LINES }), ''];
+      return causeOf(seeded, { check, linesTaken });
     },
     start: startRun,
     advance,

@@ -127,7 +127,7 @@ async function shrinkAndReport(
   const end = signal.aborted ? 'Interrupted' : 'Done';
   const [before, after] = [describeSize(scenario), describeSize(shrunk.scenario)];
   const became = `${end}: ${before === after ? 'the scenario still has' : `reduced ${before} to`} ${after}.`;
-  const needed = isOfPlugin ? ` ${describeNeeded(neededFaults(shrunk.scenario))}` : '';
+  const needed = isOfPlugin ? ` ${describeNeeded(neededFaults(shrunk))}` : '';
   printProse(escapeControlCharacters(became + needed), `Rerun: ${again}`);
   return signal.aborted ? (signal.reason as number) : 0;
 }
