@@ -14,7 +14,7 @@ import type { Passes, PassResult } from '../explain/passes';
 import { type Call, CallGraph } from '../explain/slice/call-graph';
 import { watchChanges } from '../explain/slice/state-changes';
 import { sectionOf } from '../explain/types';
-import { describeSteps } from './describe-steps';
+import { describeSteps, type StepContext } from './describe-steps';
 import { type Ending, findEnding, PROPERTIES } from './ending';
 import { isFault, selectCalls } from './select-calls';
 import { SourceFinder } from './source-finder';
@@ -79,8 +79,13 @@ export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
   return { headline, source, reads, steps, stuck: stuck && withSources(stuck, steps) };
 }
 
+type RecordedCalls = Pick<StepContext, 'graph' | 'changesOf'> & Pick<PassResult, 'plan'>;
+
 /** Records the faults, and the handler calls near the ending's events with the changes they made. */
-function* recordCalls(scenario: Scenario, { anchors, near, idle, last, eventCount }: Ending) {
+function* recordCalls(
+  scenario: Scenario,
+  { anchors, near, idle, last, eventCount }: Ending,
+): Passes<RecordedCalls> {
   const graph = new CallGraph([...anchors, ...near, ...idle, Math.min(last, eventCount)]);
   const on = (view: EventView) => {
     // The handler of the last event still has its effects.
@@ -96,7 +101,7 @@ function* recordCalls(scenario: Scenario, { anchors, near, idle, last, eventCoun
     (id, each) => changes.set(id, each.changes),
   );
   const sinks = [{ kinds: EVENT_LEVELS.messages, on }, ...watching.sinks];
-  const { plan }: PassResult = yield { ...watching, sinks };
+  const { plan } = yield { ...watching, sinks };
   const changesOf = ({ trigger, effects }: Call) =>
     [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
   return { graph, changesOf, plan };
