@@ -53,7 +53,7 @@ export function describeInjected({ faults, events }: Coverage): string {
   if (injected.length === 0) {
     const fix = hasApps
       ? 'a program without mustFinish must make calls before any program with it starts'
-      : 'choose some with --fault-kinds, or list them under `faults` in a test';
+      : 'run more seeds, or choose faults with --fault-kinds or under `faults` in a test';
     return `The search is undecided, because it injected no fault; ${fix}.`;
   }
   const inCluster = listKinds(namesOf(injected.filter(({ kind }) => !(kind in APP_KINDS))));
