@@ -2,6 +2,7 @@
 
 import type { Passes } from '../analysis/explain/passes';
 import { runPasses } from '../application/explain-run';
+import { runLimits, withRunLimits } from '../application/run-limits';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { hasEffect } from '../scenario/model/fault-traits';
@@ -10,6 +11,7 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from './failure-identity';
 import { runSeedSync } from './seed-run';
+import { HANDLER_MS } from './shrink/trials';
 
 export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[] {
   const { faults, schedule } = scenario;
@@ -58,12 +60,15 @@ function losesAtEnd(scenario: Scenario, seed: string): boolean {
 function needsLateTimers(scenario: Scenario, seed: string): boolean {
   if (scenario.schedule?.pause !== true) return false;
   const { pause: _pause, wakeOnly: _wakeOnly, ...schedule } = scenario.schedule;
-  const [late, punctual] = [scenario, { ...scenario, schedule }].map((each) => {
-    const { result } = withoutConsole(() => runSeedSync({ scenario: each, seed }, 'none'));
-    const unmet = result.failure ?? result.undecided;
+  const outcomeOf = (each: Scenario) => {
+    const { failure, undecided } = runSeedSync({ scenario: each, seed }, 'none').result;
+    const unmet = failure ?? undecided;
     return unmet && identityKey(unmet);
-  });
-  return late !== punctual;
+  };
+  // With other timing, a handler may never return.
+  return withRunLimits(HANDLER_MS.plugins, runLimits.events, () =>
+    withoutConsole(() => outcomeOf(scenario) !== outcomeOf({ ...scenario, schedule })),
+  );
 }
 
 export function describeNeeded(kinds: readonly FaultKindName[]): string {

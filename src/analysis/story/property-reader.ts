@@ -8,13 +8,14 @@ import type { PluginSink, PropertyMonitor } from '../../plugins/running/property
 import { nodeName } from '../../host/base/address';
 import { formatValue } from '../explain/format/message-fields';
 import { formatState, snapshotOf } from '../explain/format/state-diff';
+import { isObject, NestedReads } from './nested-reads';
 import type { Read, Story } from './types';
 
 /** About four lines. */
 const WHOLE_WIDTH_MAX = 280;
 
 interface Findings extends Pick<Story, 'source' | 'reads'> {
-  /** The innermost fields of plain objects that the property read, as in `n1 votes.yes`. */
+  /** The innermost fields that the property read, as in `n1 votes.yes`. */
   readonly leaves: readonly string[];
 }
 
@@ -58,20 +59,18 @@ function trace(property: Property, ...[, run]: Parameters<Property>): Findings {
   const reads = new Map<string, Record<string, unknown>>();
   const note = (path: string, node: string, value: unknown) =>
     reads.set(path, { ...reads.get(path), [node]: snapshotOf(value) });
-  const leaves = new Set<string>();
-  const watched = (node: string, object: unknown, prefix = ''): unknown => {
-    if (!isPlain(object)) return (note('state', node, object), object);
+  const nested = new NestedReads();
+  const watched = (node: string, state: unknown) => {
+    if (!isObject(state)) return (note('state', node, state), state);
     const get = (_: object, key: string | symbol) => {
-      const value: unknown = Reflect.get(object, key);
+      const value: unknown = Reflect.get(state, key);
       if (typeof key !== 'string' || typeof value === 'function') return value;
-      if (prefix === '') note(key, node, value);
-      // The proxy of a frozen object must return its very members.
-      if (isPlain(value) && !Object.isFrozen(object))
-        return watched(node, value, `${prefix}${key}.`);
-      leaves.add(`${node} ${prefix}${key}`);
+      // A second snapshot would count as a read of every nested field.
+      if (!(node in (reads.get(key) ?? {}))) note(key, node, value);
+      nested.watch(value, `${node} ${key}`);
       return value;
     };
-    return new Proxy(object, { get });
+    return new Proxy(state, { get });
   };
   const errorOf = (...args: Parameters<Property>) => {
     try {
@@ -83,17 +82,14 @@ function trace(property: Property, ...[, run]: Parameters<Property>): Findings {
   const states = [...run.byAddress].sort(([a], [b]) => a - b);
   const byAddress = new Map(states.map(([n, each]) => [n, watched(nodeName(n), each)]));
   errorOf(new Map([...byAddress].map(([n, each]) => [nodeName(n), each])), { ...run, byAddress });
+  const leaves = nested.finish();
   // Both kinds of plug-in locate an exception, so the first use of the states throws one.
   const get = () => {
     throw new Error();
   };
   const trap = new Proxy(new Map<never, never>(), { get });
   const source = sourceOfError(errorOf(trap, { ...run, byAddress: trap }));
-  return { source, reads: formatReads(reads), leaves: [...leaves] };
-}
-
-function isPlain(value: unknown): value is object {
-  return Object.prototype.toString.call(value) === '[object Object]';
+  return { source, reads: formatReads(reads), leaves };
 }
 
 /** Any item may be the one that broke the property, so the values are whole if they all fit. */

@@ -318,3 +318,29 @@ test('a message that the end of a schedule drops counts as a loss', () => {
   const yaml = yamlOf(2, 'schedule: { until: 1s, steps: [] }');
   expect(output(code, yaml, 'shrink mine.yaml')).toMatch(/Faults\s+needed:\s+loss,\s+delay\./);
 });
+
+test('tracing a property keeps the identity and the private fields of nested objects', () => {
+  const code = `class Log { #size = 2; size() { return this.#size; } }
+  module.exports = require('ringsim').protocol({ name: 'jobs', create() {
+    const job = { id: 1 }, state = { current: job, queue: [job], log: new Log(), limit: 2 };
+    setTimeout(() => state.limit--, 10);
+    return { inspect: () => state };
+  }, invariants: { fits: (nodes) => [...nodes.values()].every((n) => !n.queue.includes(n.current) || n.log.size() <= n.limit) } });`;
+  const text = output(code, yamlOf(1), 'run mine.yaml --no-logs');
+  expect(text).toContain('It read limit: n1 1.');
+});
+
+test('a handler that hangs unless its timer is late does not hang the report', () => {
+  const code = `module.exports = require('ringsim').membershipProtocol({
+    name: 'late', ownsNode: true, messages: { knock: {} },
+    create(host) {
+      let isHeard = false;
+      if (host.self === 1) host.setTimer(100, () => host.send(2, { kind: 'knock' }));
+      else host.setTimer(50, () => { while (!isHeard); });
+      return { onMessage: () => void (isHeard = true), inspect: () => ({ isHeard }) };
+    },
+    invariants: { quiet: (nodes) => !nodes.get('n2')?.isHeard } });`;
+  const steps = '[{ wake: n1 }, { deliver: knock, from: n1, to: n2 }]';
+  const yaml = yamlOf(2, `schedule: { pause: true, wakeOnly: true, steps: ${steps} }`);
+  expect(output(code, yaml, 'shrink mine.yaml')).toMatch(/Faults\s+needed:\s+delay,\s+pause\./);
+}, 120_000);
