@@ -56,7 +56,7 @@ test('the bundle calls import(), which fails in cached code, only for replay and
 // One other character, as in a regular expression, makes V8 keep the source in twice the memory.
 test.each(['ringsim.js', 'course.js', 'core.js'])('the bundle %s is ASCII', (name) => {
   const bundle = readFileSync(join(ROOT, 'dist', name), 'utf8');
-  expect(bundle.match(/.{0,40}\P{ASCII}/u)?.[0]).toBeUndefined();
+  expect(/.{0,40}\P{ASCII}/u.exec(bundle)?.[0]).toBeUndefined();
 });
 
 test.each([
