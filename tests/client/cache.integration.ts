@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { type Client, type ClientCacheOptions, connect } from '../../src/client';
 import { APPLICATION, tempDirectoryPerTest } from '../support/cli-program';
-import { killClusters, startCluster } from '../support/cluster-command';
+import { stopClusters, startCluster } from '../support/cluster-command';
 import { freePorts } from '../support/free-port';
 import { until } from '../support/node-client';
 
@@ -13,9 +13,9 @@ const HOUR_MS = 3_600_000;
 const a = tempDirectoryPerTest();
 const cleanUps: (() => void)[] = [];
 
-afterEach(() => {
+afterEach(async () => {
   for (const cleanUp of cleanUps.splice(0)) cleanUp();
-  killClusters();
+  await stopClusters();
 });
 
 async function clientOf(port: number, cache?: ClientCacheOptions): Promise<Client> {

@@ -7,7 +7,7 @@ import { Redis } from 'ioredis';
 import { connect } from '../../src/client';
 import { RespClient } from '../../src/server/client/resp-client';
 import { APPLICATION, tempDirectoryPerTest } from '../support/cli-program';
-import { killClusters, startCluster } from '../support/cluster-command';
+import { stopClusters, startCluster } from '../support/cluster-command';
 import { freePorts } from '../support/free-port';
 import { until } from '../support/node-client';
 
@@ -21,10 +21,10 @@ const a = tempDirectoryPerTest();
 const nodes: ChildProcess[] = [];
 const cleanUps: (() => void)[] = [];
 
-afterEach(() => {
+afterEach(async () => {
   for (const cleanUp of cleanUps.splice(0)) cleanUp();
   for (const node of nodes.splice(0)) node.kill('SIGKILL');
-  killClusters();
+  await stopClusters();
 });
 
 /** Starts a node outside the `cluster` command, and waits until it serves clients. */

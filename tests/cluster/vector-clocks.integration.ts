@@ -8,7 +8,7 @@ import { type Client, connect } from '../../src/client';
 import { PROTO_FILE } from '../../src/io/bundled-proto';
 import { loadDefinitions } from '../../src/server/grpc/messages';
 import { TempDirectory } from '../support/cli-program';
-import { killClusters, startCluster } from '../support/cluster-command';
+import { stopClusters, startCluster } from '../support/cluster-command';
 import { freePorts } from '../support/free-port';
 import { call } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
@@ -75,9 +75,9 @@ beforeAll(async () => {
   await start();
 });
 
-afterAll(() => {
+afterAll(async () => {
   client.close();
-  killClusters();
+  await stopClusters();
   here.remove();
 });
 

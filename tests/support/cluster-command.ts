@@ -31,7 +31,8 @@ export function startCluster(
   return { program, lines, printed };
 }
 
-/** Kills the commands that are still running. Their nodes exit with them. */
-export function killClusters(): void {
-  for (const program of programs.splice(0)) program.kill('SIGKILL');
+/** Stops the commands that are still running. Once they have exited, no node writes any files. */
+export async function stopClusters(): Promise<void> {
+  const running = programs.splice(0).filter((program) => program.kill('SIGTERM'));
+  await Promise.all(running.map((program) => once(program, 'exit')));
 }

@@ -7,7 +7,7 @@ import { type RedisReply, RedisStore } from 'rate-limit-redis';
 import { RateLimiterRedis, RateLimiterRes } from 'rate-limiter-flexible';
 import { Mutex } from 'redis-semaphore';
 import { TempDirectory } from '../../support/cli-program';
-import { killClusters, startCluster } from '../../support/cluster-command';
+import { stopClusters, startCluster } from '../../support/cluster-command';
 import { freePorts } from '../../support/free-port';
 import { call } from '../../support/node-client';
 import { LOOPBACK } from '../../support/real-nodes';
@@ -117,8 +117,8 @@ afterEach(() => {
   for (const client of clients.splice(0)) client.disconnect();
 });
 
-afterAll(() => {
-  killClusters();
+afterAll(async () => {
+  await stopClusters();
   here.remove();
 });
 

@@ -7,14 +7,14 @@ import { planNodes } from '../../../../src/cli/commands/cluster/cluster-plan';
 import { writeIdentity } from '../../../../src/server/host/identity-file';
 import { runCli } from '../../../support/run-cli';
 import { type TempDirectory, tempDirectoryPerTest } from '../../../support/cli-program';
-import { killClusters, startCluster } from '../../../support/cluster-command';
+import { stopClusters, startCluster } from '../../../support/cluster-command';
 import { freePorts } from '../../../support/free-port';
 
 const a = tempDirectoryPerTest();
 
 afterEach(() => jest.restoreAllMocks());
 
-afterAll(killClusters);
+afterAll(stopClusters);
 
 /** Writes the identity file of a node with the given peers. */
 function store(

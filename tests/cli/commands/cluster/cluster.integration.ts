@@ -1,13 +1,13 @@
 import { once } from 'node:events';
 import { RespClient } from '../../../../src/server/client/resp-client';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
-import { killClusters, startCluster } from '../../../support/cluster-command';
+import { stopClusters, startCluster } from '../../../support/cluster-command';
 import { freePorts } from '../../../support/free-port';
 import { runCli } from '../../../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
-afterAll(killClusters);
+afterAll(stopClusters);
 
 async function isListening(port: number): Promise<boolean> {
   try {
