@@ -26,7 +26,7 @@ import {
   stop,
 } from '../../runtime/process/execution';
 import { microtasks, ticks } from '../../runtime/process/jobs';
-import { unhandledRejections } from '../../runtime/process/promise';
+import { unhandledRejections } from '../../runtime/process/language/promise';
 import {
   monotonicMs,
   resetImmediates,
@@ -35,7 +35,7 @@ import {
   timers,
 } from '../../runtime/process/timers';
 import { loading } from '../../runtime/process/unsupported';
-import { format } from '../../runtime/process/util';
+import { format } from '../../runtime/process/utilities/util';
 
 /** The boot whose code is running. */
 export let current: Boot;

@@ -3,7 +3,7 @@
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
 import { UNNAMED_DATAGRAM } from '../running/async-api';
-import { lookup } from '../../runtime/process/dns';
+import { lookup } from '../../runtime/process/net/dns';
 import { callHost, execution, unsupported } from '../../runtime/process/execution';
 import { nextTick } from '../../runtime/process/jobs';
 import {

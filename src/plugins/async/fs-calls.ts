@@ -5,7 +5,7 @@
  */
 
 import { Buffer } from 'buffer';
-import { stderr, stdout } from '../../runtime/process/console';
+import { stderr, stdout } from '../../runtime/process/utilities/console';
 import { unsupported } from '../../runtime/process/execution';
 import type { DiskError } from '../../simulation/disk';
 import { Directory, type Entry, SimulatedFile } from '../../simulation/file-system';

@@ -9,7 +9,7 @@
 import { isSame, propertyOf, setProperty } from '../../runtime/built-ins';
 import { changesSoFar, changing } from '../../runtime/process/built-in-changes';
 import { program as compiled } from '../../runtime/process/current-realm';
-import { generatedCode } from '../../runtime/process/function';
+import { generatedCode } from '../../runtime/process/language/function';
 import { microtasks, ticks } from '../../runtime/process/jobs';
 import type { LibraryCache } from '../../runtime/process-types';
 import { current } from './boot';

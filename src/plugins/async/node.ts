@@ -17,7 +17,7 @@ import {
   execution,
   siteWithCallers,
 } from '../../runtime/process/execution';
-import { VirtualPromise } from '../../runtime/process/promise';
+import { VirtualPromise } from '../../runtime/process/language/promise';
 import { addressOf, ipOf } from './addresses';
 import { type Boot, current } from './boot';
 import { copy } from './copy';

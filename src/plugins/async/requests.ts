@@ -3,7 +3,7 @@
 import { REPLY_SUFFIX, type RequestDeclarations, type RequestHandlers } from '../running/async-api';
 import type { PluginTime } from '../running/plugin-time';
 import { callHost, currentSite } from '../../runtime/process/execution';
-import { VirtualPromise } from '../../runtime/process/promise';
+import { VirtualPromise } from '../../runtime/process/language/promise';
 import { current } from './boot';
 import { copy, copyInto } from './copy';
 

@@ -34,7 +34,10 @@ export const RUNTIME_BUILD: BuildOptions = {
   // This platform resolves `buffer`, `events` and the like to the npm packages of those names.
   platform: 'browser',
   // The main file of readable-stream exports `Readable` where Node.js exports `Stream`.
-  alias: { stream: 'readable-stream/lib/stream', qs: './src/runtime/process/querystring.ts' },
+  alias: {
+    stream: 'readable-stream/lib/stream',
+    qs: './src/runtime/process/utilities/querystring.ts',
+  },
   define: { 'process.env.NODE_ENV': '"production"' },
   // readable-stream must use the virtual `process`, not the npm package.
   external: ['process/'],

@@ -5,14 +5,14 @@ import { captureAdvice } from './advice';
 import { applyBuiltInChanges, type Changes, undoBuiltInChanges } from './built-in-changes';
 import { host } from './current-realm';
 import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
-import { VirtualFunction } from './function';
+import { VirtualFunction } from './language/function';
 import { microtasks, ticks } from './jobs';
-import { unhandledRejections } from './promise';
-import { useSort } from './sort';
-import { reportStuckPromises } from './stuck-promises';
+import { unhandledRejections } from './language/promise';
+import { useSort } from './language/sort';
+import { reportStuckPromises } from './language/stuck-promises';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
 import { stopIfFailedProbe } from './unsupported';
-import { format } from './util';
+import { format } from './utilities/util';
 
 /** The part of `process` that the event loop uses. */
 export const processEvents: EventEmitter & { exitCode?: unknown } = new EventEmitter();

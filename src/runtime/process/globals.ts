@@ -9,19 +9,19 @@ import {
   Event,
   EventTarget,
   MessageEvent,
-} from './abort';
-import { addBase64Url } from './base64url';
+} from './utilities/abort';
+import { addBase64Url } from './utilities/base64url';
 import { share } from './built-in-changes';
-import { virtualConsole } from './console';
-import { random, webCrypto } from './crypto';
-import { DateTimeFormat, VirtualDate } from './date';
-import { VirtualFunction } from './function';
+import { virtualConsole } from './utilities/console';
+import { random, webCrypto } from './utilities/crypto';
+import { DateTimeFormat, VirtualDate } from './language/date';
+import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
-import { portableMath } from './math';
+import { portableMath } from './language/math';
 import { requireModule } from './modules';
 import { performance, virtualProcess } from './process';
-import { VirtualPromise } from './promise';
-import { structuredClone } from './structured-clone';
+import { VirtualPromise } from './language/promise';
+import { structuredClone } from './utilities/structured-clone';
 import { timerFunctions } from './timers';
 import { partialApi, unsupportedApi, withStandIns } from './unsupported';
 
@@ -62,7 +62,7 @@ export function installGlobals(): void {
   for (const name of OF_FETCH) {
     Object.defineProperty(globalThis, name, {
       configurable: true,
-      get: () => share((require('./fetch') as typeof import('./fetch'))[name], name),
+      get: () => share((require('./http/fetch') as typeof import('./http/fetch'))[name], name),
       set: (value: unknown) => Object.defineProperty(globalThis, name, { value, writable: true }),
     });
   }

@@ -3,18 +3,18 @@
 import type { ProcessLink } from '../process-types';
 import type { Probes } from '../realm';
 import { share } from './built-in-changes';
-import { virtualConsole } from './console';
-import { nodeCrypto } from './crypto';
+import { virtualConsole } from './utilities/console';
+import { nodeCrypto } from './utilities/crypto';
 import { host, program } from './current-realm';
-import { dnsPromises, lookup } from './dns';
+import { dnsPromises, lookup } from './net/dns';
 import { handles, turn } from './event-loop';
-import { events } from './events';
+import { events } from './utilities/events';
 import { callHost, siteWithCallers, execution, unsupported } from './execution';
 import { DIRECTORY, performance, virtualPath, virtualProcess } from './process';
-import { timerPromises } from './timer-promises';
+import { timerPromises } from './utilities/timer-promises';
 import { timerFunctions } from './timers';
 import { partialApi, refuseFeature, unsupportedApi, withStandIns } from './unsupported';
-import { util } from './util';
+import { util } from './utilities/util';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -84,8 +84,8 @@ function lazyAssert(load: () => AnyFunction): unknown {
 const isUtf8 = (bytes: Uint8Array) =>
   Buffer.from(Buffer.from(bytes).toString()).equals(Buffer.from(bytes));
 
-const assert = () => (require('./assert') as typeof import('./assert')).assert;
-const files = () => require('./fs') as typeof import('./fs');
+const assert = () => (require('./utilities/assert') as typeof import('./utilities/assert')).assert;
+const files = () => require('./fs/fs') as typeof import('./fs/fs');
 const stream = () => require('stream') as { promises: object };
 
 /** Modules that have all members. */
@@ -110,22 +110,23 @@ export const PARTIAL: Record<string, () => object> = {
   events: () => events,
   fs: () => ({ ...files().fs, promises: requireBuiltIn('fs/promises') }),
   'fs/promises': () => files().fsPromises,
-  http: () => (require('./http') as typeof import('./http')).http,
+  http: () => (require('./http/http') as typeof import('./http/http')).http,
   module: () => ({ createRequire: () => requireModule }),
-  net: () => (require('./net') as typeof import('./net')).net,
+  net: () => (require('./net/net') as typeof import('./net/net')).net,
   os: () => os,
   path: () => require('path-browserify') as object,
   'path/posix': () => require('path-browserify') as object,
   perf_hooks: () => ({ performance }),
-  querystring: () => (require('./querystring') as typeof import('./querystring')).querystring,
+  querystring: () =>
+    (require('./utilities/querystring') as typeof import('./utilities/querystring')).querystring,
   stream,
   timers: () => ({ ...timerFunctions, promises: timerPromises }),
   'timers/promises': () => timerPromises,
   tty: () => ({ isatty: () => false }),
-  url: () => (require('./url') as typeof import('./url')).url,
+  url: () => (require('./utilities/url') as typeof import('./utilities/url')).url,
   util: () => util,
   'util/types': () => util.types,
-  zlib: () => (require('./zlib') as typeof import('./zlib')).zlib,
+  zlib: () => (require('./utilities/zlib') as typeof import('./utilities/zlib')).zlib,
 };
 
 export const loaded = new Map<string, unknown>();

@@ -2,13 +2,13 @@
 
 import type { Probes } from '../realm';
 import { latest } from './advice';
-import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './async-iteration';
+import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './language/async-iteration';
 import { changing } from './built-in-changes';
-import { localeCompare } from './collation';
-import { commandCreated, commandEncoded } from './command-sites';
-import { commandSent } from './dropped-commands';
+import { localeCompare } from './language/collation';
+import { commandCreated, commandEncoded } from './redis/command-sites';
+import { commandSent } from './redis/dropped-commands';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
-import { beginEval } from './function';
+import { beginEval } from './language/function';
 import {
   externals,
   importModule,
@@ -18,7 +18,7 @@ import {
   throwNotFound,
 } from './modules';
 import { virtualPath } from './process';
-import { watchPromise } from './stuck-promises';
+import { watchPromise } from './language/stuck-promises';
 import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
 
 export const probes: Probes = {

@@ -1,7 +1,7 @@
 /** `process` and `performance`. They describe the same machine on every platform. */
 
 import { proxyTargets } from './built-in-changes';
-import { stderr, stdout, virtualConsole } from './console';
+import { stderr, stdout, virtualConsole } from './utilities/console';
 import { host, program } from './current-realm';
 import { exit, processEvents, raise } from './event-loop';
 import { nextTick } from './jobs';

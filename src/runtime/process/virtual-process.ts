@@ -8,7 +8,7 @@ import { currentSite, execution, markStopped } from './execution';
 import { installGlobals } from './globals';
 import { microtasks } from './jobs';
 import { probes } from './probes';
-import { longWaits } from './stuck-promises';
+import { longWaits } from './language/stuck-promises';
 
 installGlobals();
 

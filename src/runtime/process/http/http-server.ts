@@ -1,0 +1,257 @@
+/** `http.Server` and its responses. */
+
+import type { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
+import { omitUndefined } from '../../../common/omit-undefined';
+import { VirtualDate } from '../language/date';
+import {
+  IncomingMessage,
+  MAX_HEADER_SIZE,
+  NEXT,
+  type Pairs,
+  type Part,
+  readMessages,
+  UNSUPPORTED_OPTIONS,
+} from './http-incoming';
+import { type Done, type HeaderList, OutgoingMessage, validateHeaderValue } from './http-outgoing';
+import { net } from '../net/net';
+import { failure } from '../node-errors';
+import { monotonicMs, type Timeout, timerFunctions } from '../timers';
+import { partialApi, rejectApi, rejectOptions, unsupportedApi } from '../unsupported';
+
+export const { STATUS_CODES } = partialApi('http', {}) as { STATUS_CODES: Record<number, string> };
+
+/** A server keeps an idle connection this much longer than it tells its clients. */
+export const KEEP_ALIVE_MARGIN_MS = 1000;
+
+const ERROR_STATUS: Record<string, number> = {
+  HPE_HEADER_OVERFLOW: 431,
+  ERR_HTTP_REQUEST_TIMEOUT: 408,
+};
+
+export const labelOf = (method: string, url: string) => `${method} ${url.split('?')[0]!}`;
+
+export class ServerResponse extends OutgoingMessage {
+  statusCode = 200;
+  statusMessage: string | undefined;
+  sendDate = true;
+  _keepAliveTimeout = 0;
+  /** A router may change the request's URL. */
+  readonly #request: string;
+
+  constructor(readonly req: IncomingMessage) {
+    super();
+    this._hasBody = req.method !== 'HEAD';
+    this.#request = labelOf(req.method!, req.url);
+  }
+
+  _implicitHeader(): void {
+    this.writeHead(this.statusCode);
+  }
+
+  writeHead(status: number, reason?: string | HeaderList, headers?: HeaderList): this {
+    this._requireNoHead('write');
+    const code = (this.statusCode = status | 0);
+    if (code < 100 || code > 999)
+      throw failure('ERR_HTTP_INVALID_STATUS_CODE', `Invalid status code: ${status}`, RangeError);
+    if (typeof reason === 'string') this.statusMessage = reason;
+    this.statusMessage ??= STATUS_CODES[code] ?? 'unknown';
+    validateHeaderValue('statusMessage', this.statusMessage);
+    this._setAll(typeof reason === 'string' ? headers : (headers ?? reason));
+    if (code < 200 || code === 204 || code === 304) this._hasBody = false;
+    const canChunk = this.req.httpVersion !== '1.0';
+    if (!canChunk && !this.hasHeader('content-length')) this.shouldKeepAlive = false;
+    const defaults: Pairs = this.sendDate ? [['Date', utcNow()]] : [];
+    defaults.push(['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']);
+    if (this.shouldKeepAlive && this._keepAliveTimeout > 0 && !this.hasHeader('connection'))
+      defaults.push(['Keep-Alive', `timeout=${Math.floor(this._keepAliveTimeout / 1000)}`]);
+    const line = `HTTP/1.1 ${code} ${this.statusMessage}`;
+    this._storeHead(line, `${code} ${this.#request}`, defaults, this._hasBody && canChunk);
+    return this;
+  }
+
+  writeContinue(): void {
+    this._withSocket((socket) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'));
+  }
+
+  writeProcessing(): void {
+    this._withSocket((socket) => socket.write('HTTP/1.1 102 Processing\r\n\r\n'));
+  }
+
+  writeEarlyHints(): never {
+    rejectApi('http.ServerResponse.writeEarlyHints');
+  }
+
+  assignSocket(socket: Socket): void {
+    this.emit('socket', (this.socket = socket));
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    if (!this.writableFinished) this._withSocket((socket) => socket.destroy(error ?? undefined));
+    done();
+  }
+}
+
+const utcNow = () => (Reflect.construct(VirtualDate, []) as Date).toUTCString();
+
+const DEFAULTS = {
+  keepAliveTimeout: 5000,
+  headersTimeout: 60_000,
+  requestTimeout: 300_000,
+  maxHeaderSize: MAX_HEADER_SIZE,
+  requireHostHeader: true,
+  IncomingMessage,
+  ServerResponse,
+};
+
+/** Nothing can connect to an app, so its `net` has no servers. */
+const NetServer = ((net as Partial<typeof net>).Server ??
+  unsupportedApi('http.Server')) as typeof net.Server;
+
+export class Server extends NetServer {
+  timeout = 0;
+  maxRequestsPerSocket = 0;
+  declare keepAliveTimeout: number;
+  declare headersTimeout: number;
+  declare requestTimeout: number;
+  readonly #options: typeof DEFAULTS;
+  /** The unfinished responses of each connection. The first one has the socket. */
+  readonly #connections = new Map<Socket, ServerResponse[]>();
+
+  constructor(...args: unknown[]) {
+    const given = omitUndefined({ ...(typeof args[0] === 'object' && args[0]) });
+    super({ ...given, allowHalfOpen: true });
+    rejectOptions('http', given, UNSUPPORTED_OPTIONS);
+    const { keepAliveTimeout, headersTimeout, requestTimeout } = (this.#options = {
+      ...DEFAULTS,
+      ...given,
+    });
+    Object.assign(this, { keepAliveTimeout, headersTimeout, requestTimeout });
+    if (typeof args.at(-1) === 'function') this.on('request', args.at(-1) as () => void);
+    this.on('connection', this.#serve.bind(this));
+  }
+
+  setTimeout(delayMs: number, listener?: () => void): this {
+    this.timeout = delayMs;
+    return listener ? this.on('timeout', listener) : this;
+  }
+
+  override close(callback?: (error?: Error) => void): this {
+    this.closeIdleConnections();
+    return super.close(callback);
+  }
+
+  closeIdleConnections(): void {
+    for (const [socket, responses] of this.#connections)
+      if (responses.every(({ finished }) => finished)) socket.destroy();
+  }
+
+  closeAllConnections(): void {
+    for (const socket of this.#connections.keys()) socket.destroy();
+  }
+
+  #serve(socket: Socket): void {
+    const responses: ServerResponse[] = [];
+    let requests = 0;
+    let deadline: Timeout | undefined;
+    let startMs: number | undefined;
+    rejectOptions('http', this, UNSUPPORTED_OPTIONS);
+    // Both limits count from the start of a request, or of the connection. Zero means none.
+    const onWait = (part: Part) => {
+      deadline?.close();
+      startMs = part && (startMs ?? monotonicMs());
+      const limits = [this.requestTimeout, part === 'head' ? this.headersTimeout : 0].filter(
+        Boolean,
+      );
+      if (startMs === undefined || limits.length === 0) return;
+      deadline = timerFunctions
+        .setTimeout(expire, startMs + Math.min(...limits) - monotonicMs())
+        .unref();
+    };
+    const onError = (error: Error & { code?: string }) => {
+      socket.off('error', onError).on('error', () => undefined);
+      if (this.emit('clientError', error, socket)) return;
+      const status = ERROR_STATUS[error.code!] ?? 400;
+      if (socket.writable && responses[0]?.headersSent !== true)
+        socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]!}\r\nConnection: close\r\n\r\n`);
+      socket.destroy(error);
+    };
+    const onFinish = () => {
+      const response = responses.shift()!;
+      // Discards a body that the handler has not read.
+      if (response.req.readableFlowing === null) response.req.resume();
+      response.socket = null;
+      if (!response.shouldKeepAlive) socket.end(() => socket.destroy());
+      else if (responses.length > 0) responses[0]!.assignSocket(socket);
+      else if (this.keepAliveTimeout > 0)
+        socket.setTimeout(this.keepAliveTimeout + KEEP_ALIVE_MARGIN_MS);
+    };
+    const listeners = Object.entries({
+      error: onError,
+      end: () => socket.end(),
+      timeout: () => {
+        const [response] = responses;
+        const request = response?.req.complete === false ? response.req : undefined;
+        const heard = [request, response, this].map((each?: EventEmitter) =>
+          each?.emit('timeout', socket),
+        );
+        if (!heard.includes(true)) socket.destroy();
+      },
+      close: () => {
+        deadline?.close();
+        this.#connections.delete(socket);
+        for (const response of responses) {
+          response.req.destroy(failure('ECONNRESET', 'aborted'));
+          response.destroy();
+        }
+      },
+    });
+    const expire = () => {
+      onError(failure('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'));
+    };
+    const eventOf = ({ method }: IncomingMessage) => (method === 'CONNECT' ? 'connect' : 'upgrade');
+    readMessages(socket, 'REQUEST', {
+      Message: this.#options.IncomingMessage,
+      maxHeaderSize: this.#options.maxHeaderSize,
+      onError,
+      onWait,
+      onHead: (request, keepsAlive) => {
+        socket.setTimeout(this.timeout);
+        if (request.upgrade && (request.method === 'CONNECT' || this.listenerCount('upgrade') > 0))
+          return NEXT.upgrade;
+        request.upgrade = false;
+        const response = new this.#options.ServerResponse(request).on('finish', onFinish);
+        response.shouldKeepAlive = keepsAlive && ++requests !== this.maxRequestsPerSocket;
+        response._keepAliveTimeout = this.keepAliveTimeout;
+        if (responses.push(response) === 1) response.assignSocket(socket);
+        this.#dispatch(request, response);
+        return NEXT.body;
+      },
+      onUpgrade: (request, rest) => {
+        onWait(undefined);
+        for (const [name, listener] of listeners) socket.off(name, listener);
+        this.#connections.delete(socket);
+        if (!this.emit(eventOf(request), request, socket, rest)) socket.destroy();
+      },
+    });
+    for (const [name, listener] of listeners) socket.on(name, listener);
+    onWait('head');
+    this.#connections.set(
+      Object.assign(socket.setTimeout(this.timeout), { server: this }),
+      responses,
+    );
+  }
+
+  #dispatch(request: IncomingMessage, response: ServerResponse): void {
+    const { host, expect } = request.headers;
+    if (host === undefined && request.httpVersion === '1.1' && this.#options.requireHostHeader)
+      response.writeHead(400, { Connection: 'close' }).end();
+    else if (expect === undefined) this.emit('request', request, response);
+    else if (!/\b100-continue\b/i.test(expect)) {
+      if (!this.emit('checkExpectation', request, response)) response.writeHead(417).end();
+    } else if (!this.emit('checkContinue', request, response)) {
+      response.writeContinue();
+      this.emit('request', request, response);
+    }
+  }
+}

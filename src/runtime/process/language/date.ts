@@ -1,0 +1,107 @@
+/** A `Date` that follows the machine's wall clock, in the time zone UTC. */
+
+import { host, realm } from '../current-realm';
+import { callHost, isObject } from '../execution';
+import { rejectApi, withStandIns } from '../unsupported';
+
+const { NativeDate } = realm;
+const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];
+const ISO_DATE = /^[+-]?\d{4,6}(-\d\d){0,2}$/;
+const HAS_ZONE = /\dZ$|\b(Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d/i;
+
+export function wallMs(): number {
+  return Math.floor(callHost(() => host.wallMs()));
+}
+
+function parse(input: unknown): number {
+  // Text in parentheses is a comment, even if it names a zone.
+  const text = String(input).replace(/\(.*?(\)|$)/g, ' ');
+  if (ISO_DATE.test(text) || HAS_ZONE.test(text)) return NativeDate.parse(text);
+  return NativeDate.parse(text + (/\dT\d/i.test(text) ? 'Z' : ' UTC'));
+}
+
+function timeOf(args: unknown[]): unknown {
+  if (args.length === 0) return wallMs();
+  if (args.length > 1) return NativeDate.UTC(...(args as [number, number]));
+  const value: unknown = args[0]?.valueOf() ?? args[0];
+  return typeof value === 'string' || isObject(value) ? parse(value) : value;
+}
+
+/** Not a class, because `Date()` also works without `new`. */
+export function VirtualDate(...args: unknown[]): unknown {
+  const target = new.target as typeof VirtualDate | undefined;
+  if (target === undefined) return String(Reflect.construct(VirtualDate, []));
+  return Reflect.construct(NativeDate, [timeOf(args)], target);
+}
+
+/** Creates a method that rearranges `Thu, 01 Jan 1970 00:00:00 GMT`. */
+function formatter(pattern: string): (this: Date) => string {
+  return function () {
+    return this.toUTCString().replace(/^(\w+), (\d+) (\w+) (\S+) (\S+) GMT$/, pattern);
+  };
+}
+
+type Options = Readonly<Record<string, unknown>>;
+
+/** Returns the date and the time in the numeric format of the locale en-US. */
+function localeParts(date: Date, options: Options = {}): string[] {
+  if (Number.isNaN(date.getTime())) return ['Invalid Date'];
+  const field = (name: string, value: number) =>
+    options[name] === '2-digit' ? `0${value}`.slice(-2) : value;
+  const hours = date.getHours();
+  return [
+    [
+      field('month', date.getMonth() + 1),
+      field('day', date.getDate()),
+      field('year', date.getFullYear()),
+    ].join('/'),
+    `${field('hour', hours % 12 || 12)}${date.toISOString().slice(-11, -5)} ${hours < 12 ? 'AM' : 'PM'}`,
+  ];
+}
+
+/** Supports only the timestamps of loggers: all six fields as numbers, in the default locale. */
+export function DateTimeFormat(locale = 'en-US', options: Options = {}): object {
+  const isSupported =
+    locale === 'en-US' &&
+    Object.keys(options).sort().join() === 'day,hour,minute,month,second,year' &&
+    Object.values(options).every((style) => style === 'numeric' || style === '2-digit');
+  const format = (time = wallMs()) =>
+    isSupported
+      ? localeParts(new Date(time), options).join(', ')
+      : rejectApi('this Intl.DateTimeFormat');
+  return withStandIns('Intl.DateTimeFormat', { format });
+}
+
+const TIME = '$5 GMT+0000 (Coordinated Universal Time)';
+const methods: Record<string, unknown> = {
+  constructor: VirtualDate,
+  getTimezoneOffset: () => 0,
+  getYear(this: Date) {
+    return this.getUTCFullYear() - 1900;
+  },
+  toString: formatter(`$1 $3 $2 $4 ${TIME}`),
+  toDateString: formatter('$1 $3 $2 $4'),
+  toTimeString: formatter(TIME),
+  // Programs use these in log lines. They ignore the locale and the options.
+  toLocaleString(this: Date) {
+    return localeParts(this).join(', ');
+  },
+  toLocaleDateString(this: Date) {
+    return localeParts(this)[0];
+  },
+  toLocaleTimeString(this: Date) {
+    return localeParts(this).at(-1);
+  },
+};
+for (const field of FIELDS) {
+  methods[`get${field}`] = Reflect.get(NativeDate.prototype, `getUTC${field}`);
+  if (field !== 'Day') methods[`set${field}`] = Reflect.get(NativeDate.prototype, `setUTC${field}`);
+}
+
+const prototype = Object.create(NativeDate.prototype) as object;
+for (const [name, value] of Object.entries(methods)) {
+  Object.defineProperty(prototype, name, { value, writable: true, configurable: true });
+}
+const UTC = (...args: [number, number]) => NativeDate.UTC(...args);
+Object.assign(VirtualDate, { prototype, now: wallMs, parse, UTC });
+Object.defineProperty(VirtualDate, 'name', { value: 'Date' });

@@ -1,0 +1,119 @@
+/** `net.Server`. */
+
+import { EventEmitter } from 'events';
+import type { HostListener, HostSocket, SocketEvents } from '../../process-types';
+import { host } from '../current-realm';
+import { turn } from '../event-loop';
+import { execution } from '../execution';
+import { nextTick } from '../jobs';
+import { adopt, Socket, targetOf } from './net-socket';
+import { failure, portOf, systemError } from '../node-errors';
+
+type Listener = (socket: Socket) => void;
+
+interface Options {
+  readonly allowHalfOpen?: boolean;
+  readonly highWaterMark?: number;
+  readonly keepAlive?: boolean;
+  readonly keepAliveInitialDelay?: number;
+  readonly pauseOnConnect?: boolean;
+}
+
+export class Server extends EventEmitter {
+  maxConnections: number | undefined;
+  readonly #options: Options;
+  #listener: HostListener | undefined;
+  #address = '';
+  #connections = 0;
+
+  constructor(options?: Options | Listener | null, listener?: Listener) {
+    super();
+    if (typeof options === 'function') [options, listener] = [{}, options];
+    this.#options = options ?? {};
+    if (listener) this.on('connection', listener);
+  }
+
+  get listening(): boolean {
+    return this.#listener !== undefined;
+  }
+
+  listen(...args: unknown[]): this {
+    if (this.listening) {
+      const message = 'Listen method has been called more than once without closing.';
+      throw failure('ERR_SERVER_ALREADY_LISTEN', message);
+    }
+    const callback = args.at(-1);
+    if (typeof callback === 'function') this.once('listening', args.pop() as () => void);
+    const { host: name = '0.0.0.0', port: given, signal } = targetOf(args);
+    const port = portOf(given ?? 0);
+    const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
+    this.#listener = host.listen!(port, this.#accept.bind(this, execution.site));
+    signal?.addEventListener('abort', () => this.close());
+    if (signal?.aborted) nextTick(() => this.close());
+    if (this.#listener) nextTick(() => this.listening && this.emit('listening'));
+    else {
+      const error = systemError('listen', 'EADDRINUSE', { address, port });
+      error.message = `listen EADDRINUSE: address already in use ${address}:${port}`;
+      nextTick(() => this.emit('error', error));
+    }
+    return this;
+  }
+
+  #accept(site: number, connection: HostSocket): SocketEvents {
+    const socket = new Socket(this.#options);
+    const events = adopt(socket, connection, site);
+    turn(() => {
+      if (this.#connections >= (this.maxConnections ?? Infinity)) {
+        socket.destroy();
+        this.emit('drop', connection.addresses);
+        return;
+      }
+      this.#connections++;
+      socket.server = this;
+      if (this.#options.pauseOnConnect) socket.pause();
+      this.emit('connection', socket);
+    }, site);
+    return events;
+  }
+
+  /** Called by each socket of this server when it is destroyed. */
+  _release(): void {
+    this.#connections--;
+    this.#closeIfDrained();
+  }
+
+  close(callback?: (error?: Error) => void): this {
+    const problem = this.listening
+      ? []
+      : [failure('ERR_SERVER_NOT_RUNNING', 'Server is not running.')];
+    if (typeof callback === 'function') this.once('close', callback.bind(undefined, ...problem));
+    this.#listener?.close();
+    this.#listener = undefined;
+    this.#closeIfDrained();
+    return this;
+  }
+
+  #closeIfDrained(): void {
+    if (!this.listening && this.#connections === 0) nextTick(() => this.emit('close'));
+  }
+
+  address(): { address: string; family: string; port: number } | null {
+    if (this.#listener === undefined) return null;
+    const family = this.#address.includes(':') ? 'IPv6' : 'IPv4';
+    return { address: this.#address, family, port: this.#listener.port };
+  }
+
+  getConnections(callback: (...args: unknown[]) => void): this {
+    nextTick(callback, null, this.#connections);
+    return this;
+  }
+
+  /** A node runs until it is stopped, whatever its servers do. */
+  ref(): this {
+    return this;
+  }
+
+  unref(): this {
+    return this;
+  }
+}
