@@ -9,7 +9,7 @@ import { explainEvent } from '../analysis/explain/explain-event';
 import type { Passes } from '../analysis/explain/passes';
 import { replayScenario } from '../history/replay-scenario';
 import type { Explanation } from '../analysis/explain/types';
-import { withStuckSection } from '../analysis/story/stuck-section';
+import { withStuckSection } from '../analysis/explain/story/stuck-section';
 
 export interface CheckToExplain {
   readonly expectation: Expectation;

@@ -2,7 +2,7 @@
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import { hasStory } from '../analysis/story/story';
+import { hasStory } from '../analysis/explain/story/story';
 import type { FaultKindName } from '../common/fault-kinds';
 import { escapeControlCharacters } from '../common/input-error';
 import { digestOf } from '../history/canonical-json';

@@ -19,7 +19,7 @@ import { withoutConsole } from '../simulation/leak-guard';
 import { replayScenario } from '../history/replay-scenario';
 import { matcherLogOf } from '../search/assertion';
 import { causeOf } from '../search/cause';
-import { hasStory } from '../analysis/story/story';
+import { hasStory } from '../analysis/explain/story/story';
 import { asRecorded, type ObservedRun } from './observation';
 import { MESSAGE_LINES_MAX, seedVariable } from './seeds';
 import { type RunningTest, testCommand } from './test-command';

@@ -1,7 +1,7 @@
 /** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { hasStory } from '../analysis/story/story';
+import { hasStory } from '../analysis/explain/story/story';
 import { wrapLine } from '../analysis/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
 import { UNEXPECTED_PASS } from '../application/run-evaluator';

@@ -3,7 +3,7 @@
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { formatHeadline } from '../analysis/explain/format/describe-event';
-import { hasStory } from '../analysis/story/story';
+import { hasStory } from '../analysis/explain/story/story';
 import { WIDTH, wrapLine } from '../analysis/wrap-line';
 import { siteOf, siteOfStack } from '../common/failure-site';
 import { InputError } from '../common/input-error';

@@ -2,8 +2,8 @@
 
 import { explainCheck } from '../analysis/explain/explain-check';
 import { formatExplanation } from '../analysis/explain/format-explanation';
-import { formatStory } from '../analysis/story/format-story';
-import { crashOf, hasStory, storyOf, storyOfCheck } from '../analysis/story/story';
+import { formatStory } from '../analysis/explain/story/format-story';
+import { crashOf, hasStory, storyOf, storyOfCheck } from '../analysis/explain/story/story';
 import { wrapLine } from '../analysis/wrap-line';
 import { createApplication } from '../application/create-application';
 import { runPasses } from '../application/explain-run';

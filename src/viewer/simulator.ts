@@ -6,7 +6,7 @@ import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
 import { describeEvent } from '../analysis/explain/format/describe-event';
-import type { Story } from '../analysis/story/types';
+import type { Story } from '../analysis/explain/story/types';
 import type { Application } from '../application/application';
 import { createApplication } from '../application/create-application';
 import { HANDLER_KINDS } from '../application/last-handled';
@@ -34,7 +34,7 @@ import {
 import { KeyHoldings } from './worker/key-holdings';
 import { pluginRingAt } from './worker/plugin-ring';
 import { ownerOf, pluginsIn } from '../scenario/model/cluster-plugins';
-import { pluginStateOf } from '../analysis/explain/slice/state-changes';
+import { pluginStateOf } from '../analysis/explain/story/state-changes';
 import { NodeInspector } from './worker/node-inspector';
 import { type StateTable, tabulate } from './worker/state-table';
 import type {

@@ -13,10 +13,10 @@ import {
   sectionOf,
 } from '../../analysis/explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
-import { withSource } from '../../analysis/story/format-source';
-import { formatRead } from '../../analysis/story/format-story';
-import { formatStuck } from '../../analysis/story/stuck-text';
-import type { Story } from '../../analysis/story/types';
+import { withSource } from '../../analysis/explain/story/format-source';
+import { formatRead } from '../../analysis/explain/story/format-story';
+import { formatStuck } from '../../analysis/explain/story/stuck-text';
+import type { Story } from '../../analysis/explain/story/types';
 import { drawStory, type Shape } from '../../viewer/diagram/story-diagram';
 import { type Content, element, type Markup } from './markup';
 import { ARROW_ENDS } from './message-arrows';

@@ -1,9 +1,9 @@
 /** Replays a run of a student's protocol or store to say why its tests lost points, and where. */
 
 import type { Passes } from '../../analysis/explain/passes';
-import { formatSource } from '../../analysis/story/format-source';
-import { storyOf } from '../../analysis/story/story';
-import type { Failure } from '../../analysis/story/types';
+import { formatSource } from '../../analysis/explain/story/format-source';
+import { storyOf } from '../../analysis/explain/story/story';
+import type { Failure } from '../../analysis/explain/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';

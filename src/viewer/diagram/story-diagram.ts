@@ -4,9 +4,9 @@
  */
 
 import { timeOf, type TickLength } from '../../analysis/explain/times';
-import { formatSource } from '../../analysis/story/format-source';
-import { outcomeOf } from '../../analysis/story/format-story';
-import type { StoryStep } from '../../analysis/story/types';
+import { formatSource } from '../../analysis/explain/story/format-source';
+import { outcomeOf } from '../../analysis/explain/story/format-story';
+import type { StoryStep } from '../../analysis/explain/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
 

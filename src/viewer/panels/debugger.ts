@@ -1,6 +1,6 @@
 /** Steps through a failure of user code, with the state of the nodes and the source at each step. */
 
-import type { Source } from '../../analysis/story/types';
+import type { Source } from '../../analysis/explain/story/types';
 import type { Shape } from '../diagram/story-diagram';
 import { element } from '../ui/dom';
 import type { ViewerRun, ViewerStory } from '../worker/protocol';

@@ -4,10 +4,10 @@ import { explainVerdict } from '../../analysis/explain/explain-check';
 import { explainEvent } from '../../analysis/explain/explain-event';
 import type { Passes, PassResult } from '../../analysis/explain/passes';
 import { type Explanation, listsOf, sectionOf } from '../../analysis/explain/types';
-import { crashOf, hasStory, storyOf } from '../../analysis/story/story';
-import { formatRead } from '../../analysis/story/format-story';
-import { formatStuck } from '../../analysis/story/stuck-text';
-import type { Failure, Story } from '../../analysis/story/types';
+import { crashOf, hasStory, storyOf } from '../../analysis/explain/story/story';
+import { formatRead } from '../../analysis/explain/story/format-story';
+import { formatStuck } from '../../analysis/explain/story/stuck-text';
+import type { Failure, Story } from '../../analysis/explain/story/types';
 import { drawStory } from '../diagram/story-diagram';
 import { explainTest } from '../../course/explain-test';
 import { failureOfTest } from '../../course/mistakes/describe-mistakes';
@@ -23,7 +23,7 @@ import type {
   ViewerSection,
   ViewerStory,
 } from './protocol';
-import { buildSequence } from './sequence';
+import { buildSequence } from '../diagram/sequence';
 import { buildStorySequence } from './story-sequence';
 import { formatExplanation, formatLine } from '../../analysis/explain/format-explanation';
 

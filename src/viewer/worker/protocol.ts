@@ -8,7 +8,7 @@ import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
 import type { FaultBand } from '../data/fault-bands';
-import type { Story } from '../../analysis/story/types';
+import type { Story } from '../../analysis/explain/story/types';
 import type { Shape } from '../diagram/story-diagram';
 import type { StateTable } from './state-table';
 import type { KeysResponse } from './key-holdings';

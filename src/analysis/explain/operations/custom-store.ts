@@ -12,7 +12,7 @@ import type { StaleRead } from '../../trackers/stale-read-detector';
 import { describeEvent, describeEventWithTime, describeResult } from '../format/describe-event';
 import { formatNodes } from '../format/describe-ring-change';
 import { eventTimeOf } from '../times';
-import { isSameOperation } from '../slice/threads';
+import { isSameOperation } from '../story/threads';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { RepeatedReplies } from './repeated-replies';
 import { StoreEventLog } from './store-events';

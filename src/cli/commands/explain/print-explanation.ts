@@ -5,8 +5,8 @@ import { explainEvent } from '../../../analysis/explain/explain-event';
 import type { Passes } from '../../../analysis/explain/passes';
 import { EXPLAINED_MAX } from '../../../analysis/explain/trace/ancestry';
 import type { Explanation } from '../../../analysis/explain/types';
-import { crashOf, hasStory, storyOf } from '../../../analysis/story/story';
-import type { Failure } from '../../../analysis/story/types';
+import { crashOf, hasStory, storyOf } from '../../../analysis/explain/story/story';
+import type { Failure } from '../../../analysis/explain/story/types';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { explainTest } from '../../../course/explain-test';
@@ -28,7 +28,7 @@ import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
-import { withStuckSection } from '../../../analysis/story/stuck-section';
+import { withStuckSection } from '../../../analysis/explain/story/stuck-section';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;

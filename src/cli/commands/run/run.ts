@@ -154,7 +154,7 @@ async function runCommand(flags: RunFlags): Promise<number> {
     createEvaluator: (scenario, onEntry) => new RunEvaluator(scenario, onEntry),
     tell: async (seeded, check = 'crash', linesTaken = 0) => {
       if (pluginsIn(seeded.scenario.cluster).length === 0) return [];
-      const { hasStory } = await import('../../../analysis/story/story.js');
+      const { hasStory } = await import('../../../analysis/explain/story/story.js');
       if (!hasStory(seeded.scenario, check)) return [];
       const { causeOf } = await import('../../../search/cause.js');
       return causeOf(seeded, { check, linesTaken });

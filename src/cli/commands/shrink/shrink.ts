@@ -29,7 +29,7 @@ import { describePlugins, type Plugins } from '../../../scenario/builder/plugins
 import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { withoutConsoleAsync } from '../../workers/without-console';
-import { hasStory } from '../../../analysis/story/story';
+import { hasStory } from '../../../analysis/explain/story/story';
 import { describeNeeded, neededFaults } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
 import { textFlag } from '../../flags/flag-types';

@@ -1,13 +1,13 @@
 /** Evaluates a failed property once more, to see what it reads and where it is written. */
 
-import { sourceOfError } from '../../common/failure-site';
-import { EVENT_LEVELS } from '../../history/history';
-import { type EventView, hasKind } from '../../host/base/events';
-import type { Property } from '../../plugins/running/plugin-api';
-import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
-import { nodeName } from '../../host/base/address';
-import { formatValue } from '../explain/format/message-fields';
-import { formatState, snapshotOf } from '../explain/format/state-diff';
+import { sourceOfError } from '../../../common/failure-site';
+import { EVENT_LEVELS } from '../../../history/history';
+import { type EventView, hasKind } from '../../../host/base/events';
+import type { Property } from '../../../plugins/running/plugin-api';
+import type { PluginSink, PropertyMonitor } from '../../../plugins/running/property-monitor';
+import { nodeName } from '../../../host/base/address';
+import { formatValue } from '../format/message-fields';
+import { formatState, snapshotOf } from '../format/state-diff';
 import { isObject, NestedReads } from './nested-reads';
 import type { Read, Story } from './types';
 

@@ -1,6 +1,6 @@
 /** Names a line of the user's code in a report. */
 
-import { siteOf } from '../../common/failure-site';
+import { siteOf } from '../../../common/failure-site';
 import type { Source } from './types';
 
 export function formatSource(source: Source | undefined): string {

@@ -1,10 +1,10 @@
 /** Selects the handler calls and faults that led to some events. */
 
-import { isMessageName } from '../../host/base/segment';
-import { REPLY_SUFFIX } from '../../plugins/running/async-api';
-import { pluginMessagesOf, type Scenario } from '../../scenario/model/scenario';
-import type { Call, CallGraph } from '../explain/slice/call-graph';
-import { settersOf, threadOf } from '../explain/slice/threads';
+import { isMessageName } from '../../../host/base/segment';
+import { REPLY_SUFFIX } from '../../../plugins/running/async-api';
+import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
+import type { Call, CallGraph } from './call-graph';
+import { settersOf, threadOf } from './threads';
 
 const STEPS_MAX = 100;
 /** What each kind of dependency adds to the distance of a step. Only a message is a certain cause. */

@@ -1,9 +1,9 @@
 /** A failure of user code as plain data. The terminal, Jest, the SVG and the viewer all render it. */
 
-import type { Verdict } from '../../history/verdict';
-import type { SourceSite } from '../../runtime/process-types';
-import type { Change } from '../explain/format/state-diff';
-import type { HostState } from '../state/lifecycles';
+import type { Verdict } from '../../../history/verdict';
+import type { SourceSite } from '../../../runtime/process-types';
+import type { Change } from '../format/state-diff';
+import type { HostState } from '../../state/lifecycles';
 
 /** A failed verdict, or an exception with the ID of the event whose handler threw. */
 export interface Failure extends Pick<Verdict, 'check' | 'reason' | 'evidence'> {

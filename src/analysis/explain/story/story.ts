@@ -1,19 +1,19 @@
 /** Replays a failed run to collect its story. No other run pays for states and source lines. */
 
-import { toSimulationEvent } from '../../history/event';
-import { EVENT_LEVELS } from '../../history/history';
-import type { EventView } from '../../host/base/events';
-import { traitsOfCheck } from '../../scenario/model/check-traits';
-import { pluginsIn } from '../../scenario/model/cluster-plugins';
-import type { Scenario } from '../../scenario/model/scenario';
-import { consoleOutput } from '../../simulation/leak-guard';
-import { RunChecks } from '../checks/run-checks';
-import { explainVerdict } from '../explain/explain-check';
-import type { Change } from '../explain/format/state-diff';
-import type { Passes, PassResult } from '../explain/passes';
-import { type Call, CallGraph } from '../explain/slice/call-graph';
-import { watchChanges } from '../explain/slice/state-changes';
-import { sectionOf } from '../explain/types';
+import { toSimulationEvent } from '../../../history/event';
+import { EVENT_LEVELS } from '../../../history/history';
+import type { EventView } from '../../../host/base/events';
+import { traitsOfCheck } from '../../../scenario/model/check-traits';
+import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { consoleOutput } from '../../../simulation/leak-guard';
+import { RunChecks } from '../../checks/run-checks';
+import { explainVerdict } from '../explain-check';
+import type { Change } from '../format/state-diff';
+import type { Passes, PassResult } from '../passes';
+import { type Call, CallGraph } from './call-graph';
+import { watchChanges } from './state-changes';
+import { sectionOf } from '../types';
 import { describeSteps, type StepContext } from './describe-steps';
 import { type Ending, findEnding, PROPERTIES } from './ending';
 import { isFault, selectCalls } from './select-calls';

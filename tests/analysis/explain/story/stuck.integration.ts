@@ -1,12 +1,12 @@
 /** A liveness failure says where each node got stuck, and what it was waiting for. */
 
-import { formatExplanation } from '../../../src/analysis/explain/format-explanation';
-import { formatStory } from '../../../src/analysis/story/format-story';
-import { storyOfCheck } from '../../../src/analysis/story/story';
-import { explanationOf, runPasses } from '../../../src/application/explain-run';
-import { loadScenario } from '../../../src/io/load-scenario';
-import { tempDirectoryPerTest } from '../../support/cli-program';
-import { unwrap } from '../../support/explained-runs';
+import { formatExplanation } from '../../../../src/analysis/explain/format-explanation';
+import { formatStory } from '../../../../src/analysis/explain/story/format-story';
+import { storyOfCheck } from '../../../../src/analysis/explain/story/story';
+import { explanationOf, runPasses } from '../../../../src/application/explain-run';
+import { loadScenario } from '../../../../src/io/load-scenario';
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { unwrap } from '../../../support/explained-runs';
 
 const a = tempDirectoryPerTest();
 

@@ -1,14 +1,14 @@
 /** Describes handler calls in the terms of the user's code, without the fields that ringsim adds. */
 
-import type { SimulationEvent } from '../../history/event';
-import { REPLY_SUFFIX } from '../../plugins/running/async-api';
-import { describeAction, describeResult, quoteValue } from '../explain/format/describe-event';
-import { describeFault } from '../explain/format/describe-fault';
-import { formatMessage, formatValue } from '../explain/format/message-fields';
-import type { Change } from '../explain/format/state-diff';
-import type { Call, CallGraph, Message } from '../explain/slice/call-graph';
-import type { TimedPlan } from '../explain/times';
-import { stepOf } from '../state/fault-steps';
+import type { SimulationEvent } from '../../../history/event';
+import { REPLY_SUFFIX } from '../../../plugins/running/async-api';
+import { describeAction, describeResult, quoteValue } from '../format/describe-event';
+import { describeFault } from '../format/describe-fault';
+import { formatMessage, formatValue } from '../format/message-fields';
+import type { Change } from '../format/state-diff';
+import type { Call, CallGraph, Message } from './call-graph';
+import type { TimedPlan } from '../times';
+import { stepOf } from '../../state/fault-steps';
 import { isFault } from './select-calls';
 import type { SourceFinder } from './source-finder';
 import type { StoryStep } from './types';

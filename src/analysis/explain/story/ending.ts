@@ -1,11 +1,11 @@
 /** Finds where a story ends: the failing event, the states there, and the events that produced them. */
 
-import { sourceOfError } from '../../common/failure-site';
-import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { Passes } from '../explain/passes';
-import { watchChanges } from '../explain/slice/state-changes';
-import { findViolationEnd } from '../explain/violation-end';
+import { sourceOfError } from '../../../common/failure-site';
+import { isConvergenceCheck } from '../../../scenario/model/check-traits';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { Passes } from '../passes';
+import { watchChanges } from './state-changes';
+import { findViolationEnd } from '../violation-end';
 import { PropertyReader } from './property-reader';
 import type { Selection } from './select-calls';
 import { anchorsOf, isLiveness, StuckWatcher } from './stuck';

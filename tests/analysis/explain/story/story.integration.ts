@@ -1,5 +1,5 @@
-import { tempDirectoryPerTest } from '../../support/cli-program';
-import { JestProject } from '../../jest/support/jest-project';
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { JestProject } from '../../../jest/support/jest-project';
 
 const a = tempDirectoryPerTest();
 const REPORT_LINES_MAX = 45;

@@ -1,9 +1,9 @@
 /** Renders the end of a liveness failure. Its length does not grow with the cluster or the run. */
 
-import { pluralize } from '../../common/pluralize';
-import { abridge } from '../explain/format/abridge';
-import { cutText } from '../explain/format/state-diff';
-import { durationOf, type TickLength, timeOf } from '../explain/times';
+import { pluralize } from '../../../common/pluralize';
+import { abridge } from '../format/abridge';
+import { cutText } from '../format/state-diff';
+import { durationOf, type TickLength, timeOf } from '../times';
 import { withSource } from './format-source';
 import type { MissingMessages, NodeStep, OpenCall, Stuck, StuckNode } from './types';
 

@@ -1,13 +1,13 @@
 /** Renders a story as text of 80 columns. */
 
-import { escapeControlCharacters } from '../../common/input-error';
-import { pluralize } from '../../common/pluralize';
-import { wordsOf, wrapWords } from '../../common/word-wrap';
-import type { Scenario } from '../../scenario/model/scenario';
-import { abridge } from '../explain/format/abridge';
-import { formatChange } from '../explain/format/state-diff';
-import { timeOf } from '../explain/times';
-import { WIDTH, wrapLine } from '../wrap-line';
+import { escapeControlCharacters } from '../../../common/input-error';
+import { pluralize } from '../../../common/pluralize';
+import { wordsOf, wrapWords } from '../../../common/word-wrap';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { abridge } from '../format/abridge';
+import { formatChange } from '../format/state-diff';
+import { timeOf } from '../times';
+import { WIDTH, wrapLine } from '../../wrap-line';
 import { formatSource, withSource } from './format-source';
 import { formatStuck } from './stuck-text';
 import type { Read, Story, StoryStep } from './types';

@@ -1,9 +1,9 @@
 /** Adds the end of a liveness failure's story to its detailed explanation. */
 
-import type { Scenario } from '../../scenario/model/scenario';
-import type { ExplainedVerdict } from '../explain/explain-check';
-import type { Passes } from '../explain/passes';
-import type { Explanation } from '../explain/types';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { ExplainedVerdict } from '../explain-check';
+import type { Passes } from '../passes';
+import type { Explanation } from '../types';
 import { hasStory, storyOf } from './story';
 import { isLiveness } from './stuck';
 import { formatStuck } from './stuck-text';

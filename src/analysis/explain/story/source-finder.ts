@@ -1,15 +1,15 @@
 /** Finds the line of the user's code that best stands for each of some handler calls. */
 
-import { sourceOfCaller, sourceOfError } from '../../common/failure-site';
-import { EVENT_LEVELS } from '../../history/history';
-import { nodeName } from '../../host/base/address';
-import type { EventView } from '../../host/base/events';
-import type { CallObserver, LineObserver } from '../../plugins/async/loader';
-import type { HostWithFiles } from '../../plugins/running/program-disk';
-import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
-import { formatSite } from '../../runtime/process-types';
-import { diffStates, formatState, snapshotOf } from '../explain/format/state-diff';
-import type { Call, CallGraph } from '../explain/slice/call-graph';
+import { sourceOfCaller, sourceOfError } from '../../../common/failure-site';
+import { EVENT_LEVELS } from '../../../history/history';
+import { nodeName } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import type { CallObserver, LineObserver } from '../../../plugins/async/loader';
+import type { HostWithFiles } from '../../../plugins/running/program-disk';
+import type { PluginSink, PropertyMonitor } from '../../../plugins/running/property-monitor';
+import { formatSite } from '../../../runtime/process-types';
+import { diffStates, formatState, snapshotOf } from '../format/state-diff';
+import type { Call, CallGraph } from './call-graph';
 import { isFault } from './select-calls';
 import type { Source } from './types';
 
