@@ -23,7 +23,7 @@ import type {
   ViewerSection,
   ViewerStory,
 } from './protocol';
-import { buildSequence } from '../diagram/sequence';
+import { buildSequence } from './sequence';
 import { buildStorySequence } from './story-sequence';
 import { formatExplanation, formatLine } from '../../analysis/explain/format-explanation';
 

@@ -18,7 +18,7 @@ import type {
   SequenceNote,
   SequenceRow,
   ViewerCheck,
-} from '../worker/protocol';
+} from './protocol';
 import { isOperationBoundary, labelOfEvent, labelOfMessage, toneOf } from './sequence-labels';
 import type { DiagramMark } from '../../analysis/explain/diagram/model';
 

@@ -8,7 +8,7 @@ import {
 import { formatMessage, nameOfMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
-import type { SequenceNote } from '../worker/protocol';
+import type { SequenceNote } from './protocol';
 import { spellOut } from '../../analysis/explain/diagram/model';
 import { stateAfter } from '../../analysis/state/lifecycles';
 import { labelOf } from '../../analysis/explain/diagram/marks';
