@@ -64,6 +64,7 @@ expect: # the run fails if a check does
   \`crash at 12s\`; a second such step is \`crash at 12s (2)\`. Give such duplicates an explicit \`id\`, because otherwise
   reordering them swaps their random choices.
 - **Strings** are never converted to numbers or booleans: \`007\`, \`1e3\` and \`yes\` are valid store keys.
+- **Aliases** (\`*name\`) and merge keys (\`<<: *name\`) reuse a value that has an anchor (\`&name\`).
 - **Nodes** are written \`n3\`. The course's address forms, \`3:0\` and \`3.0.0.0:0\`, mean the same node.
 - **Message kinds** for \`link\` steps are ${KINDS}, plus those of a custom protocol.
 - **Limits**: a scenario file can have up to ${BYTES} bytes, ${TOKENS} YAML tokens (about 8,000 fault steps)

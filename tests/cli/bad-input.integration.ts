@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 // This sets the program's name, so it must precede the modules of the CLI.
 import { runCli } from '../support/run-cli';
-import { RUN_FILE } from '../../src/cli/files/saved-run-file';
+import { RUN_FILE } from '../../src/history/saved-run';
 import {
   type TempDirectory,
   tempDirectoryPerTest,
@@ -69,7 +69,7 @@ const WRONG_KEYS: [string, string, string][] = [
     'MAX_NBB: 10\nCRUD_TEST: CREATE\n',
     'x.conf:1:1: unknown key "MAX_NBB", did',
   ],
-  ['a lowercase key', '  max_nnb: 10\n', 'x.conf:1:3: unknown key "max_nnb", did you mean'],
+  ['a misspelled key', '  max_nb: 10\n', 'x.conf:1:3: unknown key "max_nb", did you mean'],
   [
     'an unknown key',
     'MAX_NNB: 10\nCOLOUR: red\n',

@@ -80,6 +80,11 @@ export function readConfWith(
     const place = `${file}:${crud.line}:${crud.keyColumn}`;
     warnings.push(`${place}: CRUD_TEST is ignored in a membership run (--part store runs it)`);
   }
+  const loss = settings.get('MSG_DROP_PROB');
+  if (chosen === 'membership' && Number(loss?.value) > 0 && !settings.has('DROP_MSG')) {
+    const place = `${file}:${loss!.line}:${loss!.keyColumn}`;
+    warnings.push(`${place}: MSG_DROP_PROB is ignored; add "DROP_MSG: 1" to drop messages`);
+  }
   // Read both the membership and the store settings, so that invalid values are reported even if
   // this run does not use them.
   const nodes = reader.integer('MAX_NNB', 1, NODES_MAX);
@@ -151,9 +156,11 @@ function parseLine(file: string, content: string, line: number): [ConfKey, Entry
   const value = content
     .slice(start.length)
     .split(/#|\/\//, 1)[0]!
-    .trimEnd();
+    .trimEnd()
+    .replace(/^(["'])(.*)\1$/, '$2');
   const keyColumn = indent.length + 1;
-  const key = KEYS.find((known) => known === word) ?? ALIASES.get(word);
+  const upper = word.toUpperCase();
+  const key = KEYS.find((known) => known === upper) ?? ALIASES.get(upper);
   if (key === undefined) {
     throw new InputError(`${file}:${line}:${keyColumn}`, unknownKey(word));
   }
@@ -203,7 +210,7 @@ class SettingReader {
     const allowed = words.length === 2 ? words.join(' or ') : `one of ${words.join(', ')}`;
     const setting = this.find(key, required, allowed);
     if (setting === undefined) return undefined;
-    const word = words.find((known) => known === setting.value);
+    const word = words.find((known) => known === setting.value.toUpperCase());
     if (word === undefined) throw this.invalidValue(key, setting, allowed);
     return word;
   }

@@ -5,6 +5,7 @@ import {
   CST,
   type Document,
   isAlias,
+  isMap,
   isScalar,
   isSeq,
   Lexer,
@@ -36,6 +37,8 @@ const UNCOUNTED_TOKENS: readonly (string | null)[] = ['space', 'newline', 'comme
 /** Maximum number of path segments shown in an alias error. */
 const PATH_SEGMENTS_SHOWN = 8;
 
+type Fields = Record<string, Tree>;
+
 interface Offsets {
   readonly key: number | undefined;
   readonly value: number;
@@ -52,6 +55,7 @@ export class YamlDocument {
   private readonly openings = new BracketTracker();
   private readonly anchors = new Map<string, ParsedNode>();
   private values = 0;
+  private mergeDepth = 0;
 
   constructor(text: string) {
     // YAML allows a lone CR as a line break, but the parser does not. Offsets stay the same.
@@ -145,12 +149,7 @@ export class YamlDocument {
       this.report(path.slice(0, PATH_SEGMENTS_SHOWN), node.range[0], problem);
       return undefined;
     }
-    if (++this.values > VALUES_MAX) {
-      // Report only the first value over the limit.
-      const problem = `too large: more than ${VALUES_MAX} values`;
-      if (this.values === VALUES_MAX + 1) this.report([], node.range[0], problem);
-      return undefined;
-    }
+    if (!this.count(node)) return undefined;
     const name = JSON.stringify(path);
     const own = this.offsets.get(name);
     this.offsets.set(name, { key: own?.key, value: node.range[0] });
@@ -158,6 +157,14 @@ export class YamlDocument {
     if (isScalar(node)) return leafOf(node, path);
     if (isSeq(node)) return node.items.map((item, i) => this.walk(item, [...path, i]));
     return this.walkMap(node, path);
+  }
+
+  /** Counts a value. Returns false if the file has too many. */
+  private count(node: ParsedNode): boolean {
+    // Report only the first value over the limit.
+    if (++this.values === VALUES_MAX + 1)
+      this.report([], node.range[0], `too large: more than ${VALUES_MAX} values`);
+    return this.values <= VALUES_MAX;
   }
 
   /**
@@ -171,9 +178,11 @@ export class YamlDocument {
     if (known === undefined || known.range[0] < range[0]) this.anchors.set(anchor, node);
   }
 
-  private walkMap(node: YAMLMap.Parsed, path: Path): Tree {
+  /** @param isSet for a merged map, whether a key is overridden */
+  private walkMap(node: YAMLMap.Parsed, path: Path, isSet?: (key: string) => boolean): Fields {
     // A null prototype makes `__proto__` an ordinary key.
-    const fields = Object.create(null) as Record<string, Tree>;
+    const fields = Object.create(null) as Fields;
+    const own = new Set<string>();
     for (const { key, value } of node.items) {
       const offset = key.range[0];
       if (!isScalar(key)) {
@@ -182,13 +191,37 @@ export class YamlDocument {
       }
       const name = textOf(key);
       const inside = [...path, name];
-      if (name in fields) {
+      if (own.has(name)) {
         this.report(inside, offset, 'duplicate key');
         continue;
       }
-      this.offsets.set(JSON.stringify(inside), { key: offset, value: offset });
-      fields[name] = this.walk(value, inside);
+      own.add(name);
+      if (isSet !== undefined && !this.count(key)) break;
+      if (name === '<<' && key.type === 'PLAIN') {
+        const isTaken = (each: string) => each in fields || isSet?.(each) === true;
+        for (const source of isSeq(value) ? value.items : [value ?? key])
+          Object.assign(fields, this.walkMerged(source, path, isTaken));
+      } else if (isSet?.(name) !== true) {
+        this.offsets.set(JSON.stringify(inside), { key: offset, value: offset });
+        fields[name] = this.walk(value, inside);
+      }
     }
+    return fields;
+  }
+
+  /** Returns the fields that one map of a merge key (`<<`) adds. */
+  private walkMerged(source: ParsedNode, path: Path, isSet: (key: string) => boolean): Fields {
+    if (!this.count(source)) return {};
+    const map = isAlias(source) ? this.anchors.get(source.source) : source;
+    if (!isMap(map) || this.mergeDepth >= DEPTH_MAX) {
+      const problem = isMap(map) ? 'is circular or nested too deeply' : 'needs a map or its alias';
+      this.report(path.slice(0, PATH_SEGMENTS_SHOWN), source.range[0], `"<<" ${problem}`);
+      return {};
+    }
+    this.recordAnchor(map);
+    this.mergeDepth++;
+    const fields = this.walkMap(map, path, isSet);
+    this.mergeDepth--;
     return fields;
   }
 

@@ -14,7 +14,7 @@ export function isMap(tree: Tree): tree is Readonly<Record<string, Tree>> {
 export function withPreset(scenario: Tree): Tree {
   const cluster = isMap(scenario) ? scenario['cluster'] : undefined;
   const preset = isMap(cluster) ? cluster['preset'] : undefined;
-  if (!isLeaf(preset) || preset() !== 'production') return scenario;
+  if (!isLeaf(preset) || preset().toLowerCase() !== 'production') return scenario;
   return merged(treeOf({ cluster: PRODUCTION }, []), scenario);
 }
 

@@ -331,6 +331,12 @@ export function text(description: string, about: KeyOptions = {}) {
 /** Conversions for values that are the same in a file and in a `Scenario`. */
 const identityConversions = { build: <T>(found: T) => found, write: <T>(built: T) => built };
 
+/** Ignores letter case, unless it tells two of the words apart. */
+function findWord<W extends string>(words: readonly W[], text: string): W | undefined {
+  const lower = text.toLowerCase();
+  return words.find((each) => each === text) ?? words.find((each) => each.toLowerCase() === lower);
+}
+
 export function word<const W extends string>(
   description: string,
   words: readonly W[],
@@ -340,7 +346,7 @@ export function word<const W extends string>(
   return scalarKind<W, W>(description, about, {
     json: { enum: words },
     allowed: words.length === 1 ? `the value ${words[0]!}` : `one of ${words.join(', ')}`,
-    read: (found) => words.find((known) => known === found()),
+    read: (found) => findWord(words, found()),
     unknown: () => words[0]!,
     hint: (given) => nearestWord(given, words),
     ...identityConversions,
@@ -414,7 +420,7 @@ export function nodeOr<const W extends string>(
     allowed: `a node such as n3, or ${words.join(' or ')}`,
     json: { type: 'string' },
     read: (found) => {
-      const value = words.find((known) => known === found()) ?? parseAddress(found());
+      const value = findWord(words, found()) ?? parseAddress(found());
       return value === undefined ? undefined : { path: found.path, value };
     },
     unknown: placeholderNode,

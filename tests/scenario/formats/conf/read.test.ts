@@ -84,6 +84,8 @@ describe('accepted syntax', () => {
     ],
     ['comments', '# a\n//b\nMAX_NNB: 12 # c\nSINGLE_FAILURE: 0//d\nDROP_MSG: 1\nMSG_DROP_PROB: .3'],
     ['a byte-order mark', '\ufeffMAX_NNB: 12\nSINGLE_FAILURE: 0\nDROP_MSG: 1\nMSG_DROP_PROB: 0.3'],
+    ['lowercase keys', 'max_nnb: 12\nSingle_Failure: 0\ndrop_msg: 1\nmsg_drop_prob: 0.3'],
+    ['quotes', `MAX_NNB: "12"\nSINGLE_FAILURE: '0'\nDROP_MSG: 1\nMSG_DROP_PROB: "0.3" # a`],
     ['the legacy key NODES', 'NODES: 12\nSINGLE_FAILURE: 0\nDROP_MSG: 1\nMSG_DROP_PROB: 0.3'],
   ])('%s', (_, text) => {
     expect(read(text)).toEqual(plain());
@@ -114,6 +116,17 @@ test.each([
 test('without DROP_MSG, the loss probability is ignored', () => {
   const { scenario } = read('MAX_NNB: 10\nSINGLE_FAILURE: 1\nDROP_MSG: 0\nMSG_DROP_PROB: 0.9');
   expect(scenario.network.loss).toBeUndefined();
+});
+
+test('a loss probability gets a warning unless DROP_MSG is set or it is 0', () => {
+  const warnings = (rest: string) => read(`MAX_NNB: 10\nSINGLE_FAILURE: 1\n${rest}`).warnings;
+  expect(warnings('MSG_DROP_PROB: 0.5')).toEqual([expect.stringMatching(/:3:1: .*DROP_MSG: 1/)]);
+  expect(warnings('MSG_DROP_PROB: 0.5\nDROP_MSG: 0')).toEqual([]);
+  expect(warnings('MSG_DROP_PROB: 0')).toEqual([]);
+});
+
+test('the name of a test may be in any letter case', () => {
+  expect(read('MAX_NNB: 10\nCRUD_TEST: create')).toEqual(read('MAX_NNB: 10\nCRUD_TEST: CREATE'));
 });
 
 test.each([1, 1000])('%d nodes are allowed', (nodes) => {
@@ -170,7 +183,6 @@ describe('an error is one line with the location and the problem', () => {
 
   test.each([
     ['a misspelled key', 'MAX_NNB: 10\nCRUD_TSET: READ', '2:1', unknown('CRUD_TSET', 'CRUD_TEST')],
-    ['a lowercase key', ' max_nnb: 10', '1:2', unknown('max_nnb', 'MAX_NNB')],
     ['a truncated key', 'MAX_NN: 1', '1:1', unknown('MAX_NN', 'MAX_NNB')],
     [
       'a key with an extra letter',
@@ -238,7 +250,6 @@ describe('an error is one line with the location and the problem', () => {
       '2:12',
       wrong('CRUD_TEST', 'WRITE', TESTS),
     ],
-    ['an all-lowercase file', node('1').toLowerCase(), '1:1', unknown('max_nnb', 'MAX_NNB')],
     ['no MAX_NNB', 'CRUD_TEST: READ', '1:1', `MAX_NNB is missing: ${NODES}`],
     ['no CRUD_TEST', 'MAX_NNB: 10', '1:1', `CRUD_TEST is missing: ${TESTS}`],
     [

@@ -599,7 +599,7 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['expect: [{ availability: { atLeast: 1%, from: 9s, to: ^8s } }]', '`from` is after `to`'],
   ['expect: [{ availability: { atLeast: 1%, to: ^1h } }]', 'cannot be "1h"'],
   ['expectFailure: [^availability]', 'expectFailure[0]: availability needs `atLeast`'],
-  ['expect: [{ viewsAgree: { after: ^lastfault } }]', 'did you mean lastFault?'],
+  ['expect: [{ viewsAgree: { after: ^lastfalt } }]', 'did you mean lastFault?'],
   [
     'expect: [{ outcome: { operation: ^x, is: ok } }]',
     'expect[0].outcome.operation: no operation has the id "x", none are defined',
