@@ -12,9 +12,10 @@ const IDLE_MICROS_MAX = 20_000;
 /** It counts intervals instead of reading a clock, so that a suspended process is spared. */
 const WATCHDOG = `
 const { parentPort, workerData: { intervals, message } } = require('node:worker_threads');
-let stuck = 0, last = {};
-parentPort.on('message', () => (stuck = 0));
+let stuck = 0, last = {}, mayPause = false;
+parentPort.on('message', (isInspected) => ([stuck, mayPause] = [0, isInspected]));
 setInterval(() => {
+  if (mayPause) return;
   const { userCPUTime, systemCPUTime, fsRead, fsWrite } = process.resourceUsage();
   const now = { micros: userCPUTime + systemCPUTime, blocks: fsRead + fsWrite };
   if (stuck >= intervals) process.kill(process.pid, 'SIGKILL');
@@ -33,8 +34,6 @@ export function allowWatchdog(): void {
 /** @param message the process's last words, for stderr */
 export function killIfStuck(afterMs: number, message: string): void {
   if (!isAllowed) return;
-  // A breakpoint looks the same.
-  if (process.execArgv.some((flag) => flag.startsWith('--inspect'))) return;
   const worker = new Worker(WATCHDOG, {
     eval: true,
     execArgv: [],
@@ -44,5 +43,16 @@ export function killIfStuck(afterMs: number, message: string): void {
     workerData: { intervals: afterMs / INTERVAL_MS, message },
   });
   worker.unref();
-  setInterval(worker.postMessage.bind(worker), INTERVAL_MS, 'alive').unref();
+  const report = () => {
+    worker.postMessage(isInspected());
+  };
+  report();
+  setInterval(report, INTERVAL_MS).unref();
+}
+
+/** A breakpoint looks like a hang. A flag, NODE_OPTIONS or SIGUSR1 can open the inspector. */
+function isInspected(): boolean {
+  if (!process.features.inspector) return false;
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- some builds lack the module
+  return (require('node:inspector') as typeof import('node:inspector')).url() !== undefined;
 }

@@ -184,16 +184,20 @@ describe('a node whose fsync hangs', () => {
   });
 });
 
-test('a node is killed if a write to its WAL hangs, but not if it is busy or suspended', async () => {
+test('a node is killed if a write to its WAL hangs, but not if it is busy, suspended or debugged', async () => {
   const code = `const fs = require('fs'), { writeSync } = fs;
     fs.writeSync = (...args) =>
       fs.existsSync(${quoted('stalled')}) ? fs.openSync(${quoted('fifo')}) : writeSync(...args);`;
   const busy = `process.on('SIGUSR2', () => { while (!require('fs').existsSync(${quoted('done')})); });`;
-  const suspended = new ServeProcess('n3');
+  const breakpoint = `process.on('SIGUSR2', () => require('fs').openSync(${quoted('fifo')}));`;
+  const wrapper = ['env', 'NODE_OPTIONS=--inspect=127.0.0.1:0'];
+  const [suspended, debugged] = [new ServeProcess('n3'), new ServeProcess('n4')];
   try {
     await start({ nodeFlags: preload(code) });
     await start({ nodeFlags: preload(busy) }, peer);
     await start({}, suspended);
+    await start({ nodeFlags: preload(breakpoint), wrapper }, debugged);
+    debugged.child!.kill('SIGUSR2');
     peer.child!.kill('SIGUSR2');
     suspended.child!.kill('SIGSTOP');
     // Their time would be up first.
@@ -202,6 +206,7 @@ test('a node is killed if a write to its WAL hangs, but not if it is busy or sus
     await expect(set()).rejects.toThrow();
     await until(() => node.child!.signalCode === 'SIGKILL');
     expect(node.log).toContain('n1 hangs in a system call');
+    expect(debugged.child).toMatchObject({ exitCode: null, signalCode: null });
     a.here.write('done', '');
     suspended.child!.kill('SIGCONT');
     for (const spared of [peer, suspended]) {
@@ -210,6 +215,6 @@ test('a node is killed if a write to its WAL hangs, but not if it is busy or sus
       expect(spared.log).not.toContain('hangs');
     }
   } finally {
-    await suspended.remove();
+    await Promise.all([suspended.remove(), debugged.remove()]);
   }
 }, 90_000);
