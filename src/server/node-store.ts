@@ -3,7 +3,7 @@
 import type { KeyValueStore } from '../node/redis/key-value-store';
 import type { Ending } from '../node/redis/commands/error-replies';
 import type { Result } from '../hash-table/requests/command';
-import { parseAddress } from '../host/base/address';
+import { nodeName, parseAddress } from '../host/base/address';
 import { withNodeIds } from './admin/node-ids';
 import { UNBLOCK_PURGE } from './admin/ring-advice';
 import type { ServingNode } from './serving-node';
@@ -12,7 +12,8 @@ export function nodeStore(node: ServingNode): KeyValueStore {
   return {
     submit: (command, done) =>
       node.execute('submit', command, (result) => {
-        done(result.reason === 'out of memory' ? withMemoryUse(result, node) : result);
+        if (result.reason === 'out of memory') done(withMemoryUse(result, node));
+        else done(result.reason === 'no quorum' ? withDamage(result, node) : result);
       }),
     scan: (from, count, done) => {
       node.execute('scan', { from, count }, done);
@@ -33,6 +34,17 @@ export function nodeStore(node: ServingNode): KeyValueStore {
       };
     },
   };
+}
+
+/** Without this detail, damaged replicas look like slow ones. */
+function withDamage(result: Result, node: ServingNode): Result & Ending {
+  const facts = node.ringFacts();
+  const damaged = (facts.members ?? []).filter((each) =>
+    facts.conditionsOf(each).includes('needsSalvage'),
+  );
+  if (damaged.length === 0) return result;
+  const ids = withNodeIds(node, damaged.map(nodeName)).join(' and ');
+  return { ...result, detail: `data on ${ids} is damaged or missing; RING STATUS shows the fix` };
 }
 
 /** The full replica may be another node, but the nodes of a cluster hold a similar mix of records. */

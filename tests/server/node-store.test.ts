@@ -1,4 +1,4 @@
-import { writeError } from '../../src/node/redis/commands/error-replies';
+import { readError, writeError } from '../../src/node/redis/commands/error-replies';
 import { failure, putCommand, type Result } from '../../src/hash-table/requests/command';
 import { nodeStore } from '../../src/server/node-store';
 import type { ServingNode } from '../../src/server/serving-node';
@@ -36,4 +36,20 @@ test('the OOM error shows what uses the memory, and which nodes block purges', (
   store.submit(putCommand('k', 'v'), (result) => (reply = writeError(result)));
   expect(reply).toMatch(/^-OOM .* 5 keys in 1\.0 MiB and 900 tombstones in 3\.0 MiB/);
   expect(reply).toContain('cannot be purged without node2 and node3; if that node is down');
+});
+
+test.each([
+  [2, '; data on node2 is damaged or missing; RING STATUS shows the fix'],
+  [undefined, ''],
+])('a lack of quorum names the damaged node, if there is one: %s', (damaged, detail) => {
+  const conditionsOf = (node: number) => (node === damaged ? ['needsSalvage'] : []);
+  let reply;
+  nodeStore({
+    ringFacts: () => ({ members: [1, 2, 3], conditionsOf }),
+    idOf: (node: number) => `node${node}`,
+    execute: (_name: string, _command: unknown, done: (result: Result) => void) => {
+      done(failure('unknown', 'no quorum'));
+    },
+  } as unknown as ServingNode).submit(putCommand('k', 'v'), (end) => (reply = readError(end)));
+  expect(reply).toBe(`-UNAVAILABLE the value could not be read: no quorum${detail}\r\n`);
 });
