@@ -1,29 +1,54 @@
 /** Finds the first wrong or missing change to a view in a run of a student's protocol. */
 
 import { type Address, nodeName } from '../../host/base/address';
-import type { EventSink, ViewFor } from '../../host/base/events';
+import type { ViewFor } from '../../host/base/events';
+import type { PluginSink, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { addressesOf, type Scenario } from '../../scenario/model/scenario';
 import type { Mistake } from './mistake';
+
+interface Moment {
+  readonly time: number;
+  readonly event: number;
+}
 
 /** The ticks at which one node last added, removed and received a message from another. */
 type Contact = Partial<Record<'joined' | 'removed' | 'delivered', number>> & {
   /** The ID of the event that delivered the first message. */
   first?: number;
+  /** The event whose handler last called `updateView` with 'alive'. */
+  lastAlive?: Moment;
 };
 
-export class MembershipMistakes implements EventSink {
+export class MembershipMistakes implements PluginSink {
   readonly kinds = ['joined', 'removed', 'delivered', 'crashed', 'timer'] as const;
   private readonly contacts = new Map<string, Contact>();
   private readonly crashes = new Map<Address, number>();
   /** The ID of each node's latest timer event. */
   private readonly timers = new Map<Address, number>();
+  /** The latest delivery or timer. */
+  private handling: Moment | undefined;
   private falseRemoval: Mistake | undefined;
   private comeback: Mistake | undefined;
 
   constructor(private readonly scenario: Scenario) {}
 
+  /** Reporting a member's current state again records no event, so this observes the calls. */
+  watch(monitor: PropertyMonitor): void {
+    const { create = monitor.plugin.create } = monitor;
+    monitor.create = (host, options) => {
+      const original = host.updateView.bind(host);
+      const updateView: typeof original = (member, state, incarnation) => {
+        original(member, state, incarnation);
+        if (state === 'alive' && this.handling)
+          this.contactOf(host.self, member).lastAlive = this.handling;
+      };
+      return create(Object.assign(host, { updateView }), options);
+    };
+  }
+
   on(view: ViewFor<MembershipMistakes>): void {
     const { kind, node, time, id: event } = view;
+    if (kind === 'delivered' || kind === 'timer') this.handling = { time, event };
     if (kind === 'crashed') this.crashes.set(node, time);
     if (kind === 'timer') this.timers.set(node, event);
     if (kind === 'crashed' || kind === 'timer') return;
@@ -73,8 +98,16 @@ export class MembershipMistakes implements EventSink {
     );
     if (pair === undefined) return undefined;
     const [node, member] = pair;
-    if (this.contactOf(node, member).joined === undefined) return this.missingJoin();
-    const text = `${nodeName(member)} crashed at tick ${crashes.get(member)!}, but ${nodeName(node)} never called host.updateView(${member}, 'removed').`;
+    const { joined, lastAlive } = this.contactOf(node, member);
+    if (joined === undefined) return this.missingJoin();
+    const crash = crashes.get(member)!;
+    const start = `${nodeName(member)} crashed at tick ${crash}, but ${nodeName(node)}`;
+    // A correct node also reports it as alive for a while, until its last heartbeat has spread.
+    if (lastAlive !== undefined && lastAlive.time > (crash + this.scenario.durationTicks) / 2) {
+      const text = `${start} never removed it, and still called host.updateView(${member}, 'alive') at tick ${lastAlive.time}. Only a newer heartbeat shows that a member is alive.`;
+      return { text, event: lastAlive.event };
+    }
+    const text = `${start} never called host.updateView(${member}, 'removed').`;
     return { text, event: this.timers.get(node) };
   }
 

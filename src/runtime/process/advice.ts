@@ -11,7 +11,7 @@ import { program } from './current-realm';
 export const latest = { package: '', calls: 0 };
 
 /** Captures the stack. The result, which is much slower, adds the cause and the fix to a problem. */
-export function captureAdvice(): (problem: string) => string {
+export function captureAdvice(isRunaway = false): (problem: string) => string {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
   const [trace, last] = [new Error(), latest.package];
@@ -21,6 +21,7 @@ export function captureAdvice(): (problem: string) => string {
     const cause = packages
       ? ` The call came from the package ${packages}.`
       : last && ` The last package to run was ${last}.`;
+    if (isRunaway && cause === '') return problem;
     return `${problem.replace(/\.$/, '')}.${cause} ${program.plugin ? PLUGIN_REPLACE_ADVICE : REPLACE_ADVICE}`;
   };
 }

@@ -84,7 +84,7 @@ export function refuse(problem: string): never {
 /** Stops a program that would otherwise use time or memory without bound. */
 export function stopRunaway(problem: string): never {
   if (execution.stop !== undefined) stop(execution.stop);
-  const message = captureAdvice()(problem);
+  const message = captureAdvice(true)(problem);
   stop({ kind: 'unsupported', message, site: currentSite(), isRunaway: true });
 }
 
@@ -95,7 +95,7 @@ export function spend(steps: number): void {
     ? 'chain of promises or nextTick callbacks'
     : `loop (${STEPS_PER_TURN / 1e6} million steps without waiting)`;
   stopRunaway(
-    `endless ${what}; simulated time advances only while the program waits for a timer or a reply`,
+    `endless ${what}; simulated time advances only while the program waits for a timer or a reply, so check for a missing \`await\``,
   );
 }
 

@@ -246,3 +246,24 @@ test('Jest names the mistake and its line', () => {
     expect(run).toMeetExpectations();
   }).toThrow(/cause +n\d+ never called respond.*mine\.ts:\d+, where/s);
 });
+
+describe('an async protocol', () => {
+  const skeleton = readFileSync(join(ROOT, 'templates/membership/protocol.ts'), 'utf8');
+  const grade = async (...patches: Patch[]) => {
+    const args = ['testcases/singlefailure.conf', '--seeds', '1', ...plant(skeleton, patches)];
+    return (await runCli(a.here, 'grade', ...args)).stdout;
+  };
+
+  test('that keeps reporting a crashed node as alive is shown that call', async () => {
+    const refresh = "for (let n = 1; n <= 10; n++) host.updateView(n, 'alive');";
+    const stdout = await grade(['onMessage(_from, _message) {', `onMessage() {\n${refresh}`]);
+    expect(unwrapped(stdout)).toMatch(/still called host\.updateView\(2, 'alive'\) at tick 69\d/);
+    expect(sourcesIn(stdout.slice(stdout.indexOf('still'))).at(-1)).toBe(refresh);
+  });
+
+  test('that sleeps without `await` is told so', async () => {
+    const stdout = unwrapped(await grade(['await host.sleep', 'host.sleep']));
+    expect(stdout).toContain('missing `await`');
+    expect(stdout).not.toContain('ringsim-replace');
+  });
+});
