@@ -31,7 +31,9 @@ export function summaryLines(
   operations: OperationCounts,
   wallSeconds: number,
   measures?: Measures,
+  idleSteps: readonly { readonly id: string }[] = [],
 ): string[] {
+  const faults = run.plan.faults.filter(({ id }) => !idleSteps.some((idle) => idle.id === id));
   const { scenario, seed, counts, fingerprint } = run;
   const { cluster, durationTicks } = scenario;
   const rows: [string, string][] = [
@@ -44,7 +46,7 @@ export function summaryLines(
       `${pluralize(count, 'fault')} that would break ${name}`,
     ]),
     ...operationRows(operations, scenario),
-    ...(measures === undefined ? [] : measureRows(measures, scenario, run.plan.faults)),
+    ...(measures === undefined ? [] : measureRows(measures, scenario, faults)),
     ['events', `${counts.events}`],
     ['wall time', `${wallSeconds.toFixed(3)} s`],
     ['seed', seed],

@@ -8,10 +8,12 @@ import type { StoreMeasures } from '../measures/store-measures';
 import { type Address, nodeName } from '../../host/base/address';
 import { FILES } from '../../hash-table/storage/file-names';
 import { formatTime } from '../../common/time-format';
+import { formatStepName } from '../state/fault-steps';
+import { mayAffectRing } from '../explain/trace/ring-traffic';
 import { ActiveFaults } from '../explain/trace/active-faults';
 import type { UnfinishedRingChange } from '../state/ring-progress';
 import {
-  describeBlockers,
+  describeBlocker,
   describeRingChange,
   formatNodes,
   describeRejection,
@@ -86,7 +88,11 @@ function stuckRows(
 ): Row[] {
   if (change === undefined) return [];
   const what = describeRingChange(change, tickMicros);
-  const blockers = describeBlockers(change, ActiveFaults.atEndOf({ faults }));
+  const cuts = ActiveFaults.atEndOf({ faults }).cutsAmong(change.participants, mayAffectRing);
+  const blockers = [
+    ...change.blockers.map(describeBlocker),
+    ...cuts.map((step) => `${formatStepName(step)} cuts links between the nodes involved`),
+  ];
   if (blockers.length === 0) return change.isStarted ? [] : [['unfinished', what]];
   return [['stuck', what], ...blockers.map((blocker): Row => ['because', blocker])];
 }

@@ -129,7 +129,7 @@ test('an unfinished ring change is described although no node is down', () => {
 cluster: { nodes: 4, later: [n4], replication: {}, ring: { policy: operator, pending: inflate } }
 faults:
   - { at: 1s, start: n4 }
-  - { at: 1s, link: { messages: [streamKeys], loss: 100% } }
+  - { at: 1s, link: { messages: [streamKeys], latency: 60s } }
   - { at: 4s, addOwner: { node: n4, by: n1 } }
 expect: [{ ringChangesFinish: { within: 1s } }]`,
     'ringChangesFinish',
@@ -196,3 +196,55 @@ expect: [noFalseRemovals]`,
   expect(text).toContain('still in flight (bandwidth limited by step "thin")');
   expect(text).toMatch(/From [34].*s, n1 filled its link, mostly with replicaRequest messages/);
 });
+
+test.each([
+  ['cut: true', '{ hash: murmur3, tokens: 4, pending: slot }', 'Blocked:'],
+  ['loss: 100%', '{ hash: murmur3, tokens: 4, pending: slot }', 'Blocked:'],
+  ['cut: true', '{ policy: operator }', 'has not reached every node:'],
+])('blames only the step that blocked ring messages: %s, ring %s', (fault, ring, start) => {
+  const text = explanationOf(
+    `duration: 200s
+cluster: { nodes: 4, membership: swim, replication: {}, ring: ${ring} }
+workload: { clients: 1, ratePerClient: 1/s }
+faults:
+  - { id: guilty, at: 9s, link: { to: n1, messages: [ringState], ${fault} } }
+  - { id: unused, at: 9s, link: { from: n1, messages: [ringForceVeto], cut: true } }
+  - { id: unrelated, at: 9s, link: { from: n1, to: n3, messages: [replicaRequest], cut: true } }
+  - { at: 10s, removeOwner: { node: n4, by: n2 } }
+expect: [ringChangesFinish]`,
+    'ringChangesFinish',
+  );
+  expect(text).toContain(`${start} step "guilty" blocks ringState messages to n1.`);
+  expect(text).not.toMatch(/step "un\w+" blocks/);
+});
+
+test('says that a fallback node answered a stale read', () => {
+  const text = explanationOf(
+    `duration: 30s
+cluster: { nodes: 5, membership: swim, replication: { quorum: sloppy, hints: { window: 60s } } }
+workload: { clients: 3, ratePerClient: 5/s, keys: 5, mix: { read: 50%, put: 50% } }
+faults: [{ at: 10s, partition: { groups: [[n1, n2], [n3, n4, n5]] } }]
+expect: [acknowledgedWritesSurvive]`,
+    'acknowledgedWritesSurvive',
+  );
+  expect(text).toContain('n2 (fallback): received the request');
+  expect(text).toContain('n2 answered as a fallback node.');
+  expect(text).not.toMatch(/n1 (\(fallback|answered as)/);
+});
+
+test.each(['exponential', 'normal, pause: 3s'])(
+  'gives the timeout that phi learned: %s',
+  (kind) => {
+    const text = explanationOf(
+      `duration: 110s
+cluster: { nodes: 3, membership: { protocol: phi, distribution: ${kind} } }
+network: { latency: 2ms }
+faults: [{ every: 30s, link: { from: n2, hold: true, for: 14s } }]
+expect: [{ falseSuspicions: { atMost: 0 } }]`,
+      'falseSuspicions',
+    );
+    const seconds = (pattern: RegExp) => Number(pattern.exec(text)![1]);
+    const silence = seconds(/At ([\d.]+) s/) - seconds(/since ([\d.]+) s/);
+    expect(seconds(/learned a timeout of ([\d.]+) s/)).toBeCloseTo(silence, 6);
+  },
+);

@@ -87,3 +87,8 @@ test('owners that are removed by force do not block their own removal', () => {
     'unfinished ring changes at the end of the run: n3, n4 and n5',
   ]);
 });
+
+test('does not blame a cut that affects only client requests', () => {
+  const cut = '{ at: 1s, link: { messages: [replicaRequest], cut: true } }';
+  expect(rows(`${cut}, { at: 2s, crash: n5 }, ${REMOVE}`).at(-1)).toMatch(/^because n5 is down/);
+});

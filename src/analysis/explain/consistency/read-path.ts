@@ -33,7 +33,8 @@ export function readPathSection(
   return {
     title: `${name} (coordinator ${used.coordinator}, started at ${timeOf(used.time, context)})`,
     lines: order.map((part) => {
-      const note = hasAnswered(part, used) ? undefined : 'not used';
+      const notes = [part.isFallback && 'fallback', !hasAnswered(part, used) && 'not used'];
+      const note = notes.filter(Boolean).join(', ') || undefined;
       return describeReplicaExchange(part, used, read, context, note);
     }),
   };

@@ -147,7 +147,10 @@ export class StaleReadExplainer implements Explainer {
       // section already reports that.
       if (hadIt && this.write.operationTrace.supersedingWrite(stored) !== undefined) return [];
       if (hadIt) return this.describeLostWrite(node, stored, readAt, context);
-      return [this.write.explainMissingWrite(node, readAt, context)];
+      if (!exchange.isFallback) return [this.write.explainMissingWrite(node, readAt, context)];
+      return [
+        `${node} answered as a fallback node. A sloppy quorum counts its reply in place of an unreachable replica's, so the read and the write need not share a node.`,
+      ];
     });
     return { role: 'cause', title: `Why the read missed the ${this.newer.operation}`, lines };
   }

@@ -3,8 +3,6 @@
 import { type Address, nodeName } from '../../../host/base/address';
 import { formatTime } from '../../../common/time-format';
 import { joinWithAnd } from './join-with-and';
-import type { ActiveFaults } from '../trace/active-faults';
-import { formatStepName } from '../../state/fault-steps';
 import type { UnfinishedRingChange } from '../../state/ring-progress';
 
 /** Maximum number of nodes listed by name. The rest are only counted. */
@@ -47,23 +45,8 @@ export function describeRingChange(
   return `the ${what} the ring, ${isStarted ? 'started' : 'requested'} at ${formatTime(since, tickMicros)}`;
 }
 
-/**
- * Returns one clause for each problem that blocks a ring change.
- * @param faults the network faults, of which those that are active at the end count
- */
-export function describeBlockers(
-  { blockers, participants }: UnfinishedRingChange,
-  faults: ActiveFaults,
-): string[] {
-  return [
-    ...blockers.map(describeBlocker),
-    ...faults
-      .cutsAmong(participants)
-      .map((step) => `${formatStepName(step)} cuts links between the nodes involved`),
-  ];
-}
-
-function describeBlocker({
+/** Returns a clause for a node failure that blocks a ring change. */
+export function describeBlocker({
   cause,
   nodes,
   paused = [],

@@ -6,6 +6,7 @@ import {
   type BuiltInMembershipOptions,
   protocolOf,
 } from '../../../membership/protocols';
+import type { AccrualOptions } from '../../../membership/phi/accrual';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { durationOf } from '../times';
 
@@ -28,6 +29,8 @@ export interface DetectorTraits {
    * than heartbeat gossip and phi accrual.
    */
   readonly limits: string;
+  /** Present if the detector learns its timeouts. */
+  readonly accrual?: AccrualOptions;
 }
 
 export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
@@ -50,6 +53,7 @@ export function detectorTraitsOf(scenario: Scenario): DetectorTraits {
     return {
       hasKnownGossip: false,
       carriers: ['beat'],
+      accrual: known,
       usesDirectHeartbeats: true,
       usesRefutation: false,
       mayRestartStale: false,

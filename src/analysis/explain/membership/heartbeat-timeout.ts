@@ -17,6 +17,7 @@ import { faultMarksOf, summarizeFates, marksOf } from '../network/message-fates'
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import type { DetectorTraits } from './detector-traits';
 import { describeExclusion, Exclusions } from './exclusions';
+import { LearnedTimeout } from './learned-timeout';
 import { SignsOfLife } from './signs-of-life';
 import { StaleRestart } from './stale-restart';
 import { lastLifecycleMark, describeNodeState } from '../node-state';
@@ -42,6 +43,7 @@ export class LivenessTracker {
   /** The tick since which the observer has had no evidence that the member is alive. */
   since: number;
   readonly signs: SignsOfLife;
+  private readonly timeout: LearnedTimeout | undefined;
   private messages = new MessageTracker();
   private readonly observerAddress: number;
   private readonly memberAddress: number;
@@ -60,11 +62,14 @@ export class LivenessTracker {
     this.observerAddress = parseAddress(observer)!;
     this.memberAddress = parseAddress(member)!;
     this.signs = new SignsOfLife(this.observerAddress, this.memberAddress);
+    const { accrual } = traits;
+    this.timeout = accrual && new LearnedTimeout(this.observerAddress, this.memberAddress, accrual);
   }
 
   on(event: EventView, sendOrder: () => number): void {
     const { kind, time, node } = event;
     if (this.traits.hasKnownGossip) this.signs.on(event);
+    this.timeout?.on(event);
     if (time < this.since) return;
     if (kind === 'sent') {
       if (this.isCarrier(event)) this.messages.track(event, sendOrder());
@@ -108,6 +113,7 @@ export class LivenessTracker {
       `${summarize(direct, `directly from ${member} to ${observer}${usesDirectHeartbeats ? ` ${span}` : ''}`)}.`,
       ...statusChanges,
       ...(limits === '' ? [] : [limits]),
+      ...(this.timeout?.describe(context) ?? []),
       ...(this.messages.leftOut > 0
         ? [`${this.messages.leftOut} further messages were not tracked.`]
         : []),

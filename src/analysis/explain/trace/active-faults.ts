@@ -85,14 +85,27 @@ export class ActiveFaults {
       ?.step;
   }
 
-  /** Returns the steps that cut a link between two of the nodes and have not been healed. */
-  cutsAmong(nodes: readonly number[]): ResolvedFault[] {
+  /**
+   * Returns the unhealed steps that cut a link between two of the nodes.
+   * @param matters whether a kind of message counts
+   */
+  cutsAmong(nodes: readonly number[], matters: (kind: string) => boolean): ResolvedFault[] {
     const isEnd = (end: LinkRule['from']) =>
       end === 'all' || end.some((each) => nodes.includes(each));
-    const isCut = ({ cut, from, to }: LinkRule) => cut === true && isEnd(from) && isEnd(to);
+    const isCut = ({ cut, from, to, messages }: LinkRule) =>
+      cut === true && isEnd(from) && isEnd(to) && (messages?.some(matters) ?? true);
     return this.activeAt(Infinity)
       .filter(({ rules }) => rules.some(isCut))
       .map(({ step }) => step);
+  }
+
+  /** Returns the unhealed step that was certain to drop or hold a message, if there is one. */
+  findBlocker(link: Link, message: number): ResolvedFault | undefined {
+    return (['cut', 'loss', 'hold'] as const).flatMap((setting) => {
+      const found = this.findLinkRule(setting, link, message);
+      const value = found?.rule[setting];
+      return (value === true || value === 1) && !this.healOf(found!.step) ? found!.step : [];
+    })[0];
   }
 
   /**

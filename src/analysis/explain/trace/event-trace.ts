@@ -12,6 +12,7 @@ import { NodeConditions } from '../../state/node-conditions';
 import { RingProgress } from '../../state/ring-progress';
 import type { Lifecycles } from '../../state/lifecycles';
 import type { Moment } from '../times';
+import { RingTraffic } from './ring-traffic';
 
 /** Receives every event of the final replay of the run. */
 export interface TraceObserver {
@@ -35,6 +36,8 @@ export class EventTrace implements EventSink {
   readonly changes = new Map<string, Moment>();
   readonly nodes: NodeConditions;
   readonly ring: RingProgress;
+  /** Absent if no operator can change the ring. */
+  readonly ringTraffic: RingTraffic | undefined;
   readonly lifecycles: Lifecycles;
   /** The first adoption of each ring epoch. */
   readonly epochs = new Map<number, SimulationEvent>();
@@ -57,6 +60,7 @@ export class EventTrace implements EventSink {
     this.nodes = new NodeConditions(cluster);
     this.lifecycles = this.nodes.lifecycles;
     this.ring = new RingProgress(cluster, this.nodes);
+    if (cluster.ring.policy !== 'auto') this.ringTraffic = new RingTraffic();
     const kept =
       chain.length <= LATEST_RETAINED + EARLIEST_RETAINED
         ? chain
@@ -83,6 +87,7 @@ export class EventTrace implements EventSink {
     this.now = time;
     this.nodes.on(event);
     this.ring.on(event);
+    this.ringTraffic?.on(event);
     this.watcher.on(event, this.sendOrder);
     this.isComplete = id === this.last;
   }

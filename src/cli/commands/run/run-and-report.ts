@@ -271,7 +271,7 @@ function figureLines(report: Report, written: readonly string[]): string[] {
     return hasLimits && isPass ? `${verdict.check}: passed: ${verdict.reason}` : [];
   });
   return [
-    ...summaryLines(run, operations, wallSeconds, measures),
+    ...summaryLines(run, operations, wallSeconds, measures, report.idleSteps),
     ...randomValueLines(report.drawn),
     ...written,
     ...limits.map(escapeControlCharacters),
