@@ -65,7 +65,7 @@ dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 
 # This bundle runs only .conf files, so it omits the modules that other runs load on demand. If one
 # were included, esbuild would wrap all its imports for lazy evaluation, which slows the start.
-NOT_IN_COURSE := formats/yaml/read programs/compile-program load-plugin
+NOT_IN_COURSE := formats/yaml/read programs/compile-program load-plugin plugin-sources.js
 
 # Cached code cannot use import().
 dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json

@@ -37,6 +37,9 @@ import {
 } from '../scenario/builder/plugins';
 import { mapApps, mapPaths } from '../scenario/builder/programs';
 
+export const RUN_FILE = 'run.json';
+export const EVENTS_FILE = 'events.ndjson';
+
 const RUN_FORMAT = 'ringsim run';
 /** Maximum size of a saved run, for both writing and reading. */
 export const RUN_BYTES_MAX = 32 << 20;
@@ -65,6 +68,8 @@ export interface SavedRun extends RunRecord, RunResults {
    * the executed operations and faults.
    */
   readonly digests: { readonly world: string; readonly plan: string };
+  /** The digest of the plug-ins' source files. Absent without plug-ins, and before ringsim 0.8. */
+  readonly pluginDigest?: string | undefined;
 }
 
 /**
@@ -161,6 +166,7 @@ const savedRunValidator = (protocols: Protocols): Validator =>
       leftOut: count,
     }),
     digests: object({ world: fingerprint, plan: fingerprint }),
+    pluginDigest: optional(fingerprint),
   });
 
 /**

@@ -96,6 +96,25 @@ describe('a custom protocol', () => {
     expect([without.code, without.stderr]).toEqual([2, expect.stringContaining('beats')]);
   });
 
+  test.each(['mine.js', 'beats.js'])('is blamed for a replay after an edit of %s', async (file) => {
+    a.here.write('beats.js', BEATS);
+    await askWith("module.exports = require('./beats.js');", 'run', 'x.yaml', '--save', 'kept');
+    a.here.write(file, withPeriodStatement('this.host.setTimer(1, () => {});'));
+    const { code, lastLine, stderr } = await runCli(a.here, 'replay', 'kept', ...MINE);
+    expect([code, lastLine]).toEqual([4, expect.stringMatching(/^Your code has changed since/)]);
+    expect(stderr).toContain('./mine.js or its imports changed after the run was saved');
+    await runCli(a.here, 'view', 'kept', '--no-open', ...MINE);
+    expect(a.here.read('kept.run.html').includes('Your code has changed since')).toBe(true);
+  });
+
+  test('is suspected before ringsim if a replay differs although its files do not', async () => {
+    await runCli(a.here, 'run', 'x.yaml', '--save', 'kept', ...MINE);
+    const saved = JSON.parse(a.here.read('kept', 'run.json')) as object;
+    a.here.write('kept/run.json', JSON.stringify({ ...saved, fingerprint: '0'.repeat(16) }));
+    const { lastLine, stderr } = await runCli(a.here, 'replay', 'kept', ...MINE);
+    expect([lastLine, stderr]).toEqual([expect.stringContaining('whether a package that'), '']);
+  });
+
   test('is shrunk by search when it throws', async () => {
     a.here.write('x.yaml', FAILING);
     const module = withPeriodStatement("if (this.others.size > 1) throw new Error('too many');");

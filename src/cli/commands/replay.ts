@@ -10,7 +10,7 @@ import { findCheckpointDivergence } from '../../history/checkpoints';
 import { readEventLine, readHeader } from '../../history/event-log';
 import { type EventLogEnd, EventLogComparer } from '../../history/event-log-comparer';
 import { seededReplay } from '../../history/replay-scenario';
-import { differingSteps, detectEdits, type SavedRun } from '../../history/saved-run';
+import { EVENTS_FILE, differingSteps, detectEdits, type SavedRun } from '../../history/saved-run';
 import { describeEventWithTime } from '../../analysis/explain/format/describe-event';
 import type { EventLevel } from '../../history/history';
 import { formatTitle } from '../../analysis/summary/run-summary';
@@ -21,7 +21,7 @@ import { command, requirePositionals, collectPositionals } from '../flags/comman
 import { driveRun } from '../workers/drive-run';
 import { CLI_NAME, VERSION } from '../terminal/cli-name';
 import {
-  EVENTS_FILE,
+  explainDivergence,
   type SavedRunFile,
   FileLineReader,
   readSavedRunFile,
@@ -116,15 +116,8 @@ async function replayCommand(kept: SavedRunFile, paths: PluginPaths): Promise<nu
     return 0;
   }
   await printDifference(kept, run);
-  if (saved.ringsim !== VERSION) {
-    printLine(
-      `This version of ringsim (${VERSION}) does not reproduce the saved run. Rerun: ${again}`,
-    );
-    return NOT_DETERMINISTIC;
-  }
-  printLine(
-    `${color.red('The replay diverged from the saved run. This is a bug in ringsim.')} Rerun: ${again}`,
-  );
+  if (kept.hasChangedPlugin) printChangedVerdicts(saved, checks.finish(run));
+  printLine(`${color.red(explainDivergence(kept))} Rerun: ${again}`);
   return NOT_DETERMINISTIC;
 }
 

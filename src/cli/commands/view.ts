@@ -4,7 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { seededReplay } from '../../history/replay-scenario';
-import { detectEdits, type SavedRun } from '../../history/saved-run';
+import { EVENTS_FILE, detectEdits } from '../../history/saved-run';
 import type { ViewerRun } from '../../viewer/worker/protocol';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, collectPositionals } from '../flags/command';
@@ -12,8 +12,13 @@ import { PRIVATE_FILE } from '../../server/host/file-modes';
 import { SingleOutputFile } from '../files/single-output-file';
 import { openInBrowser } from '../process/open-in-browser';
 import { renderViewerHtml, renderPlaygroundHtml, whyNotShown } from '../../io/viewer-html';
-import { CLI_NAME, VERSION } from '../terminal/cli-name';
-import { EVENTS_FILE, isSavedRunPath, readSavedRunFile } from '../files/saved-run-file';
+import { CLI_NAME } from '../terminal/cli-name';
+import {
+  explainDivergence,
+  isSavedRunPath,
+  readSavedRunFile,
+  type SavedRunFile,
+} from '../files/saved-run-file';
 import {
   formatCommand,
   formatFlag,
@@ -199,8 +204,9 @@ async function loadScenarioRun(
 }
 
 function loadSavedRun(given: string, plugins: Plugins): GivenRun {
-  const { file, directory, saved } = readSavedRunFile(given, plugins);
-  const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(saved) };
+  const kept = readSavedRunFile(given, plugins);
+  const { file, directory, saved } = kept;
+  const before = { fingerprint: saved.fingerprint, ifOther: describeDivergence(kept) };
   const run = { ...seededReplay(saved), before };
   rejectUnshown(given, run.scenario);
   return { name: basename(resolve(directory)), files: [file, join(directory, EVENTS_FILE)], run };
@@ -210,11 +216,9 @@ function loadSavedRun(given: string, plugins: Plugins): GivenRun {
  * Returns the warning that the viewer shows if replaying a saved run in the browser gives a
  * different result.
  */
-function describeDivergence(saved: SavedRun): string {
-  const { world, plan } = detectEdits(saved);
+function describeDivergence(kept: SavedRunFile): string {
+  const { world, plan } = detectEdits(kept.saved);
   if (world || plan)
     return 'This run was edited after it was saved, so it differs from the original.';
-  if (saved.ringsim === VERSION)
-    return 'The replay diverged from the saved run. This is a bug in ringsim.';
-  return `This run was saved by ringsim ${saved.ringsim} and cannot be reproduced by version ${VERSION}.`;
+  return explainDivergence(kept);
 }

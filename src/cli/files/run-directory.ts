@@ -7,7 +7,7 @@ import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
 import { formatGigabytes } from '../process/memory-check';
 import { OutputFiles } from './output-files';
-import { EVENTS_FILE, RUN_FILE } from './saved-run-file';
+import { EVENTS_FILE, RUN_FILE } from '../../history/saved-run';
 import { formatFlag } from './scenario-file';
 import { warn } from '../terminal/terminal';
 

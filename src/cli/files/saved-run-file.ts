@@ -2,17 +2,16 @@
 
 import { closeSync, fstatSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { readSavedRun, RUN_BYTES_MAX, type SavedRun } from '../../history/saved-run';
+import { readSavedRun, RUN_BYTES_MAX, RUN_FILE, type SavedRun } from '../../history/saved-run';
 import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
 import { unreadable } from '../../common/system-error';
-import { NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
+import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
 import { mapApps, withProgram } from '../../scenario/builder/programs';
 import { programLoader } from '../../io/app-programs';
+import { VERSION } from '../terminal/cli-name';
 import { warn } from '../terminal/terminal';
-
-export const RUN_FILE = 'run.json';
-export const EVENTS_FILE = 'events.ndjson';
+import { pluginDigestOf } from './plugin-sources';
 
 /** A saved run and its location. */
 export interface SavedRunFile {
@@ -22,6 +21,8 @@ export interface SavedRunFile {
   readonly saved: SavedRun;
   /** Whether a program of `apps` differs from the one that the run was made with. */
   readonly hasChangedProgram: boolean;
+  /** Whether a plug-in, or a file that it imports, is known to differ in the same way. */
+  readonly hasChangedPlugin: boolean;
 }
 
 /**
@@ -48,7 +49,28 @@ export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): 
   );
   for (const run of new Set(changed.map((app) => app.run)))
     warn(escapeControlCharacters(`warning: ${run} or its imports changed after the run was saved`));
-  return { file, directory, saved: { ...saved, scenario }, hasChangedProgram: changed.length > 0 };
+  const { pluginDigest } = saved;
+  const hasChangedPlugin = pluginDigest !== undefined && pluginDigest !== pluginDigestOf(scenario);
+  if (hasChangedPlugin) {
+    const names = escapeControlCharacters(describePlugins(scenario) ?? 'a plug-in');
+    warn(`warning: ${names} or its imports changed after the run was saved`);
+  }
+  const hasChangedProgram = changed.length > 0;
+  return { file, directory, saved: { ...saved, scenario }, hasChangedProgram, hasChangedPlugin };
+}
+
+/** Says why the replay of a saved run differs from it, provided that its run.json is unedited. */
+export function explainDivergence(kept: SavedRunFile): string {
+  const { ringsim, scenario } = kept.saved;
+  if (kept.hasChangedPlugin || kept.hasChangedProgram)
+    return 'Your code has changed since the run was saved, so the replay differs.';
+  if (ringsim !== VERSION)
+    return `This version of ringsim (${VERSION}) does not reproduce the saved run.`;
+  const cause =
+    describePlugins(scenario) === undefined
+      ? 'This is a bug in ringsim.'
+      : 'Check whether a package that your plug-in imports has changed, and whether the plug-in reads anything outside the simulation.';
+  return `The replay diverged from the saved run. ${cause}`;
 }
 
 function readBytes(file: string): Uint8Array {

@@ -10,7 +10,7 @@ import { requireMemory } from '../process/memory-check';
 import { readCourseFile, readScenarioFile } from '../../io/load-scenario';
 import { findViewerLimit } from '../../viewer/viewer-limits';
 import { CLI_NAME } from '../terminal/cli-name';
-import { RUN_FILE } from './saved-run-file';
+import { RUN_FILE } from '../../history/saved-run';
 import { warn } from '../terminal/terminal';
 import { DEFAULT_SEED } from '../../io/default-seed';
 import { detectShell } from '../../io/detect-shell';

@@ -11,12 +11,12 @@ import {
 import type { SimulationEvent } from '../../../history/event';
 import { readEventLine, readHeader } from '../../../history/event-log';
 import { seededReplay } from '../../../history/replay-scenario';
-import { detectEdits, type SavedRun } from '../../../history/saved-run';
+import { EVENTS_FILE, detectEdits, type SavedRun } from '../../../history/saved-run';
 import { InputError } from '../../../common/input-error';
 import { suggestName } from '../../../common/nearest-word';
 import { driveRun } from '../../workers/drive-run';
 import { VERSION } from '../../terminal/cli-name';
-import { EVENTS_FILE, type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
+import { type SavedRunFile, FileLineReader } from '../../files/saved-run-file';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 
 /**

@@ -10,12 +10,8 @@ import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
 import { isReproducible, describeSavedCheck, describeSavedEvent } from './explain-saved';
 import { SingleOutputFile } from '../../files/single-output-file';
-import {
-  EVENTS_FILE,
-  isSavedRunPath,
-  type SavedRunFile,
-  readSavedRunFile,
-} from '../../files/saved-run-file';
+import { isSavedRunPath, type SavedRunFile, readSavedRunFile } from '../../files/saved-run-file';
+import { EVENTS_FILE } from '../../../history/saved-run';
 import {
   formatCommand,
   formatFlag,

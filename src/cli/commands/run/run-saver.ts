@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import type { RunRecord } from '../../../history/run';
 import { RunChecks } from '../../../analysis/checks/run-checks';
 import { EventLogWriter } from '../../../history/event-log';
-import { RUN_BYTES_MAX, createSavedRun } from '../../../history/saved-run';
+import { EVENTS_FILE, RUN_FILE, RUN_BYTES_MAX, createSavedRun } from '../../../history/saved-run';
 import type { EventLevel } from '../../../history/history';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import type { EventSink } from '../../../host/base/events';
@@ -13,7 +13,6 @@ import { formatJson } from '../../terminal/json';
 import { OutputFiles } from '../../files/output-files';
 import { withPathsFrom } from '../../../io/app-programs';
 import { VERSION } from '../../terminal/cli-name';
-import { EVENTS_FILE, RUN_FILE } from '../../files/saved-run-file';
 
 export interface SaveOptions {
   /** The file given to `--events`. */
@@ -93,7 +92,10 @@ export class RunSaver {
     const { level } = this.options;
     const events = { level, kept: lines.kept, leftOut: lines.leftOut };
     const stored = { ...run, scenario: withPathsFrom(this.options.save!, run.scenario) };
-    const text = `${formatJson(createSavedRun(stored, { ...checks.finish(run), events }, VERSION))}\n`;
+    const saved = createSavedRun(stored, { ...checks.finish(run), events }, VERSION);
+    const { pluginDigestOf } = await import('../../files/plugin-sources.js');
+    const pluginDigest = pluginDigestOf(this.seeded.scenario);
+    const text = `${formatJson({ ...saved, ...(pluginDigest && { pluginDigest }) })}\n`;
     if (Buffer.byteLength(text) > RUN_BYTES_MAX) {
       const why = `the fault plan is too large for ${RUN_FILE} (limit: ${RUN_BYTES_MAX} bytes); use fewer faults or a shorter duration`;
       throw new InputError(`--save ${this.options.save}`, `cannot save this run: ${why}`);

@@ -1,16 +1,13 @@
 /** Reads the result files of `search` and verifies that their scenario is unchanged. */
 
-import { readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
 import { digestOf } from '../../../history/canonical-json';
 import { InputError } from '../../../common/input-error';
 import { decodeText } from '../../../common/text-encoding';
 import { readSearch, type SavedSearch, type Search } from '../../../search/saved-search';
 import { readLimited, readYamlBytes } from '../../../io/load-scenario';
-import { replacementsOf } from '../../../plugins/loading/async-plugin';
-import { localFilesOf } from '../../../plugins/loading/compile-module';
-import { resolveModule } from '../../../plugins/loading/load-plugin';
-import { pluginSourcesOf } from '../../../scenario/builder/plugins';
+import { readPluginSources } from '../../files/plugin-sources';
 import type { Scenario } from '../../../scenario/model/scenario';
 
 const SEARCH_FILE = 'search.json';
@@ -67,10 +64,7 @@ export function readUnchangedScenario({ file, digest }: Search): Uint8Array {
  */
 export function withCodeDigest(search: Search, scenario: Scenario): Search {
   const code = [
-    ...pluginSourcesOf(scenario)
-      .flatMap(({ path }) => withReplacements(resolveModule(path!)))
-      .flatMap(localFilesOf)
-      .map((file) => readFileSync(file, 'utf8')),
+    ...readPluginSources(scenario),
     ...(scenario.apps ?? []).map(({ digest }) => digest),
   ];
   const codeDigest = code.length === 0 ? undefined : digestOf(code);
@@ -79,8 +73,4 @@ export function withCodeDigest(search: Search, scenario: Scenario): Search {
     search.file,
     'a plug-in, a program or one of their imports has changed since the search started: restore it or start a new search',
   );
-}
-
-function withReplacements(file: string): string[] {
-  return [file, ...Object.values(replacementsOf(file)).map((path) => resolve(dirname(file), path))];
 }
