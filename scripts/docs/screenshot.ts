@@ -11,7 +11,7 @@ const CLI = resolve('dist/ringsim.js');
 const SEARCH = 'search election.yaml --faults --fail-fast --seeds 20 --jobs 1'.split(' ');
 
 async function takeScreenshot(cwd: string): Promise<void> {
-  const guide = readFileSync('docs/guides/overlays.md', 'utf8');
+  const guide = readFileSync('docs/guides/write-a-protocol.md', 'utf8');
   for (const [text, name] of guide.matchAll(/^(?:\/\/|#) (election\.\w+)\n.*?(?=^```)/gms))
     writeFileSync(join(cwd, name!), text);
   spawnSync(process.execPath, [CLI, ...SEARCH], { cwd });

@@ -8,7 +8,7 @@ const a = tempDirectoryPerTest();
 
 test("the README shows the real report of the first guide's election", async () => {
   const blocks = codeBlocksOf('README.md');
-  const guide = codeBlocksOf('docs/guides/overlays.md');
+  const guide = codeBlocksOf('docs/guides/write-a-protocol.md');
   a.here.write('election.js', blocks.find(({ file }) => file === 'election.js')!.content);
   a.here.write('election.yaml', guide.find(({ file }) => file === 'election.yaml')!.content);
   const [transcript] = transcriptsOf(blocks.findLast(({ info }) => info === 'console')!.content);

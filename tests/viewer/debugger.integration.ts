@@ -7,7 +7,7 @@ import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = tempDirectoryPerTest();
 const HOSTILE = '</script></svg><img src=x onerror=document.title=1><!--<script>';
-const ELECTION = codeBlocksOf('docs/guides/overlays.md').find(
+const ELECTION = codeBlocksOf('docs/guides/write-a-protocol.md').find(
   ({ file }) => file === 'election.js',
 )!;
 const TWO_LEADERS = `protocol: ./election.js

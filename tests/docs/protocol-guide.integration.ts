@@ -4,7 +4,7 @@ import { codeBlocksOf, readDocument } from '../support/documents';
 import { runCliCommand } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
-const BLOCKS = codeBlocksOf('docs/guides/overlays.md');
+const BLOCKS = codeBlocksOf('docs/guides/write-a-protocol.md');
 const TREE = readDocument('examples/spanning-tree.ts');
 const SEARCH = 'search x.yaml --faults --jobs 1 --seeds';
 
