@@ -141,7 +141,8 @@ export class Eventually implements EventSink {
   /** A slow sync can outlast its fault. A stated bound adds that time to the settle time instead. */
   private drainedAt({ faults }: RunRecord['plan']): number {
     const { scenario } = this;
-    if (!ownerOf(scenario.cluster)?.isPlain || faultBoundsOf(scenario).diskDelayTicks) return 0;
+    if (!ownerOf(scenario.cluster)?.infersBounds || faultBoundsOf(scenario).diskDelayTicks)
+      return 0;
     return faultTimeline(faults).reduce((latest, { step, endedBy }) => {
       if (!endedBy || !('disk' in step)) return latest;
       return Math.max(latest, endedBy.at + (step.slowSyncTicks ?? step.slowTicks ?? 0));

@@ -23,13 +23,24 @@ import type {
   RequestDeclarations,
 } from '../running/async-api';
 import { noteOrigin, withWireMessages } from './async-definition';
-import { adaptPlugin, PLAIN_NAMES, type PluginForm, SHARED_KEYS, ticksOf } from './adapt-plugin';
+import { adaptPlugin } from './adapt-plugin';
+import {
+  type InternalDefinition,
+  pick,
+  requireKnownKeys,
+  SHARED_KEYS,
+  ticksOf,
+  TIME_NAMES,
+  timesInTicks,
+  timesWithUnits,
+  withWireNumbers,
+} from './internal-definition';
 import {
   type CustomProtocol,
   type CustomProtocolOptions,
+  convertLegacy,
   isLegacy,
   legacyFactory,
-  requireNumbers,
   type ValidatedProtocol,
 } from './legacy-protocol';
 import type { PluginHost, PluginNode } from '../running/plugin-api';
@@ -119,38 +130,10 @@ const FORMER_NAMES = {
   lossTolerance: 'lossStood',
   minMessageBytes: 'leastMessageBytes',
 };
-const KEYS = ['mergeTicks', ...Object.entries(FORMER_NAMES).flat()];
-const FORM: PluginForm = {
-  kind: 'protocol',
-  keys: [...SHARED_KEYS, ...KEYS, 'actions'],
-  firstNumber: 224,
-  handlers: ['onMessage'],
-  optionalHandlers: ['onLeave'],
-};
-const PLAIN_FORM: PluginForm = {
-  ...FORM,
-  keys: [
-    ...SHARED_KEYS.filter((key) => !(key in PLAIN_NAMES)),
-    ...Object.values(PLAIN_NAMES),
-    'minMessageBytes',
-    'actions',
-  ],
-  isPlain: true,
-};
-const LEGACY_FORM: PluginForm = {
-  ...FORM,
-  keys: [
-    'name',
-    'messages',
-    'parameters',
-    'create',
-    'problem',
-    'tolerates',
-    'noticeTicks',
-    ...KEYS,
-  ],
-  firstNumber: undefined,
-};
+const GUARANTEES = ['mergeTicks', ...Object.entries(FORMER_NAMES).flat()];
+const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), ...GUARANTEES, 'actions'];
+const PLAIN_KEYS = [...SHARED_KEYS, ...Object.values(TIME_NAMES), 'minMessageBytes', 'actions'];
+const FIRST_NUMBER = 224;
 
 /** Validates a protocol in the form of release 0.5, whose messages have numbers. */
 export function membershipProtocol<
@@ -201,10 +184,8 @@ export function membershipProtocol(protocol: object): object {
  * @throws InputError if a required member is missing or invalid
  */
 export function adaptProtocol(given: unknown, path?: string): [string, AnyProtocol] {
-  const origin = path ?? FORM.kind;
-  const isOld = isLegacy(requireProtocol(given, rejecter(origin)));
-  const form = IS_PLAIN in (given as object) ? PLAIN_FORM : isOld ? LEGACY_FORM : FORM;
-  const plugin = adaptPlugin(given, form, path);
+  const origin = path ?? 'protocol';
+  const plugin = adaptPlugin('protocol', given, convertProtocol(given as Members, origin), path);
   const { name, messages, parameters, definedAt, problem, noticeTicks, tolerates } = plugin;
   for (const [parameter, declared] of Object.entries(parameters))
     requireCompatibleKind(`${origin}: parameters.${parameter}`, parameter, declared);
@@ -217,7 +198,9 @@ export function adaptProtocol(given: unknown, path?: string): [string, AnyProtoc
     mergeTicks: ticksOf(given, origin, 'mergeTicks'),
     lossStood: protocol.lossTolerance ?? protocol.lossStood ?? 0,
     leastMessageBytes: protocol.minMessageBytes ?? protocol.leastMessageBytes,
-    create: withPluginHost(isOld ? legacyFactory(given, messages) : createMembership),
+    create: withPluginHost(
+      plugin.usesPluginHost ? createMembership : legacyFactory(given, messages),
+    ),
   };
   // The cast is safe because options are validated against `parameters` before the protocol sees
   // them.
@@ -237,12 +220,24 @@ function withPluginHost(create: AnyProtocol['create']): AnyProtocol['create'] {
 const createMembership: AnyProtocol['create'] = (host, _options, listener, monitor) =>
   new PluginMembership(host, monitor as PropertyMonitor, new PluginView(host, listener));
 
+function convertProtocol(given: Members, origin: string): InternalDefinition {
+  const reject: Reject = rejecter(origin);
+  if (isLegacy(requireProtocol(given, reject))) return convertLegacy(given, GUARANTEES, origin);
+  const isPlain = IS_PLAIN in given;
+  for (const [former, key] of isPlain ? Object.entries(TIME_NAMES) : [])
+    if (former in given) reject(former, `is named ${key} in \`protocol\``);
+  const keys = isPlain ? PLAIN_KEYS : KEYS;
+  requireKnownKeys(given, keys, origin);
+  const times = isPlain ? timesWithUnits(given, origin) : timesInTicks(given, given, origin);
+  return { ...withWireNumbers(pick(given, keys), FIRST_NUMBER, origin), times };
+}
+
 function requireProtocol(given: unknown, reject: Reject): Members {
   for (const key of IS_PLAIN in Object(given) ? ['async', 'ownsNode'] : [])
     if ((given as Members)[key] !== true)
       reject(key, 'is always true in `protocol`; remove it, or use `membershipProtocol`');
   const members = requireDefinition(given, 'protocol', reject);
-  const { name, messages, noticeTicks, ownsNode } = members;
+  const { name, noticeTicks, ownsNode } = members;
   if (PROTOCOLS.has(name)) reject('name', `a protocol named ${name} already exists`);
   if (noticeTicks === undefined && ownsNode !== true)
     reject('noticeTicks', 'is required in a membership protocol; if this is a store, use --store');
@@ -250,7 +245,6 @@ function requireProtocol(given: unknown, reject: Reject): Members {
     if (current in members && former in members)
       reject(former, `is the former name of ${current}; remove it`);
   }
-  if (isLegacy(members)) requireNumbers(messages, reject);
   return members;
 }
 

@@ -19,6 +19,7 @@ import {
   noteCallSite,
   rejecter,
   requireDefinition,
+  unknownKeys,
 } from './plugin-definition';
 import type {
   AsyncDefinition,
@@ -27,7 +28,16 @@ import type {
   RequestDeclarations,
 } from '../running/async-api';
 import { noteOrigin, withWireMessages } from './async-definition';
-import { adaptPlugin, type PluginForm, SHARED_KEYS } from './adapt-plugin';
+import { adaptPlugin } from './adapt-plugin';
+import {
+  type InternalDefinition,
+  pick,
+  requireKnownKeys,
+  SHARED_KEYS,
+  TIME_NAMES,
+  timesInTicks,
+  withWireNumbers,
+} from './internal-definition';
 import { list, oneOf, optional } from '../../common/validators';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
 import type { Parameter } from '../../membership/core/parameters';
@@ -91,13 +101,8 @@ export interface StoreInput<
   ): Created<StoreNode<MessageOf<Messages>, State, OperationResult>, State, Async, Requests>;
 }
 
-const FORM: PluginForm = {
-  kind: 'store',
-  keys: [...SHARED_KEYS, 'atomic', 'operations'],
-  firstNumber: 96,
-  handlers: ['onOperation', 'onMessage'],
-  optionalHandlers: ['onMembershipChange', 'onLeave'],
-};
+const KEYS = [...SHARED_KEYS, ...Object.keys(TIME_NAMES), 'atomic', 'operations'];
+const FIRST_NUMBER = 96;
 const OPERATIONS = ['create', 'read', 'update', 'put', 'delete', ...ATOMIC_OPERATIONS];
 
 const isFunction = (value: unknown) => typeof value === 'function';
@@ -169,15 +174,27 @@ export function adaptStore(
   path?: string,
   protocols: readonly Catalog[] = [],
 ): AdaptedStore {
-  const reject: Reject = rejecter(path ?? 'store');
-  const members = requireDefinition(given, 'store', reject);
-  const { noticeTicks, ownsNode, atomic = false } = members;
-  const ignored = helperKeysOf(members);
-  const operations = ignored.includes('operations') ? undefined : members['operations'];
+  const origin = path ?? 'store';
+  const reject: Reject = rejecter(origin);
+  const { noticeTicks, ownsNode, atomic = false } = requireDefinition(given, 'store', reject);
   if (noticeTicks !== undefined && ownsNode !== true)
     reject('', 'is a membership protocol, not a store');
   if (typeof atomic !== 'boolean') reject('atomic', 'must be true or false');
-  optional(list(oneOf(...OPERATIONS)))(operations, `${path ?? 'store'}: operations`);
+  const definition = convertStore(given as Members, origin);
+  const { operations } = definition.members;
+  optional(list(oneOf(...OPERATIONS)))(operations, `${origin}: operations`);
   const own = { isAtomic: atomic, operations: operations as AdaptedStore['operations'] };
-  return { ...adaptPlugin(given, { ...FORM, ignored }, path, protocols), ...own };
+  return { ...adaptPlugin('store', given, definition, path, protocols), ...own };
+}
+
+function convertStore(given: Members, origin: string): InternalDefinition {
+  if (given['ownsNode'] === true) requireKnownKeys(given, KEYS, origin);
+  const helpers = helperKeysOf(given);
+  const keys = KEYS.filter((key) => !helpers.includes(key));
+  const numbered = withWireNumbers(pick(given, keys), FIRST_NUMBER, origin);
+  const problem =
+    'is ignored, because it does not have the form given in docs/reference/plugins.md';
+  const ignored = helpers.map((key) => new TypeError(`${key} ${problem}`));
+  const warnings = [...unknownKeys(given, KEYS), ...ignored, ...numbered.warnings];
+  return { ...numbered, warnings, times: timesInTicks(given, numbered.members, origin) };
 }

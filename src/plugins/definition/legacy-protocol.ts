@@ -15,7 +15,11 @@ import {
   type MessageOf,
   type Members,
   type Reject,
+  rejecter,
+  unknownKeys,
+  unknownKeysIn,
 } from './plugin-definition';
+import { type InternalDefinition, pick, timesInTicks } from './internal-definition';
 
 /**
  * The options that a custom protocol receives: its parameters, with times in ticks, and the
@@ -72,6 +76,7 @@ export interface ValidatedProtocol<
   readonly name: CustomProtocolName;
 }
 
+const KEYS = ['name', 'messages', 'parameters', 'create', 'problem', 'tolerates', 'noticeTicks'];
 const NUMBER_MIN = 224;
 const NUMBER_MAX = 255;
 
@@ -81,6 +86,21 @@ export function isLegacy({ messages, parameters, ownsNode, async }: Members): bo
   const declared = Object.values(messages as Members);
   if (declared.length === 0) return parameters !== undefined && ownsNode === undefined;
   return declared.some((each) => 'number' in Object(each));
+}
+
+/** @param guarantees the keys that it shares with later membership protocols */
+export function convertLegacy(
+  given: Members,
+  guarantees: string[],
+  origin: string,
+): InternalDefinition {
+  requireNumbers(given['messages'] as Members, rejecter(origin));
+  const members = pick(given, KEYS);
+  const warnings = [
+    ...unknownKeys(given, [...KEYS, ...guarantees]),
+    ...unknownKeysIn(given, 'messages', ['number', 'fields']),
+  ];
+  return { members, times: timesInTicks(given, members, origin), usesPluginHost: false, warnings };
 }
 
 export function legacyFactory(given: unknown, messages: PluginMessages): AnyProtocol['create'] {
@@ -116,7 +136,7 @@ function hostFor(host: Host, messages: PluginMessages): Host {
   };
 }
 
-export function requireNumbers(messages: Readonly<Record<string, unknown>>, reject: Reject): void {
+function requireNumbers(messages: Readonly<Record<string, unknown>>, reject: Reject): void {
   const numbers = new Set<unknown>();
   for (const [kind, declared] of Object.entries(messages)) {
     const { number } = (declared as Partial<CustomMessage> | null) ?? {};

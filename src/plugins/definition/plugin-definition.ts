@@ -178,7 +178,7 @@ export function unknownKeys(given: unknown, known: readonly string[], prefix = '
 /** Applies `unknownKeys` to each declaration in a member of a valid definition. */
 export function unknownKeysIn(given: unknown, member: string, known: readonly string[]): Error[] {
   return Object.entries((given as Members)[member] ?? {}).flatMap(([name, declared]) =>
-    unknownKeys(declared, known, `${member}.${name}.`),
+    unknownKeys(declared ?? {}, known, `${member}.${name}.`),
   );
 }
 

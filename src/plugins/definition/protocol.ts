@@ -4,7 +4,7 @@ import type { Parameter } from '../../membership/core/parameters';
 import type { CustomProtocolName } from '../../membership/protocols';
 import type { RequestDeclarations } from '../running/async-api';
 import type { PluginTime } from '../running/plugin-time';
-import type { PLAIN_NAMES } from './adapt-plugin';
+import type { TIME_NAMES } from './internal-definition';
 import { noteOrigin, withWireMessages } from './async-definition';
 import { adaptProtocol, IS_PLAIN } from './custom-protocol';
 import type { ProtocolDefinition, ProtocolInput } from './custom-protocol';
@@ -26,7 +26,7 @@ export interface ProtocolTimes<Options> {
 
 /** The members of `membershipProtocol` that `protocol` implies, renames or has no use for. */
 type Omitted =
-  | keyof typeof PLAIN_NAMES
+  | keyof typeof TIME_NAMES
   | 'async'
   | 'ownsNode'
   | 'mergeTicks'

@@ -39,10 +39,10 @@ export interface AdaptedPlugin {
   /** Whether it has records, or may write files. */
   readonly usesDisk: boolean;
   readonly ownsNode: boolean;
-  /** Whether `protocol` defined it. */
-  readonly isPlain: boolean;
-  /** Whether it is a protocol in the form of release 0.5, which takes another kind of host. */
-  readonly isLegacy: boolean;
+  /** Whether the bounds that it does not state follow its timeouts, and recovery waits for slow syncs. */
+  readonly infersBounds: boolean;
+  /** Whether `create` takes a `PluginHost`. Otherwise, it runs only inside a whole node. */
+  readonly usesPluginHost: boolean;
   readonly invariants: (options: object) => Map<string, Property>;
   readonly eventually: (options: object) => Map<string, Property>;
   readonly sometimes: (options: object) => Map<string, Property>;

@@ -134,7 +134,7 @@ export function faultTargetsOf(
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
     shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
     bounds: faultBoundsOf(scenario),
-    timeoutScale: ownerOf(cluster)?.isPlain ? () => timeoutScaleOf(scenario) : undefined,
+    timeoutScale: ownerOf(cluster)?.infersBounds ? () => timeoutScaleOf(scenario) : undefined,
     durationTicks: scenario.durationTicks,
     roundTripTicks: roundTripTicksOf(scenario),
     healthyBandwidth: healthyBandwidthOf(cluster),
