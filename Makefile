@@ -65,11 +65,14 @@ dist/ringsim.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
 
 # This bundle runs only .conf files, so it omits the modules that other runs load on demand. If one
 # were included, esbuild would wrap all its imports for lazy evaluation, which slows the start.
-NOT_IN_COURSE := formats/yaml/read programs/compile-program load-plugin plugin-sources.js
+# Each file is a prerequisite, so a name that matches nothing fails the build.
+NOT_IN_COURSE := scenario/formats/yaml/read runtime/compiler/compile-program plugins/loading/load-plugin \
+  cli/files/plugin-sources
 
 # Cached code cannot use import().
-dist/course.js: $(DEPENDENCIES) $(SOURCES) Makefile package.json
-	$(BUNDLE) src/cli/course-main.ts $(CLI) $(patsubst %,--external:'*/%',$(NOT_IN_COURSE)) \
+dist/course.js: $(DEPENDENCIES) $(SOURCES) $(NOT_IN_COURSE:%=src/%.ts) Makefile package.json
+	$(BUNDLE) src/cli/course-main.ts $(CLI) \
+	  $(foreach name,$(NOT_IN_COURSE),--external:'*/$(name:cli/%=%)' --external:'*/$(name:cli/%=%).js') \
 	  --minify --supported:dynamic-import=false $(METAFILE) --outfile=$@
 
 dist/course.js.cache: dist/course.js entry/code-cache.js scripts/build/course-cache.js

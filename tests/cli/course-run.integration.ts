@@ -156,7 +156,7 @@ test('the course bundle omits the code that a .conf file cannot use', () => {
     .map(([file]) => file);
   // The scenario builder uses the data types of apps.
   const unused =
-    /\/(apps|lua|production|redis|search|server)\/(?!process-types)|checks\/expectations/;
+    /\/(apps|compiler|lua|production|redis|search|server)\/(?!process-types)|checks\/expectations/;
   expect(files).toContain('src/simulation/kernel.ts');
   expect(files.filter((file) => unused.test(file))).toEqual([]);
 });
