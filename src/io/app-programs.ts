@@ -6,6 +6,8 @@ import type { Scenario } from '../scenario/model/scenario';
 
 /** Returns a loader for paths that start at a directory. The compiler is loaded on first use. */
 export function programLoader(directory: string): ProgramLoader {
+  // A builder asks again after each step, and even an unchanged program must be bundled.
+  const programs = new Map<string, ReturnType<ProgramLoader>>();
   return (app) => {
     const { compileProgram } =
       // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
@@ -13,7 +15,9 @@ export function programLoader(directory: string): ProgramLoader {
     const { run, replace } = mapPaths(app, (path) =>
       isAbsolute(path) ? path : join(directory, path),
     );
-    return compileProgram(run, process.cwd(), replace);
+    const key = JSON.stringify([run, replace]);
+    if (!programs.has(key)) programs.set(key, compileProgram(run, process.cwd(), replace));
+    return programs.get(key)!;
   };
 }
 

@@ -12,7 +12,7 @@ import {
 } from '../process-types';
 import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { InputError } from '../../common/input-error';
-import { compilerErrors, loadEsbuild } from './esbuild';
+import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { bundleProgram, installedPackages } from './bundle-program';
 import { cached, sha256 } from './disk-cache';
@@ -41,15 +41,14 @@ interface SourceMap {
 
 interface Compilation {
   readonly program: CompiledProgram;
-  readonly inputs: readonly string[];
-  readonly versions: string;
+  readonly version: string;
 }
 
 const compilations = new Map<string, Compilation>();
 
 /**
  * Compiles a JavaScript or TypeScript program without checking its types. The result is reused
- * until one of its files changes.
+ * until one of its files changes, or an import resolves to another file.
  * @param baseDirectory the directory that `path` and the reported source positions are relative to
  * @param replace the path of the file that replaces each module
  * @throws InputError if a file is missing or cannot be compiled
@@ -71,15 +70,16 @@ export function compileProgram(
   const replacements = mapReplacements(replace, (file) => findEntry(file, baseDirectory));
   const key = JSON.stringify([base, entry, replacements, isPlugin]);
   let known = compilations.get(key);
-  if (known !== undefined && versionsOf(known.inputs) !== known.versions) known = undefined;
-  if (known === undefined) {
-    try {
-      known = compile(entry, base, replacements, isPlugin);
-    } catch (error) {
-      throw compilerErrors(error, path, '');
-    }
-    compilations.set(key, known);
+  try {
+    // Only the bundler knows what resolution depends on: links, `exports`, tsconfig.json and more.
+    const built = bundleProgram(entry, base, replacements, isPlugin);
+    const version = versionOf(built);
+    if (known?.version !== version)
+      known = { version, program: compile(built, entry, base, replacements, isPlugin) };
+  } catch (error) {
+    throw compilerErrors(error, path, '');
   }
+  compilations.set(key, known);
   const { known: contents = {}, read } = known.program.plugin?.project ?? {};
   for (const file in contents) contents[file] = read!(file);
   return known.program;
@@ -96,20 +96,23 @@ function findEntry(path: string, baseDirectory: string): string {
   throw new InputError(path, 'is not a file; name a JavaScript or TypeScript file');
 }
 
-function versionsOf(files: readonly string[]): string {
-  const stats = files.map((file) => statSync(file, { throwIfNoEntry: false }));
-  return stats.map((stat) => `${stat?.mtimeMs ?? ''} ${stat?.size ?? ''}`).join();
+/** The bundle lacks comments and types, which reports quote and the digest covers. */
+function versionOf({ outputFiles, metafile }: Built): string {
+  const stats = Object.keys(metafile.inputs).map((file) =>
+    statSync(file, { throwIfNoEntry: false }),
+  );
+  return sha256(outputFiles[1]!.text + stats.map((stat) => [stat?.mtimeMs, stat?.size]).join());
 }
 
 function compile(
+  { outputFiles, metafile }: Built,
   entry: string,
   base: string,
   replacements: Replacements,
   isPlugin: boolean,
-): Compilation {
+): CompiledProgram {
   // Only an ES module can have a top-level await, and only a function's await can be lowered.
   // The program is therefore bundled first, and lowered once it is a function.
-  const { outputFiles, metafile } = bundleProgram(entry, base, replacements, isPlugin);
   const [mapText, bundle] = outputFiles.map(({ text }) => text) as [string, string];
   const map = JSON.parse(mapText) as SourceMap;
   const [misplaced] = importersOf('ringsim', metafile);
@@ -153,7 +156,7 @@ function compile(
   const importsFs = imported.some((name) => /^(node:)?fs(\/promises)?$/.test(name));
   const fileUse = !importsFs ? 'none' : CREATES_FILES.test(code) ? 'writes' : 'reads';
   const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))]);
-  const program: CompiledProgram = {
+  return {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
     code: `Object.assign($sim.externals, ${externals});${code}
@@ -169,7 +172,6 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
       plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse, project },
     }),
   };
-  return { program, inputs: files, versions: versionsOf(files) };
 }
 
 /** Everything that `lower` depends on. It must read no file, because its result is cached. */

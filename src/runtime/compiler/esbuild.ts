@@ -12,7 +12,7 @@ export function loadEsbuild(): typeof import('esbuild') {
   return require('esbuild') as typeof import('esbuild');
 }
 
-type Built = BuildResult<{ write: false; metafile: true }>;
+export type Built = BuildResult<{ write: false; metafile: true }>;
 
 const BUILD_WITH_TEXTS = `const { path, options, texts } = JSON.parse(require('fs').readFileSync(0));
   const load = ({ path }) => texts[path] && { contents: texts[path], loader: 'default' };

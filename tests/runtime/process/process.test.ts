@@ -181,6 +181,27 @@ describe('compileProgram', () => {
     expect(compileProgram('main.js', directory).digest).not.toBe(program.digest);
   });
 
+  test.each([
+    ['exports', 'node_modules/dep/package.json', (name: string) => ({ exports: `./${name}.js` })],
+    [
+      'paths',
+      'tsconfig.json',
+      (name: string) => ({
+        compilerOptions: { paths: { dep: [`./node_modules/dep/${name}.js`] } },
+      }),
+    ],
+  ])('compiles again after a change to `%s`', (_, file, settings) => {
+    const directory = writeFiles({
+      'main.js': `require('dep')`,
+      'node_modules/dep/a.js': `console.log('a')`,
+      'node_modules/dep/b.js': `console.log('b')`,
+    });
+    for (const name of ['a', 'b']) {
+      writeFileSync(join(directory, file), JSON.stringify(settings(name)));
+      expect(new TestMachine(compileProgram('main.js', directory)).run().output).toEqual([name]);
+    }
+  });
+
   test('reports bad input', () => {
     expect(() => compileProgram('none.js', writeFiles({}))).toThrow(/none\.js: cannot be read/);
     expect(() => compileProgram('.', writeFiles({}))).toThrow('is not a file');
