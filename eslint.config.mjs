@@ -117,7 +117,7 @@ export default tseslint.config(
       'src/runtime/process/**',
       'src/runtime/compiler/**',
       'src/plugins/async/**',
-      'src/plugins/loading/{async-plugin,compile-module,load-plugin}.ts',
+      'src/plugins/loading/{async-plugin,choose-loader,compile-module,load-plugin,module-syntax}.ts',
       'src/common/bundle.ts',
       'src/check/**',
       'src/cli/**',

@@ -134,6 +134,14 @@ test.each<[string, string, Record<string, string>]>([
     'p.mjs',
     { 'p.mjs': `import 'once';${ES_BEATS}`, 'node_modules/once/index.js': ONCE },
   ],
+  [
+    'CommonJS with a package of ES modules',
+    'p.js',
+    {
+      'p.js': `require('modern/index.mjs').run();${BEATS}`,
+      'node_modules/modern/index.mjs': 'export const run = () => {};',
+    },
+  ],
   ['the whole library', 'p.js', { 'p.js': `require('ringsim').cluster({ nodes: 2 });${BEATS}` }],
   ['an ES module named .js', 'p.js', { 'p.js': ES_BEATS, 'package.json': '{ "type": "module" }' }],
   ['top-level await', 'p.mjs', { 'p.mjs': `await 0;${ES_BEATS}` }],

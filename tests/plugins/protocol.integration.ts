@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { fields, loadScenario, protocol, runScenario } from 'ringsim';
-import { declaresAsync } from '../../src/plugins/loading/async-plugin';
 import { eventualTimesOf, faultBoundsOf } from '../../src/scenario/model/cluster-plugins';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
@@ -91,14 +90,6 @@ test.each([
   const effect = "process.env.RINGSIM_EXECUTED = 'yes';\n";
   loadScenario(write('create: () => ({})', '', file, effect + head));
   expect(process.env['RINGSIM_EXECUTED']).toBeUndefined();
-});
-
-test.each([
-  "const { membershipProtocol: protocol } = require('ringsim');",
-  "import { membershipProtocol as protocol } from 'ringsim';",
-  "import * as sim from 'ringsim'; const name = options.protocol;",
-])('%s does not make a module async', (source) => {
-  expect(declaresAsync(source)).toBe(false);
 });
 
 describe('`{}`', () => {

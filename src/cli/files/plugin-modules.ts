@@ -2,7 +2,13 @@
 
 import { existsSync } from 'node:fs';
 import { InputError } from '../../common/input-error';
-import { chooseLoader, loadAsyncModule, resolveModule } from '../../plugins/loading/load-plugin';
+import { compileModule } from '../../plugins/loading/compile-module';
+import {
+  loadAsyncModule,
+  openModule,
+  resolveModule,
+  startModule,
+} from '../../plugins/loading/load-plugin';
 import { PROTOCOLS } from '../../membership/protocols';
 import { isAsync } from '../../plugins/definition/async-definition';
 import {
@@ -17,7 +23,7 @@ import {
 } from '../../scenario/builder/plugins';
 import { definitionIn, type Loader } from '../../plugins/definition/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
-import { flushSignals, withTimeLimit } from '../process/time-limit';
+import { flushSignals, TimeLimitError, withTimeLimit } from '../process/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
 import { importModule } from './import-module';
 import { pluginBehind } from '../../scenario/model/cluster-plugins';
@@ -63,19 +69,19 @@ export async function reimportPlugins(scenario: Scenario): Promise<Scenario> {
 
 async function loadDefinition(path: string, kind: PluginKind): Promise<Loaded> {
   await flushSignals();
-  let chosen;
   try {
-    chosen = chooseLoader(path, withTimeLimit);
+    const module = openModule(path);
+    if (module.loader !== 'import') return startModule(module, withTimeLimit);
   } catch (error) {
-    const { cause } = error as Error;
+    const { cause } = error instanceof TimeLimitError ? { cause: error } : (error as Error);
     if (cause !== undefined) throw loadError(path, cause);
     const isBuiltIn = kind === 'protocol' && PROTOCOLS.has(path) && !existsSync(path);
     throw isBuiltIn ? builtInProtocol(path) : error;
   }
-  return 'fallback' in chosen ? importDefinition(path, chosen.compilerError) : chosen;
+  return importDefinition(path);
 }
 
-async function importDefinition(path: string, compilerError?: Error): Promise<Loaded> {
+async function importDefinition(path: string): Promise<Loaded> {
   try {
     const exports = await importModule(resolveModule(path));
     await flushSignals();
@@ -83,8 +89,9 @@ async function importDefinition(path: string, compilerError?: Error): Promise<Lo
     if (!isAsync(definition)) return { loader: 'import', definition };
     return { loader: 'async', definition: loadAsyncModule(path)?.definition };
   } catch (error) {
-    const isInvalid = error instanceof SyntaxError && compilerError !== undefined;
-    throw isInvalid ? compilerError : loadError(path, error);
+    // Unlike Node.js, the compiler gives the position of a syntax error.
+    if (error instanceof SyntaxError) compileModule(path, 'node');
+    throw loadError(path, error);
   }
 }
 

@@ -4,27 +4,23 @@ import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { unescape } from 'node:querystring';
 import { pathToFileURL } from 'node:url';
+import type { Format, Metafile } from 'esbuild';
 import type { CompiledModule } from './compiled-module';
 import { loadEsbuild, compilerErrors } from '../../runtime/compiler/esbuild';
 
 export const PACKAGE_FILE = /(^|[\\/])node_modules[\\/]/;
 
-export interface Bundle extends CompiledModule {
-  /** Whether it has only the user's own ES modules, none of which uses `import.meta`. */
-  readonly isExact: boolean;
-}
-
 /**
  * Compiles a module without checking its types.
  * @throws InputErrors with one `file:line:column: problem` line for each error
  */
-export function compileModule(path: string, platform: 'node' | 'browser'): Bundle {
+export function compileModule(path: string, platform: 'node' | 'browser'): CompiledModule {
   const file = resolve(path);
   const { TraceMap, decodedMappings } =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- import() is asynchronous
     require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
   try {
-    const { outputFiles, metafile } = loadEsbuild().buildSync({
+    const { outputFiles } = loadEsbuild().buildSync({
       entryPoints: [file],
       absWorkingDir: process.cwd(),
       // Nothing is written. The source map's paths are relative to this file.
@@ -39,20 +35,14 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Bundl
       // Debuggers read the inline copy.
       sourcemap: platform === 'node' ? 'both' : 'external',
       sourcesContent: false,
-      metafile: true,
       logLevel: 'silent',
     });
     const map = new TraceMap(outputFiles[0]!.text);
-    const code = outputFiles[1]!.text;
-    const inputs = Object.entries(metafile.inputs);
     return {
       url: `${pathToFileURL(file).href}?compiled`,
-      code,
+      code: outputFiles[1]!.text,
       sources: map.sources.map((source) => resolve(dirname(file), unescape(source!))),
       mappings: decodedMappings(map),
-      isExact:
-        !code.includes('import_meta') &&
-        inputs.every(([name, { format }]) => format === 'esm' && !PACKAGE_FILE.test(name)),
     };
   } catch (error) {
     const purpose = platform === 'browser' ? ' for the viewer, which runs in a browser' : '';
@@ -60,23 +50,30 @@ export function compileModule(path: string, platform: 'node' | 'browser'): Bundl
   }
 }
 
-/** Lists a module and the files that it imports, except for packages. */
-export function localFilesOf(file: string): string[] {
+/** Returns the imports of a module and of its local files, or undefined if one cannot be compiled. */
+export function importGraphOf(file: string, format: Format): Metafile['inputs'] | undefined {
   try {
-    const { metafile } = loadEsbuild().buildSync({
+    return loadEsbuild().buildSync({
       entryPoints: [file],
       absWorkingDir: process.cwd(),
       write: false,
       bundle: true,
       packages: 'external',
       loader: { '.node': 'empty' },
+      format,
       platform: 'node',
       metafile: true,
       logLevel: 'silent',
-    });
-    return Object.keys(metafile.inputs).filter((input) => existsSync(input));
+    }).metafile.inputs;
   } catch {
-    // CommonJS runs without the compiler, even if an unused `require` names a missing file.
-    return [file];
+    return undefined;
   }
+}
+
+/** Lists a module and the files that it imports, except for packages. */
+export function localFilesOf(file: string): string[] {
+  // CommonJS runs without the compiler, even if an unused `require` names a missing file.
+  return Object.keys(importGraphOf(file, 'cjs') ?? { [file]: {} }).filter((input) =>
+    existsSync(input),
+  );
 }

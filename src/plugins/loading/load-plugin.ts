@@ -11,85 +11,61 @@ import { mapStackOf } from '../../common/source-maps';
 import { asyncDefinition } from './async-module';
 import { evaluateModule, type ModuleFactory, type ModuleObject } from './compiled-module';
 import { isAsync } from '../definition/async-definition';
-import {
-  definitionIn,
-  type Loader,
-  PLUGIN_API,
-  type PluginModule,
-} from '../definition/plugin-module';
+import { definitionIn, PLUGIN_API, type PluginModule } from '../definition/plugin-module';
 import { forbidInRuns } from '../../simulation/leak-guard';
-import { compileAsyncPlugin, compileImported, declaresAsync } from './async-plugin';
-import { type Bundle, compileModule, PACKAGE_FILE } from './compile-module';
+import { compileAsyncPlugin } from './async-plugin';
+import { chooseLoader, TYPESCRIPT } from './choose-loader';
+import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from '../../common/system-error';
 
-const TYPESCRIPT = /\.[cm]?tsx?$/i;
+export { compileImported as loadImported } from './async-plugin';
 
 // A plug-in that lacks `async: true` has the real module. A socket binds before it sends.
 forbidInRuns(Socket.prototype, 'dgram.Socket.', ['bind']);
 
-/** A JavaScript module whose bundle may behave differently from it, or cannot be built. */
-interface NeedsImport {
-  readonly loader: 'import';
-  /** Has the position of a syntax error, which Node.js does not give. */
-  readonly compilerError?: Error;
-  /** Executes the bundle after all, for a caller that cannot wait for an import. */
-  readonly fallback: () => PluginModule;
+/**
+ * Prepares a module for the loader that its syntax calls for. Node.js executes none of it yet.
+ * @throws InputError if the module is missing or cannot be compiled
+ */
+export function openModule(path: string): PluginModule {
+  const file = resolveModule(path);
+  const { definesAsync, loader } = loading(path, () => chooseLoader(file));
+  // The async definition may be a variant that the module does not export as its default.
+  const compiled = definesAsync && loadAsyncModule(path);
+  if (compiled) return compiled;
+  const factory = () => (loader === 'commonjs' ? commonJsFactory(file) : bundleFactory(path, file));
+  // The bundle of an imported module only serves a caller that cannot wait, and may not compile.
+  let instantiate = loader === 'import' ? undefined : factory();
+  const definition = () => {
+    const exports = (instantiate ??= factory());
+    return loading(path, () => definitionIn(exports()));
+  };
+  return { path, loader, definition };
 }
 
 /**
- * Decides how a module is loaded, and executes it once unless it needs an import.
+ * Executes a module once, so that its errors appear before any run.
  * @param guard wraps that execution
- * @throws InputError if the module is missing, cannot be compiled or throws
  */
-export function chooseLoader(
-  path: string,
+export function startModule(
+  module: PluginModule,
   guard = (work: () => unknown) => work(),
-): PluginModule | NeedsImport {
-  const file = resolveModule(path);
-  const source = loading(path, () => readFileSync(file, 'utf8'));
-  const declared = declaresAsync(source) && loadAsyncModule(path);
-  if (declared) return declared;
-  const start = (loader: Loader, instantiate: () => unknown): PluginModule => {
-    const create = () => definitionIn(instantiate());
-    const unused = [loading(path, () => guard(create))];
-    const reexported = isAsync(unused[0]) && loadAsyncModule(path);
-    if (reexported) return reexported;
-    return { path, loader, definition: () => unused.pop() ?? loading(path, create) };
-  };
-  const isTypeScript = TYPESCRIPT.test(file);
-  try {
-    // CommonJS needs no compiler, which takes longer to start than most runs take.
-    if (!isTypeScript && !file.endsWith('.mjs')) return start('commonjs', commonJsFactory(file));
-  } catch (error) {
-    if (!needsCompiler((error as Error).cause)) throw error;
-  }
-  let bundle: Bundle;
-  try {
-    bundle = compileModule(path, 'node');
-  } catch (error) {
-    if (isTypeScript) throw error;
-    const fallback = () => {
-      throw error;
-    };
-    return { loader: 'import', compilerError: error as Error, fallback };
-  }
-  const instantiate = bundleFactory(file, bundle);
-  if (isTypeScript || bundle.isExact) return start('bundle', instantiate);
-  return { loader: 'import', fallback: () => start('import', instantiate) };
+): PluginModule {
+  if (module.loader === 'async') return module;
+  const unused = [guard(module.definition)];
+  // Syntax cannot show that a package made the definition, or that code has set `async` later.
+  const compiled = isAsync(unused[0]) && loadAsyncModule(module.path);
+  if (compiled) return compiled;
+  return { ...module, definition: () => unused.pop() ?? module.definition() };
 }
 
 /** Loads a module without waiting for an import. */
 export function loadModule(path: string): PluginModule {
-  const chosen = chooseLoader(path);
-  return 'fallback' in chosen ? chosen.fallback() : chosen;
+  return startModule(openModule(path));
 }
 
 export function loadPlugin(directory: string, path: string): PluginModule {
   return loadModule(isAbsolute(path) ? path : join(directory, path));
-}
-
-export function loadImported(definition: unknown): unknown {
-  return isAsync(definition) ? compileImported(definition) : definition;
 }
 
 /** Returns undefined if the module's definition turns out not to be async. */
@@ -121,16 +97,10 @@ function loading<T>(path: string, work: () => T): T {
   }
 }
 
-/** Whether a module may have failed only because it, or one of its imports, is not CommonJS. */
-function needsCompiler(thrown: unknown): boolean {
-  const { name, code = '' } = Object(thrown) as NodeJS.ErrnoException;
-  return name === 'SyntaxError' || /^(MODULE_NOT_FOUND|ERR_REQUIRE_)/.test(code);
-}
-
-function bundleFactory(file: string, bundle: Bundle): () => unknown {
+function bundleFactory(path: string, file: string): () => unknown {
   const require = createRequire(file);
   const library = () => (TYPESCRIPT.test(file) ? PLUGIN_API : ringsimFor(require));
-  const factory = evaluateModule(bundle);
+  const factory = evaluateModule(compileModule(path, 'node'));
   return () => factory((name) => (name === 'ringsim' ? library() : require(name)));
 }
 
@@ -139,13 +109,21 @@ function commonJsFactory(entry: string): () => unknown {
   const factories = new Map<string, ModuleFactory>();
   const load = (file: string, instances: Map<string, ModuleObject>): unknown => {
     if (instances.has(file)) return instances.get(file)!.exports;
-    if (!factories.has(file)) factories.set(file, evaluateFile(file));
+    if (!factories.has(file))
+      factories.set(file, evaluateFile(file, file !== entry && PACKAGE_FILE.test(file)));
     const shared = createRequire(file);
     const require = Object.assign((name: string): unknown => {
       if (name === 'ringsim') return ringsimFor(shared);
       const found = shared.resolve(name);
       const isShared = isBuiltin(name) || PACKAGE_FILE.test(found) || found.endsWith('.node');
-      return isShared ? shared(name) : load(found, instances);
+      try {
+        if (isShared) return shared(name);
+      } catch (error) {
+        // Jest and older versions of Node.js cannot require a package of ES modules.
+        const { name: type, code = '' } = Object(error) as NodeJS.ErrnoException;
+        if (type !== 'SyntaxError' && !code.startsWith('ERR_REQUIRE_')) throw error;
+      }
+      return load(found, instances);
     }, shared);
     const module = { exports: {}, id: file, filename: file, path: dirname(file), require };
     instances.set(file, module);
@@ -154,7 +132,8 @@ function commonJsFactory(entry: string): () => unknown {
   return () => load(entry, new Map());
 }
 
-function evaluateFile(file: string): ModuleFactory {
+function evaluateFile(file: string, isPackage: boolean): ModuleFactory {
+  if (isPackage) return evaluateModule(compileModule(file, 'node'));
   const text = readFileSync(file, 'utf8');
   const code = file.endsWith('.json') ? `module.exports = ${text}` : text;
   return evaluateModule({ url: pathToFileURL(file).href, code, sources: [file] });

@@ -18,7 +18,7 @@ import { rewriteAsync } from './async-syntax';
 import { Closures } from './closures';
 import type { Editor } from './editor';
 import { FunctionNames, namingOf } from './function-names';
-import { childrenOf, ModuleScope } from './module-variables';
+import { awaits, childrenOf, ModuleScope } from './module-variables';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
@@ -113,12 +113,6 @@ function libraryStatements({ body }: Program, locate: Locate): AnyNode[] {
   const helpers = origins.findIndex((origin) => origin !== undefined);
   const found = body.filter((_, i) => i < helpers || origins[i]?.isLibrary);
   return found.length > helpers && !found.some(awaits) ? found : [];
-}
-
-/** Whether a statement has a top-level `await`. */
-function awaits(node: AnyNode): boolean {
-  if (node.type === 'AwaitExpression' || ('await' in node && node.await)) return true;
-  return !node.type.includes('Function') && childrenOf(node).some(awaits);
 }
 
 class Rewriter implements Editor {

@@ -12,6 +12,12 @@ export function childrenOf(node: AnyNode): AnyNode[] {
     .filter((value): value is AnyNode => 'type' in Object(value));
 }
 
+/** Whether a statement has a top-level `await`. */
+export function awaits(node: AnyNode): boolean {
+  if (node.type === 'AwaitExpression' || ('await' in node && node.await)) return true;
+  return !node.type.includes('Function') && childrenOf(node).some(awaits);
+}
+
 /** Leaves out nested functions. */
 function namesIn(node: AnyNode): string[] {
   if (node.type === 'Identifier') return [node.name];
