@@ -23,7 +23,7 @@ import { LinkGuarantees } from '../simulation/network/link-guarantees';
 import type { Application, RunExtensions } from './application';
 import { Apps } from './apps/apps';
 import { PluginMonitors } from './plugin-monitors';
-import { PluginTcp } from './plugin-tcp';
+import { PluginTcp } from './simulated-lan';
 import { Deployment } from './production/deployment';
 import { tcpMessages } from './production/tcp';
 import type { ScheduleRunner } from './schedule/schedule-target';

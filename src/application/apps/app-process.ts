@@ -21,7 +21,7 @@ import type { Kernel } from '../../simulation/kernel';
 import { type ActionTimer, runOn } from '../production/action-timer';
 import { AppSocket, type SocketOwner, type UnansweredCall } from './app-socket';
 import type { Assertions } from './assertions';
-import type { Call, Hit, Interrupts } from './interrupts';
+import type { Call, Hit, Interrupts } from '../faults/interrupts';
 import type { ClusterAddresses } from './cluster-addresses';
 import type { Segment } from '../production/tcp';
 

@@ -17,7 +17,7 @@ import {
   ARGS_MAX,
   type RecordedAppEvent,
 } from '../../scenario/model/app-events';
-import type { Call, Hit } from './interrupts';
+import type { Call, Hit } from '../faults/interrupts';
 import { refusalIn } from '../production/refusals';
 import {
   displayText,

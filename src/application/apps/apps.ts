@@ -13,7 +13,7 @@ import type { Deployment } from '../production/deployment';
 import { AppProcess, type ProcessContext } from './app-process';
 import { Assertions } from './assertions';
 import { ClusterAddresses } from './cluster-addresses';
-import { Interrupts } from './interrupts';
+import { Interrupts } from '../faults/interrupts';
 
 const READY_POLL_TICKS = 10;
 

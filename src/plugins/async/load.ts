@@ -13,12 +13,12 @@ import { probes } from '../../runtime/process/probes';
 import { virtualProcess } from '../../runtime/process/process';
 import { VirtualPromise } from '../../runtime/process/language/promise';
 import { Files } from '../../simulation/file-system';
-import { addressOf, ipOf } from './addresses';
+import { addressOf, ipOf } from '../../runtime/machine/addresses';
 import { Boot, current } from './boot';
-import { dgram } from './dgram';
+import { dgram } from '../../runtime/process/net/dgram';
 import { libraries } from './libraries';
 import { asyncHost, type Definition, type Handlers, synchronousNode } from './node';
-import { tcp } from './tcp';
+import { tcp } from '../../runtime/machine/tcp';
 import { VariableWatch } from './variable-watch';
 
 const WORD = 0x1_0000_0000;
@@ -27,7 +27,7 @@ const PIDS_PER_NODE = 1000;
 const GOLDEN_RATIO = 0x9e3779b9;
 const DISK_STEPS_AT_BOOT_MAX = 10_000;
 
-const files = () => require('./fs') as typeof import('./fs');
+const files = () => require('../../runtime/process/fs/fs') as typeof import('../../runtime/process/fs/fs');
 
 /** Points the runtime at whichever boot is running. */
 function followCurrentBoot(): void {

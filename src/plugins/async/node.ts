@@ -18,13 +18,13 @@ import {
   siteWithCallers,
 } from '../../runtime/process/execution';
 import { VirtualPromise } from '../../runtime/process/language/promise';
-import { addressOf, ipOf } from './addresses';
+import { addressOf, ipOf } from '../../runtime/machine/addresses';
 import { type Boot, current } from './boot';
 import { copy } from './copy';
-import type { Datagram } from './dgram';
+import type { Datagram } from '../../runtime/process/net/dgram';
 import type { ActingNode } from './loader';
 import { call, type Envelope, onReply, onRequest } from './requests';
-import { tcp } from './tcp';
+import { tcp } from '../../runtime/machine/tcp';
 import type { VariableWatch } from './variable-watch';
 
 export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;

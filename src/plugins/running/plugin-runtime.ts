@@ -14,7 +14,7 @@ import { describe } from './field-types';
 import { PendingTimers } from './pending-timers';
 import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
 import { PluginView } from './plugin-view';
-import type { ProgramDisk } from './program-disk';
+import type { ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from './property-monitor';
 import { RecordLog } from './record-log';
 

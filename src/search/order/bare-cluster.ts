@@ -12,7 +12,7 @@ import { isSegment, type Segment } from '../../host/base/segment';
 import type { RunContext } from '../../plugins/running/plugin-api';
 import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { nodeOfStep, type Schedule, type Step } from '../../scenario/parts/schedule';
-import { TcpMachines } from '../../simulation/network/tcp-machines';
+import { TcpMachines } from '../../runtime/machine/lan';
 import { crashOf, type FailureIdentity } from '../failure-identity';
 import { BareHistory } from './bare-history';
 import { BareNode } from './bare-node';

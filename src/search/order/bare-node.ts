@@ -6,7 +6,7 @@ import type { Message } from '../../host/base/message';
 import type { Host } from '../../host/host';
 import type { MembershipListener } from '../../membership/core/membership';
 import { PluginView } from '../../plugins/running/plugin-view';
-import type { HostWithFiles, ProgramDisk } from '../../plugins/running/program-disk';
+import type { HostWithFiles, ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from '../../plugins/running/property-monitor';
 import type { StoreHost, StoreNode } from '../../plugins/running/store-api';
 import { Files } from '../../simulation/file-system';

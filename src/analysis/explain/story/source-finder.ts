@@ -5,7 +5,7 @@ import { EVENT_LEVELS } from '../../../history/history';
 import { nodeName } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { CallObserver, LineObserver } from '../../../plugins/async/loader';
-import type { HostWithFiles } from '../../../plugins/running/program-disk';
+import type { HostWithFiles } from '../../../runtime/machine/hardware';
 import type { PluginSink, PropertyMonitor } from '../../../plugins/running/property-monitor';
 import { formatSite } from '../../../runtime/process-types';
 import { diffStates, formatState, snapshotOf } from '../format/state-diff';

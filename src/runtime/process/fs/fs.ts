@@ -1,86 +1,191 @@
-/** The module `fs`: an empty, read-only file system, and the descriptors of stdout and stderr. */
+/** The modules `fs` and `fs/promises`: the synchronous, callback and promise forms of each call. */
 
-import { stderr, stdout } from '../utilities/console';
-import { DIRECTORY } from '../process';
+import { Buffer } from 'buffer';
+import { EventEmitter } from 'events';
+import { callHost, execution } from '../execution';
+import { requireCallback } from '../jobs';
 import { timerFunctions } from '../timers';
+import { unsupportedApi } from '../unsupported';
+import { current } from '../../../plugins/async/boot';
+import { disk } from '../../machine/file-tree';
+import { bytesOf, optionsOf } from './fs-arguments';
+import { Dirent, ON_DESCRIPTORS, ON_PATHS, Stats, type Steps } from './fs-calls';
+import { fileStreams } from './fs-streams';
 
-type Operation = (...args: never[]) => unknown;
+type Done = (error: unknown, ...results: unknown[]) => void;
+type AnyFunction = (...args: unknown[]) => unknown;
 
-const ERRORS = {
-  ENOENT: [-2, 'no such file or directory'],
-  EBADF: [-9, 'bad file descriptor'],
-  EROFS: [-30, 'read-only file system'],
-} as const;
-
-function fail(code: keyof typeof ERRORS, syscall: string, target: unknown): never {
-  const [[errno, text], path] = [ERRORS[code], String(target)];
-  const error = new Error(`${code}: ${text}, ${syscall} '${path}'`);
-  throw Object.assign(error, { errno, code, syscall, path });
-}
-
-const resolve = (path: unknown) =>
-  (require('path-browserify') as typeof import('node:path')).resolve(String(path));
-const existsSync = (path: unknown) => ['/', DIRECTORY].includes(resolve(path));
-const find = (syscall: string, path: unknown) =>
-  existsSync(path) ? resolve(path) : fail('ENOENT', syscall, path);
-const outputOf = (fd: number) => [stdout, stderr][fd - 1] ?? fail('EBADF', 'write', fd);
-
-function stat(path: unknown, options?: { throwIfNoEntry?: boolean }): object | undefined {
-  if (options?.throwIfNoEntry === false && !existsSync(path)) return undefined;
-  find('stat', path);
-  return { size: 0, isDirectory: () => true, isFile: () => false, isSymbolicLink: () => false };
-}
-
-function write(fd: number, data: string | Uint8Array, offset?: number, length?: number): number {
-  const bytes =
-    typeof data === 'string' ? Buffer.from(data) : data.subarray(offset).subarray(0, length);
-  outputOf(fd).write(bytes);
-  return bytes.length;
-}
-
-function writeFile(path: unknown, data: string): void {
-  write(typeof path === 'number' ? path : fail('EROFS', 'open', path), data);
-}
-
-const ON_DESCRIPTORS: Record<string, Operation> = {
-  write,
-  fsync: (fd: number) => void outputOf(fd),
-  close: (fd: number) => void outputOf(fd),
+const CALLS = { ...ON_PATHS, ...ON_DESCRIPTORS } as Record<string, (...args: unknown[]) => Steps>;
+const PROMISIFIED = Symbol.for('nodejs.util.promisify.custom');
+const READ_BYTES = 16_384;
+/** These calls also give back their buffer. Their promises have the two results under these names. */
+const RESULTS: Record<string, readonly [string, string] | undefined> = {
+  read: ['bytesRead', 'buffer'],
+  write: ['bytesWritten', 'buffer'],
+  writev: ['bytesWritten', 'buffers'],
 };
-const ON_PATHS: Record<string, Operation> = {
-  ...{ stat, lstat: stat, writeFile, appendFile: writeFile },
-  access: (path) => void find('access', path),
-  open: (path, flags) => fail(/^[wa]/.test(flags) ? 'EROFS' : 'ENOENT', 'open', path),
-  readdir: (path) => (find('scandir', path) === '/' ? [DIRECTORY.slice(1)] : []),
-  readFile: (path) => fail('ENOENT', 'open', path),
-  realpath: (path) => find('lstat', path),
-};
-for (const name of 'chmod chown copyFile cp link opendir readlink truncate utimes'.split(' '))
-  ON_PATHS[name] = (path) => fail('ENOENT', name, path);
-for (const name of 'mkdir mkdtemp rename rm rmdir symlink unlink'.split(' '))
-  ON_PATHS[name] = (path) => fail('EROFS', name, path);
 
-const failingStream = (kind: 'Readable' | 'Writable', flags: string) => (path: unknown) =>
-  new (require('stream') as typeof import('node:stream'))[kind]({
-    construct: (done: unknown) => fs['open']!(...([path, flags, done] as never[])),
-  });
+function runNow(steps: Steps): unknown {
+  for (;;) {
+    const step = steps.next();
+    if (step.done) return step.value;
+  }
+}
 
-export const fsPromises: Record<string, Operation> = {};
-export const fs: Record<string, Operation> = {
-  existsSync,
-  exists: (path, done) => timerFunctions.setImmediate(done, existsSync(path)),
-  createReadStream: failingStream('Readable', 'r'),
-  createWriteStream: failingStream('Writable', 'w'),
-};
-for (const [name, operation] of Object.entries({ ...ON_PATHS, ...ON_DESCRIPTORS })) {
-  const later = (...args: never[]) =>
-    new Promise((resolve) => {
-      resolve(operation(...args));
-    }).finally(() => new Promise((done) => timerFunctions.setImmediate(done)));
-  if (name in ON_PATHS) fsPromises[name] = later;
-  fs[`${name}Sync`] = operation;
-  fs[name] = (...args) => {
-    const done = (args as unknown[]).pop() as (error: unknown, result?: unknown) => void;
-    later(...args).then(done.bind(undefined, null), done);
+/** Throws if the arguments are invalid. Otherwise, it calls `done`, but never at once. */
+function runLater(steps: Steps, done: Done): void {
+  const { site } = execution;
+  const proceed = (step: ReturnType<Steps['next']>) => {
+    if (step.done) return;
+    const { diskSteps } = current;
+    const resume = () => {
+      if (!diskSteps.delete(resume)) return;
+      execution.site = site;
+      let next;
+      try {
+        next = steps.next();
+      } catch (error) {
+        done(error);
+        return;
+      }
+      if (next.done) done(null, next.value);
+      else proceed(next);
+    };
+    diskSteps.add(resume);
+    const waiting = disk();
+    callHost(() => {
+      waiting.wait(step.value, current.asTurn(resume));
+    });
+  };
+  const first = steps.next();
+  if (first.done) timerFunctions.setImmediate(done, null, first.value);
+  else proceed(first);
+}
+
+/** An asynchronous `read` can have its buffer among its options, or none. */
+function withBuffer(name: string, args: unknown[]): unknown[] {
+  const [fd, options] = args as [number, { buffer?: unknown } | undefined];
+  if (name !== 'read' || ArrayBuffer.isView(options)) return args;
+  return [fd, options?.buffer ?? Buffer.alloc(READ_BYTES), options];
+}
+
+function callbackForm(name: string): AnyFunction {
+  return (...given) => {
+    if (name === 'close' && given[1] === undefined) given[1] = rethrow;
+    const done = given.pop() as Done;
+    requireCallback(done);
+    const args = withBuffer(name, given);
+    runLater(CALLS[name]!(...args), (error, result) => {
+      if (RESULTS[name]) done(error, result ?? 0, args[1]);
+      else if (result === undefined) done(error);
+      else done(error, result);
+    });
   };
 }
+
+function rethrow(error: Error | null): void {
+  if (error) throw error;
+}
+
+function promiseForm(name: string, ...args: unknown[]): Promise<unknown> {
+  const [count, buffer] = RESULTS[name] ?? [];
+  return new Promise((resolve, reject) => {
+    const [file, ...rest] = args;
+    const target = file instanceof FileHandle ? file.fd : file;
+    callbackForm(name)(target, ...rest, (error: Error | null, result: unknown, data: unknown) => {
+      if (error) reject(error);
+      else resolve(count ? { [count]: result, [buffer!]: data } : result);
+    });
+  });
+}
+
+/** Unlike its other forms, this one also takes an iterable or a stream. */
+async function writeAll(name: string, file: unknown, data: unknown, given?: unknown) {
+  const isIterable = Symbol.iterator in Object(data) || Symbol.asyncIterator in Object(data);
+  if (!isIterable || typeof data === 'string' || ArrayBuffer.isView(data))
+    return promiseForm(name, file, data, given);
+  const { flag = name === 'writeFile' ? 'w' : 'a', flush, ...options } = optionsOf(given);
+  const handle = file instanceof FileHandle ? file : await open(file, flag, options.mode);
+  try {
+    for await (const chunk of data as AsyncIterable<unknown>)
+      await promiseForm(name, handle, bytesOf(chunk, options.encoding), options);
+    return flush ? await promiseForm('fsync', handle) : undefined;
+  } finally {
+    if (handle !== file) await handle.close();
+  }
+}
+
+class FileHandle extends EventEmitter {
+  constructor(public fd: number) {
+    super();
+  }
+
+  async close(): Promise<void> {
+    const { fd } = this;
+    if (fd < 0) return;
+    this.fd = -1;
+    this.emit('close');
+    await promiseForm('close', fd);
+  }
+
+  createReadStream(options?: object): unknown {
+    return streams.createReadStream(undefined, { ...options, fd: this });
+  }
+
+  createWriteStream(options?: object): unknown {
+    return streams.createWriteStream(undefined, { ...options, fd: this });
+  }
+}
+
+const open = async (...args: unknown[]) =>
+  new FileHandle((await promiseForm('open', ...args)) as number);
+
+export const fsPromises: Record<string, (...args: never[]) => unknown> = {
+  ...Object.fromEntries(Object.keys(ON_PATHS).map((name) => [name, promiseForm.bind(null, name)])),
+  open,
+  writeFile: writeAll.bind(undefined, 'writeFile'),
+  appendFile: writeAll.bind(undefined, 'appendFile'),
+};
+
+for (const method of 'read write writev readFile writeFile appendFile stat sync datasync truncate chmod utimes'.split(
+  ' ',
+)) {
+  const name = `f${method}` in CALLS ? `f${method}` : method;
+  const call = (fsPromises[name] as AnyFunction | undefined) ?? promiseForm.bind(undefined, name);
+  Reflect.set(FileHandle.prototype, method, function (this: FileHandle, ...args: unknown[]) {
+    if (this.fd >= 0) return call(this, ...args);
+    const fields = { code: 'EBADF', syscall: name };
+    return Promise.reject(Object.assign(new Error('file closed'), fields));
+  });
+}
+for (const method of ['chown', 'readv', 'readLines', 'readableWebStream'])
+  Reflect.set(FileHandle.prototype, method, unsupportedApi(`filehandle.${method}`));
+
+function existsSync(path: unknown): boolean {
+  try {
+    runNow(ON_PATHS.access(path));
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+function exists(path: unknown, done: (exists: boolean) => void): void {
+  requireCallback(done);
+  promiseForm('access', path).then(done.bind(undefined, true), done.bind(undefined, false));
+}
+
+export const fs: Record<string, unknown> = { Dirent, Stats, existsSync, exists };
+Reflect.set(exists, PROMISIFIED, (path: unknown) => new Promise(exists.bind(undefined, path)));
+for (const [name, call] of Object.entries(CALLS)) {
+  const forms = {
+    [name]: callbackForm(name),
+    [`${name}Sync`]: (...args: unknown[]) => runNow(call(...args)),
+  };
+  if (RESULTS[name]) Reflect.set(forms[name]!, PROMISIFIED, promiseForm.bind(undefined, name));
+  if (name === 'realpath')
+    for (const form of Object.values(forms)) Reflect.set(form, 'native', form);
+  Object.assign(fs, forms);
+}
+const streams = fileStreams({ ...fs });
+Object.assign(fs, streams);

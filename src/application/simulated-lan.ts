@@ -3,7 +3,7 @@
 import type { EventSink, ViewFor } from '../host/base/events';
 import { isSegment, type Segment } from '../host/base/segment';
 import type { Kernel } from '../simulation/kernel';
-import { TcpMachines } from '../simulation/network/tcp-machines';
+import { TcpMachines } from '../runtime/machine/lan';
 
 /** The shortest retransmission timeout of Linux, at a millisecond per tick. */
 const RETRANSMIT_TICKS = 200;

@@ -2,21 +2,21 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
-import { UNNAMED_DATAGRAM } from '../running/async-api';
-import { lookup } from '../../runtime/process/net/dns';
-import { callHost, execution, unsupported } from '../../runtime/process/execution';
-import { nextTick } from '../../runtime/process/jobs';
+import { UNNAMED_DATAGRAM } from '../../../plugins/running/async-api';
+import { lookup } from './dns';
+import { callHost, execution, unsupported } from '../execution';
+import { nextTick } from '../jobs';
 import {
   failure,
   invalidType,
   type Peer,
   portOf,
   systemError,
-} from '../../runtime/process/node-errors';
-import { timerFunctions } from '../../runtime/process/timers';
-import { rejectOptions, unsupportedApi } from '../../runtime/process/unsupported';
-import { addressOf, ipOf, LOOPBACK } from './addresses';
-import { current } from './boot';
+} from '../node-errors';
+import { timerFunctions } from '../timers';
+import { rejectOptions, unsupportedApi } from '../unsupported';
+import { addressOf, ipOf, LOOPBACK } from '../../machine/addresses';
+import { current } from '../../../plugins/async/boot';
 
 export interface Datagram {
   readonly kind: string;

@@ -6,12 +6,12 @@ import type {
   HostSocket,
   SocketEvents,
   WriteLabel,
-} from '../../runtime/process-types';
-import { program } from '../../runtime/process/current-realm';
-import { callHost } from '../../runtime/process/execution';
-import { type Timeout, timerFunctions } from '../../runtime/process/timers';
+} from '../process-types';
+import { program } from '../process/current-realm';
+import { callHost } from '../process/execution';
+import { type Timeout, timerFunctions } from '../process/timers';
 import { addressOf, ipOf, LOOPBACK } from './addresses';
-import { type Boot, current, lastJobs } from './boot';
+import { type Boot, current, lastJobs } from '../../plugins/async/boot';
 
 const SEGMENT_BYTES_MAX = 0xffff;
 const ARGUMENTS_MAX = 8192;

@@ -1,13 +1,13 @@
 /** Paths, descriptors and attributes, on top of the files of the running boot's disk. */
 
 import { Buffer } from 'buffer';
-import type { HostWithFiles, ProgramDisk } from '../running/program-disk';
-import { program } from '../../runtime/process/current-realm';
-import { callHost } from '../../runtime/process/execution';
-import { DIRECTORY } from '../../runtime/process/process';
+import type { HostWithFiles, ProgramDisk } from './hardware';
+import { program } from '../process/current-realm';
+import { callHost } from '../process/execution';
+import { DIRECTORY } from '../process/process';
 import type { DiskError, StorageResult } from '../../simulation/disk';
 import { Directory, type Entry, SimulatedFile } from '../../simulation/file-system';
-import { type Boot, current, fatalErrors } from './boot';
+import { type Boot, current, fatalErrors } from '../../plugins/async/boot';
 
 const ERRORS = {
   ENOENT: [-2, 'no such file or directory'],

@@ -5,10 +5,10 @@
  */
 
 import { Buffer } from 'buffer';
-import { stderr, stdout } from '../../runtime/process/utilities/console';
-import { unsupported } from '../../runtime/process/execution';
-import type { DiskError } from '../../simulation/disk';
-import { Directory, type Entry, SimulatedFile } from '../../simulation/file-system';
+import { stderr, stdout } from '../utilities/console';
+import { unsupported } from '../execution';
+import type { DiskError } from '../../../simulation/disk';
+import { Directory, type Entry, SimulatedFile } from '../../../simulation/file-system';
 import {
   addDescriptor,
   attributesOf,
@@ -25,7 +25,7 @@ import {
   removeDescriptor,
   requireDisk,
   touch,
-} from './file-tree';
+} from '../../machine/file-tree';
 import {
   bytesOf,
   flagsOf,

@@ -1,8 +1,8 @@
 /** Validates the arguments of `fs`, with the error codes of Node.js. */
 
 import { Buffer } from 'buffer';
-import { refuse } from '../../runtime/process/execution';
-import { failure } from '../../runtime/process/node-errors';
+import { refuse } from '../execution';
+import { failure } from '../node-errors';
 
 export const O = { WRONLY: 1, RDWR: 2, CREAT: 64, EXCL: 128, TRUNC: 512, APPEND: 1024 };
 export const [O_DSYNC, O_DIRECTORY] = [4096, 65536];
