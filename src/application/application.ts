@@ -59,7 +59,7 @@ export interface RunExtensions {
   startApps(): Apps | undefined;
   startClients(clients: CourseTimeline['clients']): void;
   runSchedule(): ScheduleRunner | undefined;
-  serveTcp(): void;
+  connectPlugins(): void;
 }
 
 export class Application {
@@ -130,7 +130,7 @@ export class Application {
     });
     extensions?.startClients(this.timeline.clients);
     this.schedule = extensions?.runSchedule();
-    extensions?.serveTcp();
+    extensions?.connectPlugins();
   }
 
   get now(): number {

@@ -23,7 +23,7 @@ import { LinkGuarantees } from '../simulation/network/link-guarantees';
 import type { Application, RunExtensions } from './application';
 import { Apps } from './apps/apps';
 import { PluginMonitors } from './plugin-monitors';
-import { PluginTcp } from './simulated-lan';
+import { SimulatedLan } from './simulated-lan';
 import { Deployment } from './production/deployment';
 import { tcpMessages } from './production/tcp';
 import type { ScheduleRunner } from './schedule/schedule-target';
@@ -31,6 +31,9 @@ import { TimedRunner } from './schedule/timed-runner';
 import { UntimedRunner } from './schedule/untimed-runner';
 import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
+import { lanOf } from '../plugins/running/plugin-machines';
+import { SEGMENT_KIND } from '../host/base/segment';
+import { withSocketMessages } from './apps/app-network';
 
 export class Extensions implements RunExtensions {
   private readonly plugins;
@@ -53,6 +56,7 @@ export class Extensions implements RunExtensions {
     let messages = cluster.preset === undefined ? plain.reactor.messages : clusterNodeMessages;
     if (scenario.apps) messages = messages.withPlugin(tcpMessages);
     for (const plugin of plugins) messages = messages.withPlugin(plugin.messages.catalog);
+    if (scenario.apps) messages = withSocketMessages(messages);
     const { store, coordinator = 'node' } = cluster;
     const starting = startingNodes(cluster);
     const clients = workloadClientsOf(scenario);
@@ -78,9 +82,11 @@ export class Extensions implements RunExtensions {
       ...plain,
       reactor: { ...plain.reactor, messages, create },
       guarantees:
-        links.fifo || links.reliable || usesTcp(cluster)
-          ? new LinkGuarantees(new Set(pluginMessagesOf(cluster)), links, (node) =>
-              startTick(scenario, node),
+        links.fifo || links.reliable || usesTcp(cluster) || scenario.apps
+          ? new LinkGuarantees(
+              new Set([...pluginMessagesOf(cluster), SEGMENT_KIND]),
+              links,
+              (node) => startTick(scenario, node),
             )
           : undefined,
       // The built-in code never mutates a message.
@@ -132,8 +138,11 @@ export class Extensions implements RunExtensions {
     return runner;
   }
 
-  serveTcp(): void {
-    const { kernel, schedule } = this.application;
-    if (usesTcp(this.cluster)) new PluginTcp(kernel, schedule?.send ?? kernel.send.bind(kernel));
+  connectPlugins(): void {
+    const { kernel, schedule, monitors } = this.application;
+    const send = schedule?.send ?? kernel.send.bind(kernel);
+    const create = lanOf.bind(undefined, this.cluster.nodes);
+    for (const monitor of monitors?.all.filter(({ plugin }) => plugin.isAsync) ?? [])
+      monitor.lan = new SimulatedLan(kernel, monitor.plugin.messages.segmentKind, send, create).lan;
   }
 }

@@ -99,7 +99,7 @@ export function advanceUserCode(
   };
   try {
     // A timeout skips `finally` blocks, so the guard must be outside the limit.
-    return (apps?.withGuards ?? withLeakGuard)(() => {
+    return withLeakGuard(() => {
       repeat(slice, handlerMs);
       return isDone;
     });

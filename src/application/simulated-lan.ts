@@ -1,69 +1,78 @@
-/** Sends a plug-in's lost TCP segments again, and tells `TcpMachines` what happens in a simulation. */
+/** Runs a `Lan` on the simulated network: sends lost segments again, and reports crashes and starts. */
 
+import type { Address } from '../host/base/address';
 import type { EventSink, ViewFor } from '../host/base/events';
-import { isSegment, type Segment } from '../host/base/segment';
+import type { Segment } from '../host/base/segment';
+import type { Lan, LanOptions } from '../runtime/machine/lan';
 import type { Kernel } from '../simulation/kernel';
-import { TcpMachines } from '../runtime/machine/lan';
 
 /** The shortest retransmission timeout of Linux, at a millisecond per tick. */
 const RETRANSMIT_TICKS = 200;
+const STARTS = ['started', 'clientStarted'] as const;
+const ENDS = ['crashed', 'stopped', 'clientCrashed', 'appExited'] as const;
 
-type Sent = Parameters<TcpMachines['onSent']>;
+type Sent = readonly [from: Address, to: Address, segment: Segment];
 
-export class PluginTcp implements EventSink {
-  readonly kinds = [
-    'sent',
-    'delivered',
-    'lost',
-    'dropped',
-    'started',
-    'crashed',
-    'stopped',
-  ] as const;
-  private readonly machines = new TcpMachines((...sent) => {
-    this.sendAfter(0, sent);
-  });
+export class SimulatedLan implements EventSink {
+  readonly kinds = ['sent', 'delivered', 'lost', 'dropped', ...STARTS, ...ENDS] as const;
+  readonly lan: Lan;
   /** By the ID of the `sent` event. */
   private readonly inFlight = new Map<number, Sent>();
   /** The event that first caused each segment, so that explanations can follow a later attempt. */
   private readonly causes = new WeakMap<Segment, number>();
-  /** By node. A machine without a process rejects segments because of that crash. */
-  private readonly crashes = new Map<number, number>();
+  /** By machine. One without a process rejects segments because of that crash. */
+  private readonly crashes = new Map<Address, number>();
   private currentCause = 0;
 
+  /** @param kind the name of this network's segments among the run's messages, if it has any */
   constructor(
     private readonly kernel: Kernel,
+    private readonly kind: string | undefined,
     private readonly send: Kernel['send'],
+    create: (options: Pick<LanOptions, 'hasTcp' | 'send'>) => Lan,
   ) {
-    kernel.subscribe(this);
+    this.lan = create({
+      hasTcp: kind !== undefined,
+      send: (from, to, segment) => {
+        this.sendAfter(0, [
+          from,
+          to,
+          segment.kind === kind ? segment : { ...segment, kind: kind! },
+        ]);
+      },
+    });
+    if (kind !== undefined) kernel.subscribe(this);
   }
 
-  on(event: ViewFor<PluginTcp>): void {
-    const { kernel, machines, inFlight } = this;
+  on(event: ViewFor<SimulatedLan>): void {
+    const { kernel, lan, inFlight } = this;
     const { kind, id, node, cause } = event;
     this.currentCause = id;
     if (event.kind === 'sent') {
       const { to, data: message } = event;
-      if (!isSegment(message!)) return;
-      inFlight.set(id, [node, to, message]);
-      this.causes.set(message, cause);
-      machines.onSent(node, to, message);
-    } else if (kind === 'started') machines.onStarted(node);
-    else if (kind === 'crashed' || kind === 'stopped') {
+      if (message!.kind !== this.kind || !lan.options.exists(node)) return;
+      inFlight.set(id, [node, to, message as Segment]);
+      this.causes.set(message as Segment, cause);
+    } else if (kind === 'delivered') inFlight.delete(cause);
+    else if (kind === 'lost' || kind === 'dropped')
+      this.onLost(id, cause, event.kind === 'dropped' && event.reason === 'nobody there');
+    else if (STARTS.some((each) => each === kind)) lan.onStarted(node);
+    else {
       this.crashes.set(node, id);
-      machines.onCrashed(node, kernel.unpowered.has(node));
-    } else {
-      const sent = inFlight.get(cause);
-      inFlight.delete(cause);
-      if (sent === undefined || kind === 'delivered') return;
-      const hasArrived = event.kind === 'dropped' && event.reason === 'nobody there';
-      if (!hasArrived) this.sendAfter(RETRANSMIT_TICKS, sent);
-      // The network drops what was sent to an earlier boot, but a real one would not.
-      else if (kernel.isUp(sent[1])) this.sendAfter(0, sent);
-      else {
-        this.currentCause = this.crashes.get(sent[1]) ?? id;
-        machines.onUnclaimed(...sent);
-      }
+      lan.onCrashed(node, kernel.unpowered.has(node));
+    }
+  }
+
+  private onLost(id: number, sentId: number, hasArrived: boolean): void {
+    const sent = this.inFlight.get(sentId);
+    if (sent === undefined) return;
+    this.inFlight.delete(sentId);
+    if (!hasArrived) this.sendAfter(RETRANSMIT_TICKS, sent);
+    // The network drops what was sent to an earlier boot, but a real one would not.
+    else if (this.kernel.isUp(sent[1])) this.sendAfter(0, sent);
+    else {
+      this.currentCause = this.crashes.get(sent[1]) ?? id;
+      this.lan.onUnclaimed(...sent);
     }
   }
 

@@ -75,16 +75,6 @@ export function changedKeys(target: object, saved: Properties): PropertyKey[] {
   return changed;
 }
 
-/** Returns a function that restores an object's present state, and says whether it had changed. */
-export function snapshot(target: object): () => boolean {
-  const saved = propertiesOf(target);
-  return () => {
-    const keys = changedKeys(target, saved).filter((key) => !PER_TURN.includes(key));
-    for (const key of keys) setProperty(target, key, saved.get(key));
-    return keys.length > 0;
-  };
-}
-
 export function isSame(a: Descriptor = {}, b: Descriptor = {}): boolean {
   const hasSameValue = is(a.value, b.value) && a.get === b.get && a.set === b.set;
   return hasSameValue && a.writable === b.writable && a.enumerable === b.enumerable;

@@ -5,9 +5,11 @@
 
 import { UnsupportedError } from '../simulation/execution-context';
 import { openTurn } from '../simulation/leak-guard';
-import { findBuiltIns, SHARED, snapshot } from './built-ins';
-import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
+import { findBuiltIns, SHARED } from './built-ins';
+import type { ProcessHost, VirtualProcess } from './process-host';
+import type { CompiledProgram } from './process-types';
 import type { Realm, Runtime } from './realm';
+import { SharedObjects } from './shared-objects';
 
 /** These become parameters, which are much faster to read than the properties of a `with` object. */
 const PARAMETERS = [...SHARED, 'Math'];
@@ -36,6 +38,7 @@ const scripts = new Map<string, Script>();
 const SCRIPTS_MAX = 64;
 
 let sharedObjects: Map<object, string> | undefined;
+const builtIns = new SharedObjects();
 
 /** Creates one boot of a program. None of the program's code runs before `start`. */
 export function createProcess(program: CompiledProgram, host: ProcessHost): VirtualProcess {
@@ -49,7 +52,10 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
   const values = PARAMETERS.map((name) => global[name]);
   const evaluate: Realm['evaluate'] = (code, name, value) =>
     scriptOf(code, name)(HIDDEN, global)(value, ...values);
-  sharedObjects ??= findBuiltIns({ Date: NativeDate, Math: Object.create(null, NATIVE_MATH) });
+  if (sharedObjects === undefined) {
+    sharedObjects = findBuiltIns({ Date: NativeDate, Math: Object.create(null, NATIVE_MATH) });
+    for (const [object, name] of sharedObjects) builtIns.add(object, name);
+  }
   const realm: Realm = {
     host,
     program,
@@ -59,18 +65,11 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     UnsupportedError,
     sharedObjects,
     openTurn,
+    SharedObjects,
+    builtIns,
     evaluate,
   };
   return evaluate(program.runtime, '$realm', realm) as Runtime;
-}
-
-/**
- * Returns a function that undoes the changes to built-ins that no process kept private, and names
- * the objects. It takes too long for every turn. A process must have been created.
- */
-export function watchBuiltIns(): () => string[] {
-  const all = Array.from(sharedObjects!, ([object, name]) => ({ name, restore: snapshot(object) }));
-  return () => all.filter(({ restore }) => restore()).map(({ name }) => name);
 }
 
 function scriptOf(code: string, name: string): Script {

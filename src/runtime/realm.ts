@@ -1,6 +1,8 @@
 /** The contract between `createProcess`, the compiler and the runtime that each boot evaluates. */
 
-import type { CompiledProgram, ProcessHost, VirtualProcess } from './process-types';
+import type { ProcessHost, VirtualProcess } from './process-host';
+import type { CompiledProgram } from './process-types';
+import type { SharedObjects } from './shared-objects';
 
 /** The name of `CompiledProgram.code` in stack traces. */
 export const PROGRAM_URL = 'ringsim-program';
@@ -19,6 +21,9 @@ export interface Realm {
   /** The built-in objects and functions that all processes share with the simulator. */
   readonly sharedObjects: Map<unknown, string>;
   readonly openTurn: { abort: (() => void) | undefined };
+  readonly SharedObjects: typeof SharedObjects;
+  /** Watches `sharedObjects`. */
+  readonly builtIns: SharedObjects;
   /** Runs a function body in strict mode, with the process's globals and one more variable. */
   evaluate(code: string, name: string, value: unknown): unknown;
 }

@@ -85,8 +85,13 @@ export function forbidInRuns(owner: object, prefix: string, names: readonly stri
   PATCHES.push(...forbid(owner, prefix, names));
 }
 
-/** Restores what a turn of an async plug-in has replaced, if a time limit interrupts the turn. */
+/** Restores what a turn of a virtual process has replaced, if a time limit interrupts the turn. */
 export const openTurn: { abort: (() => void) | undefined } = { abort: undefined };
+
+/** Each of these runs once when the guard ends, while it is still in place, and may throw. */
+export const finalChecks = new Set<() => void>();
+
+export const isGuarded = (): boolean => restorers.length > 0;
 
 /** Empty unless the guard is active. */
 const restorers: (() => void)[] = [];
@@ -104,7 +109,16 @@ export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
     install();
     return slice();
   } finally {
+    endGuard();
+  }
+}
+
+function endGuard(): void {
+  try {
     openTurn.abort?.();
+    for (const check of finalChecks) check();
+  } finally {
+    finalChecks.clear();
     liftLeakGuard();
     currentLabel = undefined;
   }

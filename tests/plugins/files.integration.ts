@@ -156,7 +156,7 @@ describe('the files of the project', () => {
 
 test.each([
   [`fs.watch('.')`, 'fs.watch is not available'],
-  [`await fs.promises.symlink('a', 'b')`, 'fs/promises.symlink is not available'],
+  [`await fs.promises.symlink('a', 'b')`, 'fs.symlink is not available'],
   [`(await fs.promises.open('.')).readLines()`, 'filehandle.readLines is not available'],
   [`fs.statSync('.', { bigint: true })`, 'the option bigint of fs is not available'],
   [`fs.ftruncateSync(fs.openSync('f', 'w'), 2 ** 30)`, 'f would exceed 256 MiB'],

@@ -1,14 +1,12 @@
 /** One boot of a user's program on a simulated client machine. */
 
-import { createProcess, watchBuiltIns } from '../../runtime/create-process';
-import {
-  formatSite,
-  type ProcessEnd,
-  type ProcessHost,
-  type SocketEvents,
-  type SourceSite,
-  type VirtualProcess,
-} from '../../runtime/process-types';
+import { createProcess } from '../../runtime/create-process';
+import type { Hardware } from '../../runtime/machine/hardware';
+import type { Lan } from '../../runtime/machine/lan';
+import { Machine } from '../../runtime/machine/machine';
+import type { SocketEvents } from '../../runtime/machine/system-calls';
+import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
+import { formatSite, type ProcessEnd, type SourceSite } from '../../runtime/process-types';
 import type { CallDescription, Services } from '../../runtime/services';
 import { type Address, clientNumber, nodeName } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
@@ -24,21 +22,24 @@ import type { Assertions } from './assertions';
 import type { Call, Hit, Interrupts } from '../faults/interrupts';
 import type { ClusterAddresses } from './cluster-addresses';
 import type { Segment } from '../production/tcp';
+import type { Datagram } from '../../host/base/segment';
+import { Files } from '../../simulation/file-system';
 
 const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
+/** The disk of an app has only its working directory. */
+const NO_PROJECT = { known: { '/': 'app/', '/app/': '' }, read: undefined };
 
 /** What the processes of a run share. */
 export interface ProcessContext {
   readonly kernel: Kernel;
   readonly cluster: ClusterAddresses;
+  readonly lan: Lan;
   readonly interrupts: Interrupts;
   readonly assertions: Assertions;
   calls: number;
   /** The process whose turn is in progress. */
   running?: AppProcess | undefined;
-  /** See `watchBuiltIns`. It is set by the first turn of each `Apps.withGuards`. */
-  restoreBuiltIns?: (() => string[]) | undefined;
 }
 
 export class AppProcess implements Reactor, AppMachine, SocketOwner {
@@ -51,6 +52,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   isTerminating = false;
   /** Whether the supervisor replaces the process, and so starts it again even after a clean exit. */
   private isReplaced = false;
+  private readonly machine: Machine;
   private readonly process: VirtualProcess;
   private readonly sockets = new Set<AppSocket>();
   private timer: TimerId | undefined;
@@ -69,6 +71,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   ) {
     this.address = host.self;
     this.restartAfter = app.restartAfter;
+    this.machine = new Machine(this.hardware(), context.lan);
     this.process = createProcess(programOf(app), this.processHost());
   }
 
@@ -83,8 +86,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     this.later(this.process.signal.bind(this.process, 'SIGTERM'));
   }
 
-  onMessage(_from: Address, message: Message): boolean {
-    (message as Segment).receive();
+  onMessage(from: Address, message: Message): boolean {
+    if ('receive' in message) (message as Segment).receive();
+    else this.turn(this.machine.receive.bind(this.machine, from, message as Datagram));
     return true;
   }
 
@@ -107,11 +111,6 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   kill(): void {
     this.isOver = true;
     this.process.kill();
-  }
-
-  /** Cleans up after a time limit has aborted a handler. */
-  endTurn(): void {
-    this.process.endTurn();
   }
 
   timeoutError(timeout: string): UnsupportedError {
@@ -137,7 +136,6 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
 
   turn(action: () => void): void {
     this.whenRunning(() => {
-      this.context.restoreBuiltIns ??= watchBuiltIns();
       this.context.running = this;
       if (!this.isOver) action();
       this.context.running = undefined;
@@ -209,6 +207,20 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     hit.pause(this.address);
   }
 
+  private hardware(): Hardware {
+    const { host } = this;
+    const disk = { files: new Files(), isReadOnly: true };
+    return {
+      ...{ self: host.self, boot: host.boot, random: host.random, project: NO_PROJECT },
+      isClientOnly: true,
+      wallMs: () => host.wallNow(),
+      send: host.send.bind(host),
+      setTimer: (delayMs, callback) => host.cancel.bind(host, this.later(callback, delayMs)),
+      disk: () => disk,
+      connect: this.connect.bind(this),
+    };
+  }
+
   private processHost(): ProcessHost {
     const { host, app, context } = this;
     const name = nodeName(host.self);
@@ -234,8 +246,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
           this.process.wake();
         }, delayMs);
       },
-      connect: this.connect.bind(this),
-      expectsInput: () => [...this.sockets].some((socket) => socket.expectsInput()),
+      machine: this.machine,
+      expectsInput: () =>
+        this.machine.hasSockets || [...this.sockets].some((socket) => socket.expectsInput()),
       print: (stream, text, site) => {
         this.record({
           kind: 'appLogged',

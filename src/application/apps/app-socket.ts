@@ -1,11 +1,7 @@
-/** A process's end of a connection. It records the calls that pass through, and applies `interrupt` steps. */
+/** A process's end of a connection to the built-in store. It records and interrupts Redis commands. */
 
-import type {
-  CommandOrigin,
-  HostSocket,
-  SocketEvents,
-  SourceSite,
-} from '../../runtime/process-types';
+import type { CommandOrigin, HostSocket, SocketEvents } from '../../runtime/machine/system-calls';
+import type { SourceSite } from '../../runtime/process-types';
 import {
   type NodeReplyMessage,
   nodeReplyMessages,

@@ -1,19 +1,19 @@
 /** Starts the programs of `apps` on their machines, and restarts them as a supervisor would. */
 
-import { APPS_EPOCH_MS, REPLACE_ADVICE } from '../../runtime/process-types';
+import { APPS_EPOCH_MS } from '../../runtime/process-types';
 import { type Address, allNodes } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { Host, Reactor } from '../../host/host';
 import { appMachines, clientMachines, type Scenario } from '../../scenario/model/scenario';
 import type { AppOptions } from '../../scenario/parts/apps';
-import { UnsupportedError } from '../../simulation/execution-context';
+import type { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
-import { withLeakGuard } from '../../simulation/leak-guard';
 import type { Deployment } from '../production/deployment';
 import { AppProcess, type ProcessContext } from './app-process';
 import { Assertions } from './assertions';
 import { ClusterAddresses } from './cluster-addresses';
 import { Interrupts } from '../faults/interrupts';
+import { appLanOf } from './app-network';
 
 const READY_POLL_TICKS = 10;
 
@@ -23,7 +23,6 @@ export class Apps {
   private readonly context: ProcessContext;
   /** The latest boot on each machine. */
   private readonly processes = new Map<Address, AppProcess>();
-  private isGuarding = false;
 
   constructor(
     private readonly kernel: Kernel,
@@ -36,6 +35,7 @@ export class Apps {
     this.context = {
       kernel,
       cluster: new ClusterAddresses(kernel, deployment, nodes),
+      lan: appLanOf(kernel, [...this.options.keys()]),
       interrupts: this.interrupts,
       assertions: new Assertions(),
       calls: 0,
@@ -58,31 +58,6 @@ export class Apps {
     const process = new AppProcess(host, app, this.context);
     this.processes.set(host.self, process);
     return process;
-  }
-
-  /** Like `withLeakGuard`, and also restores the built-in objects. Nested calls cost nothing. */
-  readonly withGuards = <T>(work: () => T): T => {
-    if (this.isGuarding) return work();
-    return withLeakGuard(() => {
-      this.isGuarding = true;
-      try {
-        return work();
-      } finally {
-        this.isGuarding = false;
-        this.checkBuiltIns();
-      }
-    });
-  };
-
-  private checkBuiltIns(): void {
-    this.context.running?.endTurn();
-    const changed = this.context.restoreBuiltIns?.().join(', ');
-    this.context.restoreBuiltIns = undefined;
-    if (!changed) return;
-    throw new UnsupportedError(
-      'apps',
-      `a program or one of its packages changed ${changed} indirectly, which other processes would see; assign or delete the property directly. ${REPLACE_ADVICE}`,
-    );
   }
 
   /** Sends SIGTERM to a running process. */

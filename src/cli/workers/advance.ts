@@ -95,8 +95,7 @@ async function advanceWithin(
   };
   // Apply the time limit inside `withLeakGuard`. A timeout skips `finally` blocks, so with the
   // opposite nesting the guard could not restore the globals that it patches.
-  const guard = apps?.withGuards ?? withLeakGuard;
-  const work = () => guard(() => runSlicesWithTimeLimit(piece, limitMs));
+  const work = () => withLeakGuard(() => runSlicesWithTimeLimit(piece, limitMs));
   for (;;) {
     await flushSignals();
     try {

@@ -1,6 +1,6 @@
 /**
- * The TCP segments of async plug-ins, which travel as messages of one kind. The simulator delivers
- * each segment once, and knows when one is lost, so there are no acknowledgments.
+ * The TCP segments and UDP datagrams of users' code. Segments travel as messages of one kind. The
+ * simulator delivers each once, and knows when one is lost, so there are no acknowledgments.
  */
 
 import type { Message } from './message';
@@ -31,6 +31,18 @@ export interface Segment extends Message {
   /** What the writer calls the data, such as `POST /vote`, and a short form of it. */
   readonly label?: string | undefined;
   readonly summary?: string | undefined;
+}
+
+/** The kind of a datagram, unless a plug-in names its own. */
+export const UNNAMED_DATAGRAM = 'datagram';
+
+export interface Datagram extends Message {
+  /** One Latin-1 character per byte. */
+  readonly data: string;
+  readonly port: number;
+  readonly sourcePort: number;
+  /** The multicast address, if the datagram was sent to one. */
+  readonly group: string | undefined;
 }
 
 export function isSegmentKind(kind: string): boolean {

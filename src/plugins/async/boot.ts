@@ -25,7 +25,7 @@ import {
   siteWithCallers,
   stop,
 } from '../../runtime/process/execution';
-import { microtasks, ticks } from '../../runtime/process/jobs';
+import { lastJobs, microtasks, runLastJob, ticks } from '../../runtime/process/jobs';
 import { unhandledRejections } from '../../runtime/process/language/promise';
 import {
   monotonicMs,
@@ -36,6 +36,8 @@ import {
 } from '../../runtime/process/timers';
 import { loading } from '../../runtime/process/unsupported';
 import { format } from '../../runtime/process/utilities/util';
+import { callerOf, fatalErrors } from '../../runtime/process/system-call';
+import type { Machine } from '../../runtime/machine/machine';
 
 /** The boot whose code is running. */
 export let current: Boot;
@@ -43,12 +45,7 @@ export let current: Boot;
 /** No line of the program is responsible for the turn. */
 const NO_SITE = -1;
 
-/** A node exits if it does not handle one of these errors, which disk faults have caused. */
-export const fatalErrors = new WeakMap<object, () => void>();
-
 const immediates = new Set<Timeout>();
-/** Each of these runs, in order, when the turn has nothing else left to do. */
-export const lastJobs = new Set<() => void>();
 const { openTurn } = realm;
 
 export class Boot implements TimerQueue {
@@ -56,8 +53,6 @@ export class Boot implements TimerQueue {
   readonly referenced = new Set<Timeout>();
   lastId = 0;
   readonly tickMs: number;
-  /** The receivers of the bound UDP ports. */
-  readonly ports = new Map<number, (from: number, datagram: never) => void>();
   /** The number of calls so far, and those that wait for a reply. */
   calls = 0;
   readonly waiting = new Map<
@@ -71,17 +66,17 @@ export class Boot implements TimerQueue {
   readonly responders = new WeakMap<object, Respond<AtomicResult>>();
   /** Each function returns the variables of a module. */
   readonly scopes = new Map<number, () => Record<string, unknown>>();
-  /** The steps of `fs` calls that wait for the disk. Each removes itself when it runs. */
-  readonly diskSteps = new Set<() => void>();
   /** Whether the module or `create` is still running. */
   isStarting = true;
   /** Present in the explorer, if the plug-in has libraries. */
   libraryCache: LibraryCache | undefined;
   onLine: (() => void) | undefined;
   private readonly changes: Changes = new Map();
+  private ownMachine: Machine | undefined;
 
   constructor(
     public host: PluginHost & {
+      readonly machine: () => Machine;
       readonly libraryCache?: LibraryCache;
       readonly tickMicros?: number;
       readonly onLine?: LineObserver;
@@ -91,6 +86,21 @@ export class Boot implements TimerQueue {
     readonly declared: AsyncDeclarations,
   ) {
     this.tickMs = (host.tickMicros ?? DEFAULT_TICK_MICROS) / 1000;
+  }
+
+  /** It is created on first use. Reading the host tells `libraries` that a load has used it. */
+  get machine(): Machine {
+    const create = this.host.machine;
+    if (this.ownMachine === undefined) {
+      this.ownMachine = create();
+      this.ownMachine.attach(callerOf(this.turn.bind(this)));
+    }
+    return this.ownMachine;
+  }
+
+  /** Returns the next step of a file call, for code that cannot wait for the disk. */
+  skipDiskWait(): (() => void) | undefined {
+    return this.ownMachine?.skipDiskWait();
   }
 
   /** Each timer is one of the host's, so that schedules and explanations can refer to it. */
@@ -200,9 +210,8 @@ function settle(): void {
       execution.site = site;
       throw reason;
     }
-    const [job] = lastJobs;
     if (immediates.size > 0) immediates.values().next().value!.fire();
-    else if (lastJobs.delete(job!)) job!();
+    else runLastJob();
   }
 }
 

@@ -4,5 +4,5 @@ import type { PluginLoader } from './loader';
 
 export { virtualProcess } from '../../runtime/process/virtual-process';
 
-export const loadPlugin: PluginLoader = (api) =>
-  (require('./load') as typeof import('./load')).loadPlugin(api);
+export const loadPlugin: PluginLoader = (...args) =>
+  (require('./load') as typeof import('./load')).loadPlugin(...args);

@@ -1,24 +1,19 @@
 /** Runs the program as the module of an async plug-in, instead of as a process. */
 
-import type { PluginHost } from '../running/plugin-api';
-import { mapDefined } from '../../common/omit-undefined';
 import { APPS_EPOCH_MS } from '../../runtime/process-types';
 import type { PluginLoader } from './loader';
 import { share } from '../../runtime/process/built-in-changes';
 import { host, program, realm } from '../../runtime/process/current-realm';
 import { events } from '../../runtime/process/utilities/events';
-import { unsupported } from '../../runtime/process/execution';
-import { externals, loaded, PARTIAL, requireModule } from '../../runtime/process/modules';
+import { callHost, unsupported } from '../../runtime/process/execution';
+import { externals, loaded } from '../../runtime/process/modules';
 import { probes } from '../../runtime/process/probes';
 import { virtualProcess } from '../../runtime/process/process';
 import { VirtualPromise } from '../../runtime/process/language/promise';
-import { Files } from '../../simulation/file-system';
-import { addressOf, ipOf } from '../../runtime/machine/addresses';
+import { addressOf } from '../../runtime/machine/addresses';
 import { Boot, current } from './boot';
-import { dgram } from '../../runtime/process/net/dgram';
 import { libraries } from './libraries';
 import { asyncHost, type Definition, type Handlers, synchronousNode } from './node';
-import { tcp } from '../../runtime/machine/tcp';
 import { VariableWatch } from './variable-watch';
 
 const WORD = 0x1_0000_0000;
@@ -27,25 +22,33 @@ const PIDS_PER_NODE = 1000;
 const GOLDEN_RATIO = 0x9e3779b9;
 const DISK_STEPS_AT_BOOT_MAX = 10_000;
 
-const files = () => require('../../runtime/process/fs/fs') as typeof import('../../runtime/process/fs/fs');
+function kindOfDatagram(bytes: Buffer): string | undefined {
+  const { datagrams } = current.declared;
+  if (datagrams === undefined) return undefined;
+  return callHost(() => {
+    const kind = datagrams.kindOf(bytes, bytes.toString());
+    if (datagrams.kinds.includes(kind)) return kind;
+    throw new TypeError(`datagrams.kindOf returned ${kind}; add it to datagrams.kinds`);
+  });
+}
 
 /** Points the runtime at whichever boot is running. */
 function followCurrentBoot(): void {
   host.wallMs = () => APPS_EPOCH_MS + current.host.wallNow() * current.tickMs;
   host.monotonicMs = () => current.host.monotonicNow() * current.tickMs;
   host.random = () => current.host.random.below(WORD) / WORD;
-  host.connect = (name, port, events) => tcp().connect(name, port, events);
-  host.listen = (port, accept) => tcp().listen(port, accept);
+  Object.defineProperty(host, 'machine', { get: () => current.machine });
+  host.kindOfDatagram = kindOfDatagram;
   host.onRequest = (name, label, site) =>
     current.host.onCall?.(addressOf(name) ?? current.host.self, label, site);
-  host.resolve = (name) => mapDefined(addressOf(name), ipOf);
   Object.defineProperty(host, 'hostname', { get: () => `n${current.host.self}` });
   Object.defineProperty(virtualProcess, 'pid', {
     get: () => PIDS_PER_NODE * current.host.self + current.host.boot,
   });
   // A node gets no signals, and a listener must neither hide an error nor outlive its boot.
-  for (const name of ['on', 'addListener', 'prependListener'])
-    Reflect.set(virtualProcess, name, () => virtualProcess);
+  for (const emitter of [virtualProcess, virtualProcess.stdout, virtualProcess.stderr])
+    for (const name of ['on', 'addListener', 'prependListener', 'setMaxListeners'])
+      Reflect.set(emitter, name, () => emitter);
   // A snapshot cannot restore an accessor's value. The limit only causes warnings.
   Reflect.set(events, 'defaultMaxListeners', Infinity);
   Object.defineProperty(events, 'defaultMaxListeners', { value: 10, writable: true });
@@ -58,7 +61,7 @@ function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unkn
   const keep = (value: unknown) => results.push(value);
   boot.firstTurn(() => VirtualPromise.resolve(main()).then(next).then(keep));
   for (let i = 0; results.length === 0 && i < DISK_STEPS_AT_BOOT_MAX; i++) {
-    const [step] = boot.diskSteps;
+    const step = boot.skipDiskWait();
     if (step === undefined) break;
     boot.firstTurn(step);
   }
@@ -69,7 +72,10 @@ function instantiate(boot: Boot, main: () => unknown, next: () => unknown): unkn
   );
 }
 
-export const loadPlugin: PluginLoader = (api) => {
+const withoutMachine = () =>
+  unsupported('only a node has files and sockets; let inspect() return what a property needs');
+
+export const loadPlugin: PluginLoader = (api, machines) => {
   followCurrentBoot();
   let exports: unknown;
   const exported = (namespace: unknown) => (exports = namespace);
@@ -84,9 +90,7 @@ export const loadPlugin: PluginLoader = (api) => {
     variables,
   }) as () => unknown;
   externals.builtIn = ['ringsim', ...externals.builtIn];
-  loaded.set('ringsim', api).set('dgram', share(dgram, 'dgram'));
-  PARTIAL['fs'] = () => ({ ...files().fs, promises: requireModule('fs/promises') });
-  PARTIAL['fs/promises'] = () => files().fsPromises;
+  loaded.set('ringsim', api);
   return (select) => {
     // This instance is on no node, so whatever its top-level code starts has no effect.
     let isLoading = true;
@@ -100,15 +104,12 @@ export const loadPlugin: PluginLoader = (api) => {
     // The numbers vary, because a library may draw until it gets a new one.
     let draws = 0;
     const random = { below: () => idle() + (Math.imul(++draws, GOLDEN_RATIO) >>> 0) };
-    const scratch = { files: new Files(), wait: idle };
-    const programDisk = () =>
-      isLoading
-        ? scratch
-        : unsupported('only a node has files; let inspect() return what a property needs');
-    const nowhere = { programDisk, ...clocks, self: 0, boot: 0, send: idle, random };
-    const boot = new Boot(nowhere as unknown as PluginHost, [], {});
+    const machine = machines.detached;
+    const nowhere = { machine, ...clocks, self: 0, boot: 0, send: idle, random };
+    const boot = new Boot(nowhere as unknown as Boot['host'], [], {});
     const definition = instantiate(boot, main, () => select(exports));
     isLoading = false;
+    Object.defineProperty(nowhere, 'machine', { get: withoutMachine });
     const watch = new VariableWatch(boot);
     return {
       definition,
@@ -121,7 +122,7 @@ export const loadPlugin: PluginLoader = (api) => {
         }
       },
       create(declarations, pluginHost, options) {
-        const started = new Boot(pluginHost, options.nodes, declarations);
+        const started = new Boot(machines.add(pluginHost), options.nodes, declarations);
         let own: Definition | undefined;
         const create = () => (own = select(exports) as Definition).create(asyncHost(), options);
         const node = instantiate(started, main, create) as Handlers;

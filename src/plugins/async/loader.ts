@@ -4,9 +4,10 @@ import type { AsyncDefinition, RequestDeclarations } from '../running/async-api'
 import type { PluginHost } from '../running/plugin-api';
 import type { EndCall, SourceSite } from '../../runtime/process-types';
 import type { Runtime } from '../../runtime/realm';
+import type { PluginMachines } from '../running/plugin-machines';
 
 /** @param api what the program receives when it imports `ringsim` */
-export type PluginLoader = (api: object) => LoadedPlugin;
+export type PluginLoader = (api: object, machines: PluginMachines) => LoadedPlugin;
 
 export type AsyncDeclarations = AsyncDefinition<unknown, RequestDeclarations> & {
   readonly messages?: object;

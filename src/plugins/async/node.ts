@@ -1,7 +1,7 @@
 /** Converts between the synchronous interface of plug-ins and the async one. */
 
 import type { Kinded } from '../../host/base/message';
-import { isSegment } from '../../host/base/segment';
+import type { Datagram } from '../../host/base/segment';
 import type { AsyncHost, AsyncNode, RequestDeclarations } from '../running/async-api';
 import type { PluginTime } from '../running/plugin-time';
 import type {
@@ -21,11 +21,10 @@ import { VirtualPromise } from '../../runtime/process/language/promise';
 import { addressOf, ipOf } from '../../runtime/machine/addresses';
 import { type Boot, current } from './boot';
 import { copy } from './copy';
-import type { Datagram } from '../../runtime/process/net/dgram';
 import type { ActingNode } from './loader';
 import { call, type Envelope, onReply, onRequest } from './requests';
-import { tcp } from '../../runtime/machine/tcp';
 import type { VariableWatch } from './variable-watch';
+import type { PluginHost } from '../running/plugin-api';
 
 export type Handlers = AsyncNode<StoreNode, RequestDeclarations>;
 
@@ -39,7 +38,9 @@ const forward =
   (name: keyof StoreHost) =>
   (...args: unknown[]) =>
     callHost(() =>
-      ((current.host as StoreHost)[name] as (...args: unknown[]) => unknown)(...args.map(copy)),
+      ((current.host as PluginHost as StoreHost)[name] as (...args: unknown[]) => unknown)(
+        ...args.map(copy),
+      ),
     );
 
 function sync(callback?: () => void): unknown {
@@ -119,9 +120,7 @@ export function synchronousNode(
     if (Object.hasOwn(messages, message.kind)) node.onMessage!(from, copy(message));
     else if (Object.hasOwn(declared, message.kind))
       onRequest(from, message as Envelope, node.onRequest!);
-    else if (isSegment(message)) tcp().receive(from, message);
-    else if ('call' in message) onReply(message as Envelope);
-    else boot.ports.get((message as Datagram).port)?.(from, message as never);
+    else onReply(message as Envelope);
   };
   const inspect = () => {
     execution.onLine = undefined;
@@ -133,7 +132,10 @@ export function synchronousNode(
     } = {
     wrapped: node,
     act: (name, value) => handle(() => actions[name]!(node, value)),
-    onMessage: (from, message) => handle(() => receive(from, message)),
+    onMessage: (from, message) =>
+      Object.hasOwn(messages, message.kind) || 'call' in message
+        ? handle(() => receive(from, message))
+        : boot.machine.receive(from, message as Datagram),
     onOperation:
       node.onOperation &&
       ((operation, respond) => handle(() => operate(node, operation, responder(respond)))),

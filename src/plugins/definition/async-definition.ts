@@ -1,30 +1,12 @@
 /** Declares the requests, datagrams and TCP segments of an async plug-in as ordinary messages. */
 
 import { IS_REQUEST } from '../../host/base/message';
-import { SEGMENT_KIND, SEGMENT_TYPES } from '../../host/base/segment';
+import { SEGMENT_KIND, UNNAMED_DATAGRAM } from '../../host/base/segment';
 import type { Transports } from '../../runtime/process-types';
-import { REPLY_SUFFIX, UNNAMED_DATAGRAM } from '../running/async-api';
+import { REPLY_SUFFIX } from '../running/async-api';
 import { fields } from '../running/field-types';
-import { datagramField, streamField } from '../running/value-fields';
+import { DATAGRAM, SEGMENT } from '../running/socket-fields';
 import { type Members, type Reject, rejecter, tableOf, unknownKeys } from './plugin-definition';
-
-const port = fields.unsigned(0xffff);
-const DATAGRAM = {
-  data: datagramField,
-  port,
-  sourcePort: port,
-  group: fields.optional(fields.text(15)),
-};
-const SEGMENT = {
-  type: fields.oneOf(...SEGMENT_TYPES),
-  label: fields.optional(fields.text(0xffff)),
-  summary: fields.optional(fields.text(0xffff)),
-  data: streamField,
-  connection: fields.text(0xff),
-  sequence: fields.counter,
-  port,
-  sourcePort: port,
-};
 
 export function isAsync(definition: unknown): definition is Members {
   return (definition as Members | null | undefined)?.['async'] === true;

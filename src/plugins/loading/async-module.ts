@@ -2,14 +2,16 @@
 
 import { InputError } from '../../common/input-error';
 import { createRuntime } from '../../runtime/create-process';
-import { APPS_EPOCH_MS, type CompiledProgram, type ProcessHost } from '../../runtime/process-types';
-import { consoleOutput } from '../../simulation/leak-guard';
+import { APPS_EPOCH_MS, type CompiledProgram } from '../../runtime/process-types';
+import type { ProcessHost } from '../../runtime/process-host';
+import { consoleOutput, withLeakGuard } from '../../simulation/leak-guard';
 import type { ActingNode, LoadedPlugin, PluginRuntime } from '../async/loader';
 import { fields } from '../running/field-types';
 import { isAsync, originOf, withWireMessages } from '../definition/async-definition';
 import type { Members } from '../definition/plugin-definition';
 import { definitionIn } from '../definition/plugin-module';
 import { plainDefinition } from '../definition/protocol';
+import { pluginMachines } from '../running/plugin-machines';
 
 const CONDITIONS = ['invariants', 'eventually', 'sometimes', 'assumptions'];
 
@@ -49,9 +51,14 @@ export function asyncDefinition(
 ): unknown {
   const loaded =
     loadedPrograms.get(program) ??
-    (createRuntime(program, { ...MACHINE } as ProcessHost) as PluginRuntime).loadPlugin(API);
+    (createRuntime(program, { ...MACHINE } as ProcessHost) as PluginRuntime).loadPlugin(
+      API,
+      pluginMachines(program),
+    );
+  // The guard finds what the top-level code does to shared objects. Later loads would do the same.
+  const load = () => loaded(select);
+  const { definition, run, create } = loadedPrograms.has(program) ? load() : withLeakGuard(load);
   loadedPrograms.set(program, loaded);
-  const { definition, run, create } = loaded(select);
   if (!isAsync(definition)) return definition;
   // Compiled code needs a turn to count its steps and to locate its errors.
   const wrap = (value: unknown, isTable: boolean): unknown => {

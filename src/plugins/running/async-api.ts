@@ -96,4 +96,3 @@ export interface AsyncDefinition<Async, Requests> {
 }
 
 export const REPLY_SUFFIX = 'Reply';
-export const UNNAMED_DATAGRAM = 'datagram';

@@ -46,6 +46,11 @@ export class PluginMessages {
     return withKind(message, this.qualified);
   }
 
+  /** The name of the plug-in's TCP segments on the network, if it has any. */
+  get segmentKind(): string | undefined {
+    return this.hasSegments ? (this.qualified.get(SEGMENT_KIND) ?? SEGMENT_KIND) : undefined;
+  }
+
   /** Adds a warning, unless there was one about the same subject or another item of its list. */
   warnOnce(subject: string, text: string): void {
     const id = subject.replace(/\[\d+]/g, '[]');

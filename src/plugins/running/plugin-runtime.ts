@@ -75,7 +75,11 @@ export class PluginRuntime<Extra = unknown> {
   open(extras?: object, onCreated?: () => void): void {
     const create = (recovered: readonly Kinded[]) => {
       const host = (this.given = Object.assign(this.pluginHost(recovered), extras));
-      if (this.plugin.isAsync) Object.assign(host, { programDisk: this.programDisk.bind(this) });
+      if (this.plugin.isAsync)
+        Object.assign(host, {
+          programDisk: this.programDisk.bind(this),
+          lan: () => this.monitor.lan,
+        });
       const { create = this.plugin.create } = this.monitor;
       this.node = create(host, { ...this.monitor.options }) as typeof this.node;
       this.monitor.actions?.ready.set(this.host.self, ({ name, value }) => {

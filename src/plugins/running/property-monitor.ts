@@ -9,6 +9,7 @@ import { ActionRunner } from './action-runner';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedPropertyChange, RecordedViolation } from '../../node/custom-store-events';
 import type { Assumption, PluginNode, Property, ProposedFault, RunContext } from './plugin-api';
+import type { Lan } from '../../runtime/machine/lan';
 
 export type NodeFault = Extract<ProposedFault, { readonly address: Address }>;
 
@@ -37,6 +38,8 @@ export class PropertyMonitor implements ViewStore {
   onUpdate: ((states: ReadonlyMap<NodeName, unknown>, run: RunContext) => void) | undefined;
   /** Undefined if the plug-in has no actions. */
   readonly actions: ActionRunner | undefined;
+  /** The network of an async plug-in in the simulator. */
+  lan: Lan | undefined;
   /** Replaces the plug-in's `create`, to observe its handlers. */
   create: AdaptedPlugin['create'] | undefined;
   private readonly states = new Map<NodeName, unknown>();

@@ -1,6 +1,7 @@
-/** The IP addresses and host names of nodes. */
+/** The IP addresses and host names of machines. */
 
 export const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+export const MULTICAST = /^2(2[4-9]|3\d)(\.\d+){3}$/;
 
 export function ipOf(node: number): string {
   return `10.${node >> 16}.${(node >> 8) & 255}.${node & 255}`;

@@ -1,19 +1,39 @@
-/** What the module `fs` of an async plug-in needs of its node. */
+/** What a machine needs of the simulator or the explorer, whichever runs it. */
 
+import type { Address } from '../../host/base/address';
+import type { Message } from '../../host/base/message';
+import type { Random } from '../../host/host';
 import type { DiskError, SimulatedDisk } from '../../simulation/disk';
 import type { Files } from '../../simulation/file-system';
+import type { ProjectFiles } from '../process-types';
+import type { HostSocket, SocketEvents } from './system-calls';
+
+export interface Hardware {
+  readonly self: Address;
+  readonly boot: number;
+  readonly random: Random;
+  /** The files that a new disk has. */
+  readonly project: ProjectFiles;
+  /** Whether a connection to `localhost` is a mistake, unless the process listens there itself. */
+  readonly isClientOnly?: boolean;
+  wallMs(): number;
+  send(to: Address, message: Message): void;
+  /** Like the timers of the process, this one waits out a pause. The result cancels it. */
+  setTimer(delayMs: number, callback: () => void): () => void;
+  disk(): ProgramDisk;
+  /** Returns a connection to a server that is not a program, if one has this address. */
+  connect?(name: string, port: number, events: SocketEvents): HostSocket | undefined;
+}
+
+export type DiskFaults = Pick<SimulatedDisk, 'attempt' | 'attemptWrite'>;
 
 export interface ProgramDisk {
   readonly files: Files;
+  readonly isReadOnly?: boolean;
   /** Decides which operations fail. Undefined if none can. */
-  readonly faults?: Pick<SimulatedDisk, 'attempt' | 'attemptWrite'>;
-  /** Calls `done` after the time that an operation takes. Operations complete in order. */
-  wait(operation: DiskError, done: () => void): void;
-  /** Ends the node's process, which has not handled the failure of an operation. */
+  readonly faults?: DiskFaults;
+  /** Calls `done` after the time that an operation takes, if any. Operations complete in order. */
+  wait?(operation: DiskError, done: () => void): void;
+  /** Ends the process, which has not handled the failure of an operation. */
   exit?(operation: DiskError, file: string): never;
-}
-
-/** A plug-in's host has this member, which is not public. */
-export interface HostWithFiles {
-  programDisk(): ProgramDisk;
 }

@@ -1,59 +1,57 @@
-/** What the machines do for the TCP connections of plug-ins while no process runs on them. */
+/** The network of the machines that run one plug-in, or the apps of a scenario. */
 
 import type { Address } from '../../host/base/address';
-import { isOrdered, rejectionOf, type Segment } from '../../host/base/segment';
+import { rejectionOf, type Segment } from '../../host/base/segment';
+import type { SystemCall } from './system-calls';
 
-interface Sent {
-  readonly from: Address;
-  readonly to: Address;
-  readonly segment: Segment;
+export interface LanOptions {
+  /** Returns the machine with a host name or an IP address. It need not exist. */
+  addressOf(name: string): Address | undefined;
+  /** Returns the name that reports use for a machine. */
+  nameOf(address: Address): string;
+  /** Shrinking removes nodes that a fixed list of peers may still name. */
+  exists(address: Address): boolean;
+  /** The machines that a broadcast reaches. */
+  all(): readonly Address[];
+  /** Whether the run has a kind of message for TCP segments. */
+  readonly hasTcp: boolean;
+  /** Sends a segment on behalf of a machine on which no process runs. */
+  send(from: Address, to: Address, segment: Segment): void;
 }
 
-const endOf = (node: Address, { kind, connection }: Segment) => `${node} ${kind} ${connection}`;
+/** What the network needs of the TCP stack of a running process. */
+export interface Stack {
+  /** Returns the segments that tell each peer that the process has crashed. */
+  closingSegments(): [to: Address, segment: Segment][];
+}
 
-export class TcpMachines {
-  /** The first segment of each end that has not been closed, and its next sequence number. */
-  private readonly open = new Map<string, Sent & { sequence: number }>();
-  /** A retransmission says nothing new about its end. */
-  private readonly seen = new WeakSet<Segment>();
+export class Lan {
+  readonly stacks = new Map<Address, Stack>();
+  /** Sees each system call once it has taken effect. */
+  observer: ((call: SystemCall, result: unknown) => void) | undefined;
   /** The machines without power, and the segments that their peers keep sending to them. */
-  private readonly unpowered = new Map<Address, Sent[]>();
+  private readonly unpowered = new Map<Address, [from: Address, segment: Segment][]>();
 
-  constructor(private readonly send: (from: Address, to: Address, segment: Segment) => void) {}
-
-  onSent(from: Address, to: Address, segment: Segment): void {
-    if (this.seen.has(segment)) return;
-    this.seen.add(segment);
-    const { type } = segment;
-    if (type === 'connect' || type === 'accept')
-      this.open.set(endOf(from, segment), { from, to, segment, sequence: 0 });
-    else if (type === 'end') this.open.delete(endOf(from, segment));
-    else if (type === 'reset' || type === 'refuse')
-      for (const node of [from, to]) this.open.delete(endOf(node, segment));
-    const end = this.open.get(endOf(from, segment));
-    if (end !== undefined && isOrdered(segment)) end.sequence = segment.sequence + 1;
-  }
+  constructor(readonly options: LanOptions) {}
 
   /** Handles a segment that arrived at a machine whose process is down. */
   onUnclaimed(from: Address, to: Address, segment: Segment): void {
     const rejection = rejectionOf(segment);
     if (rejection === undefined) return;
-    if (this.unpowered.has(to)) this.unpowered.get(to)!.push({ from, to, segment });
-    else this.send(to, from, rejection);
+    if (this.unpowered.has(to)) this.unpowered.get(to)!.push([from, segment]);
+    else this.options.send(to, from, rejection);
   }
 
-  onCrashed(node: Address, losesPower: boolean): void {
-    if (losesPower) this.unpowered.set(node, []);
-    for (const [end, { from, to, segment, sequence }] of this.open) {
-      if (from !== node) continue;
-      this.open.delete(end);
-      if (!losesPower) this.send(from, to, { ...segment, type: 'close', sequence });
-    }
+  onCrashed(address: Address, losesPower: boolean): void {
+    const closing = this.stacks.get(address)?.closingSegments() ?? [];
+    this.stacks.delete(address);
+    if (losesPower) this.unpowered.set(address, []);
+    else for (const [to, segment] of closing) this.options.send(address, to, segment);
   }
 
-  onStarted(node: Address): void {
-    const waiting = this.unpowered.get(node) ?? [];
-    this.unpowered.delete(node);
-    for (const { from, to, segment } of waiting) this.send(from, to, segment);
+  onStarted(address: Address): void {
+    const waiting = this.unpowered.get(address) ?? [];
+    this.unpowered.delete(address);
+    for (const [from, segment] of waiting) this.options.send(from, address, segment);
   }
 }

@@ -1,4 +1,4 @@
-import type { ProcessLink } from '../process-types';
+import type { ProcessLink } from '../process-host';
 import type { Services } from '../services';
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- the runtime provides this module

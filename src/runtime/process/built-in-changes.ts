@@ -1,7 +1,7 @@
 /**
  * Keeps a program's changes to built-in objects, such as a polyfill, private to its boot. A browser
  * cannot give a process its own built-ins, so the changes are in place only during its turns.
- * `watchBuiltIns` finds the changes that bypass `changing`.
+ * `SharedObjects` finds the changes that bypass `changing`.
  */
 
 import {
@@ -30,12 +30,42 @@ let areGuardsInPlace = false;
 export const watchers: { byObject?: WeakMap<object, () => void> } = {};
 
 /** Swapping a property through a proxy is several times slower. */
-export const proxyTargets = new Map<object, object>();
+const proxyTargets = new Map<object, object>();
+
+/**
+ * Returns a view of an object that notices every change, such as a `push`, so that each boot of a
+ * plug-in has its own content.
+ * @param convert is applied to each value that is assigned
+ */
+export function privately<T extends object>(target: T, convert?: (value: unknown) => unknown): T {
+  const changed = (key: PropertyKey) => {
+    // An element of an array also changes its length.
+    changing(view, Array.isArray(target) ? undefined : key);
+    return target;
+  };
+  const view: T = new Proxy(target, {
+    set: (_, key, value) => Reflect.set(changed(key), key, convert ? convert(value) : value),
+    deleteProperty: (_, key) => Reflect.deleteProperty(changed(key), key),
+    defineProperty: (_, key, given) => Reflect.defineProperty(changed(key), key, given),
+  });
+  proxyTargets.set(view, target);
+  return view;
+}
+
+const runtimeObjects = new realm.SharedObjects(() => {
+  activate(new Map());
+});
+
+export function watchSharedObjects(): void {
+  realm.builtIns.watch(true);
+  if (program.plugin) runtimeObjects.watch(false);
+}
 
 /** The boots of a plug-in also share the objects of the runtime. */
 export function share<T>(value: T, name: string): T {
   if (!program.plugin || !isObject(value) || sharedObjects.has(value)) return value;
   sharedObjects.set(value, name);
+  if (!proxyTargets.has(value)) runtimeObjects.add(value, name);
   for (const key of Object.getOwnPropertyNames(value))
     share(getOwnPropertyDescriptor(value, key)!.value, `${name}.${key}`);
   return value;
@@ -110,13 +140,16 @@ const GUARDS = [Object, Reflect].flatMap((namespace: object) =>
   }),
 );
 
-export function applyBuiltInChanges(changes = inactive, isGuarded = true): void {
-  // Only turns see the runtime's own objects, so those keep a boot's changes until another one runs.
-  if (changes !== inactive) {
-    inactive.forEach(swapOwn);
-    changes.forEach(swapOwn);
-  }
+/** Only turns see the runtime's own objects, so those keep a boot's changes until another one runs. */
+function activate(changes: Changes): void {
+  if (changes === inactive) return;
+  inactive.forEach(swapOwn);
+  changes.forEach(swapOwn);
   inactive = changes;
+}
+
+export function applyBuiltInChanges(changes = inactive, isGuarded = true): void {
+  activate(changes);
   // A boot that has changed a built-in is likely to do so again.
   areGuardsInPlace = isGuarded || inactive.size > 0;
   if (!areGuardsInPlace) return;

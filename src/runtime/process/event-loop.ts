@@ -2,11 +2,16 @@
 
 import { EventEmitter } from 'events';
 import { captureAdvice } from './advice';
-import { applyBuiltInChanges, type Changes, undoBuiltInChanges } from './built-in-changes';
-import { host } from './current-realm';
+import {
+  applyBuiltInChanges,
+  type Changes,
+  undoBuiltInChanges,
+  watchSharedObjects,
+} from './built-in-changes';
+import { host, program, realm } from './current-realm';
 import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
 import { VirtualFunction } from './language/function';
-import { microtasks, ticks } from './jobs';
+import { lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
@@ -28,7 +33,13 @@ Object.defineProperty(processEvents, 'exitCode', {
 });
 
 /** Open sockets and other things that keep the process alive. */
-export const handles = new Set<object>();
+const handles = new Set<object>();
+
+/** A node runs until it is stopped, and its boots would keep each other's handles in memory. */
+export function keepAlive(handle: object, isNeeded: boolean): void {
+  if (isNeeded && !program.plugin) handles.add(handle);
+  else handles.delete(handle);
+}
 
 /** Restores what the current turn has replaced; undefined between turns. */
 let restore: (() => void) | undefined;
@@ -45,6 +56,7 @@ export function turn(callback: () => void, site: number): void {
     return;
   }
   beginTurn();
+  realm.openTurn.abort = endTurn;
   try {
     resetImmediates();
     execution.site = site;
@@ -53,6 +65,7 @@ export function turn(callback: () => void, site: number): void {
   } catch (error) {
     markStopped({ kind: 'host error', error, site: execution.site });
   } finally {
+    realm.openTurn.abort = undefined;
     endTurn();
   }
   reportStop();
@@ -63,6 +76,7 @@ const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
+  watchSharedObjects();
   const { stackTraceLimit, prepareStackTrace } = errorHooks;
   const hadHook = 'prepareStackTrace' in errorHooks;
   const { constructor } = functionPrototype;
@@ -138,6 +152,10 @@ export function raise(signal: string): void {
 
 function finishTurn(): void {
   for (;;) {
+    if (lastJobs.size > 0 && !hasDueTimer()) {
+      runCallback(runLastJob);
+      continue;
+    }
     if (!isAlive())
       runCallback(() => processEvents.emit('beforeExit', processEvents.exitCode ?? 0));
     if (!isAlive()) runCallback(exitWhenIdle);
@@ -159,8 +177,12 @@ function finishTurn(): void {
   }
 }
 
+function hasDueTimer(): boolean {
+  return (nextTimer()?.dueMs ?? Infinity) <= monotonicMs();
+}
+
 function isAlive(): boolean {
-  return handles.size > 0 || hasReferencedTimer();
+  return handles.size + lastJobs.size > 0 || hasReferencedTimer();
 }
 
 function exitWhenIdle(): void {

@@ -1,6 +1,6 @@
 /** The `nextTick` queue and the microtask queue. */
 
-import { execution, HEAVY_STEPS, spend } from './execution';
+import { callHost, execution, HEAVY_STEPS, spend } from './execution';
 import { invalidType } from './node-errors';
 
 interface Job {
@@ -43,6 +43,15 @@ class JobQueue {
 
 export const ticks = new JobQueue();
 export const microtasks = new JobQueue();
+/** The machine's work. Each job runs, in order, when the turn has nothing else left to do. */
+export const lastJobs = new Set<() => void>();
+
+/** Returns false if there was none. */
+export function runLastJob(): boolean {
+  const [job] = lastJobs;
+  if (job !== undefined && lastJobs.delete(job)) callHost(job);
+  return job !== undefined;
+}
 
 export function requireCallback(callback: unknown): void {
   if (typeof callback !== 'function') throw invalidType('callback', 'function');

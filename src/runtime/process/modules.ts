@@ -1,13 +1,13 @@
 /** The closed list of built-in modules. Each is evaluated when the program first imports it. */
 
-import type { ProcessLink } from '../process-types';
+import type { ProcessLink } from '../process-host';
 import type { Probes } from '../realm';
 import { share } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
 import { nodeCrypto } from './utilities/crypto';
 import { host, program } from './current-realm';
 import { dnsPromises, lookup } from './net/dns';
-import { handles, turn } from './event-loop';
+import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
 import { callHost, siteWithCallers, execution, unsupported } from './execution';
 import { DIRECTORY, performance, virtualPath, virtualProcess } from './process';
@@ -33,8 +33,8 @@ const link: ProcessLink = {
   },
   keepAlive() {
     const handle = {};
-    handles.add(handle);
-    return () => void handles.delete(handle);
+    keepAlive(handle, true);
+    return keepAlive.bind(undefined, handle, false);
   },
 };
 
@@ -100,10 +100,11 @@ const COMPLETE: Record<string, () => unknown> = {
 };
 
 /** Modules whose other members stop the run. */
-export const PARTIAL: Record<string, () => object> = {
+const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ AsyncResource }),
   buffer: () => ({ ...(require('buffer') as object), atob, btoa, isUtf8 }),
   crypto: () => nodeCrypto,
+  dgram: () => (require('./net/dgram') as typeof import('./net/dgram')).dgram,
   diagnostics_channel: () => ({ channel, tracingChannel }),
   dns: () => ({ lookup, promises: requireBuiltIn('dns/promises') }),
   'dns/promises': () => dnsPromises,

@@ -1,6 +1,7 @@
 /** `process` and `performance`. They describe the same machine on every platform. */
 
-import { proxyTargets } from './built-in-changes';
+import { WORKING_DIRECTORY } from '../process-types';
+import { privately } from './built-in-changes';
 import { stderr, stdout, virtualConsole } from './utilities/console';
 import { host, program } from './current-realm';
 import { exit, processEvents, raise } from './event-loop';
@@ -10,8 +11,7 @@ import { rejectApi, unsupportedApi } from './unsupported';
 
 const VERSION = '20.19.0';
 
-/** The directory that the program appears to run in. */
-export const DIRECTORY = '/app';
+export const DIRECTORY = WORKING_DIRECTORY;
 
 const startMs = host.monotonicMs();
 const now = () => monotonicMs() - startMs;
@@ -40,16 +40,12 @@ export function virtualPath(file: string): string {
   return `${DIRECTORY}/${file.replace(/^(\.\.\/)+/, '')}`;
 }
 
-const variables = { ...host.env };
-const env = new Proxy(variables, {
-  set: (all, name, value) => Reflect.set(all, name, String(value)),
-});
-proxyTargets.set(env, variables);
+const env = privately({ ...host.env }, String);
 
 export const virtualProcess = Object.assign(processEvents, {
   [Symbol.toStringTag]: 'process',
-  argv: ['node', virtualPath(program.file), ...host.args],
-  execArgv: [],
+  argv: privately(['node', virtualPath(program.file), ...host.args]),
+  execArgv: privately([]),
   execPath: 'node',
   env,
   pid: host.pid,

@@ -1,19 +1,25 @@
 /** Installs the globals, and runs the program as a process. Each boot evaluates this module. */
 
-import type { VirtualProcess } from '../process-types';
+import type { VirtualProcess } from '../process-host';
 import { captureAdvice } from './advice';
-import { program, realm } from './current-realm';
-import { awaitMain, endTurn, raise, turn, wake } from './event-loop';
+import { host, program, realm } from './current-realm';
+import { awaitMain, raise, turn, wake } from './event-loop';
 import { currentSite, execution, markStopped } from './execution';
 import { installGlobals } from './globals';
 import { microtasks } from './jobs';
 import { probes } from './probes';
 import { longWaits } from './language/stuck-promises';
+import { callerOf } from './system-call';
 
 installGlobals();
 
 export const virtualProcess: VirtualProcess = {
   start() {
+    host.machine.attach(
+      callerOf((callback) => {
+        turn(callback, -1);
+      }),
+    );
     turn(() => {
       const main = (realm.evaluate(program.code, '$sim', probes) as () => unknown)();
       if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
@@ -22,7 +28,6 @@ export const virtualProcess: VirtualProcess = {
     }, -1);
   },
   wake,
-  endTurn,
   site: currentSite,
   withAdvice: (problem) => captureAdvice()(problem),
   longWaits,

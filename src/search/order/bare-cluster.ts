@@ -12,7 +12,8 @@ import { isSegment, type Segment } from '../../host/base/segment';
 import type { RunContext } from '../../plugins/running/plugin-api';
 import { nodeFault, PropertyMonitor } from '../../plugins/running/property-monitor';
 import { nodeOfStep, type Schedule, type Step } from '../../scenario/parts/schedule';
-import { TcpMachines } from '../../runtime/machine/lan';
+import { lanOf } from '../../plugins/running/plugin-machines';
+import type { Lan } from '../../runtime/machine/lan';
 import { crashOf, type FailureIdentity } from '../failure-identity';
 import { BareHistory } from './bare-history';
 import { BareNode } from './bare-node';
@@ -30,7 +31,7 @@ export class BareCluster implements SteppedCluster {
   handlers = 0;
   boots = 0;
   readonly monitor: PropertyMonitor;
-  private readonly machines = new TcpMachines(this.send.bind(this));
+  private ownLan: Lan | undefined;
   private history: BareHistory | undefined;
 
   /** @param validates whether to check what the plug-in sends and records, which takes time */
@@ -54,6 +55,12 @@ export class BareCluster implements SteppedCluster {
     return this.stepper.now;
   }
 
+  get lan(): Lan {
+    const { settings, plugin } = this.setup;
+    const hasTcp = plugin.messages.hasSegments;
+    return (this.ownLan ??= lanOf(settings.nodes, { hasTcp, send: this.send.bind(this) }));
+  }
+
   /** Runs until a check fails or no steps remain, and then through `lastTick`. */
   play(lastTick = -1): FailureIdentity | undefined {
     const { stepper } = this;
@@ -70,7 +77,6 @@ export class BareCluster implements SteppedCluster {
 
   send(from: Address, to: Address, message: Message): void {
     const segment = isSegment(message) ? message : undefined;
-    if (segment) this.machines.onSent(from, to, segment);
     this.stepper.send(from, to, this.setup.kindOf(message), message, segment);
   }
 
@@ -78,7 +84,7 @@ export class BareCluster implements SteppedCluster {
     const node = this.nodes[address];
     if (type !== 'message') (ref as () => void)();
     else if (node?.code === undefined) {
-      if (isSegment) this.machines.onUnclaimed(from, address, ref as Segment);
+      if (isSegment) this.lan.onUnclaimed(from, address, ref as Segment);
       return;
     } else {
       this.setup.arrived.add(kind);
@@ -107,7 +113,8 @@ export class BareCluster implements SteppedCluster {
       node.crash(step.unsynced !== undefined);
       monitor.discardView(address);
       stepper.onCrashed(address);
-      this.machines.onCrashed(address, step.unsynced !== undefined);
+      if (this.setup.plugin.messages.hasSegments)
+        this.lan.onCrashed(address, step.unsynced !== undefined);
       if (step.restart !== undefined) stepper.at(now + 1, this.start.bind(this, address));
     }
   }
@@ -128,6 +135,6 @@ export class BareCluster implements SteppedCluster {
     const node = (this.nodes[address] = new BareNode(address, this, this.nodes[address]));
     node.start();
     this.afterHandler(node);
-    this.machines.onStarted(address);
+    this.ownLan?.onStarted(address);
   }
 }

@@ -6,11 +6,13 @@ import type { Message } from '../../host/base/message';
 import type { Host } from '../../host/host';
 import type { MembershipListener } from '../../membership/core/membership';
 import { PluginView } from '../../plugins/running/plugin-view';
-import type { HostWithFiles, ProgramDisk } from '../../runtime/machine/hardware';
+import type { ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from '../../plugins/running/property-monitor';
 import type { StoreHost, StoreNode } from '../../plugins/running/store-api';
 import { Files } from '../../simulation/file-system';
 import type { BareSetup, View } from './bare-setup';
+import type { HostWithMachine } from '../../plugins/running/plugin-machines';
+import type { Lan } from '../../runtime/machine/lan';
 
 const ignore = () => undefined;
 const NO_LISTENER = new Proxy({}, { get: () => ignore }) as MembershipListener;
@@ -20,6 +22,7 @@ interface Cluster {
   readonly stepper: Stepper;
   readonly monitor: PropertyMonitor;
   readonly validates: boolean;
+  readonly lan: Lan;
   send(from: Address, to: Address, message: Message): void;
   afterHandler(node: BareNode): void;
 }
@@ -86,7 +89,7 @@ export class BareNode {
   }
 
   private programDisk(): ProgramDisk {
-    const wait: ProgramDisk['wait'] = (operation, done) => {
+    const wait: NonNullable<ProgramDisk['wait']> = (operation, done) => {
       const complete = () => {
         this.synced.splice(1, 1);
         done();
@@ -105,8 +108,7 @@ export class BareNode {
     return this.ownView;
   }
 
-  private host(): StoreHost &
-    HostWithFiles & { tickMicros: number | undefined; libraryCache: object } {
+  private host(): StoreHost & HostWithMachine & { libraryCache: object } {
     const { self, boot, log } = this;
     const { setup, stepper, monitor, validates } = this.cluster;
     const { random } = stepper.nodes[self]!;
@@ -146,6 +148,7 @@ export class BareNode {
         sync: this.sync.bind(this),
       },
       programDisk: () => this.programDisk(),
+      lan: () => this.cluster.lan,
       record: validates ? events.require.bind(events) : ignore,
       recordServed: ignore,
       measure: ignore,

@@ -5,14 +5,12 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { createProcess } from '../../../src/runtime/create-process';
-import type {
-  CompiledProgram,
-  HostSocket,
-  ProcessEnd,
-  ProcessHost,
-  SocketEvents,
-  VirtualProcess,
-} from '../../../src/runtime/process-types';
+import { lanOf } from '../../../src/plugins/running/plugin-machines';
+import { Machine } from '../../../src/runtime/machine/machine';
+import type { HostSocket, SocketEvents } from '../../../src/runtime/machine/system-calls';
+import type { ProcessHost, VirtualProcess } from '../../../src/runtime/process-host';
+import type { CompiledProgram, ProcessEnd } from '../../../src/runtime/process-types';
+import { Files } from '../../../src/simulation/file-system';
 import { PACKAGE_ROOT } from '../../../src/common/bundle';
 import { compileProgram } from '../../../src/runtime/compiler/compile-program';
 import { withLeakGuard } from '../../../src/simulation/leak-guard';
@@ -58,6 +56,7 @@ export class TestMachine implements ProcessHost {
   readonly hostname = 'c1';
   readonly pid = 7;
   readonly services = undefined;
+  readonly machine: Machine;
   readonly process: VirtualProcess;
   readonly output: string[] = [];
   /** Each command outside the handshake, as `LINE COMMAND FIRST-ARGUMENT`. */
@@ -74,6 +73,17 @@ export class TestMachine implements ProcessHost {
     seed = '1',
   ) {
     this.stream = new RandomRoot(seed).stream('process');
+    const ignore = () => undefined;
+    const disk = { files: new Files(), isReadOnly: true };
+    const project = { known: { '/': 'app/', '/app/': '' }, read: undefined };
+    this.machine = new Machine(
+      {
+        ...{ self: 1, boot: 1, random: this.stream, project, wallMs: this.wallMs, send: ignore },
+        isClientOnly: true,
+        ...{ setTimer: () => ignore, disk: () => disk, connect: this.connect.bind(this) },
+      },
+      lanOf(1, { hasTcp: true, send: ignore }),
+    );
     this.process = withLeakGuard(() => createProcess(program, this));
     this.deliveries.push(() => {
       this.process.start();

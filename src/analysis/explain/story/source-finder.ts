@@ -5,7 +5,7 @@ import { EVENT_LEVELS } from '../../../history/history';
 import { nodeName } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { CallObserver, LineObserver } from '../../../plugins/async/loader';
-import type { HostWithFiles } from '../../../runtime/machine/hardware';
+import type { HostWithMachine } from '../../../plugins/running/plugin-machines';
 import type { PluginSink, PropertyMonitor } from '../../../plugins/running/property-monitor';
 import { formatSite } from '../../../runtime/process-types';
 import { diffStates, formatState, snapshotOf } from '../format/state-diff';
@@ -119,7 +119,7 @@ export class SourceFinder implements PluginSink {
     monitor.create = (host, options) => {
       const { onLine, onCall } = this;
       if (isAsync) {
-        const { files } = (host as unknown as HostWithFiles).programDisk();
+        const { files } = (host as unknown as HostWithMachine).programDisk();
         for (const loss of files.losses.splice(0)) this.remark(`lost ${loss}`);
         return create(Object.assign(host, { onLine, onCall }), options);
       }

@@ -3,9 +3,7 @@
 import { Buffer } from 'buffer';
 import { refuse } from '../execution';
 import { failure } from '../node-errors';
-
-export const O = { WRONLY: 1, RDWR: 2, CREAT: 64, EXCL: 128, TRUNC: 512, APPEND: 1024 };
-export const [O_DSYNC, O_DIRECTORY] = [4096, 65536];
+import { O, O_DSYNC } from '../../machine/system-calls';
 
 export interface Options {
   readonly encoding?: BufferEncoding | 'buffer' | null;

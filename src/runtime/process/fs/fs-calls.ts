@@ -5,36 +5,17 @@
  */
 
 import { Buffer } from 'buffer';
-import { stderr, stdout } from '../utilities/console';
-import { unsupported } from '../execution';
 import type { DiskError } from '../../../simulation/disk';
-import { Directory, type Entry, SimulatedFile } from '../../../simulation/file-system';
-import {
-  addDescriptor,
-  attributesOf,
-  type Call,
-  changeNames,
-  create,
-  disk,
-  fail,
-  filled,
-  find,
-  isDirectory,
-  locate,
-  openFile,
-  removeDescriptor,
-  requireDisk,
-  touch,
-} from '../../machine/file-tree';
+import { canWrite, type FileAttributes, type FileStatus } from '../../machine/system-calls';
+import { stderr, stdout } from '../utilities/console';
+import { rejectApi } from '../unsupported';
+import { type Call, fileCall, fileError, unless } from './file-call';
 import {
   bytesOf,
   flagsOf,
   integerOf,
   invalid,
   modeOf,
-  O,
-  O_DIRECTORY,
-  O_DSYNC,
   type Options,
   optionsOf,
   pathOf,
@@ -43,7 +24,6 @@ import {
 
 export type Steps<T = unknown> = Generator<DiskError, T, undefined>;
 
-const FILE_BYTES_MAX = 256 * 1024 * 1024;
 const [S_IFDIR, S_IFREG] = [0o040000, 0o100000];
 const [X_OK, COPYFILE_EXCL] = [1, 1];
 const OUTPUTS = [undefined, stdout, stderr];
@@ -51,8 +31,8 @@ const OUTPUTS = [undefined, stdout, stderr];
 class Typed {
   readonly #isDirectory: boolean;
 
-  constructor(entry: Entry) {
-    this.#isDirectory = isDirectory(entry);
+  constructor(isDirectory: boolean) {
+    this.#isDirectory = isDirectory;
   }
 
   isDirectory(): boolean {
@@ -69,10 +49,9 @@ for (const type of ['SymbolicLink', 'BlockDevice', 'CharacterDevice', 'FIFO', 'S
 export class Dirent extends Typed {}
 
 export class Stats extends Typed {
-  constructor(entry: Entry) {
-    super(entry);
-    const { ino, mode, atimeMs, mtimeMs, birthtimeMs } = attributesOf(entry);
-    const [size, type] = isDirectory(entry) ? [4096, S_IFDIR] : [entry.visibleSize, S_IFREG];
+  constructor({ isDirectory, size, ino, mode, atimeMs, mtimeMs, birthtimeMs }: FileStatus) {
+    super(isDirectory);
+    const type = isDirectory ? S_IFDIR : S_IFREG;
     const fixed = { dev: 1, nlink: 1, uid: 0, gid: 0, rdev: 0, blksize: 4096 };
     Object.assign(this, fixed, {
       ino,
@@ -93,14 +72,16 @@ function* begin(operation: DiskError, syscall: string, given: unknown): Steps<[s
   return [path, [syscall, path]];
 }
 
-function* existing(operation: DiskError, syscall: string, path: unknown): Steps<Entry> {
-  return find(...(yield* begin(operation, syscall, path))).entry;
-}
-
-function* opened(operation: DiskError, syscall: string, fd: number) {
+/** Checks the descriptor of a call, and waits for the disk. */
+function* opened(operation: DiskError, syscall: string, fd: number): Steps<Call> {
   integerOf(fd, 'fd');
   yield operation;
-  return openFile(fd, syscall);
+  return [syscall];
+}
+
+function* existing(syscall: string, given: unknown): Steps<FileStatus> {
+  const [path, call] = yield* begin('read', syscall, given);
+  return fileCall(call, 'stat', path);
 }
 
 function requireNotAborted({ signal }: Options): void {
@@ -112,29 +93,16 @@ function requireNotAborted({ signal }: Options): void {
 const encodeName = (name: string, { encoding }: Options) =>
   encoding === 'buffer' ? Buffer.from(name) : Buffer.from(name).toString(encoding ?? 'utf8');
 
-const canWrite = (flags: number) => (flags & (O.WRONLY | O.RDWR)) !== 0;
-
 function* open(given: unknown, flag?: unknown, givenMode?: unknown): Steps<number> {
   const [flags, mode] = [flagsOf(flag ?? 'r'), modeOf(givenMode ?? 0o666)];
   const [path, call] = yield* begin(canWrite(flags) ? 'write' : 'read', 'open', given);
-  const place = locate(path, call);
-  let { entry } = place;
-  if (entry === undefined) {
-    if (!(flags & O.CREAT)) fail('ENOENT', call);
-    if (path.endsWith('/')) fail('EISDIR', call);
-    entry = create(call, place, new SimulatedFile(), mode);
-  } else if (flags & O.CREAT && flags & O.EXCL) fail('EEXIST', call);
-  else if (isDirectory(entry)) {
-    if (canWrite(flags) || flags & O.CREAT) fail('EISDIR', call);
-  } else if (flags & O_DIRECTORY) fail('ENOTDIR', call);
-  else if (flags & O.TRUNC) resize(entry, 0, call, path);
-  return addDescriptor({ entry, path, flags, position: 0 }, call);
+  return fileCall(call, 'open', path, flags, mode);
 }
 
 function* close(fd: number): Steps<void> {
   if (OUTPUTS[integerOf(fd, 'fd')]) return;
   yield 'read';
-  removeDescriptor(fd);
+  fileCall(['close'], 'close', fd);
 }
 
 /** Calls `work` with the descriptor that is given, or with a temporary one for a path. */
@@ -149,13 +117,7 @@ function* withFile<T>(file: unknown, flag: unknown, mode: unknown, work: (fd: nu
 }
 
 function* readBytes(fd: number, length: number, position?: number): Steps<Uint8Array> {
-  const file = yield* opened('read', 'read', fd);
-  if (file.flags & O.WRONLY) fail('EBADF', ['read']);
-  if (isDirectory(file.entry)) fail('EISDIR', ['read']);
-  requireDisk('read', ['read'], file.path);
-  const bytes = file.entry.read({ offset: position ?? file.position, length });
-  if (position === undefined) file.position += bytes.length;
-  return bytes;
+  return fileCall(yield* opened('read', 'read', fd), 'read', fd, length, position);
 }
 
 function* read(fd: number, buffer: unknown, ...args: unknown[]): Steps<number> {
@@ -166,59 +128,24 @@ function* read(fd: number, buffer: unknown, ...args: unknown[]): Steps<number> {
   return bytes.length;
 }
 
-function requireSize(size: number, path: string): void {
-  if (size > FILE_BYTES_MAX)
-    unsupported(`${path} would exceed 256 MiB, the limit of a simulated file`);
-}
-
-function resize(file: SimulatedFile, size: number, call: Call, path: string): void {
-  requireSize(size, path);
-  requireDisk('write', call, path);
-  if (size > file.visibleSize) file.write(size, new Uint8Array(0));
-  else file.truncate(size);
-  touch(file);
-}
-
 function* write(fd: number, data: unknown, ...args: unknown[]): Steps<number> {
   const [bytes, position] = sliceOf(data, args);
   const output = OUTPUTS[fd];
   output?.write(Buffer.from(bytes));
   if (output) return bytes.length;
-  const file = yield* opened('write', 'write', fd);
-  const { entry, flags, path } = file;
-  if (!canWrite(flags) || isDirectory(entry)) fail('EBADF', ['write']);
-  if (bytes.length === 0) return 0;
-  const at = flags & O.APPEND ? entry.visibleSize : (position ?? file.position);
-  requireSize(at + bytes.length, path);
-  const store = (written: Uint8Array) => {
-    entry.write(at, new Uint8Array(written));
-    touch(entry);
-    if (position === undefined) file.position = at + written.length;
-  };
-  const { faults } = disk();
-  if (faults === undefined) store(bytes);
-  else requireDisk('write', ['write'], path, faults.attemptWrite(bytes, store));
-  if (flags & O_DSYNC) yield* fsync(fd, 'write');
-  return bytes.length;
+  const call = yield* opened('write', 'write', fd);
+  const { count, needsSync } = fileCall(call, 'write', fd, bytes, position);
+  if (needsSync) yield* fsync(fd, 'write');
+  return count;
 }
 
 function* fsync(fd: number, syscall = 'fsync'): Steps<void> {
-  if (OUTPUTS[fd]) return;
-  const { entry, path } = yield* opened('sync', syscall, fd);
-  const { files, faults } = disk();
-  const result = faults?.attempt('sync');
-  if (result?.ok === false) {
-    if (!isDirectory(entry)) entry.failToSync();
-    requireDisk('sync', [syscall], path, result);
-  } else if (isDirectory(entry)) files.syncDirectory(entry);
-  else entry.sync();
+  if (!OUTPUTS[fd]) fileCall(yield* opened('sync', syscall, fd), 'fsync', fd);
 }
 
 function* ftruncate(fd: number, given: unknown = 0): Steps<void> {
   const size = integerOf(typeof given === 'number' ? Math.max(0, given) : given, 'len');
-  const { entry, flags, path } = yield* opened('write', 'ftruncate', fd);
-  if (!canWrite(flags) || isDirectory(entry)) fail('EINVAL', ['ftruncate']);
-  resize(entry, size, ['ftruncate'], path);
+  fileCall(yield* opened('write', 'ftruncate', fd), 'truncate', fd, size);
 }
 
 function* readFile(file: unknown, given?: unknown): Steps<Buffer | string> {
@@ -243,38 +170,25 @@ function* writeFile(file: unknown, data: unknown, given?: unknown, flag = 'w'): 
 function* copyFile(source: unknown, target: unknown, mode = 0): Steps<void> {
   const call = ['copyfile', pathOf(source), pathOf(target)] as const;
   yield 'read';
-  const [{ entry }, old] = [find(call[1], call), locate(call[2], call).entry];
-  if (old && mode & COPYFILE_EXCL) fail('EEXIST', call);
-  if (isDirectory(entry) || isDirectory(old)) fail('EISDIR', call);
-  if (old !== entry) yield* writeFile(target, yield* readFile(source), attributesOf(entry));
+  const from = fileCall(call, 'stat', call[1]);
+  const old = unless(/ENOENT/, () => fileCall(call, 'stat', call[2]));
+  if (!old) fileCall(call, 'stat', `${call[2].replace(/[^/]*$/, '')}.`);
+  if (old && mode & COPYFILE_EXCL) throw fileError('EEXIST', call);
+  if (from.isDirectory || old?.isDirectory) throw fileError('EISDIR', call);
+  if (old?.ino !== from.ino) yield* writeFile(target, yield* readFile(source), { mode: from.mode });
 }
 
 function* rename(source: unknown, target: unknown): Steps<void> {
   const call = ['rename', pathOf(source), pathOf(target)] as const;
   yield 'write';
-  const [from, to] = [find(call[1], call), locate(call[2], call)];
-  if (from.entry === to.entry) return;
-  if (to.ancestors.includes(from.entry as Directory)) fail('EINVAL', call);
-  if (to.entry && isDirectory(to.entry) !== isDirectory(from.entry))
-    fail(isDirectory(to.entry) ? 'EISDIR' : 'ENOTDIR', call);
-  if (isDirectory(to.entry) && to.entry.names.size > 0) fail('ENOTEMPTY', call);
-  changeNames(call, [from], [to, from.entry]);
+  fileCall(call, 'rename', call[1], call[2]);
 }
 
 function* mkdir(given: unknown, mode?: unknown): Steps<string | undefined> {
   const options: Options = typeof mode === 'object' ? optionsOf(mode) : { mode: mode as number };
   const permissions = modeOf(options.mode ?? 0o777);
   const [path, call] = yield* begin('write', 'mkdir', given);
-  const parents = options.recursive ? [...path.matchAll(/[^/](?=\/+[^/])/g)] : [];
-  let first: string | undefined;
-  for (const each of [...parents.map(({ index }) => path.slice(0, index + 1)), path]) {
-    const place = locate(each, call);
-    if (place.entry === undefined) {
-      create(call, place, new Directory(), permissions);
-      first ??= each;
-    } else if (each === path && !(options.recursive && isDirectory(place.entry)))
-      fail('EEXIST', call);
-  }
+  const first = fileCall(call, 'mkdir', path, permissions, Boolean(options.recursive));
   return options.recursive ? first : undefined;
 }
 
@@ -282,34 +196,25 @@ function* mkdtemp(prefix: unknown, options?: unknown): Steps {
   const letter = () => Math.floor(Math.random() * 36).toString(36);
   const path = pathOf(prefix) + Array.from({ length: 6 }, letter).join('');
   const [, call] = yield* begin('write', 'mkdtemp', `${pathOf(prefix)}XXXXXX`);
-  const place = locate(path, call);
-  if (place.entry) return yield* mkdtemp(prefix, options);
-  create(call, place, new Directory(), 0o700);
-  return encodeName(path, optionsOf(options));
+  const created = unless(/EEXIST/, () => fileCall(call, 'mkdir', path, 0o700, false));
+  return created ? encodeName(path, optionsOf(options)) : yield* mkdtemp(prefix, options);
 }
 
 function* unlink(given: unknown): Steps<void> {
   const [path, call] = yield* begin('write', 'unlink', given);
-  const place = find(path, call);
-  if (isDirectory(place.entry)) fail('EISDIR', call);
-  changeNames(call, [place]);
+  fileCall(call, 'unlink', path);
 }
 
 function* rmdir(given: unknown, options?: Options): Steps<void> {
   const [path, call] = yield* begin('write', 'rmdir', given);
-  const place = find(path, call);
-  if (!isDirectory(place.entry)) fail('ENOTDIR', call);
-  if (options?.recursive)
-    for (const name of [...place.entry.names.keys()])
-      yield* rm(`${path}/${name}`, { recursive: true, force: true });
-  if (place.entry.names.size > 0) fail('ENOTEMPTY', call);
-  // The directory may have moved while its files were being removed.
-  if (locate(path, call).entry === place.entry) changeNames(call, [locate(path, call)]);
+  for (const [name] of options?.recursive ? fileCall(call, 'scandir', path) : [])
+    yield* rm(`${path}/${name}`, { recursive: true, force: true });
+  fileCall(call, 'rmdir', path);
 }
 
 function* rm(path: unknown, { force, recursive }: Options = {}): Steps<void> {
   try {
-    if (!isDirectory(yield* existing('read', 'lstat', path))) yield* unlink(path);
+    if (!(yield* existing('lstat', path)).isDirectory) yield* unlink(path);
     else if (recursive) yield* rmdir(path, { recursive });
     else {
       const message = `Path is a directory: rm returned EISDIR (is a directory) ${pathOf(path)}`;
@@ -324,18 +229,14 @@ function* rm(path: unknown, { force, recursive }: Options = {}): Steps<void> {
 function* readdir(given: unknown, givenOptions?: unknown): Steps<unknown[]> {
   const options = optionsOf(givenOptions);
   const [path, call] = yield* begin('read', 'scandir', given);
-  const { entry: top } = find(path, call);
-  if (!isDirectory(top)) fail('ENOTDIR', call);
-  const [directories, found]: [[string, Directory][], unknown[]] = [[['', top]], []];
-  for (const [prefix, { names }] of directories) {
+  const [prefixes, found]: [string[], unknown[]] = [[''], []];
+  for (const prefix of prefixes) {
     const parentPath = prefix ? `${path.replace(/\/$/, '')}/${prefix.slice(0, -1)}` : path;
-    for (const name of [...names.keys()].sort()) {
-      const entry = names.get(name)!;
+    for (const [name, isDirectory] of fileCall(call, 'scandir', parentPath)) {
       const fields = { name: encodeName(name, options), parentPath, path: parentPath };
-      if (options.withFileTypes) found.push(Object.assign(new Dirent(entry), fields));
+      if (options.withFileTypes) found.push(Object.assign(new Dirent(isDirectory), fields));
       else found.push(encodeName(prefix + name, options));
-      if (options.recursive && isDirectory(entry))
-        directories.push([`${prefix}${name}/`, filled(entry)]);
+      if (options.recursive && isDirectory) prefixes.push(`${prefix}${name}/`);
     }
   }
   return found;
@@ -344,18 +245,34 @@ function* readdir(given: unknown, givenOptions?: unknown): Steps<unknown[]> {
 function* stat(syscall: string, path: unknown, given?: unknown): Steps {
   const { throwIfNoEntry = true } = optionsOf(given);
   try {
-    return new Stats(yield* existing('read', syscall, path));
+    return new Stats(yield* existing(syscall, path));
   } catch (error) {
     if (throwIfNoEntry || !/^ENO(ENT|TDIR)$/.test((error as { code: string }).code)) throw error;
     return undefined;
   }
 }
 
-function setTimes(entry: Entry, times: unknown[]): void {
+function timesOf(times: unknown[]): Partial<FileAttributes> {
   const [atimeMs, mtimeMs] = times.map((time) => Number(time) * (time instanceof Date ? 1 : 1000));
   if (!Number.isFinite(atimeMs! + mtimeMs!)) invalid('TYPE', 'time', 'a Date or a time in seconds');
-  Object.assign(attributesOf(entry), { atimeMs, mtimeMs });
+  return { atimeMs: atimeMs!, mtimeMs: mtimeMs! };
 }
+
+function* change(
+  syscall: string,
+  given: unknown,
+  attributes: Partial<FileAttributes>,
+): Steps<void> {
+  const [path, call] = yield* begin('write', syscall, given);
+  fileCall(call, 'setattr', path, attributes);
+}
+
+/** A call that is not simulated can still find that its file is missing. */
+const onlyMissing = (name: string) =>
+  function* (path: unknown): Steps {
+    yield* existing(name, path);
+    rejectApi(`fs.${name}`);
+  };
 
 /** The calls that take a descriptor. */
 export const ON_DESCRIPTORS = {
@@ -366,13 +283,13 @@ export const ON_DESCRIPTORS = {
     write(fd, Buffer.concat(buffers.map((each) => bytesOf(each))), { position }),
   *fstat(fd: number, options?: unknown): Steps {
     optionsOf(options);
-    return new Stats((yield* opened('read', 'fstat', fd)).entry);
+    return new Stats(fileCall(yield* opened('read', 'fstat', fd), 'stat', fd));
   },
   *fchmod(fd: number, mode: unknown): Steps<void> {
-    attributesOf((yield* opened('write', 'fchmod', fd)).entry).mode = modeOf(mode);
+    fileCall(yield* opened('write', 'fchmod', fd), 'setattr', fd, { mode: modeOf(mode) });
   },
   *futimes(fd: number, ...times: unknown[]): Steps<void> {
-    setTimes((yield* opened('write', 'futime', fd)).entry, times);
+    fileCall(yield* opened('write', 'futime', fd), 'setattr', fd, timesOf(times));
   },
 };
 
@@ -387,21 +304,25 @@ export const ON_PATHS = {
   stat: stat.bind(undefined, 'stat'),
   lstat: stat.bind(undefined, 'lstat'),
   *access(path: unknown, mode = 0): Steps<void> {
-    const entry = yield* existing('read', 'access', path);
-    const isExecutable = isDirectory(entry) || (attributesOf(entry).mode & 0o111) !== 0;
-    if (mode & X_OK && !isExecutable) fail('EACCES', ['access', pathOf(path)]);
+    const status = yield* existing('access', path);
+    const isExecutable = status.isDirectory || (status.mode & 0o111) !== 0;
+    if (mode & X_OK && !isExecutable) throw fileError('EACCES', ['access', pathOf(path)]);
   },
   *realpath(path: unknown, options?: unknown): Steps {
-    return encodeName(find(...(yield* begin('read', 'lstat', path))).absolute, optionsOf(options));
+    return encodeName((yield* existing('lstat', path)).path, optionsOf(options));
   },
   *readlink(path: unknown): Steps {
-    yield* existing('read', 'readlink', path);
-    return fail('EINVAL', ['readlink', pathOf(path)]);
+    yield* existing('readlink', path);
+    throw fileError('EINVAL', ['readlink', pathOf(path)]);
   },
-  *chmod(path: unknown, mode: unknown): Steps<void> {
-    attributesOf(yield* existing('write', 'chmod', path)).mode = modeOf(mode);
-  },
-  *utimes(path: unknown, ...times: unknown[]): Steps<void> {
-    setTimes(yield* existing('write', 'utime', path), times);
+  chmod: (path: unknown, mode: unknown) => change('chmod', path, { mode: modeOf(mode) }),
+  utimes: (path: unknown, ...times: unknown[]) => change('utime', path, timesOf(times)),
+  ...{ chown: onlyMissing('chown'), cp: onlyMissing('cp') },
+  ...{ link: onlyMissing('link'), opendir: onlyMissing('opendir') },
+  *symlink(target: unknown): Steps {
+    const [, call] = yield* begin('write', 'symlink', target);
+    // This changes nothing, but fails on a read-only disk.
+    fileCall(call, 'setattr', '/', {});
+    rejectApi('fs.symlink');
   },
 };

@@ -2,12 +2,12 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
-import { callHost, execution } from '../execution';
+import { keepAlive, turn } from '../event-loop';
+import { execution } from '../execution';
 import { requireCallback } from '../jobs';
+import { systemCall } from '../system-call';
 import { timerFunctions } from '../timers';
 import { unsupportedApi } from '../unsupported';
-import { current } from '../../../plugins/async/boot';
-import { disk } from '../../machine/file-tree';
 import { bytesOf, optionsOf } from './fs-arguments';
 import { Dirent, ON_DESCRIPTORS, ON_PATHS, Stats, type Steps } from './fs-calls';
 import { fileStreams } from './fs-streams';
@@ -37,10 +37,8 @@ function runLater(steps: Steps, done: Done): void {
   const { site } = execution;
   const proceed = (step: ReturnType<Steps['next']>) => {
     if (step.done) return;
-    const { diskSteps } = current;
     const resume = () => {
-      if (!diskSteps.delete(resume)) return;
-      execution.site = site;
+      keepAlive(steps, false);
       let next;
       try {
         next = steps.next();
@@ -51,10 +49,9 @@ function runLater(steps: Steps, done: Done): void {
       if (next.done) done(null, next.value);
       else proceed(next);
     };
-    diskSteps.add(resume);
-    const waiting = disk();
-    callHost(() => {
-      waiting.wait(step.value, current.asTurn(resume));
+    keepAlive(steps, true);
+    systemCall((machine) => {
+      machine.awaitDisk(step.value, turn.bind(undefined, resume, site));
     });
   };
   const first = steps.next();

@@ -2,30 +2,18 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
-import { UNNAMED_DATAGRAM } from '../../../plugins/running/async-api';
-import { lookup } from './dns';
-import { callHost, execution, unsupported } from '../execution';
+import { UNNAMED_DATAGRAM } from '../../../host/base/segment';
+import { MULTICAST } from '../../machine/addresses';
+import type { DatagramSocket, Endpoint, Receive } from '../../machine/system-calls';
+import { host } from '../current-realm';
+import { keepAlive, turn } from '../event-loop';
+import { callHost, execution } from '../execution';
 import { nextTick } from '../jobs';
-import {
-  failure,
-  invalidType,
-  type Peer,
-  portOf,
-  systemError,
-} from '../node-errors';
+import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
+import { systemCall } from '../system-call';
 import { timerFunctions } from '../timers';
 import { rejectOptions, unsupportedApi } from '../unsupported';
-import { addressOf, ipOf, LOOPBACK } from '../../machine/addresses';
-import { current } from '../../../plugins/async/boot';
-
-export interface Datagram {
-  readonly kind: string;
-  readonly data: string;
-  readonly port: number;
-  readonly sourcePort: number;
-  /** The multicast address, if the datagram was sent to one. */
-  readonly group: string | undefined;
-}
+import { lookup } from './dns';
 
 type Callback = (...args: unknown[]) => void;
 
@@ -37,33 +25,10 @@ interface Options {
   readonly sendBufferSize?: number;
 }
 
-const FIRST_EPHEMERAL_PORT = 49152;
 const BYTES_MAX = 65507;
 const TTL_MAX = 255;
 /** The default of Linux, which reports twice the size that a program has set. */
 const BUFFER_BYTES = 106_496;
-const MULTICAST = /^2(2[4-9]|3\d)(\.\d+){3}$/;
-
-const isBroadcast = (ip: string) =>
-  ip.endsWith('.255') && !MULTICAST.test(ip) && !(addressOf(ip)! <= current.nodes.length);
-
-function receiversOf(ip: string): readonly number[] {
-  const { host, nodes } = current;
-  if (LOOPBACK.test(ip)) return [host.self];
-  if (MULTICAST.test(ip) || isBroadcast(ip)) return nodes;
-  const node = addressOf(ip);
-  // Shrinking removes nodes that a fixed list of peers may still name.
-  if (node !== undefined) return node <= nodes.length ? [node] : [];
-  unsupported(`${ip} is not the address of a simulated node; use host.ipOf(node)`);
-}
-
-function kindOf(bytes: Buffer): string {
-  const { datagrams } = current.declared;
-  if (datagrams === undefined) return UNNAMED_DATAGRAM;
-  const kind = datagrams.kindOf(bytes, bytes.toString());
-  if (datagrams.kinds.includes(kind)) return kind;
-  throw new TypeError(`datagrams.kindOf returned ${kind}; add it to datagrams.kinds`);
-}
 
 /** Does not copy: as in Node.js, the bytes are read when the datagram leaves. */
 function viewOf(part: unknown): Buffer {
@@ -95,6 +60,8 @@ class Socket extends EventEmitter {
   readonly type: unknown;
   readonly #lookup: typeof lookup;
   #local: Peer | undefined;
+  #bound: DatagramSocket | undefined;
+  #hasRef = true;
   #peer: Peer | 'connecting' | undefined;
   /** The calls that wait for `bind`, while it is in progress. */
   #waiting: (() => void)[] | undefined;
@@ -138,15 +105,19 @@ class Socket extends EventEmitter {
     };
     // eslint-disable-next-line @typescript-eslint/prefer-nullish-coalescing -- so does Node.js
     this.#resolve(given?.address || (this.type === 'udp4' ? '0.0.0.0' : '::'), fail, (address) => {
-      const { ports } = current;
-      let port = Number(given?.port) & 0xffff;
-      if (!port) for (port = FIRST_EPHEMERAL_PORT; ports.has(port);) port++;
-      if (ports.has(port)) {
+      const port = Number(given?.port) & 0xffff;
+      const receive = (...datagram: Parameters<Receive>) => {
+        turn(() => {
+          this.#receive(...datagram);
+        }, -1);
+      };
+      this.#bound = systemCall((machine) => machine.bind(port, receive));
+      if (this.#bound === undefined) {
         fail(systemError('bind', 'EADDRINUSE', { address, port }));
         return;
       }
-      ports.set(port, this.#receive.bind(this));
-      [this.#local, this.#waiting] = [{ address, port }, undefined];
+      [this.#local, this.#waiting] = [{ address, port: this.#bound.port }, undefined];
+      keepAlive(this, this.#hasRef);
       this.emit('listening');
       for (const call of waiting) call();
     });
@@ -164,11 +135,11 @@ class Socket extends EventEmitter {
       else this.emit('error', error);
     };
     this.#whenResolved(peer.address, fail, (address) => {
-      if (isBroadcast(address) && !this.#settings.broadcast) {
+      if (this.#bound!.isBroadcast(address) && !this.#settings.broadcast) {
         fail(systemError('connect', 'EACCES', peer));
         return;
       }
-      this.#peer = { ...peer, address };
+      this.#peer = this.#bound!.peer = { ...peer, address };
       if (done) this.once('connect', done);
       nextTick(() => this.emit('connect'));
     });
@@ -202,31 +173,22 @@ class Socket extends EventEmitter {
   #transmit(bytes: Buffer, ip: string, port: number): 'EMSGSIZE' | 'EACCES' | undefined {
     const { broadcast, loopback, multicastTtl } = this.#settings;
     if (bytes.length > BYTES_MAX) return 'EMSGSIZE';
-    if (isBroadcast(ip) && !broadcast) return 'EACCES';
-    const { host, ports } = current;
-    const group = MULTICAST.test(ip) ? ip : undefined;
-    const receivers = receiversOf(ip).filter(
-      (node) => !group || (node === host.self ? loopback : multicastTtl > 0),
-    );
-    callHost(() => {
-      const [data, sourcePort] = [bytes.toString('latin1'), this.#local!.port];
-      const datagram: Datagram = { kind: kindOf(bytes), data, port, sourcePort, group };
-      for (const node of receivers) host.send(node, datagram);
-    });
-    // Another node would answer with ICMP, which a network may always drop.
-    const isLocal = LOOPBACK.test(ip) || addressOf(ip) === host.self;
-    if (this.#peer && isLocal && !ports.has(port))
+    if (this.#bound!.isBroadcast(ip) && !broadcast) return 'EACCES';
+    const kind = host.kindOfDatagram?.(bytes) ?? UNNAMED_DATAGRAM;
+    const [to, multicast] = [
+      { address: ip, port },
+      { own: loopback, others: multicastTtl > 0 },
+    ];
+    const isSent = callHost(() => this.#bound!.send(kind, bytes.toString('latin1'), to, multicast));
+    if (this.#peer && !isSent)
       timerFunctions.setImmediate(
         () => this.#isClosed || this.emit('error', systemError('recvmsg', 'ECONNREFUSED')),
       );
     return undefined;
   }
 
-  #receive(from: number, { data, sourcePort: port, group }: Datagram): void {
-    const peer = this.#peer;
-    if (typeof peer === 'object' && (peer.port !== port || receiversOf(peer.address)[0] !== from))
-      return;
-    const sender = { address: ipOf(from), family: 'IPv4', port, size: data.length };
+  #receive(data: string, { address, port }: Endpoint, group: string | undefined): void {
+    const sender = { address, family: 'IPv4', port, size: data.length };
     if (this.#groups.has(group)) this.emit('message', Buffer.from(data, 'latin1'), sender);
   }
 
@@ -256,7 +218,8 @@ class Socket extends EventEmitter {
     if (this.#waiting?.length) this.#waiting.push(() => this.close());
     else {
       this.#isClosed = true;
-      if (this.#local) current.ports.delete(this.#local.port);
+      this.#bound?.close();
+      keepAlive(this, false);
       nextTick(() => this.emit('close'));
     }
     return this;
@@ -275,7 +238,19 @@ class Socket extends EventEmitter {
 
   disconnect(): void {
     this.remoteAddress();
-    this.#peer = undefined;
+    this.#peer = this.#bound!.peer = undefined;
+  }
+
+  ref(): this {
+    this.#hasRef = true;
+    keepAlive(this, this.#bound !== undefined && !this.#isClosed);
+    return this;
+  }
+
+  unref(): this {
+    this.#hasRef = false;
+    keepAlive(this, false);
+    return this;
   }
 
   addMembership(group: string): void {
@@ -361,13 +336,8 @@ const withFamily = ({ address, port }: Peer) => ({
   port,
 });
 
-/** A node runs until it is stopped, whatever its sockets do. */
-function self(this: Socket): Socket {
-  return this;
-}
-
 Object.assign(Socket.prototype, {
-  ...{ ref: self, unref: self, getSendQueueSize: () => 0, getSendQueueCount: () => 0 },
+  ...{ getSendQueueSize: () => 0, getSendQueueCount: () => 0 },
   addSourceSpecificMembership: unsupportedApi('dgram.Socket.addSourceSpecificMembership'),
   dropSourceSpecificMembership: unsupportedApi('dgram.Socket.dropSourceSpecificMembership'),
 });

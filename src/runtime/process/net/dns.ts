@@ -1,13 +1,14 @@
 /** The modules `dns` and `dns/promises`. */
 
-import { host } from '../current-realm';
 import { nextTick } from '../jobs';
+import { systemCall } from '../system-call';
 
 type Options = { readonly all?: boolean } | number | null | undefined;
 
 /** Any other name is its own address, so that connecting to an unknown one stops the run. */
 function entryOf(name: string) {
-  const address = name === 'localhost' ? '127.0.0.1' : (host.resolve?.(name) ?? name);
+  const address =
+    name === 'localhost' ? '127.0.0.1' : (systemCall((machine) => machine.resolve(name)) ?? name);
   return { address, family: /^[\da-f]*:[\da-f]*:/i.test(address) ? 6 : 4 };
 }
 

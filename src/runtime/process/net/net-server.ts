@@ -1,13 +1,13 @@
 /** `net.Server`. */
 
 import { EventEmitter } from 'events';
-import type { HostListener, HostSocket, SocketEvents } from '../../process-types';
-import { host } from '../current-realm';
-import { turn } from '../event-loop';
+import type { HostListener, HostSocket, SocketEvents } from '../../machine/system-calls';
+import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { nextTick } from '../jobs';
 import { adopt, Socket, targetOf } from './net-socket';
 import { failure, portOf, systemError } from '../node-errors';
+import { systemCall } from '../system-call';
 
 type Listener = (socket: Socket) => void;
 
@@ -25,6 +25,7 @@ export class Server extends EventEmitter {
   #listener: HostListener | undefined;
   #address = '';
   #connections = 0;
+  #hasRef = true;
 
   constructor(options?: Options | Listener | null, listener?: Listener) {
     super();
@@ -47,7 +48,9 @@ export class Server extends EventEmitter {
     const { host: name = '0.0.0.0', port: given, signal } = targetOf(args);
     const port = portOf(given ?? 0);
     const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
-    this.#listener = host.listen!(port, this.#accept.bind(this, execution.site));
+    const accept = this.#accept.bind(this, execution.site);
+    this.#listener = systemCall((machine) => machine.listen(address, port, accept));
+    this.#setRef(this.#hasRef);
     signal?.addEventListener('abort', () => this.close());
     if (signal?.aborted) nextTick(() => this.close());
     if (this.#listener) nextTick(() => this.listening && this.emit('listening'));
@@ -89,6 +92,7 @@ export class Server extends EventEmitter {
     if (typeof callback === 'function') this.once('close', callback.bind(undefined, ...problem));
     this.#listener?.close();
     this.#listener = undefined;
+    keepAlive(this, false);
     this.#closeIfDrained();
     return this;
   }
@@ -108,12 +112,17 @@ export class Server extends EventEmitter {
     return this;
   }
 
-  /** A node runs until it is stopped, whatever its servers do. */
   ref(): this {
-    return this;
+    return this.#setRef(true);
   }
 
   unref(): this {
+    return this.#setRef(false);
+  }
+
+  #setRef(hasRef: boolean): this {
+    this.#hasRef = hasRef;
+    keepAlive(this, hasRef && this.listening);
     return this;
   }
 }

@@ -2,17 +2,24 @@
 
 import { Buffer } from 'buffer';
 import { Duplex } from 'stream';
-import type { CommandOrigin, HostSocket, SocketEvents, WriteLabel } from '../../process-types';
+import type {
+  CommandOrigin,
+  HostSocket,
+  SocketEvents,
+  WriteLabel,
+} from '../../machine/system-calls';
 import { takeCommandOrigins } from '../redis/command-sites';
-import { host, program } from '../current-realm';
-import { handles, turn } from '../event-loop';
-import { callHost, currentSite, execution, refuse } from '../execution';
+import { program } from '../current-realm';
+import { keepAlive, turn } from '../event-loop';
+import { callHost, execution, refuse } from '../execution';
 import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { type Timeout, timerFunctions } from '../timers';
 import { rejectOptions } from '../unsupported';
+import { systemCall } from '../system-call';
 
 type Done = (error?: Error | null) => void;
+type Write = [origins: CommandOrigin[], label: WriteLabel | undefined, site: number];
 
 interface Target {
   readonly allowHalfOpen?: boolean;
@@ -57,8 +64,8 @@ export class Socket extends Duplex {
   #keepAliveMs: number | undefined;
   #bytesSent = 0;
   #label: WriteLabel | undefined;
-  /** The origins and the label of each write that the stream has buffered. */
-  #writes: [CommandOrigin[], WriteLabel | undefined][] = [];
+  /** The writes that the stream has buffered. */
+  #writes: Write[] = [];
   /** Completes the write that waits for the connection, or for the peer to read. */
   #pendingWrite: Done | undefined;
 
@@ -117,7 +124,7 @@ export class Socket extends Duplex {
     const listener = args.at(-1);
     if (typeof listener === 'function') this.once('connect', listener as () => void);
     const events = this.#events(execution.site, { address: name, port });
-    this.#connection = callHost(() => host.connect(name, port, events, currentSite()));
+    this.#connection = systemCall((machine) => machine.connect(name, port, events));
     if (this.#connection === undefined) {
       const advice = program.plugin
         ? 'use host.ipOf(node), a name such as n1, or localhost'
@@ -199,15 +206,15 @@ export class Socket extends Duplex {
     return super.write(...(args as [unknown]));
   }
 
-  #describeWrite(): [CommandOrigin[], WriteLabel | undefined] {
+  #describeWrite(): Write {
     const label = this.#label;
     this.#label = undefined;
-    return [takeCommandOrigins(), label];
+    return [takeCommandOrigins(), label, execution.site];
   }
 
   override _write(chunk: Buffer, _encoding: string, done: Done): void {
     // `end(chunk)` does not call `write`.
-    const [origins, label] = this.#writes.shift() ?? this.#describeWrite();
+    const [origins, label, site] = this.#writes.shift() ?? this.#describeWrite();
     this.#idleTimer?.refresh();
     if (this.#connection === undefined) {
       done(failure('ERR_SOCKET_CLOSED', 'Socket is closed'));
@@ -218,8 +225,10 @@ export class Socket extends Duplex {
       done(error);
     };
     this.#whenConnected((connection) => {
-      // A copy, because the program may reuse its buffer.
-      callHost(connection.write.bind(connection, new Uint8Array(chunk), origins, label));
+      const outer = execution.site;
+      execution.site = site;
+      callHost(connection.write.bind(connection, chunk, origins, label));
+      execution.site = outer;
       if (connection.isFull !== true) this.#completeWrite();
     });
   }
@@ -266,7 +275,7 @@ export class Socket extends Duplex {
     callHost(() => this.#connection?.close());
     this.#connection = undefined;
     this.#writes = [];
-    handles.delete(this);
+    keepAlive(this, false);
     done(error);
     this.#completeWrite(canceled);
     timerFunctions.setImmediate(() => this.emit('close', error !== null));
@@ -283,7 +292,8 @@ export class Socket extends Duplex {
     if (this.#connection === undefined)
       return this.destroy(failure('ERR_SOCKET_CLOSED', 'Socket is closed'));
     this.#whenConnected((connection) => {
-      if (!connection.reset) refuse('net.Socket.resetAndDestroy is not available to an app');
+      if (!connection.reset)
+        refuse('net.Socket.resetAndDestroy is not available on a connection to the store');
       connection.reset();
       this.destroy();
     });
@@ -309,7 +319,7 @@ export class Socket extends Duplex {
   setKeepAlive(isEnabled = false, delayMs = 0): this {
     const periodMs = delayMs >= KEEP_ALIVE_MS.min ? delayMs : KEEP_ALIVE_MS.default;
     this.#keepAliveMs = isEnabled ? periodMs : undefined;
-    if (this.#isConnected) this.#connection!.setKeepAlive?.(this.#keepAliveMs);
+    if (this.#isConnected) callHost(() => this.#connection!.setKeepAlive?.(this.#keepAliveMs));
     return this;
   }
 
@@ -323,9 +333,7 @@ export class Socket extends Duplex {
 
   #setRef(hasRef: boolean): this {
     this.#hasRef = hasRef;
-    // The boots of a plug-in share `handles`, which would keep their sockets from being collected.
-    if (hasRef && this.#connection !== undefined && !program.plugin) handles.add(this);
-    else handles.delete(this);
+    keepAlive(this, hasRef && this.#connection !== undefined);
     return this;
   }
 }

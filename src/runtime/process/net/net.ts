@@ -1,6 +1,5 @@
 /** The module `net`, over the host's simulated connections. */
 
-import { host } from '../current-realm';
 import { Server } from './net-server';
 import { Socket, targetOf } from './net-socket';
 
@@ -12,10 +11,13 @@ const isIPv4 = (text: string) => /^((25[0-5]|(2[0-4]|1\d|[1-9]?)\d)(\.(?!$)|$)){
 const isIPv6 = (text: string) => text.includes(':') && URL.canParse(`http://[${text}]`);
 const isIP = (text: string) => (isIPv4(text) ? 4 : isIPv6(text) ? 6 : 0);
 
-/** Nothing can connect to an app, so its `Server` stops the run like any other missing member. */
-const servers = (host.listen && { Server, createServer }) as {
-  Server: typeof Server;
-  createServer: typeof createServer;
+export const net = {
+  Socket,
+  connect,
+  createConnection: connect,
+  isIP,
+  isIPv4,
+  isIPv6,
+  Server,
+  createServer,
 };
-
-export const net = { Socket, connect, createConnection: connect, isIP, isIPv4, isIPv6, ...servers };

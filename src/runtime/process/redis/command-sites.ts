@@ -3,7 +3,7 @@
  * again after a reconnect, so the site at the time of the write is not enough.
  */
 
-import type { CommandOrigin } from '../../process-types';
+import type { CommandOrigin } from '../../machine/system-calls';
 import { captureAdvice } from '../advice';
 import { program } from '../current-realm';
 import { currentSite, isObject } from '../execution';

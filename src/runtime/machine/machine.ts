@@ -1,0 +1,115 @@
+/** What Linux gives one process: TCP, UDP, files, ports and host names. */
+
+import { mapDefined } from '../../common/omit-undefined';
+import type { Address } from '../../host/base/address';
+import { type Datagram, isSegment, type Segment } from '../../host/base/segment';
+import type { DiskError } from '../../simulation/disk';
+import { ipOf } from './addresses';
+import { Calls } from './calls';
+import { Failure } from './file-tree';
+import type { Hardware } from './hardware';
+import type { Lan } from './lan';
+import { OpenFiles } from './open-files';
+import type {
+  Accept,
+  Caller,
+  DatagramSocket,
+  FileCalls,
+  HostListener,
+  HostSocket,
+  Receive,
+  SocketEvents,
+  SystemCalls,
+} from './system-calls';
+import { Tcp } from './tcp';
+import { Udp } from './udp';
+
+export class Machine implements SystemCalls {
+  private readonly calls: Calls;
+  private readonly tcp: Tcp;
+  private readonly udp: Udp;
+  private files: OpenFiles | undefined;
+  /** The steps of asynchronous file calls that wait for the disk, oldest first. */
+  private readonly diskSteps: (() => void)[] = [];
+  /** The number of the disk's pending operations whose steps have already run. */
+  private skippedWaits = 0;
+
+  constructor(
+    private readonly hardware: Hardware,
+    private readonly lan: Lan,
+  ) {
+    this.calls = new Calls(hardware, lan);
+    this.tcp = new Tcp(this.calls, lan);
+    this.udp = new Udp(this.calls, lan);
+    lan.stacks.set(hardware.self, this.tcp);
+  }
+
+  /** Whether another machine could still make the process run. */
+  get hasSockets(): boolean {
+    return this.tcp.hasSockets || this.udp.ports.size > 0;
+  }
+
+  attach(caller: Caller): void {
+    this.calls.caller = caller;
+  }
+
+  /** Handles what the network has delivered. */
+  receive(from: Address, message: Segment | Datagram): void {
+    this.calls.caller.turn(() => {
+      if (isSegment(message)) this.tcp.receive(from, message);
+      else this.udp.receive(from, message);
+    });
+  }
+
+  resolve(name: string): string | undefined {
+    return mapDefined(this.lan.options.addressOf(name), ipOf);
+  }
+
+  connect(name: string, port: number, events: SocketEvents): HostSocket | undefined {
+    return this.hardware.connect?.(name, port, events) ?? this.tcp.connect(name, port, events);
+  }
+
+  listen(address: string, port: number, accept: Accept): HostListener | undefined {
+    const describe = () => ({ target: `${address}:${port}` });
+    return this.calls.make('listen', describe, () => this.tcp.listen(port, accept));
+  }
+
+  bind(port: number, receive: Receive): DatagramSocket | undefined {
+    return this.udp.bind(port, receive);
+  }
+
+  file<Name extends keyof FileCalls>(name: Name, ...args: Parameters<FileCalls[Name]>) {
+    const files = (this.files ??= new OpenFiles(this.hardware, this.calls.caller));
+    const [file, second] = args as unknown as [string | number, unknown];
+    const describe = () => ({
+      target: name === 'rename' ? (second as string) : files.pathOf(file),
+      ...(name === 'write' && { data: second as Uint8Array }),
+    });
+    return this.calls.make(name, describe, () => {
+      try {
+        return { value: Reflect.apply(files[name], files, args) as ReturnType<FileCalls[Name]> };
+      } catch (error) {
+        if (error instanceof Failure) return error;
+        throw error;
+      }
+    });
+  }
+
+  awaitDisk(operation: DiskError, done: () => void): void {
+    const [disk, { caller }] = [this.hardware.disk(), this.calls];
+    if (disk.wait === undefined) {
+      caller.soon(done);
+      return;
+    }
+    this.diskSteps.push(done);
+    disk.wait(operation, () => {
+      if (this.skippedWaits > 0) this.skippedWaits--;
+      else caller.turn(this.diskSteps.shift()!);
+    });
+  }
+
+  skipDiskWait(): (() => void) | undefined {
+    if (this.diskSteps.length > 0) this.skippedWaits++;
+    return this.diskSteps.shift();
+  }
+}

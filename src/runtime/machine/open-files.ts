@@ -1,0 +1,218 @@
+/** The file calls of one process, and its descriptors. */
+
+import type { DiskError, StorageResult } from '../../simulation/disk';
+import { Directory, type Entry, SimulatedFile } from '../../simulation/file-system';
+import { attributesOf, fail, Failure, FileTree, isDirectory, type Place } from './file-tree';
+import type { Hardware, ProgramDisk } from './hardware';
+import {
+  type Caller,
+  canWrite,
+  type FileAttributes,
+  type FileCalls,
+  type FileStatus,
+  O,
+  O_DIRECTORY,
+  O_DSYNC,
+} from './system-calls';
+
+interface OpenFile {
+  readonly entry: Entry;
+  readonly path: string;
+  readonly flags: number;
+  position: number;
+}
+
+/** Node.js uses the lower numbers itself. */
+const FIRST_DESCRIPTOR = 17;
+const OPEN_FILES_MAX = 16_384;
+const FILE_BYTES_MAX = 256 * 1024 * 1024;
+const DIRECTORY_BYTES = 4096;
+
+/** A call that fails throws a `Failure`. */
+export class OpenFiles implements FileCalls {
+  private readonly disk: ProgramDisk;
+  private readonly tree: FileTree;
+  private readonly descriptors: (OpenFile | undefined)[] = [];
+
+  constructor(
+    hardware: Hardware,
+    private readonly caller: Caller,
+  ) {
+    this.disk = hardware.disk();
+    this.tree = new FileTree(this.disk.files, hardware);
+  }
+
+  /** Returns the path that a call names, or with which its descriptor was opened. */
+  pathOf(file: string | number): string {
+    return typeof file === 'string'
+      ? file
+      : (this.descriptors[file - FIRST_DESCRIPTOR]?.path ?? '');
+  }
+
+  open(path: string, flags: number, mode: number): number {
+    if (flags & O.CREAT) this.requireWritable();
+    const place = this.tree.locate(path);
+    let { entry } = place;
+    if (entry === undefined) {
+      if (!(flags & O.CREAT)) fail('ENOENT');
+      if (path.endsWith('/')) fail('EISDIR');
+      entry = this.tree.register(new SimulatedFile(), mode);
+      this.changeNames(path, [place, entry]);
+    } else if (flags & O.CREAT && flags & O.EXCL) fail('EEXIST');
+    else if (isDirectory(entry)) {
+      if (canWrite(flags) || flags & O.CREAT) fail('EISDIR');
+    } else if (flags & O_DIRECTORY) fail('ENOTDIR');
+    else if (flags & O.TRUNC) this.resize(entry, 0, path);
+    const free = this.descriptors.indexOf(undefined);
+    const index = free < 0 ? this.descriptors.length : free;
+    if (index === OPEN_FILES_MAX) fail('EMFILE');
+    this.descriptors[index] = { entry, path, flags, position: 0 };
+    return FIRST_DESCRIPTOR + index;
+  }
+
+  close(fd: number): void {
+    this.opened(fd);
+    this.descriptors[fd - FIRST_DESCRIPTOR] = undefined;
+  }
+
+  read(fd: number, length: number, position: number | undefined): Uint8Array {
+    const file = this.opened(fd);
+    if (file.flags & O.WRONLY) fail('EBADF');
+    if (isDirectory(file.entry)) fail('EISDIR');
+    this.requireDisk('read', file.path);
+    const bytes = file.entry.read({ offset: position ?? file.position, length });
+    if (position === undefined) file.position += bytes.length;
+    return bytes;
+  }
+
+  write(fd: number, bytes: Uint8Array, position: number | undefined) {
+    const file = this.opened(fd);
+    const { entry, flags, path } = file;
+    if (!canWrite(flags) || isDirectory(entry)) fail('EBADF');
+    if (bytes.length === 0) return { count: 0, needsSync: false };
+    const at = flags & O.APPEND ? entry.visibleSize : (position ?? file.position);
+    this.requireSize(at + bytes.length, path);
+    const store = (written: Uint8Array) => {
+      entry.write(at, new Uint8Array(written));
+      this.tree.touch(entry);
+      if (position === undefined) file.position = at + written.length;
+    };
+    const { faults } = this.disk;
+    if (faults === undefined) store(bytes);
+    else this.requireDisk('write', path, faults.attemptWrite(bytes, store));
+    return { count: bytes.length, needsSync: (flags & O_DSYNC) !== 0 };
+  }
+
+  fsync(fd: number): void {
+    const { entry, path } = this.opened(fd);
+    const result = this.disk.faults?.attempt('sync');
+    if (result?.ok === false) {
+      if (!isDirectory(entry)) entry.failToSync();
+      this.requireDisk('sync', path, result);
+    } else if (isDirectory(entry)) this.tree.files.syncDirectory(entry);
+    else entry.sync();
+  }
+
+  truncate(fd: number, size: number): void {
+    const { entry, flags, path } = this.opened(fd);
+    if (!canWrite(flags) || isDirectory(entry)) fail('EINVAL');
+    this.resize(entry, size, path);
+  }
+
+  rename(source: string, target: string): void {
+    this.requireWritable();
+    const [from, to] = [this.tree.find(source), this.tree.locate(target)];
+    if (from.entry === to.entry) return;
+    if (to.ancestors.includes(from.entry as Directory)) fail('EINVAL');
+    if (to.entry && isDirectory(to.entry) !== isDirectory(from.entry))
+      fail(isDirectory(to.entry) ? 'EISDIR' : 'ENOTDIR');
+    if (isDirectory(to.entry) && to.entry.names.size > 0) fail('ENOTEMPTY');
+    this.changeNames(source, [from], [to, from.entry]);
+  }
+
+  mkdir(path: string, mode: number, isRecursive: boolean): string | undefined {
+    this.requireWritable();
+    const parents = isRecursive ? [...path.matchAll(/[^/](?=\/+[^/])/g)] : [];
+    let first: string | undefined;
+    for (const each of [...parents.map(({ index }) => path.slice(0, index + 1)), path]) {
+      const place = this.tree.locate(each);
+      if (place.entry === undefined) {
+        this.changeNames(path, [place, this.tree.register(new Directory(), mode)]);
+        first ??= each;
+      } else if (each === path && !(isRecursive && isDirectory(place.entry))) fail('EEXIST');
+    }
+    return first;
+  }
+
+  unlink(path: string): void {
+    this.requireWritable();
+    const place = this.tree.find(path);
+    if (isDirectory(place.entry)) fail('EISDIR');
+    this.changeNames(path, [place]);
+  }
+
+  rmdir(path: string): void {
+    this.requireWritable();
+    if (this.scandir(path).length > 0) fail('ENOTEMPTY');
+    this.changeNames(path, [this.tree.find(path)]);
+  }
+
+  scandir(path: string): [string, boolean][] {
+    const { entry } = this.tree.find(path);
+    if (!isDirectory(entry)) fail('ENOTDIR');
+    return [...entry.names.keys()].sort().map((name) => [name, isDirectory(entry.names.get(name))]);
+  }
+
+  stat(file: string | number): FileStatus {
+    const { entry, absolute: path } = this.entryOf(file);
+    const size = isDirectory(entry) ? DIRECTORY_BYTES : entry.visibleSize;
+    return { ...attributesOf(entry), isDirectory: isDirectory(entry), size, path };
+  }
+
+  setattr(file: string | number, attributes: Partial<FileAttributes>): void {
+    const { entry } = this.entryOf(file);
+    this.requireWritable();
+    Object.assign(attributesOf(entry), attributes);
+  }
+
+  private opened(fd: number): OpenFile {
+    return this.descriptors[fd - FIRST_DESCRIPTOR] ?? fail('EBADF');
+  }
+
+  private entryOf(file: string | number): { readonly entry: Entry; readonly absolute: string } {
+    return typeof file === 'string' ? this.tree.find(file) : { ...this.opened(file), absolute: '' };
+  }
+
+  private changeNames(path: string, ...changes: (readonly [Place, Entry?])[]): void {
+    this.requireDisk('write', path);
+    this.tree.changeNames(...changes);
+  }
+
+  private resize(file: SimulatedFile, size: number, path: string): void {
+    this.requireSize(size, path);
+    this.requireDisk('write', path);
+    if (size > file.visibleSize) file.write(size, new Uint8Array(0));
+    else file.truncate(size);
+    this.tree.touch(file);
+  }
+
+  private requireSize(size: number, path: string): void {
+    if (size > FILE_BYTES_MAX)
+      this.caller.unsupported(`${path} would exceed 256 MiB, the limit of a simulated file`);
+  }
+
+  private requireWritable(): void {
+    if (this.disk.isReadOnly === true) fail('EROFS');
+  }
+
+  /** Fails if a disk fault makes an operation fail. */
+  private requireDisk(
+    operation: DiskError,
+    path: string,
+    result: StorageResult | undefined = this.disk.faults?.attempt(operation),
+  ): void {
+    if (result?.ok !== false) return;
+    const code = result.reason === 'full' ? 'ENOSPC' : 'EIO';
+    throw new Failure(code, this.disk.exit?.bind(undefined, operation, path));
+  }
+}

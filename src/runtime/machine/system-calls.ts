@@ -1,0 +1,191 @@
+/** The one interface through which a process reaches its simulated machine. */
+
+import type { Address } from '../../host/base/address';
+import type { DiskError } from '../../simulation/disk';
+import type { SourceSite } from '../process-types';
+
+/**
+ * The machine of one boot of an app or a plug-in. The functions that a process passes here only
+ * queue its work, so none of the program's code runs inside the machine.
+ */
+export interface SystemCalls {
+  attach(caller: Caller): void;
+  /** Returns the IP address of a host name, if the simulation gives it one. */
+  resolve(name: string): string | undefined;
+  /** Starts to connect. Returns undefined if the simulation has no such address. */
+  connect(name: string, port: number, events: SocketEvents): HostSocket | undefined;
+  /** Takes a TCP port, or a free one for 0. Returns undefined if it is in use. */
+  listen(address: string, port: number, accept: Accept): HostListener | undefined;
+  /** Takes a UDP port, or a free one for 0. Returns undefined if it is in use. */
+  bind(port: number, receive: Receive): DatagramSocket | undefined;
+  file<Name extends keyof FileCalls>(
+    name: Name,
+    ...args: Parameters<FileCalls[Name]>
+  ): { readonly value: ReturnType<FileCalls[Name]> } | FileFailure;
+  /** Calls `done` after the time that an operation of the disk takes. */
+  awaitDisk(operation: DiskError, done: () => void): void;
+  /** Returns the oldest `done` of `awaitDisk`, which the caller then runs without waiting. */
+  skipDiskWait(): (() => void) | undefined;
+}
+
+/** What a machine needs of its process. */
+export interface Caller {
+  /** The position in the user's files that led to the current call. */
+  site(): SourceSite | undefined;
+  /** Runs a job, and then whatever it has queued in the process. */
+  turn(job: () => void): void;
+  /** Runs a job as `setImmediate` does. */
+  soon(job: () => void): void;
+  /** Runs a job once, when the current turn has nothing else left to do. */
+  whenIdle(job: () => void): void;
+  /** Stops the run. */
+  unsupported(message: string): never;
+}
+
+export type CallName = ('connect' | 'listen' | 'accept' | 'send' | 'receive') | keyof FileCalls;
+
+export interface SystemCall {
+  readonly host: Address;
+  readonly boot: number;
+  readonly name: CallName;
+  readonly site: SourceSite | undefined;
+  /** A path, a local port, or the other end of a socket, as in `n2:7000`. */
+  readonly target: string;
+  /** What the writer calls the data, such as `POST /vote`. */
+  readonly label?: string | undefined;
+  /** The bytes that are sent, received or written. A string has one in each character. */
+  readonly data?: string | Uint8Array;
+  /** Identifies a TCP connection in its run. */
+  readonly connection?: string;
+}
+
+export interface CommandOrigin {
+  readonly site: SourceSite | undefined;
+  /** Adds the packages that made the call, and how to replace them, to a refusal. */
+  withAdvice(problem: string): string;
+}
+
+export interface HostListener {
+  readonly port: number;
+  close(): void;
+}
+
+export type Accept = (socket: HostSocket) => SocketEvents;
+
+export interface WriteLabel {
+  /** Such as `POST /vote`. It needs a space, which tells it from a misspelled kind of message. */
+  readonly name: string;
+  /** A short form of the body. */
+  readonly summary?: string | undefined;
+}
+
+/** The machine's end of a TCP connection. One to the built-in store lacks the optional members. */
+export interface HostSocket {
+  readonly addresses?: Record<'localAddress' | 'remoteAddress', string> &
+    Record<'localPort' | 'remotePort', number>;
+  /** Whether the last write completes only with `drained` or `failed`. */
+  readonly isFull?: boolean;
+  /**
+   * Called only after `connected`. A write can hold several commands or part of one.
+   * @param origins the origin of each command that starts in `bytes`; the last entry, which always
+   *   exists, also applies to any further commands
+   */
+  write(bytes: Uint8Array, origins: readonly CommandOrigin[], label?: WriteLabel): void;
+  /** Sends FIN. The process still reads replies, and waits for `ended` or `failed`. */
+  end(): void;
+  /** Releases the socket. Later events are ignored. */
+  close(): void;
+  reset?(): void;
+  /** Stops or resumes the calls of `data` and `ended`. */
+  setPaused?(isPaused: boolean): void;
+  /** Probes the peer whenever it has been silent for this long; undefined turns that off. */
+  setKeepAlive?(periodMs: number | undefined): void;
+}
+
+export interface SocketEvents {
+  connected(): void;
+  data(bytes: Uint8Array): void;
+  drained(): void;
+  /** The peer has sent FIN. */
+  ended(): void;
+  failed(
+    code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'EPIPE',
+    syscall?: 'read' | 'write',
+  ): void;
+}
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
+}
+
+/** @param data one byte in each character */
+export type Receive = (data: string, sender: Endpoint, group: string | undefined) => void;
+
+export interface DatagramSocket extends HostListener {
+  /** If it is set, the socket receives only the datagrams of this sender. */
+  peer: Endpoint | undefined;
+  isBroadcast(address: string): boolean;
+  /**
+   * Returns false if the destination is a closed port of this machine.
+   * @param multicast whether a datagram to a group reaches this machine, and the others
+   */
+  send(
+    kind: string,
+    data: string,
+    to: Endpoint,
+    multicast: Record<'own' | 'others', boolean>,
+  ): boolean;
+}
+
+export const O = { WRONLY: 1, RDWR: 2, CREAT: 64, EXCL: 128, TRUNC: 512, APPEND: 1024 };
+export const [O_DSYNC, O_DIRECTORY] = [4096, 65536];
+
+export const canWrite = (flags: number): boolean => (flags & (O.WRONLY | O.RDWR)) !== 0;
+
+export interface FileAttributes {
+  mode: number;
+  atimeMs: number;
+  mtimeMs: number;
+}
+
+export interface FileStatus extends Readonly<FileAttributes> {
+  readonly ino: number;
+  readonly birthtimeMs: number;
+  readonly isDirectory: boolean;
+  readonly size: number;
+  /** The absolute path, if a path was given. */
+  readonly path: string;
+}
+
+/** Each takes a path or a descriptor first. An undefined position is the descriptor's own. */
+export interface FileCalls {
+  open(path: string, flags: number, mode: number): number;
+  close(fd: number): void;
+  read(fd: number, length: number, position: number | undefined): Uint8Array;
+  /** `needsSync` is set if the file was opened with `O_DSYNC`. */
+  write(
+    fd: number,
+    bytes: Uint8Array,
+    position: number | undefined,
+  ): { readonly count: number; readonly needsSync: boolean };
+  fsync(fd: number): void;
+  truncate(fd: number, size: number): void;
+  rename(source: string, target: string): void;
+  /** Returns the first directory that it has created. */
+  mkdir(path: string, mode: number, isRecursive: boolean): string | undefined;
+  unlink(path: string): void;
+  rmdir(path: string): void;
+  /** Returns the sorted names, each with whether it is that of a directory. */
+  scandir(path: string): [name: string, isDirectory: boolean][];
+  stat(file: string | number): FileStatus;
+  setattr(file: string | number, attributes: Partial<FileAttributes>): void;
+}
+
+export interface FileFailure {
+  readonly code:
+    | ('ENOENT' | 'EIO' | 'EBADF' | 'EEXIST' | 'ENOTDIR' | 'EISDIR')
+    | ('EINVAL' | 'EMFILE' | 'ENOSPC' | 'EROFS' | 'ENOTEMPTY');
+  /** Present if a fault caused the error. It ends a process that does not handle the error. */
+  readonly crash?: (() => void) | undefined;
+}
