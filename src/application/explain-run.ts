@@ -9,7 +9,6 @@ import { explainEvent } from '../analysis/explain/explain-event';
 import type { Passes } from '../analysis/explain/passes';
 import { replayScenario } from '../history/replay-scenario';
 import type { Explanation } from '../analysis/explain/types';
-import { withStuckSection } from '../analysis/explain/story/stuck-section';
 
 export interface CheckToExplain {
   readonly expectation: Expectation;
@@ -53,10 +52,7 @@ export function* explanationOf(
     return [{ lines: [`There is no event ${what}; the run has ${found.events} events.`] }];
   }
   const found = yield* explainCheck(withCheck(scenario, what), what.expectation.check, what.about);
-  let sections: Explanation = [];
-  for (const each of 'names' in found ? [] : found)
-    sections = sections.concat(yield* withStuckSection(scenario, each));
-  return sections;
+  return 'names' in found ? [] : found.flatMap(({ explanation }) => explanation);
 }
 
 function withCheck(scenario: RunRecord['scenario'], what: number | CheckToExplain) {

@@ -3,7 +3,8 @@
 import { explainCheck } from '../analysis/explain/explain-check';
 import { formatExplanation } from '../analysis/explain/format-explanation';
 import { formatStory } from '../analysis/explain/story/format-story';
-import { crashOf, hasStory, storyOf, storyOfCheck } from '../analysis/explain/story/story';
+import { crashOf, hasStory, storyOf } from '../analysis/explain/story/story';
+import { storyOfCheck } from '../analysis/explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';
 import { createApplication } from '../application/create-application';
 import { runPasses } from '../application/explain-run';
@@ -50,7 +51,7 @@ function explanationOf({ scenario, seed }: SeededScenario, check: string): strin
   for (const section of explanation) {
     const lines = formatExplanation([section], scenario);
     if (lines.length === 0 || omitted.some((role) => role === section.role)) continue;
-    if (section.role === 'steps') steps.push('', ...lines);
+    if (section.role === 'steps' && section.code !== 'apps') steps.push('', ...lines);
     else if (cause.length < ENOUGH_LINES || section.role === 'cause') cause.push('', ...lines);
   }
   // The steps can fill a screen, so the short cause comes last.

@@ -153,7 +153,7 @@ test.each([
     - { ${at[3]}deliver: set, from: n1, to: n3 }`,
     MONOTONE,
   );
-  expect(await cli('explain x.yaml --seed 1')).toMatch(/violated.*rises.*n2 ran the action write/);
+  expect(await cli('explain x.yaml --seed 1')).toMatch(/violated.*rises.*n2 .*action write/);
   if (at[0] !== '') return;
   const bare = new BareCluster(new BareSetup(scenario, '1'), scenario.schedule!);
   expect(bare.play()).toMatchObject({ site: 'rises' });
@@ -176,7 +176,7 @@ test('timed actions shrink to those that matter, which keep their values', async
   );
   const saved = savedBy(await cli('shrink x.yaml --seed 1'));
   expect(a.here.read(saved).match(/name: write.*?value: \d+/gs)).toHaveLength(2);
-  expect(await cli(`explain ${saved}`)).toMatch(/ran the action write\(\d+\).*violated.*rises/);
+  expect(await cli(`explain ${saved}`)).toMatch(/action write\(\d+\).*violated.*rises/);
 });
 
 test('a test can omit the actions of an imported protocol, but not replace them', () => {

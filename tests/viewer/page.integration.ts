@@ -96,25 +96,25 @@ describeInBrowser('the viewer in a browser', () => {
     await open(STALE);
     const panel = page.locator('.failure-panel');
     expect(await panel.innerText()).toMatch(
-      /^acknowledgedWritesSurvive failed\n.*The read is stale.*Fault: latency of 300 ms.*fault active/s,
+      /^acknowledgedWritesSurvive failed\n.*The read is stale.*Fault: latency of 300 ms.*fault is active/s,
     );
     const box = (await panel.boundingBox())!;
     expect(box.y + box.height).toBeLessThan(900);
-    const labels = page.locator('.arrow .label');
-    expect(await labels.allTextContents()).toEqual([
-      ...['update "v1" (not yet arrived)', 'update "v1" (not yet arrived)'],
-      ...['read', 'reply (not yet arrived)', 'read', 'reply (not yet arrived)'],
+    const labels = page.locator('.row:has(path) > text:not(.margin)');
+    expect((await labels.allTextContents()).map((text) => text.replace(/ ⇒.*/, ''))).toEqual([
+      ...['n2', 'n3'].map((to) => `update "v1" to ${to} (not yet arrived)`),
+      ...Array<string[]>(2).fill(['read from n3', 'reply to n3 (not yet arrived)']).flat(),
     ]);
     const boxes = await Promise.all((await labels.all()).map((label) => label.boundingBox()));
     for (const [i, each] of boxes.slice(1).entries())
       expect(each!.y - boxes[i]!.y).toBeGreaterThanOrEqual(24);
 
-    await page.locator('.step', { hasText: 'update succeeds' }).click();
+    await page.locator('.row', { hasText: 'update succeeds' }).click();
     await page.locator('.event', { hasText: /^n1's update of "cart".* succeeded/ }).waitFor();
     expect((await page.locator('.time-line').boundingBox())!.y).toBeLessThan(box.height);
   });
 
-  test('reruns apps, and shows their calls and faults instead of messages', async () => {
+  test('reruns apps, and steps through their calls and faults', async () => {
     const { page } = tab;
     a.here.write(
       'app.yaml',
@@ -126,18 +126,17 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     await open('app.yaml');
     const { fingerprint } = await runCli(a.here, 'run', 'app.yaml', '--no-logs');
     expect(await page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
-    await page.locator('.sequence').waitFor();
-    const texts = (selector: string) => page.locator(`.sequence ${selector}`).allTextContents();
-    expect(await texts('.lifeline')).toEqual(['c1: bug.mjs', 'cluster']);
-    expect(await texts('.arrow')).toContain('INCR orders (resent) (bug.mjs:9)');
-    expect(await texts('.banner.fault')).toContain(
-      'c1 lost its connection before the reply to INCR orders (bug.mjs:9)',
-    );
-    expect(await texts('.banner.failure')).toEqual([
-      'c1 violated always(no order is counted twice) (bug.mjs:10)',
-    ]);
+    await page.locator('.debugger').waitFor();
+    const texts = (selector: string) => page.locator(selector).allTextContents();
+    expect((await texts('.words')).join()).toContain('c1 runs bug.mjs');
+    expect((await texts('.row'))[3]).toMatch(/^4.*INCR orders \(resent\) ⇒ 2bug.mjs:9$/);
+    expect((await texts('.row.fault')).join()).toContain('lost its connection before the reply');
+    expect((await texts('.row.failure')).join()).toContain('always(no order is counted twice)');
+    expect(await page.locator('.step-state').count()).toBe(0);
     expect(await page.locator('.site').textContent()).toBe('bug.mjs:10');
     expect(await page.locator('.source .current').textContent()).toMatch(/^ *always\(/);
+    await page.keyboard.press('ArrowUp');
+    expect(await page.locator('.source .current').textContent()).toContain('incr(');
   });
 
   test('explains a clicked course test', async () => {

@@ -26,6 +26,7 @@ import { MessageLoadCounter } from './network/message-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { NO_EXPLAINER } from './select-explainer';
+import { hasStory, tell, type Telling } from './story/story';
 import type { Explanation } from './types';
 import { findViolationEnd } from './violation-end';
 import { LinearizableCheck } from '../checks/store/linearizable';
@@ -91,18 +92,26 @@ export function* explainVerdict(
   if (notApplicable(check as Expectation['check'], scenario)) return [];
   const [first, ...others] = new Set(verdict.evidence);
   const last = traitsOfCheck(check)?.cites === 'cause' ? events : undefined;
+  const isTold = verdict.verdict === 'fail' && check !== 'appsPass' && hasStory(scenario, check);
+  const told = isTold ? yield* tell(scenario, verdict) : undefined;
   const found =
-    (yield* explainByCheck(scenario, verdict, expectation, events, about)) ??
-    (yield* explainEvidence(scenario, first, { cited: others, last })) ??
+    (yield* explainByCheck(scenario, verdict, expectation, events, about, told)) ??
+    (yield* explainEvidence(scenario, first, { cited: others, last, told })) ??
     (verdict.verdict === 'fail' ? yield* explainWholeRun(scenario, events) : []);
   const origins = check === 'readsWereWritten' ? yield* explainOrigins(scenario, first) : [];
   const isUnserved = check === 'healthyQuorumServes' && verdict.verdict === 'fail';
   const health = isUnserved ? yield* explainHealthyQuorum(scenario) : [];
   const which = others.length === 1 ? 'event' : 'events';
-  const sections = [...health, ...found, ...origins];
+  const sections = [...health, ...withStory(found, told), ...origins];
   if (others.length === 0 || about !== undefined || check === 'replicasAgree') return sections;
   const before = `Related ${which}: ${others.join(', ')}. Use `;
   return [...sections, { role: 'detail', lines: [{ before, after: ' for details.' }] }];
+}
+
+/** Makes the steps those of the failure's story, so that every report numbers them alike. */
+function withStory(explanation: Explanation, told: Telling | undefined): Explanation {
+  if (told === undefined || explanation.includes(told.section)) return explanation;
+  return explanation.filter(({ role }) => role !== 'steps').toSpliced(1, 0, told.section);
 }
 
 /** Explains the first read that returned identical siblings, if there is one. */
@@ -120,6 +129,7 @@ function* explainByCheck(
   expectation: Expectation | undefined,
   events: number,
   about: Address | undefined,
+  told: Telling | undefined,
 ): Passes<Explanation | undefined> {
   if (verdict.check === 'viewsAgree' || verdict.check === 'failedRemoved')
     return yield* explainViews(scenario, verdict, about);
@@ -139,7 +149,7 @@ function* explainByCheck(
       // Any fault of the run may be the one that the cluster did not recover from.
       const [first] = verdict.evidence;
       const last = first && Math.min(events, yield* findViolationEnd(first));
-      const found = yield* explainEvidence(scenario, first, { cited: [], last });
+      const found = yield* explainEvidence(scenario, first, { cited: [], last, told });
       const faults = (yield* explainWholeRun(scenario, events)).filter(
         ({ role }) => role === 'faults',
       );

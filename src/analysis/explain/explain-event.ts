@@ -15,6 +15,7 @@ import { EVENT_LEVELS } from '../../history/history';
 import type { EventSink, EventView } from '../../host/base/events';
 import { customProtocolOf } from '../../membership/protocols';
 import type { Version } from '../../host/stored-record';
+import { describeEvent } from './format/describe-event';
 import { isAppEvent } from './format/describe-app-event';
 import { explainAppEvent } from './apps/explain-apps';
 import { KeyHolders } from './consistency/key-holders';
@@ -27,9 +28,8 @@ import { ExplanationBuilder, keyOf, type Scope } from './explanation';
 import { KeyStory } from './consistency/key-story';
 import { SiblingsExplainer } from './consistency/siblings';
 import { HintTracker } from './hints/hint-tracker';
-import { withScheduleSteps } from './story/schedule-steps';
-import { CausalSlice } from './story/causal-slice';
-import { findLastChanges, withStateChanges } from './story/state-changes';
+import { analyzeSteps } from './story/analyze-steps';
+import { tell, type Telling } from './story/story';
 import { explainerFor, NO_EXPLAINER, outcomeExplainer, roundsToKeep } from './select-explainer';
 import { LostUpdateExplainer } from './consistency/lost-update';
 import { type OperationEndEvent, StaleReadExplainer } from './consistency/stale-read';
@@ -42,6 +42,16 @@ export interface Evidence {
   readonly cited: readonly number[];
   /** ID of a later event up to which the explanation follows the run. */
   readonly last?: number | undefined;
+  /** The story of the failure, if it is one of a plug-in. */
+  readonly told?: Telling | undefined;
+}
+
+/** What decides the steps of an explanation. */
+interface StepScope extends Pick<Evidence, 'told'> {
+  /** The write that the failed check cites, such as one that a read missed. */
+  readonly write?: SimulationEvent | undefined;
+  /** Set if no explainer covers this failure. The report then lists the handler calls behind it. */
+  readonly isUnexplained?: boolean;
 }
 
 /** Explains the event with this id. If there is no such event, returns the run's event count. */
@@ -50,7 +60,7 @@ export function* explainEvent(
   id: number,
   evidence?: Evidence,
 ): Passes<Explanation | { readonly events: number }> {
-  const { cited = [], last } = evidence ?? {};
+  const { cited = [], last, told } = evidence ?? {};
   const reads = new ReadFindings(scenario, id);
   const found: SimulationEvent[] = [];
   const on = (view: EventView) => {
@@ -81,7 +91,7 @@ export function* explainEvent(
     evidence !== undefined &&
     specific === undefined &&
     (main === NO_EXPLAINER || earlier.length > 0);
-  const scope = { last, key, earlier, write, isUnexplained };
+  const scope = { last, key, earlier, write, isUnexplained, told };
   return yield* explainWith(scenario, event, ancestry, explainer, scope);
 }
 
@@ -225,24 +235,32 @@ export function* explainWith(
   event: SimulationEvent,
   ancestry: Ancestry,
   explainer: Explainer,
-  scope: Scope,
+  scope: Scope & StepScope,
 ): Passes<Explanation> {
-  const { earlier = [], write, isUnexplained = false } = scope;
-  const others = [...(write ? [write] : []), ...earlier.toReversed()];
-  const hasNodes = event.node !== undefined || event.kind === 'propertyChanged';
-  const hasSlice = hasNodes && (isUnexplained || isInPlugin(event, scenario));
-  const all = new CombinedExplainer([
-    explainer,
-    ...(hasSlice
-      ? [new CausalSlice(event, others, yield* findLastChanges(scenario, event, scope.last))]
-      : []),
-  ]);
+  const told = scope.told ?? (yield* tellEvent(scenario, event, scope));
+  const steps = told && {
+    ...NO_EXPLAINER,
+    analyze: (context: ExplainContext) => analyzeSteps(told, event, context),
+  };
+  const all = new CombinedExplainer(steps ? [explainer, steps] : [explainer]);
   const builder = new ExplanationBuilder(scenario, event, ancestry.chain(), all, scope);
   const { trace } = builder;
-  const run = yield { sinks: [trace], isEnough: () => trace.isComplete };
-  const end = event.kind === 'propertyChanged' ? { id: trace.last, time: trace.now } : event;
-  const explanation = yield* withScheduleSteps(scenario, end, yield* builder.build(run));
-  return isInPlugin(event, scenario) ? yield* withStateChanges(scenario, explanation) : explanation;
+  return yield* builder.build(yield { sinks: [trace], isEnough: () => trace.isComplete });
+}
+
+/** Returns the steps behind an event, unless an explainer of the built-in node covers it. */
+function* tellEvent(
+  scenario: Scenario,
+  event: SimulationEvent,
+  { earlier = [], write, last, isUnexplained = false }: Scope & StepScope,
+): Passes<Telling | undefined> {
+  const isProperty = event.kind === 'invariantViolated' || event.kind === 'propertyChanged';
+  const isBuiltIn = !isInPlugin(event, scenario);
+  if ((event.node === undefined && !isProperty) || (isBuiltIn && !isUnexplained)) return undefined;
+  const evidence = [event, ...(write ? [write] : []), ...earlier.toReversed()].map(({ id }) => id);
+  const check = isProperty && !isBuiltIn ? 'invariants' : '';
+  const reason = describeEvent(event, { ...scenario, faults: [], omitsIds: true });
+  return yield* tell(scenario, { check, reason, evidence, last, isBuiltIn });
 }
 
 function isInPlugin(event: SimulationEvent, { cluster }: Scenario): boolean {
@@ -279,7 +297,7 @@ class CombinedExplainer implements Explainer {
       marks: all.flatMap(({ marks }) => marks),
       nodes: all.flatMap(({ nodes }) => nodes),
       events: all.flatMap(({ events = [] }) => events),
-      slice: all.flatMap(({ slice = [] }) => slice),
+      steps: all.flatMap(({ steps = [] }) => steps),
       start: all[0]!.start,
     };
   }

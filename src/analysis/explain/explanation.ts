@@ -9,7 +9,7 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { chainSteps, describeCausalChain, isSameTimer } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
-import type { EventAnalysis, ExplainContext, Explainer, Explanation } from './types';
+import { type EventAnalysis, type ExplainContext, type Explainer, type Explanation, headline } from './types';
 import { lifecycleOf } from './node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';
@@ -40,10 +40,6 @@ export interface Scope {
   readonly key?: string | undefined;
   /** Earlier events that belong to the same failure, oldest first. */
   readonly earlier?: readonly SimulationEvent[];
-  /** The write that the failed check cites, such as one that a read missed. */
-  readonly write?: SimulationEvent | undefined;
-  /** Set if no explainer covers this failure. The report then lists the handler calls behind it. */
-  readonly isUnexplained?: boolean;
 }
 
 /** Traces an event during the final replay of the run, and builds its explanation. */
@@ -92,15 +88,15 @@ export class ExplanationBuilder {
     const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
     // Omit the disruptions of a single tick, or a crash would be listed in its own explanation.
     const isAlone = since === trace.now && analysis.why === '';
-    const { parts, slice = [] } = analysis;
+    const { parts, steps = [] } = analysis;
     const { store, customStore } = scenario.cluster;
     const isLasting = event.kind === 'propertyChanged' && trace.now > event.time;
     const why = isLasting
       ? `It still did not hold at ${eventTimeOf({ id: trace.last, time: trace.now }, context)}.`
       : analysis.why;
     const sections: Explanation = [
-      { role: 'headline', text: `${formatHeadline(event, context)} ${why}`.trimEnd() },
-      ...(customStore === undefined ? [...parts, ...slice] : [...slice, ...parts]),
+      headline(formatHeadline(event, context), why),
+      ...(customStore === undefined ? [...parts, ...steps] : [...steps, ...parts]),
       { role: 'faults', title: `Disruptions ${interval}`, lines: isAlone ? [] : disruptions.lines },
       ...(store === undefined || isMembership ? [] : [clusterStateSection(nodes, context)]),
       { role: 'faults', title: 'Active faults', lines: this.describeActiveFaults(context, nodes) },
@@ -205,9 +201,9 @@ export function* explainWholeRun(scenario: Scenario, events: number): Passes<Exp
     return end === undefined ? `${text}, since ${timeOf(start.time, context)}` : [];
   });
   const isQuiet = found.lines.length + active.length === 0;
-  const rest = isQuiet ? ' The run had no faults or ring changes.' : '';
+  const rest = isQuiet ? 'The run had no faults or ring changes.' : '';
   return [
-    { role: 'headline', text: `No single event shows this failure.${rest}` },
+    headline('No single event shows this failure.', rest),
     { role: 'faults', title: 'Disruptions during the run', lines: found.lines },
     { role: 'faults', title: 'Active faults', lines: active },
   ];

@@ -7,11 +7,12 @@ import type { ActiveFaults } from './trace/active-faults';
 import type { Outage } from '../state/lifecycles';
 import type { Moment, TimedPlan } from './times';
 import type { DiagramMark, Drawing } from './diagram/model';
+import type { Story } from './story/types';
 import type { ConflictTimeline } from '../linearizability/format-conflict';
 
 /** Why an event happened or a check failed. Each renderer selects its sections by their roles. */
 export type Explanation = readonly AnySection[];
-export type AnySection = Section | Headline | Conflict | Diagram | AppCalls;
+export type AnySection = Section | Headline | Conflict | Diagram | Steps;
 
 /** A list of sentences. It is not shown if it has no lines. */
 export interface Section {
@@ -21,7 +22,6 @@ export interface Section {
     | 'origin' // the earlier events that started it
     | 'faults' // the faults and other disruptions at the time
     | 'state' // the ring and the nodes at the time
-    | 'steps' // the handler calls behind one operation or event
     | 'chain' // the causal chain
     | 'detail'; // omitted from summaries
   readonly title?: string;
@@ -29,11 +29,7 @@ export interface Section {
 }
 
 export type Line = string | EventLine | Referral;
-export type EventLine = Moment & {
-  readonly text: string;
-  /** IDs of the events whose handlers the line describes; by default, only its own. */
-  readonly handlers?: readonly number[];
-};
+export type EventLine = Moment & { readonly text: string };
 
 /** A sentence around the option that explains another event, or any event if `event` is absent. */
 export interface Referral {
@@ -46,35 +42,20 @@ export interface Referral {
 interface Headline {
   readonly role: 'headline';
   readonly text: string;
+  /** The sentences of `text` that say why, if there are any. */
+  readonly why: string;
 }
 
 interface Conflict extends ConflictTimeline<unknown> {
   readonly role: 'conflict';
 }
 
-/** The calls and faults that led to an event of a user's program. */
-export interface AppCalls extends Drawing {
-  readonly role: 'calls';
-  /** ID of the explained event. */
-  readonly event: number;
-  /** The file name of each machine's program. */
-  readonly programs: Readonly<Record<string, string>>;
-  readonly steps: readonly StoryStep[];
-  readonly outages: readonly Outage[];
-}
-
-export interface StoryStep extends EventLine {
-  readonly role: 'call' | 'fault' | 'recovery' | 'failure' | 'note';
-  /** The machine or node; empty for a fault of the network. */
-  readonly host: string;
-  /** The line of the program, as `file:line`; empty if there is none. */
-  readonly source: string;
-  /** The command of a call. */
-  readonly command?: string;
-  /** The reply to a call. */
-  readonly result?: string;
-  /** The number of steps that were omitted just before this one. */
-  readonly omitted?: number;
+/** The steps that led to the event or the failure. */
+export interface Steps {
+  readonly role: 'steps';
+  /** Whose code ran the steps. */
+  readonly code: 'built-in' | 'plug-in' | 'apps';
+  readonly story: Story;
 }
 
 /** The hosts, messages and events behind an event of the cluster. */
@@ -92,6 +73,10 @@ export interface Diagram extends Drawing {
   /** IDs of the event and its nearest causes, latest first. */
   readonly chain: readonly number[];
   readonly disruptions: Disruptions;
+}
+
+export function headline(what: string, why: string): Headline {
+  return { role: 'headline', text: `${what} ${why}`.trimEnd(), why };
 }
 
 /** Returns the first section that has one of these roles. */
@@ -122,7 +107,8 @@ export interface EventAnalysis {
   readonly nodes: readonly string[];
   /** IDs of other events that the explanation depends on. */
   readonly events?: readonly number[];
-  readonly slice?: readonly Section[];
+  /** The list of steps, and the sections that belong with it. */
+  readonly steps?: Explanation;
   /** The start of the explained operation. If set, the causal chain omits other requests. */
   readonly start?: SimulationEvent | undefined;
 }

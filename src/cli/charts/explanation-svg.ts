@@ -1,15 +1,10 @@
-/**
- * Renders the explanation of an event as SVG: a headline, a diagram of the messages between hosts,
- * and the chain of events that caused it.
- */
+/** Renders an explanation as SVG: a headline, a sequence diagram, and the evidence below it. */
 
 import columnsOf from 'string-width';
 import {
-  type AppCalls,
   type Explanation,
   type Line,
   listsOf,
-  type Section,
   sectionOf,
 } from '../../analysis/explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
@@ -17,11 +12,11 @@ import { withSource } from '../../analysis/explain/story/format-source';
 import { formatRead } from '../../analysis/explain/story/format-story';
 import { formatStuck } from '../../analysis/explain/story/stuck-text';
 import type { Story } from '../../analysis/explain/story/types';
-import { drawStory, type Shape } from '../../viewer/diagram/story-diagram';
+import type { Passes } from '../../analysis/explain/passes';
+import { wordsOf, wrapWords } from '../../common/word-wrap';
+import { drawSequence, type Sequence, sequenceOfSteps, type Shape } from '../../viewer/diagram/story-diagram';
+import { sequenceOf } from '../../viewer/worker/sequence';
 import { type Content, element, type Markup } from './markup';
-import { ARROW_ENDS } from './message-arrows';
-import { DIAGRAM_STYLE, messageDiagram } from './message-diagram';
-import { wrapText } from './text-wrap';
 import { type TickLength, timeOf } from '../../analysis/explain/times';
 import { formatLine } from '../../analysis/explain/format-explanation';
 import { readViewerAsset } from '../../io/viewer-html';
@@ -51,25 +46,26 @@ text { fill: var(--ink); font: 13px system-ui, sans-serif; }
 /**
  * Renders an explanation as a standalone SVG document. Returns undefined if it has no diagram.
  * @param about a one-line description of the run
+ * @param verdict what failed, for the last row if no event shows it
  */
-export function renderExplanationSvg(explanation: Explanation, about: string): string | undefined {
-  const drawing = sectionOf(explanation, 'diagram', 'calls');
-  if (drawing === undefined) return undefined;
+export function* renderExplanationSvg(
+  explanation: Explanation,
+  ticks: TickLength,
+  about: string,
+  verdict: string,
+): Passes<string | undefined> {
+  const told = sectionOf(explanation, 'steps');
+  if (told && told.code !== 'built-in') return renderStorySvg(told.story, ticks, about);
+  const sequence = yield* sequenceOf(explanation, verdict);
+  if (sequence === undefined) return undefined;
   const title = sectionOf(explanation, 'headline')!.text;
-  const lists =
-    drawing.role === 'calls'
-      ? [listCalls(drawing)]
-      : listsOf(explanation, 'faults', 'state', 'chain');
   const text = new TextFlow(MARGIN);
-  const head = [text.add(about, 'muted'), text.add(title, 'title')];
-  const corner = { left: MARGIN, top: text.bottom + 40, right: WIDTH - MARGIN };
-  const diagram = messageDiagram(drawing, corner);
-  text.bottom = diagram.bottom;
-  const body = lists.map(({ title: name, lines }) => {
+  const head = [text.add(about, 'muted'), text.add(title, 'title'), text.draw(sequence, ticks)];
+  const body = listsOf(explanation, 'faults', 'state', 'chain').map(({ title: name, lines }) => {
     text.bottom += GAP;
-    return [text.add(`${name!}:`, 'muted'), lines.map((line) => text.addLine(line, drawing))];
+    return [text.add(`${name!}:`, 'muted'), lines.map((line) => text.addLine(line, ticks))];
   });
-  return renderSvg(title, text.bottom, DIAGRAM_STYLE, [head, diagram.markup, body]);
+  return renderSvg(title, text.bottom, [head, body]);
 }
 
 /** Renders a failure of user code, with the same steps as the terminal and the viewer. */
@@ -80,14 +76,11 @@ export function renderStorySvg(story: Story, ticks: TickLength, about: string): 
     text.add(about, 'muted'),
     text.add(title, 'title'),
     story.reads.map((read) => text.add(formatRead(read), 'plain')),
+    text.draw(sequenceOfSteps(story.steps), ticks),
   ];
-  const { picture, height } = drawStory(story.steps, ticks, columnsOf);
-  const y = text.bottom + GAP;
-  const steps = element('svg', { y, height }, toMarkup(picture));
-  text.bottom = y + height + GAP;
   const stuck = story.stuck ? formatStuck(story.stuck, ticks) : [];
   const tail = stuck.map((line) => text.add(line, 'plain', MARGIN + (line.search(/\S/) * GAP) / 2));
-  return renderSvg(title, text.bottom, readViewerAsset('steps.css'), [head, steps, tail]);
+  return renderSvg(title, text.bottom, [head, tail]);
 }
 
 function toMarkup(shape: Shape | string): Content {
@@ -95,7 +88,7 @@ function toMarkup(shape: Shape | string): Content {
   return element(shape.name, shape.attributes, shape.content.map(toMarkup));
 }
 
-function renderSvg(title: string, bottom: number, style: string, content: Content): string {
+function renderSvg(title: string, bottom: number, content: Content): string {
   const height = bottom + MARGIN;
   const size = { width: WIDTH, height, viewBox: `0 0 ${WIDTH} ${height}` };
   const box = { x: 0.5, y: 0.5, width: WIDTH - 1, height: height - 1, rx: 8 };
@@ -103,19 +96,11 @@ function renderSvg(title: string, bottom: number, style: string, content: Conten
     'svg',
     { xmlns: 'http://www.w3.org/2000/svg', ...size, role: 'img' },
     element('title', {}, escapeControlCharacters(title)),
-    element('style', {}, readViewerAsset('colours.css') + STYLE + style),
-    ARROW_ENDS,
+    element('style', {}, readViewerAsset('colours.css') + STYLE + readViewerAsset('steps.css')),
     element('rect', { ...box, class: 'paper' }),
     content,
   );
   return `${svg.source}\n`;
-}
-
-function listCalls(calls: AppCalls): Section {
-  const lines = calls.steps.map(({ time, host, source, text, result }) =>
-    [timeOf(time, calls), host, source, text, result && `-> ${result}`].filter(Boolean).join(' '),
-  );
-  return { title: 'Calls and faults', lines };
 }
 
 /** Lays out wrapped paragraphs from top to bottom. */
@@ -125,10 +110,18 @@ class TextFlow {
   add(text: string, look: keyof typeof TEXT_STYLES, x = MARGIN): Markup[] {
     const { character, line } = TEXT_STYLES[look];
     const columns = Math.floor((WIDTH - MARGIN - x) / character);
-    return wrapText(escapeControlCharacters(text), columns).map((part) => {
+    const words = wordsOf(escapeControlCharacters(text).trimEnd());
+    return wrapWords(words, columns, { widthOf: columnsOf, splitsLongWords: true }).map((part) => {
       this.bottom += line;
       return element('text', { x, y: this.bottom - 6, class: look }, part);
     });
+  }
+
+  draw(sequence: Sequence, ticks: TickLength): Markup {
+    const { picture, height } = drawSequence(sequence, ticks, columnsOf);
+    const y = this.bottom + GAP;
+    this.bottom = y + height + GAP;
+    return element('svg', { y, height }, toMarkup(picture));
   }
 
   /** Adds a line. Its time and event ID, if any, are placed in a separate column. */

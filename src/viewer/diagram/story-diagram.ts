@@ -1,6 +1,6 @@
 /**
- * Draws the steps of a story as SVG, for the viewer and for `explain --svg`. Each step is a row, and
- * an arrow leads to it from the step that sent its input.
+ * Draws a sequence diagram as SVG, for the viewer and for `explain --svg`. Each host has a lane, and
+ * each step a row.
  */
 
 import { timeOf, type TickLength } from '../../analysis/explain/times';
@@ -8,6 +8,7 @@ import { formatSource } from '../../analysis/explain/story/format-source';
 import { outcomeOf } from '../../analysis/explain/story/format-story';
 import type { StoryStep } from '../../analysis/explain/story/types';
 import { escapeControlCharacters } from '../../common/input-error';
+import { pluralize } from '../../common/pluralize';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
 
 /** An SVG element as plain data. A string is always text. */
@@ -17,28 +18,78 @@ export interface Shape {
   readonly content: readonly (Shape | string)[];
 }
 
+export interface Row extends Pick<StoryStep, 'event' | 'time' | 'input' | 'source' | 'cause'> {
+  /** The hosts on whose lanes the step happened. */
+  readonly nodes: readonly string[];
+  readonly outcome: string;
+  readonly look?: 'fault' | 'failure' | 'faded' | undefined;
+  /** A message that is drawn within the row, because no other row shows its sending. */
+  readonly arrow?: Arrow | undefined;
+  /** A full description, for the tooltip. */
+  readonly title?: string;
+}
+
+export interface Arrow {
+  readonly from: string;
+  readonly to: string;
+  readonly fate: 'arrived' | 'pending' | 'lost';
+}
+
+/** The rows in which a node was down or paused, or a fault was active. */
+export interface Band {
+  readonly kind: 'down' | 'paused' | 'fault';
+  readonly node?: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+export interface Sequence {
+  readonly rows: readonly Row[];
+  readonly bands?: readonly Band[];
+  /** The number of steps that did not fit. */
+  readonly omitted?: number;
+}
+
 /** Sizes in pixels. */
 const [WIDTH, LINE, CHARACTER] = [800, 17, 7.2];
 /** The rows of a short story share the spare height of the screen, which untangles its arrows. */
 const PADDING = { min: 4, max: 14, total: 150 };
-const LANES = { left: 130, widthMax: 200, gapMax: 76 };
+const LANES = { left: 130, widthMax: 200, widthForArrows: 300, gapMax: 76 };
 /** Half the width of a node's label, at which arrows end. */
 const RADIUS = 16;
 const LINES_MAX = 4;
 const SOURCE_MAX = 24;
 /** In a longer story, the steps that led to the failure least directly are faded. */
 const CLEAR_STEPS_MAX = 20;
+const LEGEND = {
+  fault: 'The lanes are shaded while a fault is active.',
+  down: 'A gray bar marks a node that is down.',
+  paused: 'An amber bar marks a node that is paused.',
+};
+
+export function sequenceOfSteps(steps: readonly StoryStep[]): Sequence {
+  const far = steps.map(({ distance }) => distance).sort((a, b) => a - b)[CLEAR_STEPS_MAX];
+  const rows = steps.map((step): Row => {
+    const { role, node, distance } = step;
+    const faded = distance >= Math.max(1, far ?? Infinity) ? 'faded' : undefined;
+    const look = role === 'fault' || role === 'failure' ? role : faded;
+    return { ...step, nodes: node === '' ? [] : [node], outcome: outcomeOf(step), look };
+  });
+  return { rows, omitted: steps.reduce((sum, { omitted = 0 }) => sum + omitted, 0) };
+}
 
 /** @param widthOf returns the number of columns that a text takes; by default, its length */
-export function drawStory(
-  steps: readonly StoryStep[],
+export function drawSequence(
+  { rows: steps, bands = [], omitted = 0 }: Sequence,
   ticks: TickLength,
   widthOf = (text: string) => text.length,
 ) {
-  const nodes = [...new Set(steps.flatMap(({ node }) => node || []))].sort(
+  const ends = steps.flatMap(({ arrow }) => (arrow ? [arrow.from, arrow.to] : []));
+  const nodes = [...new Set([...steps.flatMap((step) => step.nodes), ...ends])].sort(
     (a, b) => a.charCodeAt(0) - b.charCodeAt(0) || Number(a.slice(1)) - Number(b.slice(1)),
   );
-  const gap = Math.min(LANES.gapMax, LANES.widthMax / (nodes.length - 1 || 1));
+  const width = ends.length > 0 ? LANES.widthForArrows : LANES.widthMax;
+  const gap = Math.min(LANES.gapMax, width / (nodes.length - 1 || 1));
   const xOf = (node: string) => LANES.left + nodes.indexOf(node) * gap;
   const left = xOf(nodes.at(-1)!) + 3 * RADIUS;
   const sources = steps.map(({ source }) =>
@@ -52,56 +103,63 @@ export function drawStory(
     return lines.length > LINES_MAX ? [...lines.slice(0, LINES_MAX - 1), '…'] : lines;
   };
   const padding = Math.max(PADDING.min, Math.min(PADDING.max, PADDING.total / steps.length));
-  const far = steps.map(({ distance }) => distance).sort((a, b) => a - b)[CLEAR_STEPS_MAX];
   const middles: number[] = [];
-  let height = 0;
+  // The far end of an arrow has no label, so its lane needs a heading.
+  const headings = ends.length > 0 ? nodes : [];
+  const top = headings.length > 0 ? LINE : 0;
+  let height = top;
   const rows = steps.map((step, i) => {
-    const { node, cause, time } = step;
-    const [input, outcome] = [wrap(step.input), wrap(outcomeOf(step))];
+    const { cause, time, arrow, title } = step;
+    const [input, outcome] = [wrap(step.input), wrap(step.outcome)];
     const spans = outcome.map((line) => element('tspan', { class: 'outcome' }, line));
-    const isShort = wrap(`${step.input} ⇒ ${outcomeOf(step)}`).length === 1 && spans.length > 0;
+    const isShort = wrap(`${step.input} ⇒ ${step.outcome}`).length === 1 && spans.length > 0;
     const lines = isShort ? [[`${input[0]!} ⇒ `, spans[0]!]] : [...input, ...spans].map((l) => [l]);
     const box = { y: height, width: WIDTH, height: lines.length * LINE + 2 * padding };
     const y = (middles[i] = height + padding + LINE / 2);
     height += box.height;
     const margin = (x: number, text: string) => element('text', { x, y, class: 'margin' }, text);
-    const look = step.isFault
-      ? 'injected'
-      : step.distance >= Math.max(1, far ?? Infinity)
-        ? 'faded'
-        : '';
+    const xOfStep = ({ nodes: [node] }: Row) => xOf(node!);
+    const path = arrow
+      ? { class: arrow.fate, d: straightArrow(xOf(arrow.from), xOf(arrow.to), y, arrow.fate) }
+      : cause !== undefined && {
+          d: curvedArrow(xOfStep(steps[cause]!), middles[cause]! + 4, xOfStep(step), y - 3),
+        };
     return element(
       'g',
-      { class: `row ${look}` },
-      element('rect', box),
+      { class: `row ${step.look ?? ''}`, 'data-event': step.event },
+      element('rect', box, ...(title ? [element('title', {}, escapeControlCharacters(title))] : [])),
       margin(28, String(i + 1)),
       margin(LANES.left - 2 * RADIUS, time === steps[i - 1]?.time ? '' : timeOf(time, ticks)),
-      ...(cause === undefined
-        ? []
-        : [
-            element('path', {
-              d: arrow(xOf(steps[cause]!.node), middles[cause]! + 4, xOf(node), y - 3),
-            }),
-          ]),
+      ...(path ? [element('path', path)] : []),
       ...lines.map((line, n) => element('text', { x: left, y: y + n * LINE }, ...line)),
       margin(WIDTH - CHARACTER, sources[i]!),
     );
   });
-  const lifelines = nodes.map((node) =>
-    element('line', { x1: xOf(node), x2: xOf(node), y2: height }),
-  );
+  const lanes = [
+    ...bands.flatMap(({ kind, node, from, to }) => {
+      if (node !== undefined && !nodes.includes(node)) return [];
+      const [x, end] = node ? [xOf(node) - 5, xOf(node) + 5] : [LANES.left - 24, left - 24];
+      const y = middles[from]!;
+      const box = { x, y, width: end - x, height: (middles[to] ?? height) - y };
+      return element('rect', { ...box, class: `band ${kind}` });
+    }),
+    ...nodes.map((node) => element('line', { x1: xOf(node), x2: xOf(node), y1: top, y2: height })),
+    ...headings.map((node) => element('text', { x: xOf(node), y: top / 2, class: 'lane' }, node)),
+  ];
   // The labels come last, so that no arrow crosses them.
-  const labels = steps.flatMap(({ node }, i) => {
-    const [x, y] = [xOf(node), middles[i]!];
-    const box = { x: x - RADIUS, y: y - LINE / 2, width: 2 * RADIUS, height: LINE, rx: 8 };
-    const label = [element('rect', box), element('text', { x, y }, node)];
-    return node === '' ? [] : [element('g', { class: 'node' }, ...label)];
-  });
-  const viewBox = `0 0 ${WIDTH} ${height}`;
-  return {
-    picture: element('svg', { class: 'steps', viewBox }, ...lifelines, ...rows, ...labels),
-    height,
-  };
+  const labels = steps.flatMap((step, i) =>
+    step.nodes.map((node) => {
+      const [x, y] = [xOf(node), middles[i]!];
+      const box = { x: x - RADIUS, y: y - LINE / 2, width: 2 * RADIUS, height: LINE, rx: 8 };
+      return element('g', { class: 'node' }, element('rect', box), element('text', { x, y }, node));
+    }),
+  );
+  const notes = [
+    ...new Set(bands.map(({ kind }) => LEGEND[kind])),
+    ...(omitted > 0 ? [`Left out ${pluralize(omitted, 'less relevant step')}.`] : []),
+  ].map((note) => element('text', { x: 8, y: (height += LINE) - LINE / 2, class: 'legend' }, note));
+  const attributes = { class: 'steps', viewBox: `0 0 ${WIDTH} ${height}` };
+  return { picture: element('svg', attributes, ...lanes, ...rows, ...labels, ...notes), height };
 }
 
 function element(
@@ -112,10 +170,23 @@ function element(
   return { name, attributes, content };
 }
 
+/** A message that did not arrive stops short of its receiver, with a cross if it never will. */
+function straightArrow(from: number, to: number, y: number, fate: Arrow['fate']): string {
+  const side = Math.sign(to - from);
+  const [start, end] = fate === 'arrived' ? [0, RADIUS] : [RADIUS, RADIUS / 2];
+  const line = `M${from + side * start} ${y}H${to - side * end}`;
+  return line + (fate === 'lost' ? 'm-4 -4l8 8m0 -8l-8 8' : arrowhead(-side));
+}
+
 /** A message from a node to itself loops to the right of its line. */
-function arrow(x1: number, y1: number, x2: number, y2: number): string {
+function curvedArrow(x1: number, y1: number, x2: number, y2: number): string {
   const [leaves, arrives] = [Math.sign(x2 - x1) || 1, Math.sign(x1 - x2) || 1];
   const bend = x1 === x2 ? x1 + 2.5 * RADIUS : (x1 + x2) / 2;
   const curve = `M${x1 + leaves * RADIUS} ${y1}C${bend} ${y1} ${bend} ${y2} ${x2 + arrives * RADIUS} ${y2}`;
-  return `${curve}m${arrives * 6} -4l${arrives * -6} 4l${arrives * 6} 4`;
+  return curve + arrowhead(arrives);
+}
+
+/** @param side the direction, along x, from which the arrow comes */
+function arrowhead(side: number): string {
+  return `m${side * 6} -4l${side * -6} 4l${side * 6} 4`;
 }

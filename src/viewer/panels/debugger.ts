@@ -20,21 +20,23 @@ export class Debugger {
   readonly steps = element('div', 'step-list');
   private readonly state = element('div', 'step-state');
   private readonly source = element('div', 'step-source');
-  readonly root = element('div', 'debugger', this.steps, this.state, this.source);
+  readonly root = element('div', 'debugger', this.steps, this.source);
   private readonly rows: readonly Element[];
   private selected = 0;
 
   /**
-   * @param states the state of the nodes after each step
+   * @param states the state of the nodes after each step; none for apps
    * @param onSelect called with the index of the event of a step that the user selects
    */
   constructor(
     private readonly story: ViewerStory,
+    picture: Shape,
     private readonly states: readonly StateTable[],
     private readonly run: ViewerRun,
     private readonly onSelect: (event: number) => void,
   ) {
-    this.steps.append(toNode(story.picture));
+    this.steps.append(svgOf(picture));
+    if (states.length > 0) this.source.before(this.state);
     this.state.ariaLive = 'polite';
     this.rows = [...this.steps.querySelectorAll('.row')];
     for (const [i, row] of this.rows.entries()) {
@@ -61,7 +63,8 @@ export class Debugger {
     this.rows[this.selected]!.classList.remove('selected');
     this.rows[index]!.classList.add('selected');
     this.selected = index;
-    const table = drawStoreStates(`State after step ${index + 1}`, this.states[index]!, step);
+    const state = this.states[index];
+    const table = state ? drawStoreStates(`State after step ${index + 1}`, state, step) : [];
     const hint = element('p', 'muted', 'To see the state of the nodes, define inspect().');
     this.state.replaceChildren(...(table.length > 0 ? table : [hint]));
     // A fault has no line, but the code around it should stay in view.
@@ -85,12 +88,10 @@ export class Debugger {
   }
 }
 
-function toNode(shape: Shape | string): Node | string {
-  if (typeof shape === 'string') return shape;
-  const created = document.createElementNS('http://www.w3.org/2000/svg', shape.name);
-  for (const [name, value] of Object.entries(shape.attributes))
-    created.setAttribute(name, String(value));
-  created.append(...shape.content.map(toNode));
+export function svgOf({ name, attributes, content }: Shape): Element {
+  const created = document.createElementNS('http://www.w3.org/2000/svg', name);
+  for (const [key, value] of Object.entries(attributes)) created.setAttribute(key, String(value));
+  created.append(...content.map((each) => (typeof each === 'string' ? each : svgOf(each))));
   return created;
 }
 

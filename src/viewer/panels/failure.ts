@@ -1,6 +1,7 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
-import { Debugger } from './debugger';
+import { Debugger, svgOf } from './debugger';
+import type { Shape } from '../diagram/story-diagram';
 import { drawSource, nameOfSite } from './source';
 import { describePointers, pointersOf } from './ring-pointers';
 import { element, findPart, link } from '../ui/dom';
@@ -8,9 +9,7 @@ import type {
   ExplanationResponse,
   ViewerCheck,
   ViewerRun,
-  ViewerSection,
 } from '../worker/protocol';
-import { drawSequence } from './sequence-diagram';
 import { drawStoreStates } from './store-states';
 
 const SOURCE_CONTEXT_LINES = 3;
@@ -33,8 +32,8 @@ export function showFailure(
   { explain, follow, showTimeline }: FailureActions,
 ): Debugger | undefined {
   const { name, text, isTest } = checks[index]!;
-  const { reason, sections, report, sequence, story, slice = [] } = explanation;
-  const site = run.exception?.site ?? explanation.site;
+  const { reason, sections, report, picture, story } = explanation;
+  const site = run.exception?.site;
   const others = checks.flatMap((other, i) => {
     const choose = () => {
       explain(i);
@@ -61,7 +60,7 @@ export function showFailure(
   const section = findPart(view, 'failure-panel');
   section.hidden = false;
   if (story !== undefined && story.steps.length > 0) {
-    const panel = new Debugger(story, states, run, follow);
+    const panel = new Debugger(story, picture!, states, run, follow);
     const where = site ?? story.source;
     const showWhere = () => {
       panel.showSource(where);
@@ -69,7 +68,7 @@ export function showFailure(
     const links = where ? [' ', link(nameOfSite(where), showWhere)] : [];
     const words = [
       element('h2', 'fail', keepUnits(story.headline), ...links),
-      ...story.readLines.map((line) => element('p', '', line)),
+      ...story.notes.map((line) => element('p', '', line)),
       ...alsoFailed,
     ];
     const hint = element('p', 'muted', 'Click a step, or use the arrow keys.');
@@ -97,27 +96,36 @@ export function showFailure(
       return element('div', 'evidence', element('h3', '', title), element('ul', '', ...items));
     }),
   ];
-  const picture =
-    sequence === undefined
-      ? [complete]
-      : [
-          ...drawSequence(sequence, showTimeline),
-          ...slice.flatMap(drawSteps),
-          ...states.flatMap((table) => drawStoreStates('Plug-in state at the failure', table)),
-        ];
-  const subject = sequence?.titles === undefined ? 'Messages involved' : 'Calls and faults';
-  const title = element('h2', '', sequence === undefined ? 'Report' : subject);
+  const shown = picture
+    ? [
+        drawClickable(picture, showTimeline),
+        element('p', 'muted', 'Click a step to see it on the timeline.'),
+        ...states.flatMap((table) => drawStoreStates('Plug-in state at the failure', table)),
+      ]
+    : [complete];
+  const title = element('h2', '', picture ? 'Messages involved' : 'Report');
   section.replaceChildren(
     element('div', 'words', ...words),
-    element('div', 'picture', element('div', 'head', title, timeline), ...picture),
-    ...(sequence === undefined ? [] : [details]),
+    element('div', 'picture', element('div', 'head', title, timeline), ...shown),
+    ...(picture ? [details] : []),
   );
   return undefined;
 }
 
-function drawSteps({ title, lines }: ViewerSection): HTMLElement[] {
-  const steps = lines.map((line) => element('span', '', `${keepUnits(line)}\n`));
-  return [element('h2', '', title), element('pre', 'slice', ...steps)];
+/** @param choose called with the index of the event of a row that the user activates */
+function drawClickable(picture: Shape, choose: (event: number) => void): HTMLElement {
+  const svg = svgOf(picture);
+  for (const row of svg.querySelectorAll<SVGElement>('.row')) {
+    const activate = () => {
+      choose(Number(row.dataset['event']) - 1);
+    };
+    row.tabIndex = 0;
+    row.addEventListener('click', activate);
+    row.addEventListener('keydown', ({ key }) => {
+      if (key === 'Enter') activate();
+    });
+  }
+  return element('div', 'sequence', svg);
 }
 
 /** Keeps a number and its time unit on one line. */

@@ -8,7 +8,7 @@ import { crashOf, hasStory, storyOf } from '../../analysis/explain/story/story';
 import { formatRead } from '../../analysis/explain/story/format-story';
 import { formatStuck } from '../../analysis/explain/story/stuck-text';
 import type { Failure, Story } from '../../analysis/explain/story/types';
-import { drawStory } from '../diagram/story-diagram';
+import { drawSequence, sequenceOfSteps } from '../diagram/story-diagram';
 import { explainTest } from '../../course/explain-test';
 import { failureOfTest } from '../../course/mistakes/describe-mistakes';
 import type { RunEvaluation } from '../../application/run-evaluator';
@@ -23,8 +23,7 @@ import type {
   ViewerSection,
   ViewerStory,
 } from './protocol';
-import { buildSequence } from './sequence';
-import { buildStorySequence } from './story-sequence';
+import { sequenceOf } from './sequence';
 import { formatExplanation, formatLine } from '../../analysis/explain/format-explanation';
 
 /** Number of events replayed before checking whether a pass has seen enough. */
@@ -35,7 +34,7 @@ const ORDER = ['fail', 'unknown', 'pass'];
 export interface ListedCheck {
   readonly check: ViewerCheck;
   readonly explain: (() => Passes<Explanation>) | undefined;
-  /** Absent for a test of the course. */
+  /** Present for an exception. */
   readonly failure?: Failure;
 }
 
@@ -62,7 +61,6 @@ export function listChecks({ grade, expected = [] }: RunEvaluation, run: RunReco
         hasFailed,
         event: first === undefined ? undefined : first - 1,
       },
-      failure: verdict,
       explain: hasFailed
         ? () => explainVerdict(scenario, verdict, expectation, counts.events)
         : undefined,
@@ -119,30 +117,32 @@ export function explainFailure(
     const reason = 'The run is too long to explain here. Use the explain command.';
     return { reason, sections: [], report: [] };
   }
-  const explanation = replayPasses(explain!(), history, { ...run, omitsIds: true }, states);
-  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
-  const report = formatExplanation(explanation, plan);
-  const diagram = sectionOf(explanation, 'diagram', 'calls');
-  const failure =
-    failed ?? replayPasses(failureOfTest(run.scenario, check.name), history, run, states);
-  const story =
-    failure && hasStory(run.scenario, failure.check)
-      ? formatForPage(replayPasses(storyOf(run.scenario, failure), history, run, states), run)
-      : undefined;
-  if (diagram === undefined) return { reason: '', sections: [], report, story };
-  const reason = sectionOf(explanation, 'headline')!.text;
-  const event = history.at(diagram.event - 1)!;
-  if (diagram.role === 'calls') {
-    const [, file, line] = /^(.*):(\d+)$/.exec('source' in event ? event.source : '') ?? [];
-    const site = file === undefined ? undefined : { file, line: Number(line) };
-    const cause = { event: event.id - 1, from: diagram.steps[0]!.time, messages: [] };
-    return { site, reason, sections: [], report, cause, sequence: buildStorySequence(diagram) };
+  const { scenario } = run;
+  const replay = <T>(passes: Passes<T>) =>
+    replayPasses(passes, history, { ...run, omitsIds: true }, states);
+  const explanation = replay(explain!());
+  const report = formatExplanation(explanation, scenario);
+  const { text: reason = '', why = '' } = sectionOf(explanation, 'headline') ?? {};
+  const told = sectionOf(explanation, 'steps');
+  // An exception and a student's mistake know more than the event that their explanation is about.
+  const failure = check.isTest ? replay(failureOfTest(scenario, check.name)) : failed;
+  const isRetold = failure !== undefined && hasStory(scenario, failure.check);
+  const own = told?.code === 'built-in' || check.isTest ? undefined : told?.story;
+  const story = isRetold ? replay(storyOf(scenario, failure)) : own;
+  const sequence = story?.steps.length
+    ? sequenceOfSteps(story.steps)
+    : replay(sequenceOf(explanation, check.text));
+  const picture = sequence && drawSequence(sequence, scenario).picture;
+  const shown = { report, picture, story: story && formatForPage(story, why, run) };
+  const diagram = sectionOf(explanation, 'diagram');
+  if (diagram === undefined) {
+    const [first, last] = [story?.steps[0], story?.steps.at(-1)];
+    const cause = first && { event: last!.event - 1, from: first.time, messages: [] };
+    return { ...shown, reason: '', sections: [], ...(cause && { cause }) };
   }
+  const event = history.at(diagram.event - 1)!;
   const sections = listsOf(explanation, 'cause', 'origin', 'faults').map(({ title, lines }) => {
-    return { title: title!, lines: lines.map((line) => formatLine(line, plan)) };
-  });
-  const slice = listsOf(explanation, 'steps').map(({ role, title, lines }) => {
-    return { title: title!, lines: lines.map((line) => formatLine(line, plan, role)) };
+    return { title: title!, lines: lines.map((line) => formatLine(line, scenario)) };
   });
   const times = diagram.marks.map(({ time, message }) => message?.sentAt ?? time);
   const cause: FailureCause = {
@@ -150,16 +150,15 @@ export function explainFailure(
     from: times.reduce((first, time) => Math.min(first, time), event.time),
     messages: diagram.marks.flatMap(({ message }) => (message ? message.id - 1 : [])),
   };
-  const sequence = buildSequence({ history, plan, diagram, hasSlice: slice.length > 0, check });
   const all = [...sections, ...('operation' in event ? describeQuorums(run) : [])];
-  return { reason, sections: all, report, story, cause, key: diagram.key, slice, sequence };
+  return { ...shown, reason, sections: all, cause, key: diagram.key };
 }
 
-function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
-  const { steps, reads, stuck } = story;
-  const { picture } = drawStory(steps, scenario);
-  const stuckLines = stuck ? formatStuck(stuck, scenario) : [];
-  return { ...story, picture, readLines: reads.map(formatRead), stuckLines };
+/** @param why for apps, the faults that came before the failure */
+function formatForPage(story: Story, why: string, { scenario }: RunRecord): ViewerStory {
+  const { reads, stuck, programs } = story;
+  const notes = programs ? [`${why} ${programs}.`] : reads.map((read) => formatRead(read));
+  return { ...story, notes, stuckLines: stuck ? formatStuck(stuck, scenario) : [] };
 }
 
 function describeQuorums({ scenario: { cluster } }: RunRecord): ViewerSection[] {

@@ -83,17 +83,14 @@ export interface ViewerExplanation {
   /** The remaining fields are absent if no single event shows the failure. */
   readonly cause?: FailureCause;
   readonly key?: string | undefined;
-  readonly sequence?: Sequence;
-  /** The handler calls behind each operation or event of the failure. */
-  readonly slice?: readonly ViewerSection[];
-  /** The line of an app at which it failed. */
-  readonly site?: SourceSite | undefined;
+  /** The sequence diagram: that of the story, if there is one. */
+  readonly picture?: Shape | undefined;
 }
 
 /** The worker formats a story, because the formatters would add 80 KB to the page's script. */
 export interface ViewerStory extends Story {
-  readonly picture: Shape;
-  readonly readLines: readonly string[];
+  /** The lines below the headline. */
+  readonly notes: readonly string[];
   readonly stuckLines: readonly string[];
 }
 
@@ -109,47 +106,6 @@ export interface ExplanationResponse {
 /** A node on a plug-in's ring. If it is down, it has its last position and no pointers. */
 export interface PlacedNode extends Required<RingPlace> {
   readonly node: number;
-}
-
-/** A sequence diagram, with one lane per node or client and one row per step. */
-export interface Sequence {
-  readonly lanes: readonly string[];
-  /** The headings of the lanes, if the diagram shows the calls of `apps` instead of messages. */
-  readonly titles?: readonly string[];
-  readonly rows: readonly SequenceRow[];
-  readonly bands: readonly SequenceBand[];
-  /** Number of steps that did not fit. */
-  readonly omitted: number;
-}
-
-export interface SequenceRow extends DescribedEvent {
-  readonly time: string;
-  readonly arrow: SequenceArrow | undefined;
-  readonly notes: readonly SequenceNote[];
-  /** A text that spans all lanes: the start or end of a fault, or the verdict. */
-  readonly banner: { readonly text: string; readonly tone: 'fault' | 'failure' } | undefined;
-}
-
-export interface SequenceArrow {
-  readonly from: string;
-  readonly to: string;
-  readonly label: string;
-  readonly fate: 'arrived' | 'pending' | 'lost';
-}
-
-/** An event on a node. */
-export interface SequenceNote extends DescribedEvent {
-  readonly node: string;
-  readonly label: string;
-  readonly tone: 'failure' | 'operation' | 'disruption' | 'custom' | 'plain';
-}
-
-/** The rows in which a node was down or paused, or a fault was active. */
-export interface SequenceBand {
-  readonly kind: 'down' | 'paused' | 'fault';
-  readonly node?: string;
-  readonly from: number;
-  readonly to: number;
 }
 
 /**

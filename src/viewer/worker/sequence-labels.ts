@@ -8,7 +8,6 @@ import {
 import { formatMessage, nameOfMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
-import type { SequenceNote } from './protocol';
 import { spellOut } from '../../analysis/explain/diagram/model';
 import { stateAfter } from '../../analysis/state/lifecycles';
 import { labelOf } from '../../analysis/explain/diagram/marks';
@@ -70,13 +69,6 @@ export function labelOfEvent(event: SimulationEvent, plan: TimedPlan): string {
       if (stateAfter(event) !== undefined) return spellOut(labelOf(event));
       return EVENT_NAMES[event.kind] ?? splitDescription(event, plan)[1];
   }
-}
-
-export function toneOf(event: SimulationEvent): SequenceNote['tone'] {
-  if (event.kind === 'storeEvent') return 'custom';
-  // Lifecycle events and ring changes are the events that name a boot.
-  if ('boot' in event) return 'disruption';
-  return isOperationBoundary(event) ? 'operation' : 'plain';
 }
 
 /** Whether an event is the start or the end of an operation, as its client sees it. */

@@ -6,24 +6,18 @@
 
 import type { Outage } from '../../analysis/state/lifecycles';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
-import { type TimedPlan, timeOf } from '../../analysis/explain/times';
-import type { Diagram } from '../../analysis/explain/types';
-import type { SentEvent, SimulationEvent } from '../../history/event';
-import type { History } from '../../history/history';
+import { type Moment, type TimedPlan, timeOf } from '../../analysis/explain/times';
+import type { Passes, PassResult } from '../../analysis/explain/passes';
+import { type Explanation, type Diagram, sectionOf } from '../../analysis/explain/types';
+import { type SentEvent, type SimulationEvent, toSimulationEvent } from '../../history/event';
+import { EVENT_LEVELS } from '../../history/history';
+import type { Arrow, Band, Row, Sequence } from '../diagram/story-diagram';
 import { type EventView, eventKey } from '../../host/base/events';
-import type {
-  Sequence,
-  SequenceArrow,
-  SequenceBand,
-  SequenceNote,
-  SequenceRow,
-  ViewerCheck,
-} from './protocol';
-import { isOperationBoundary, labelOfEvent, labelOfMessage, toneOf } from './sequence-labels';
+import { isOperationBoundary, labelOfEvent, labelOfMessage } from './sequence-labels';
 import type { DiagramMark } from '../../analysis/explain/diagram/model';
 
-/** Only the diagram of a causal slice can exceed the first screen. */
-const ROWS_MAX = { specific: 22, slice: 40 };
+/** Only the diagram of a failure that has no explainer can exceed the first screen. */
+const ROWS_MAX = { specific: 22, general: 40 };
 const LANES_MAX = 7;
 const CLIENTS_MAX = 2;
 /** Maximum number of messages considered. Rows are limited further. */
@@ -49,59 +43,74 @@ interface Step {
   readonly id: number;
   readonly time: number;
   priority: number;
-  arrow?: SequenceArrow;
-  readonly notes: SequenceNote[];
-  readonly banner?: SequenceRow['banner'];
+  arrow?: Arrow & { readonly label: string };
+  readonly notes: { readonly id: number; readonly node: string; readonly label: string }[];
+  /** The start or end of a fault, or the verdict. */
+  readonly banner?: string;
+  look?: Row['look'];
   /** A full description, for the tooltip. */
   readonly text: string;
 }
 
-export interface SequenceSource {
-  readonly history: History;
+interface SequenceSource {
+  /** The events that the diagram cites, by ID. */
+  readonly events: Map<number, SimulationEvent>;
   readonly plan: TimedPlan;
   readonly diagram: Diagram;
-  /** Whether the explanation has a causal slice. */
-  readonly hasSlice: boolean;
-  readonly check: Pick<ViewerCheck, 'name' | 'text'>;
+  /** Whether the diagram comes from a list of steps, because no explainer covers the failure. */
+  readonly isGeneral: boolean;
+  readonly verdict: string;
 }
 
-export function buildSequence(source: SequenceSource): Sequence {
-  const { history, diagram, plan } = source;
+/**
+ * Returns undefined if the explanation has no diagram.
+ * @param verdict what failed, for the last row if no event shows it
+ */
+export function* sequenceOf(explanation: Explanation, verdict: string): Passes<Sequence | undefined> {
+  const [told, diagram] = [sectionOf(explanation, 'steps'), sectionOf(explanation, 'diagram')];
+  if (diagram === undefined) return undefined;
+  const messages = diagram.marks.flatMap(({ message }) => message?.id ?? []);
+  const ids = new Set([diagram.event, diagram.last, ...diagram.keyEvents, ...messages]);
+  const events = new Map<number, SimulationEvent>();
+  const run = yield* replay(diagram.last, (view) => {
+    if (ids.has(view.id)) events.set(view.id, toSimulationEvent(view));
+  });
+  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
+  const source = { events, plan, diagram, isGeneral: told !== undefined, verdict };
+
   const outages = diagram.disruptions.outages.slice(-DISRUPTIONS_MAX);
   const candidates = new Set([...diagram.nodes, ...outages.map(({ start }) => start.node!)]);
-  const cited = [diagram.event, ...diagram.keyEvents].map((id) => history.at(id - 1)!.node ?? '');
+  const cited = [diagram.event, ...diagram.keyEvents].map((id) => events.get(id)!.node ?? '');
   const clients = [...new Set([...cited, ...candidates])].filter((name) => name.startsWith('c'));
   const bystanders = clients.slice(CLIENTS_MAX);
   const nodes = [...candidates].filter((name) => !bystanders.includes(name)).slice(0, LANES_MAX);
-  const all = mergeRepeats(new StepFinder(source, nodes).steps());
+  const all = mergeRepeats(yield* new StepFinder(source, nodes).steps());
   const routine = all.filter(({ priority }) => priority < PRIORITY.note).length;
-  const rowsMax = source.hasSlice ? ROWS_MAX.slice : ROWS_MAX.specific;
+  const rowsMax = source.isGeneral ? ROWS_MAX.general : ROWS_MAX.specific;
   const count = Math.min(rowsMax, Math.max(all.length - routine, ROUTINE_ROWS));
   const steps = [...all]
     .sort((a, b) => b.priority - a.priority || b.id - a.id)
     .slice(0, count)
     .sort((a, b) => a.id - b.id);
-  const used = steps.flatMap(({ arrow, notes }) => [
-    ...(arrow === undefined ? [] : [arrow.from, arrow.to]),
-    ...notes.map(({ node }) => node),
-  ]);
-  const lanes = [...new Set(used.length > 0 ? used : nodes)].sort(byKindAndNumber);
-  const rows = steps.map(({ id, time, arrow, notes, banner, text }): SequenceRow => {
-    return {
-      event: Math.min(id, diagram.last) - 1,
-      time: timeOf(time, plan),
-      arrow,
-      notes,
-      banner,
-      text,
-    };
-  });
-  return {
-    lanes,
-    rows,
-    bands: bandsOf(diagram, steps, lanes),
-    omitted: all.length - steps.length,
+  const rows = steps.map((step) => toRow(step, diagram));
+  return { rows, bands: bandsOf(diagram, steps), omitted: all.length - steps.length };
+}
+
+function* replay(last: number, watch: (view: EventView) => void): Passes<PassResult> {
+  let seen = 0;
+  const on = (view: EventView) => {
+    if ((seen = view.id) <= last) watch(view);
   };
+  return yield { sinks: [{ kinds: EVENT_LEVELS.messages, on }], isEnough: () => seen >= last };
+}
+
+function toRow({ id, time, arrow, notes, banner, look, text }: Step, { last }: Diagram): Row {
+  const row = { event: notes[0]?.id ?? Math.min(id, last), time, look, title: text };
+  const labels = [...new Set(notes.map(({ label }) => label))].join('; ');
+  if (arrow === undefined)
+    return { ...row, nodes: notes.map(({ node }) => node), input: banner ?? labels, outcome: '' };
+  const node = arrow.fate === 'arrived' ? arrow.to : arrow.from;
+  return { ...row, nodes: [node], arrow, input: arrow.label, outcome: labels };
 }
 
 class StepFinder {
@@ -128,11 +137,11 @@ class StepFinder {
   }
 
   /** Returns the steps in the order of the history. */
-  steps(): Step[] {
+  *steps(): Passes<Step[]> {
     const { diagram } = this.source;
-    this.addMessages();
+    yield* this.addMessages();
     for (const id of diagram.keyEvents) this.addNote(this.eventOf(id), PRIORITY.cited);
-    this.addBackground();
+    yield* this.addBackground();
     this.addDisruptions();
     this.addNote(this.eventOf(diagram.event), PRIORITY.failure);
     if (this.failure === undefined) this.addVerdict();
@@ -141,27 +150,29 @@ class StepFinder {
   }
 
   /** Adds the messages, the operations that sent them, and what their receivers did with them. */
-  private addMessages(): void {
-    const { history, diagram } = this.source;
+  private *addMessages(): Passes<void> {
+    const { diagram } = this.source;
     const sent = [...this.messages.keys()].map((id) => this.eventOf(id) as SentEvent);
-    const arrivals = new Map<number, number>();
+    const arrivals = new Map<number, Moment>();
     const handlers = new Set([...sent.map(({ cause }) => cause), ...diagram.chain.slice(1, 2)]);
-    const effects: number[] = [];
-    const on = ({ kind, id, cause }: EventView) => {
+    const effects: SimulationEvent[] = [];
+    const commands = new Set<number>();
+    yield* replay(diagram.last, (view) => {
+      const { kind, id, cause } = view;
+      if (kind === 'command' && handlers.has(id)) commands.add(id);
       if (kind === 'delivered' && this.messages.has(cause) && !arrivals.has(cause)) {
-        arrivals.set(cause, id);
+        arrivals.set(cause, { id, time: view.time });
         handlers.add(id);
       } else if (cause === 0 || !handlers.has(cause)) return;
       else if (kind === 'stored') {
         handlers.add(id);
         this.arrivalBefore.set(id, cause);
-      } else if (EFFECTS.includes(kind) && effects.length < MESSAGES_MAX) effects.push(id);
-    };
-    const first = Math.min(diagram.event, ...[...handlers].filter((id) => id > 0));
-    history.replayInto({ kinds: history.kinds, on }, first - 1, diagram.last);
-    for (const event of sent) this.addArrow(event, arrivals.get(event.id));
+      } else if (EFFECTS.includes(kind) && effects.length < MESSAGES_MAX) effects.push(toSimulationEvent(view));
+    });
+    for (const event of sent)
+      this.addArrow(event, arrivals.get(event.id), commands.has(event.cause));
     const { key } = diagram;
-    for (const event of effects.map((id) => this.eventOf(id))) {
+    for (const event of effects) {
       if (!('key' in event) || event.key !== (key ?? event.key)) continue;
       if (isOperationBoundary(event)) this.addNote(event, PRIORITY.operation);
       else if (event.kind !== 'invoked') this.addNote(event, PRIORITY.note);
@@ -169,19 +180,18 @@ class StepFinder {
   }
 
   /** Adds what else happened in the interval to the key, or to the observer's view of the member. */
-  private addBackground(): void {
-    const { history, diagram } = this.source;
+  private *addBackground(): Passes<void> {
+    const { diagram } = this.source;
     const { since, last, key } = diagram;
     const subject = this.eventOf(diagram.event);
     const found: SimulationEvent[] = [];
-    const on = (view: EventView) => {
-      if (view.time < since || eventKey(view) !== key) return;
-      const event = this.eventOf(view.id);
+    yield* replay(last, (view) => {
+      if (view.time < since || !BACKGROUND.includes(view.kind) || eventKey(view) !== key) return;
+      const event = toSimulationEvent(view);
       if ('operation' in event && event.operation === 'read') return;
       const isOwnView = 'member' in subject && 'member' in event && event.member === subject.member;
       if (key !== undefined || (isOwnView && event.node === subject.node)) found.push(event);
-    };
-    history.replayInto({ kinds: BACKGROUND, on }, 0, last);
+    });
     const firstLoss = found.find(({ kind }) => LOSSES.includes(kind))?.id ?? Infinity;
     for (const event of found.slice(-MESSAGES_MAX)) {
       // A copy matters after a loss, because it can bring an older version back.
@@ -194,35 +204,27 @@ class StepFinder {
   }
 
   private addVerdict(): void {
-    const { diagram, check } = this.source;
-    const { time } = this.eventOf(diagram.last);
-    const banner = { text: `In the end: ${check.text}`, tone: 'failure' } as const;
-    const id = diagram.last + 1;
-    this.found.set(id, {
-      id,
-      time,
-      priority: PRIORITY.failure,
-      notes: [],
-      banner,
-      text: check.text,
-    });
+    const { diagram, verdict: text } = this.source;
+    const [id, { time }] = [diagram.last + 1, this.eventOf(diagram.last)];
+    const row = { banner: `In the end: ${text}`, look: 'failure', text } as const;
+    this.found.set(id, { id, time, priority: PRIORITY.failure, notes: [], ...row });
   }
 
-  private addArrow(sent: SentEvent, arrival: number | undefined): void {
-    const { plan, diagram, hasSlice } = this.source;
+  /** @param isAsked whether the handler of a new operation sent the message */
+  private addArrow(sent: SentEvent, arrival: Moment | undefined, isAsked: boolean): void {
+    const { plan, diagram, isGeneral } = this.source;
     const { node: from, to } = sent;
     // A node's message to itself has no arrow. Its effect still has a note.
     if (from === to) return;
     const { weight, message } = this.messages.get(sent.id)!;
-    const { id, time } = arrival === undefined ? sent : this.eventOf(arrival);
+    const { id, time } = arrival ?? sent;
     const isPending = message!.fate === 'under way' || message!.fate === 'arrived';
     const fate = arrival !== undefined ? 'arrived' : isPending ? 'pending' : 'lost';
-    const isFirst =
-      sent.type === 'operation' || (sent.cause > 0 && this.eventOf(sent.cause).kind === 'command');
-    const isOnChain = isFirst || diagram.chain.includes(sent.id);
+    const isOnChain = isAsked || sent.type === 'operation' || diagram.chain.includes(sent.id);
     const priority = weight + Number(weight > 1 && fate === 'lost') + 2 * Number(isOnChain);
-    const remark = this.remarkOn(sent, message!.fate, arrival);
-    const label = `${labelOfMessage(sent, hasSlice)}${remark === '' ? '' : ` (${remark})`}`;
+    const remark = this.remarkOn(sent, message!.fate, arrival?.id);
+    const peer = arrival ? `from ${from}` : `to ${to}`;
+    const label = `${labelOfMessage(sent, isGeneral)} ${peer}${remark === '' ? '' : ` (${remark})`}`;
     const text = `${describeEvent(sent, plan)} at ${timeOf(sent.time, plan)}: ${label}`;
     const arrow = { from, to, label, fate } as const;
     this.found.set(id, { id, time, priority: Math.min(priority, 5), arrow, notes: [], text });
@@ -239,10 +241,10 @@ class StepFinder {
 
   private addDisruptions(): void {
     const { outages, ringChanges, faults } = this.source.diagram.disruptions;
-    // Beside a causal slice, faults that may not have touched it must not displace its messages.
-    const { hasSlice } = this.source;
+    // Faults that may not have touched a list of steps must not displace its messages.
+    const { isGeneral } = this.source;
     const isRelevant = ({ start, end }: Outage) =>
-      !hasSlice ||
+      !isGeneral ||
       start.kind !== 'paused' ||
       [...this.messages.values()].some(
         ({ message }) =>
@@ -258,14 +260,14 @@ class StepFinder {
     for (const event of changes.sort((a, b) => a.id - b.id)) {
       // Nodes that change in the same way at the same time share a row.
       const isAlike = ({ time, id }: Step) =>
-        time === event.time && this.eventOf(id).kind === event.kind;
+        time === event.time && changes.some((each) => each.id === id && each.kind === event.kind);
       this.addNote(event, PRIORITY.disruption, [...this.found.values()].find(isAlike));
     }
     for (const { text, start, end } of faults.slice(-DISRUPTIONS_MAX / 2)) {
-      const priority = hasSlice ? PRIORITY.note : PRIORITY.disruption;
+      const priority = isGeneral ? PRIORITY.note : PRIORITY.disruption;
       const add = (moment: typeof start, prefix: string) => {
-        const banner = { text: `${prefix}: ${text}`, tone: 'fault' } as const;
-        this.found.set(moment.id, { ...moment, priority, notes: [], banner, text });
+        const banner = `${prefix}: ${text}`;
+        this.found.set(moment.id, { ...moment, priority, notes: [], banner, look: 'fault', text });
       };
       add(start, 'Fault');
       if (end !== undefined && !this.found.has(end.id)) add(end, 'Ended');
@@ -276,28 +278,27 @@ class StepFinder {
   private addNote(event: SimulationEvent, priority: number, shared?: Step): void {
     const { id, time, node, cause } = event;
     if (node === undefined || !this.nodes.includes(node)) return;
-    const { plan, check } = this.source;
+    const { plan } = this.source;
     const steps = [...this.found.values()];
-    const known = steps.find(({ notes }) => notes.some((note) => note.event === id - 1));
+    const known = steps.find(({ notes }) => notes.some((note) => note.id === id));
     const arrow = this.found.get(this.arrivalBefore.get(cause) ?? cause);
     const isFree = arrow?.arrow?.to === node && arrow.notes.length === 0 && arrow.time === time;
     const free = isFree ? arrow : undefined;
     const text = describeEvent(event, plan);
-    const step = known ??
+    const step: Step = known ??
       this.found.get(id) ??
       shared ??
       free ?? { id, time, priority, notes: [], text };
     this.found.set(step.id, step);
     step.priority = Math.max(step.priority, priority);
     if (known !== undefined) return;
-    const tone = id === this.failure ? 'failure' : toneOf(event);
-    const isThrown = id === this.failure && check.name === 'exception';
-    const label = isThrown ? 'throws' : labelOfEvent(event, plan);
-    step.notes.push({ event: id - 1, node, label, tone, text });
+    if (id === this.failure) step.look = 'failure';
+    else if (['crashed', 'paused', 'stopped'].includes(event.kind)) step.look ??= 'fault';
+    step.notes.push({ id, node, label: labelOfEvent(event, plan) });
   }
 
   private eventOf(id: number): SimulationEvent {
-    return this.source.history.at(id - 1)!;
+    return this.source.events.get(id)!;
   }
 }
 
@@ -347,13 +348,9 @@ function mergeRepeats(steps: readonly Step[]): Step[] {
   return merged;
 }
 
-function bandsOf(
-  { disruptions }: Diagram,
-  steps: readonly Step[],
-  lanes: string[],
-): SequenceBand[] {
+function bandsOf({ disruptions }: Diagram, steps: readonly Step[]): Band[] {
   const rowOf = (id: number) => {
-    const own = steps.findIndex(({ notes }) => notes.some(({ event }) => event === id - 1));
+    const own = steps.findIndex(({ notes }) => notes.some((note) => note.id === id));
     const row = own >= 0 ? own : steps.findIndex((step) => step.id >= id);
     return row < 0 ? steps.length : row;
   };
@@ -361,20 +358,13 @@ function bandsOf(
     return { from: rowOf(start.id), to: rowOf(end?.id ?? Infinity) };
   };
   const bands = [
-    ...disruptions.faults.map(({ start, end }): SequenceBand => {
+    ...disruptions.faults.map(({ start, end }): Band => {
       return { kind: 'fault', ...rowsOf(start, end) };
     }),
-    ...disruptions.outages.flatMap(({ start, end }): SequenceBand[] => {
+    ...disruptions.outages.map(({ start, end }): Band => {
       const kind = start.kind === 'paused' ? 'paused' : 'down';
-      return lanes.includes(start.node!)
-        ? [{ kind, node: start.node!, ...rowsOf(start, end) }]
-        : [];
+      return { kind, node: start.node!, ...rowsOf(start, end) };
     }),
   ];
   return bands.filter(({ from, to }) => from < to);
-}
-
-/** Sorts clients (`c1`) before nodes (`n1`). */
-function byKindAndNumber(a: string, b: string): number {
-  return a.charCodeAt(0) - b.charCodeAt(0) || Number(a.slice(1)) - Number(b.slice(1));
 }

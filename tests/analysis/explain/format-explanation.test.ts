@@ -9,10 +9,15 @@ test('a variable replaces the flag, but not the same text in a key', () => {
   ]);
 });
 
-test('steps replace the causal chain, whatever their titles', () => {
+test('steps replace the causal chain', () => {
   const lines = [{ id: 7, time: 5, text: 'n1 crashed' }];
   const chain = { role: 'chain', title: 'A', lines } as const;
-  const steps = { role: 'steps', title: 'B', lines } as const;
+  const lists = { circumstances: [], changes: [], sent: [], effects: [], actions: [] };
+  const crash = { event: 7, lastEvent: 7, time: 5, node: 'n1', input: 'crash', distance: 0 };
+  const story = { headline: '', reads: [], steps: [{ ...lists, ...crash, isEssential: true }] };
   expect(formatExplanation([chain], {})).toEqual(['A:', '  tick 5     event 7      n1 crashed']);
-  expect(formatExplanation([steps, chain], {})).toEqual(['B:', '  tick 5   n1 crashed']);
+  expect(formatExplanation([{ role: 'steps', code: 'built-in', story }, chain], {})).toEqual([
+    'Steps, in the order in which they took effect:',
+    ' 1  tick 5  n1  crash',
+  ]);
 });

@@ -185,6 +185,6 @@ test('oneVersionPerRequest: shows the conflicting attempt and the earlier one', 
     /Other attempts: n2 began coordinating at [\d.]+ s \(event \d+\) and finished with outcome ok at/,
   );
   expect(text).toContain('n2: received the request at 8.543 s and applied it; its reply');
-  expect(text).toMatch(/Steps of client 1's put.*sent replicaRequest \{.*on its retry timer/);
+  expect(text).toMatch(/started the put .*sent replicaRequest \{.*c1 +timer \(retry\)/s);
   expect(text).toMatch(/Related events: \d+(, \d+)+\. Use --event ID for details\./);
 });

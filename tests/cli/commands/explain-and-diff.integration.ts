@@ -23,13 +23,13 @@ test('explain --svg draws the nodes, their events and the active faults', async 
   expect(here.list()).toEqual(['why.svg']);
   const svg = here.read('why.svg');
   const texts = [...svg.matchAll(/<text[^>]*>([^<]*)</g)].map(([, text]) => text);
-  for (const text of ['n1', 'n2', 'n3', '10.072 s', 'found', 'client received ok']) {
+  for (const text of ['n1', 'n2', 'n3', '10.072 s', 'reads &quot;v0&quot;']) {
     expect(texts).toContain(text);
   }
   expect(svg).toMatch(/latency of 300 ms from n1 to n2 and n3, .* step &quot;link at 9s&quot;/);
   // In flight: two updates and two read replies. Delivered: two read requests.
-  const count = (end: string) => svg.split(`url(#${end})`).length - 1;
-  expect([count('late'), count('arrived'), count('lost')]).toEqual([4, 2, 0]);
+  const count = (end: string) => svg.split(`class="${end}"`).length - 1;
+  expect([count('pending'), count('arrived'), count('lost')]).toEqual([4, 2, 0]);
 });
 
 test.each<[string, string[], RegExp]>([

@@ -55,7 +55,7 @@ describeInBrowser('the playground in a browser', () => {
 
   test('shows the failing step on the first screen, and wraps YAML between entries', async () => {
     await tab.page.setViewportSize({ width: 1366, height: 768 });
-    const { y, height } = (await tab.page.locator('.note.failure').boundingBox())!;
+    const { y, height } = (await tab.page.locator('.row.failure').boundingBox())!;
     expect(y + height).toBeLessThan(768);
     const boxOf = async (hasText: string) =>
       (await tab.page.locator('.unbroken', { hasText }).boundingBox())!;

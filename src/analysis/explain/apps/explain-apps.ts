@@ -1,12 +1,14 @@
 /** Explains an event of a user's program by its calls and the faults, without the cluster's messages. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { nodeName, parseAddress } from '../../../host/base/address';
+import { nodeName } from '../../../host/base/address';
 import { appMachines, type Scenario } from '../../../scenario/model/scenario';
-import { formatHeadline } from '../format/describe-event';
+import { describeEvent, formatHeadline } from '../format/describe-event';
 import { type TimedPlan, timeOf } from '../times';
 import type { Passes } from '../passes';
-import type { Explanation, StoryStep } from '../types';
+import { withSource } from '../story/format-source';
+import type { StoryStep } from '../story/types';
+import { type Explanation, headline } from '../types';
 import { relevanceTo } from './relevance';
 import { isFailure, selectSteps, describeSteps } from './story';
 import { StoryRecorder } from './story-recorder';
@@ -27,55 +29,46 @@ export function* explainAppEvent(
   const recorded = recorder.steps();
   const all = describeSteps(recorded, subject, plan);
   const conflict = subject.kind === 'appAsserted' && subject.conflict > 0 ? [subject.conflict] : [];
-  const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded)).map((step) => {
-    return { ...step, source: fileName(step.source) };
-  });
-  const programs = Object.fromEntries(
+  const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded));
+  const files = new Map(
     appMachines(scenario).map(({ address, app }) => [nodeName(address), fileName(app.run)]),
   );
-  const headline = recorder.isOver
-    ? formatHeadline(
-        'source' in subject ? { ...subject, source: fileName(subject.source) } : subject,
-        plan,
-      )
-    : describeStuck(subject, programs[subject.node!]!, plan);
+  const programs = [...files]
+    .flatMap(([name, file]) => (steps.some(({ node }) => node === name) ? `${name} runs ${file}` : []))
+    .join(', ');
+  const located = (locate: (source: string) => string) =>
+    'source' in subject ? { ...subject, source: locate(subject.source) } : subject;
+  const stuck = recorder.isOver ? undefined : describeStuck(subject, files.get(subject.node!)!, plan);
+  const story = {
+    headline: stuck ?? describeEvent(located(() => ''), plan),
+    source: all.find(({ event }) => event === id)?.source,
+    reads: [],
+    steps,
+    programs,
+  };
   const faults = recorder.isTruncated
     ? 'The oldest calls and faults are omitted.'
     : describeFaults(all, id, plan);
-  const { lifecycles } = recorder;
-  const placed = steps.filter(({ host }) => host !== '');
   return [
-    { role: 'headline', text: `${headline} ${faults}`.trimEnd() },
-    {
-      role: 'calls',
-      event: id,
-      programs,
-      steps,
-      outages: lifecycles.outagesSince(0),
-      tickMicros: plan.tickMicros,
-      nodes: [...new Set(placed.map(({ host }) => host))],
-      marks: placed.flatMap(({ time, host: node, role, command: text = role.toUpperCase() }) =>
-        role === 'note' || role === 'recovery' ? [] : { time, node, text, weight: 3 },
-      ),
-      stateAt: (node, time) => lifecycles.stateOf(parseAddress(node)!, time),
-    },
+    headline(stuck ? `${stuck}.` : formatHeadline(located(fileName), plan), faults),
+    { role: 'steps', code: 'apps', story },
   ];
 }
 
 function describeStuck({ node, time }: SimulationEvent, file: string, plan: TimedPlan): string {
-  return `${node} (${file}) had not finished when the run ended. It was last active at ${timeOf(time, plan)}.`;
+  return `${node} (${file}) had not finished when the run ended. It was last active at ${timeOf(time, plan)}`;
 }
 
 /** Lists the faults without calling them the cause, which only shrinking can establish. */
 function describeFaults(steps: readonly StoryStep[], id: number, plan: TimedPlan): string {
-  const faults = steps.filter((step) => step.role === 'fault' && step.id !== id);
+  const faults = steps.filter((step) => step.role === 'fault' && step.event !== id);
   if (faults.length === 0) return 'No fault came before that.';
   if (faults.length > NAMED_FAULTS_MAX)
     return `${faults.length} faults came before that; shrink removes those that do not matter.`;
   return faults
-    .map(({ time, host, text, source }) => {
-      const what = host === '' ? `a fault began: ${text}` : `${host} ${text}`;
-      return `At ${timeOf(time, plan)}, ${what}${source === '' ? '' : ` (${fileName(source)})`}.`;
+    .map(({ time, node, input, source }) => {
+      const what = node === '' ? `a fault began: ${input}` : `${node} ${input}`;
+      return `At ${timeOf(time, plan)}, ${withSource(what, source)}.`;
     })
     .join(' ');
 }

@@ -8,7 +8,6 @@ import {
 } from '../../../history/event';
 import type { EventSink, EventView, EventName } from '../../../host/base/events';
 import { APP_EVENT_KINDS } from '../../../scenario/model/app-events';
-import { Lifecycles } from '../../state/lifecycles';
 import { isAppEvent } from '../format/describe-app-event';
 
 /** One step of the report: a call and its reply, or any other event. */
@@ -28,7 +27,6 @@ export const RECOVERIES: EventName[] = ['started', 'clientStarted', 'resumed'];
 
 export class StoryRecorder implements EventSink {
   readonly kinds = [...APP_EVENT_KINDS, ...FAULT_EVENTS, ...RECOVERIES] as const;
-  readonly lifecycles = new Lifecycles();
   /** The event to explain. */
   subject: SimulationEvent | undefined;
   isOver = false;
@@ -45,7 +43,6 @@ export class StoryRecorder implements EventSink {
 
   on(view: EventView): void {
     if (this.isOver) return;
-    this.lifecycles.on(view);
     const event = toSimulationEvent(view);
     if (isAppEvent(event) && 'call' in event) this.onCallEvent(event);
     else if (view.id === this.id || this.isSignificant(event)) this.all.add({ event });

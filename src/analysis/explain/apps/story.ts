@@ -7,7 +7,7 @@ import { describeAction } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../times';
 import { faultTimeline } from '../../state/fault-timeline';
-import type { StoryStep } from '../types';
+import type { Source, StoryStep } from '../story/types';
 import { describeAppEvent, formatCall, isAppEvent, shorten } from '../format/describe-app-event';
 import type { Relevance } from './relevance';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
@@ -18,51 +18,66 @@ const FAULTS_MAX = 3;
 /** Steps that are farther than this from the failure and from every fault are omitted. */
 const DISTANCE_MAX = 3;
 
+/** An app has no `inspect()`, and the list does not follow its messages. */
+const PLAIN_STEP = {
+  circumstances: [],
+  changes: [],
+  sent: [],
+  effects: [],
+  actions: [],
+  isEssential: true,
+  distance: 0,
+};
+
+interface AppStep extends StoryStep {
+  /** Whether the step ends a fault. */
+  readonly isRecovery?: true;
+}
+
 /** Describes the recorded steps, oldest first, omitting unrelated assertions that held. */
 export function describeSteps(
   recorded: readonly RecordedStep[],
   subject: SimulationEvent,
   plan: TimedPlan,
-): StoryStep[] {
+): AppStep[] {
   const name = subject.kind === 'appAsserted' ? subject.name : undefined;
   return recorded
     .filter(({ event }) => event.kind !== 'appAsserted' || event.name === name || !event.holds)
     .map((step) => describeStep(step, plan));
 }
 
-function describeStep(
-  { event, call, reply, isReceived }: RecordedStep,
-  plan: TimedPlan,
-): StoryStep {
-  const { id, time, node: host = '' } = event;
-  const source = call?.source ?? ('source' in event ? event.source : '');
-  const step = { id, time, host, source };
+function describeStep(recorded: RecordedStep, plan: TimedPlan): AppStep {
+  const { event, call, reply, isReceived } = recorded;
+  const { id, time, node = '' } = event;
+  const source = parseSource(call?.source ?? ('source' in event ? event.source : ''));
+  const step = { ...PLAIN_STEP, event: id, lastEvent: id, time, node, source };
   if (call !== undefined && event.kind !== 'appInterrupted') {
-    const text = `${formatCall(call)}${call.resends === 0 ? '' : ' (resent)'}`;
+    const input = `${formatCall(call)}${call.resends === 0 ? '' : ' (resent)'}`;
     const result = reply && `${shorten(reply)}${isReceived ? '' : ' (not received)'}`;
-    return { ...step, role: 'call', command: call.command, text, result: result ?? 'no reply' };
+    const effects = [result ?? 'no reply'];
+    return { ...step, input, effects, actions: effects };
   }
   if (isAppEvent(event)) {
-    const role = isFailure(event) ? 'failure' : event.kind === 'appInterrupted' ? 'fault' : 'note';
-    return { ...step, role, text: describeAppEvent(event, plan, call && formatCall(call)) };
+    const fault = event.kind === 'appInterrupted' ? 'fault' : undefined;
+    const input = describeAppEvent(event, plan, call && formatCall(call));
+    return { ...step, role: isFailure(event) ? 'failure' : fault, input };
   }
-  if (event.kind !== 'changed') {
-    const text = describeAction(event, plan);
-    return {
-      ...step,
-      role: RECOVERIES.some((kind) => kind === event.kind) ? 'recovery' : 'fault',
-      text,
-    };
-  }
+  const change = (input: string, isRecovery: boolean): AppStep =>
+    isRecovery ? { ...step, input, isRecovery } : { ...step, input, role: 'fault' };
+  const isRecovery = RECOVERIES.some((kind) => kind === event.kind);
+  if (event.kind !== 'changed') return change(describeAction(event, plan), isRecovery);
   const stepOf = (name: string) => plan.faults.find((fault) => fault.id === name);
   const fault = stepOf(event.step);
   const healed = fault !== undefined && 'heal' in fault ? stepOf(fault.heal) : undefined;
   const text = (fault && describeFault(healed ?? fault, plan.tickMicros)) ?? event.text;
-  if (fault && hasEffect(fault, 'device') && faultTimeline([fault]).length === 0)
-    return { ...step, role: 'recovery', text };
-  return healed === undefined
-    ? { ...step, role: 'fault', text }
-    : { ...step, role: 'recovery', text: `ended: ${text}` };
+  if (healed) return change(`end of ${text}`, true);
+  return change(text, !!fault && hasEffect(fault, 'device') && faultTimeline([fault]).length === 0);
+}
+
+/** Events give a line as `file:line`, or as an empty string. */
+function parseSource(text: string): Source | undefined {
+  const colon = text.lastIndexOf(':');
+  return colon < 0 ? undefined : { file: text.slice(0, colon), line: Number(text.slice(colon + 1)) };
 }
 
 export function isFailure(event: SimulationEvent): boolean {
@@ -78,30 +93,30 @@ export function isFailure(event: SimulationEvent): boolean {
  * @param cited IDs of the subject and of the event that it conflicts with
  */
 export function selectSteps(
-  described: readonly StoryStep[],
+  described: readonly AppStep[],
   cited: readonly number[],
   { clues, polls }: Relevance,
 ): StoryStep[] {
-  const steps = described.filter(({ id }) => !polls.has(id));
+  const steps = described.filter(({ event }) => !polls.has(event));
   const indexes = steps.map((_, i) => i);
   const all = indexes.filter((i) => steps[i]!.role === 'fault');
-  const inApps = all.filter((i) => steps[i]!.host.startsWith('c'));
+  const inApps = all.filter((i) => steps[i]!.node.startsWith('c'));
   const faults = (all.length > 2 * FAULTS_MAX && inApps.length > 0 ? inApps : all).filter(
     (_, n, { length }) => n < FAULTS_MAX || n >= length - FAULTS_MAX,
   );
   const recoveries = faults.flatMap((fault) => {
-    const { host } = steps[fault]!;
+    const { node } = steps[fault]!;
     const end = steps.findIndex(
-      (step, i) => i > fault && step.role === 'recovery' && step.host === host,
+      (step, i) => i > fault && step.isRecovery && step.node === node,
     );
     return end < 0 ? [] : end;
   });
-  const ends = cited.map((id) => steps.findLastIndex((step) => step.id <= id));
+  const ends = cited.map((id) => steps.findLastIndex((step) => step.event <= id));
   const nearest = (i: number, anchors: readonly number[]) =>
     Math.min(...anchors.map((anchor) => Math.abs(i - anchor)));
   // Halving the distance shows twice as many steps around the failure as around a fault.
   const distanceOf = (i: number) =>
-    clues.includes(steps[i]!.id)
+    clues.includes(steps[i]!.event)
       ? 0
       : Math.min(nearest(i, ends) / 2, nearest(i, [...faults, ...recoveries]));
   const nearby = indexes

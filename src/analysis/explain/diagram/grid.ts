@@ -1,4 +1,4 @@
-/** Arranges the most relevant marks in a grid of hosts and ticks, for text and SVG diagrams. */
+/** Arranges the most relevant marks in a grid of hosts and ticks, for a text diagram. */
 
 import type { DiagramMark, Drawing } from './model';
 import { timeOf } from '../times';
@@ -13,8 +13,6 @@ const NODES_MAX = 8;
 export interface Grid {
   /** The nodes to show as columns, sorted by node number. */
   readonly nodes: readonly string[];
-  /** All diagram entries on the selected nodes, without duplicates. */
-  readonly marks: readonly DiagramMark[];
   /** The heading of the time column. */
   readonly unit: 'tick' | 'time';
   readonly rows: readonly Row[];
@@ -46,7 +44,7 @@ export function gridOf(
   });
   const omitted = new Set(shown.map(({ time }) => time)).size - rows.length;
   const unit = tickMicros === undefined ? 'tick' : 'time';
-  return { nodes: columns, marks: shown, unit, rows, omitted };
+  return { nodes: columns, unit, rows, omitted };
 }
 
 /** Removes duplicate diagram entries, keeping the one with the highest priority. */

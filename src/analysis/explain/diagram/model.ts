@@ -1,7 +1,4 @@
-/**
- * The model of a space-time diagram. Explainers produce marks, and three renderers draw them:
- * `text.ts`, `cli/charts/message-diagram.ts` (SVG) and `page/worker/sequence.ts` (HTML).
- */
+/** The model of a space-time diagram. Explainers produce marks, which are drawn as text or as SVG. */
 
 import type { TickLength } from '../times';
 import type { TrackedMessage } from '../trace/message-tracker';
@@ -10,11 +7,10 @@ import type { HostState } from '../../state/lifecycles';
 export interface Notation {
   /** The abbreviation in a text diagram. */
   readonly symbol: string;
-  /** The label in an SVG or HTML diagram. */
+  /** The label in an SVG diagram. */
   readonly words: string;
   /** An example for the legend, without its leading symbol. */
   readonly legend?: string;
-  readonly isFault?: true;
 }
 
 const NOTATIONS = {
@@ -29,10 +25,10 @@ const NOTATIONS = {
   result: { symbol: '=', words: 'client received', legend: 'ok result returned to the client' },
   hint: { symbol: '~', words: 'hint for', legend: '3 hint for n3' },
   timer: { symbol: '*', words: 'timer', legend: ' timer fired' },
-  cut: { symbol: 'CUT', words: 'partitioned', isFault: true },
-  changed: { symbol: 'CHANGED', words: 'fault step', isFault: true },
-  crashed: { symbol: 'CRASH', words: 'crashes', isFault: true },
-  paused: { symbol: 'PAUSE', words: 'pauses', isFault: true },
+  cut: { symbol: 'CUT', words: 'partitioned' },
+  changed: { symbol: 'CHANGED', words: 'fault step' },
+  crashed: { symbol: 'CRASH', words: 'crashes' },
+  paused: { symbol: 'PAUSE', words: 'pauses' },
   resumed: { symbol: 'RESUME', words: 'resumes' },
   started: { symbol: 'START', words: 'starts' },
   stopped: { symbol: 'LEFT', words: 'leaves' },

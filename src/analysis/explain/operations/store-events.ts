@@ -28,7 +28,7 @@ export class StoreEventLog {
   report(
     since: number,
     context: ExplainContext,
-  ): Required<Omit<EventAnalysis, 'why' | 'start' | 'slice'>> {
+  ): Required<Omit<EventAnalysis, 'why' | 'start' | 'steps'>> {
     const all = [...this.byName].flatMap(([name, kept]) => kept.map((event) => ({ name, event })));
     const latest = all.filter(({ event }) => event.time >= since);
     const events = latest.map(({ event }) => event).sort((a, b) => a.id - b.id);

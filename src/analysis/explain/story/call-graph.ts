@@ -40,8 +40,8 @@ export class CallGraph {
   private readonly tracker = new MessageTracker(Infinity);
   private readonly messages = new Map<number, Message>();
 
-  /** @param anchors event IDs; more can be added during the replay */
-  constructor(readonly anchors: number[]) {}
+  /** @param anchors event IDs */
+  constructor(private readonly anchors: readonly number[]) {}
 
   on(view: EventView, sendOrder: () => number): void {
     const { id, kind, cause, node, data } = view;

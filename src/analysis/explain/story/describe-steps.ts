@@ -1,31 +1,36 @@
 /** Describes handler calls in the terms of the user's code, without the fields that ringsim adds. */
 
 import type { SimulationEvent } from '../../../history/event';
+import { isSegmentKind } from '../../../host/base/segment';
+import { formatSite } from '../../../runtime/process-types';
 import { REPLY_SUFFIX } from '../../../plugins/running/async-api';
 import { describeAction, describeResult, quoteValue } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import { formatMessage, formatValue } from '../format/message-fields';
 import type { Change } from '../format/state-diff';
 import type { Call, CallGraph, Message } from './call-graph';
-import type { TimedPlan } from '../times';
+import type { ExplainContext } from '../types';
 import { stepOf } from '../../state/fault-steps';
-import { isFault } from './select-calls';
-import type { SourceFinder } from './source-finder';
-import type { StoryStep } from './types';
+import { actionsOf, circumstancesOf } from './describe-details';
+import { isFault, type Selection } from './select-calls';
+import type { CallRecord } from './call-record';
+import type { Source, StoryStep } from './types';
 
 /** These only open, maintain or close a connection. */
 const HANDSHAKE = /^tcp (connect|accept|window|probe|alive|end)$/;
 /** The history adds this to a message whose name is also that of a built-in one. */
 export const QUALIFIER = /^(store|protocol)\./;
 
-export interface StepContext extends TimedPlan {
+export interface StepContext extends ExplainContext {
+  readonly isBuiltIn: boolean;
   readonly graph: CallGraph;
-  readonly finder: SourceFinder;
+  readonly records: ReadonlyMap<Call | undefined, CallRecord>;
   readonly changesOf: (call: Call) => Change[];
 }
 
-export function describeSteps(selected: Map<Call, number>, context: StepContext): StoryStep[] {
-  const { graph, finder, changesOf } = context;
+export function describeSteps(selection: Selection, context: StepContext): StoryStep[] {
+  const { distances: selected, essential } = selection;
+  const { graph, records, changesOf } = context;
   // A handshake continues the step that began it.
   const ownerOf = (call: Call): Call =>
     call.input && HANDSHAKE.test(call.input.type) && changesOf(call).length === 0
@@ -39,28 +44,47 @@ export function describeSteps(selected: Map<Call, number>, context: StepContext)
   return shown.map((call) => {
     const { trigger, input, effects } = call;
     const cause = input ? shown.indexOf(ownerOf(input.sender)) : -1;
-    const sent = graph.calls
-      .flatMap((each) => (each === call || ownerOf(each) === call ? each.outputs : []))
+    const parts = graph.calls.filter((each) => each === call || ownerOf(each) === call);
+    const sent = parts
+      .flatMap(({ outputs }) => outputs)
       .filter(({ from, type }) => from === trigger.node && !HANDSHAKE.test(type));
+    // The fields of a built-in message are long, and the step that sent it shows them.
+    const describe = context.isBuiltIn && cause >= 0 ? nameOf : contentOf;
+    const remarks = records.get(call)?.remarks ?? [];
+    const actions = parts.flatMap((each) =>
+      each.trigger.node === trigger.node ? actionsOf(each, graph, context) : [],
+    );
     return {
       event: trigger.id,
       lastEvent: (effects.at(-1) ?? trigger).id,
       time: trigger.time,
       node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
-      input: input ? `${contentOf(input)} from ${input.from}` : describeTrigger(call, context),
-      isFault: isFault(trigger),
-      isTimer: trigger.kind === 'timer',
+      input: input ? `${describe(input)} from ${input.from}` : describeTrigger(call, context),
+      circumstances: circumstancesOf(call, shown, context),
+      role: isFault(trigger) ? 'fault' : trigger.kind === 'timer' ? 'timer' : undefined,
       cause: cause < 0 ? undefined : cause,
-      source: finder.sourceOf(call),
+      source: sourceOf(call, records),
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
       effects: [
         ...new Set(effects.flatMap((each) => describeEffect(each, context))),
-        ...(finder.remarks.get(call) ?? []),
+        ...remarks,
       ],
+      actions: [...actions, ...remarks],
+      isEssential: essential.has(call) || context.scenario.schedule !== undefined,
       distance: selected.get(call)!,
     };
   });
+}
+
+/** A helper that several lines call, such as `save`, says less than its caller. */
+function sourceOf(call: Call, records: StepContext['records']): Source | undefined {
+  const { source, caller } = records.get(call) ?? {};
+  const isShared = [...records.values()].some(
+    (other) =>
+      other.caller && other.caller !== caller && formatSite(other.source) === formatSite(source),
+  );
+  return caller && isShared ? { file: caller.file, line: caller.line } : source;
 }
 
 function nameOf({ type, fields }: Message): string {
@@ -88,7 +112,10 @@ function describeRequest({ operation, key, value }: Record<string, unknown>): st
 function describeTrigger(call: Call, context: StepContext): string {
   const { trigger } = call;
   const { kind } = trigger;
-  if (kind === 'timer') return context.finder.abandoned.get(call) ?? 'timer';
+  if (kind === 'timer') return context.records.get(call)?.abandoned ?? 'timer';
+  // Only a machine's TCP sends a message outside a handler.
+  if (kind === 'sent' && isSegmentKind(trigger.type))
+    return `${call.outputs[0]!.type}, because its process was down`;
   if (kind === 'acted') return `action ${trigger.name}(${trigger.value})`;
   if (kind === 'command' && 'operation' in trigger) return describeRequest({ ...trigger });
   if (kind === 'changed') {

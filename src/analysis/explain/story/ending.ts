@@ -1,13 +1,14 @@
 /** Finds where a story ends: the failing event, the states there, and the events that produced them. */
 
 import { sourceOfError } from '../../../common/failure-site';
+import type { EventView } from '../../../host/base/events';
 import { isConvergenceCheck } from '../../../scenario/model/check-traits';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Passes } from '../passes';
 import { watchChanges } from './state-changes';
 import { findViolationEnd } from '../violation-end';
 import { PropertyReader } from './property-reader';
-import type { Selection } from './select-calls';
+import type { Targets } from './select-calls';
 import { anchorsOf, isLiveness, StuckWatcher } from './stuck';
 import type { Failure, Read, Story } from './types';
 
@@ -16,7 +17,7 @@ const ANCHORS_MAX = 12;
 /** Only this many of the latest changes are compared with what a property read. */
 const WRITES_MAX = 200;
 
-export interface Ending extends Omit<Story, 'steps'>, Selection {
+export interface Ending extends Omit<Story, 'steps'>, Targets {
   /** ID of the last event that counts, or Infinity for the end of the run. */
   readonly last: number;
   /** The number of events in the run, or Infinity if it was not replayed. */
@@ -24,11 +25,11 @@ export interface Ending extends Omit<Story, 'steps'>, Selection {
 }
 
 export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending> {
-  const { check, reason, thrown } = failure;
+  const { check, reason, thrown, isBuiltIn = false } = failure;
   const isProperty = PROPERTIES.includes(check);
   const cited = failure.evidence.slice(0, isProperty ? 1 : undefined);
   const isAtEnd = isConvergenceCheck(check) || cited.length === 0;
-  let last = isAtEnd ? Infinity : Math.max(...cited);
+  let last = failure.last ?? (isAtEnd ? Infinity : Math.max(...cited));
   if (check === 'eventually' && cited.length > 0) last = yield* findViolationEnd(cited[0]!);
 
   const watcher = isLiveness(check) ? new StuckWatcher(scenario, last) : undefined;
@@ -55,7 +56,7 @@ export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending
   const seen = writesSeen(writes, leaves);
   // An eventual property is cited when it first was false, which says nothing about why it stayed so.
   const causes = [
-    ...(check === 'eventually' ? [] : cited),
+    ...(check === 'eventually' || reader.event?.kind === 'propertyChanged' ? [] : cited),
     ...lastOfFields(seen.length > 0 ? seen : writes),
   ];
   const anchors = [...causes.slice(0, ANCHORS_MAX), ...active];
@@ -65,7 +66,10 @@ export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending
     : seen.map(([, id]) => id);
   const headline = headlineOf(reader.event) ?? reason;
   const eventCount = run?.counts.events ?? Infinity;
-  const isShallow = stuck !== undefined || failure.isExact === true;
+  const isShallow = stuck !== undefined || failure.isExact === true || isBuiltIn;
+  // The states say what led to a failure. Without them, related events are the best guess.
+  const subjects = seen.length > 0 || stuck || failure.isExact ? [] : cited;
+  const mayBeRead = subjects.length > 0 && !isProperty && scenario.cluster.store !== undefined;
   return {
     headline,
     source,
@@ -76,8 +80,27 @@ export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending
     anchors,
     near: near.slice(0, ANCHORS_MAX),
     idle,
+    subjects,
+    origin: mayBeRead ? yield* findOrigin(subjects[0]!) : [],
     isShallow,
+    isBuiltIn,
   };
+}
+
+/** If an event ends a read, returns the start of the latest write of the value that it returned. */
+function* findOrigin(read: number): Passes<number[]> {
+  const writes = new Map<string, number>();
+  let origin: number | undefined;
+  let seen = 0;
+  const on = ({ id, kind, data }: EventView<'invoked' | 'completed' | 'answered'>) => {
+    const entry = JSON.stringify([data.key, data.value]);
+    const isRead = data.operation === 'read';
+    if ((seen = id) === read && isRead) origin = writes.get(entry);
+    else if (kind === 'invoked' && !isRead) writes.set(entry, id);
+  };
+  const kinds = ['invoked', 'completed', 'answered'] as const;
+  yield { sinks: [{ kinds, on }], isEnough: () => seen >= read };
+  return origin === undefined ? [] : [origin];
 }
 
 /** The path of a part of a state, and the ID of the event that last changed it. */

@@ -6,7 +6,7 @@ import { wordsOf, wrapWords } from '../../../common/word-wrap';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { abridge } from '../format/abridge';
 import { formatChange } from '../format/state-diff';
-import { timeOf } from '../times';
+import { type TickLength, timeOf } from '../times';
 import { WIDTH, wrapLine } from '../../wrap-line';
 import { formatSource, withSource } from './format-source';
 import { formatStuck } from './stuck-text';
@@ -16,9 +16,15 @@ const ITEMS_MAX = 5;
 const READS_MAX = 3;
 const HEAD_LINES_MAX = 6;
 const INPUT_COLUMN_MAX = 24;
+/** Wider columns would leave no room for the outcome. */
+const INPUT_AND_SOURCE_MAX = 46;
 const INPUT_MAX = 90;
 /** A liveness failure describes fewer nodes if its steps would otherwise get fewer lines. */
 const STEP_LINES = 10;
+/** Beyond this many steps, `explain` shows only the essential ones. */
+const EXPLAINED_STEPS = 30;
+const ACTIONS_MAX = 9;
+const MARKS = { fault: '!', failure: 'X', timer: ' ' };
 
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
@@ -33,27 +39,60 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   });
   const tail = tails.find((end) => head.length + STEP_LINES + end.length <= linesMax) ?? tails[2]!;
   if (steps.length === 0) return [...head, ...tail];
+  const hasTimes = needsTimes(steps, scenario);
+  for (const nearest = byRelevance(story); ; nearest.pop()) {
+    const rows = formatSteps(steps, nearest, (step) => ({
+      time: hasTimes ? timeOf(step.time, scenario) : '',
+      input: shorten(step.input),
+      outcome: outcomeOf(step),
+    }));
+    const lines = [...head, '', ...rows, ...tail];
+    if (lines.length <= linesMax || nearest.length === 1) return lines;
+  }
+}
+
+/** Renders the steps for `explain`: more of them, with all their details and the same numbers. */
+export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
+  const { reads, steps, stuck, programs } = story;
+  const shown = byRelevance(story).filter((step, i) => i < EXPLAINED_STEPS || step.isEssential);
+  const rows = formatSteps(steps, shown, ({ time, role, input, circumstances, ...step }) => ({
+    mark: role && MARKS[role],
+    time: timeOf(time, ticks),
+    input: circumstances.length === 0 ? input : `${input} (${circumstances.join('; ')})`,
+    outcome: [step.changes.map(formatChange), step.actions]
+      .flatMap((facts) => abridge(facts, ACTIONS_MAX))
+      .join('; '),
+  }));
+  const legend = (['fault', 'failure'] as const).flatMap((role) =>
+    shown.some((step) => step.role === role) ? `${MARKS[role]} marks a ${role}.` : [],
+  );
+  const notes = [
+    [...(programs ? [`${programs}.`] : []), ...legend].join(' '),
+    ...reads.map((read) => formatRead(read, 'The property')),
+  ].filter((line) => line !== '');
+  const tail = [...notes, ...(stuck ? ['', ...formatStuck(stuck, ticks)] : [])];
+  return [
+    ...(rows.length > 0 ? ['Steps, in the order in which they took effect:', ...rows] : []),
+    ...tail.map(escapeControlCharacters).flatMap(wrapLine),
+  ];
+}
+
+/** Returns the steps, starting with those that led to the failure most directly. */
+function byRelevance({ steps, stuck }: Story): StoryStep[] {
   const isSuspect = ({ node }: StoryStep) => Number(node === stuck?.nodes[0]?.node);
   const hasEffect = (step: StoryStep) => Number(step.changes.length + step.effects.length > 0);
-  const nearest = steps.toSorted(
+  return steps.toSorted(
     (a, b) =>
       a.distance - b.distance ||
       isSuspect(b) - isSuspect(a) ||
       hasEffect(b) - hasEffect(a) ||
       b.event - a.event,
   );
-  for (; ; nearest.pop()) {
-    const omitted = steps.length - nearest.length;
-    const note = `Left out ${pluralize(omitted, 'less direct step')}; the viewer shows them all.`;
-    const rows = formatSteps(steps, new Set(nearest), scenario);
-    const lines = [...head, '', ...rows, ...(omitted > 0 ? [note] : []), ...tail];
-    if (lines.length <= linesMax || nearest.length === 1) return lines;
-  }
 }
 
-export function formatRead({ path, values }: Read): string {
+export function formatRead({ path, values }: Read, subject = 'It'): string {
   const all = Object.entries(values).map(([node, value]) => `${node} ${value}`);
-  return `It read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
+  return `${subject} read ${path}: ${abridge(all, 2 * ITEMS_MAX).join(', ')}.`;
 }
 
 /** Lists what a step did. A reply is left out if there is more to say. */
@@ -69,41 +108,58 @@ export function outcomeOf({ changes, effects, sent }: StoryStep): string {
   return [...facts, ...abridge(messages, ITEMS_MAX)].join('; ');
 }
 
-function formatSteps(all: readonly StoryStep[], shown: Set<StoryStep>, scenario: Scenario) {
-  const hasTimes = needsTimes(all, scenario);
-  const rows = [...shown]
-    .sort((a, b) => a.event - b.event)
-    .map((step) => ({
+interface Cells extends Record<'time' | 'input' | 'outcome', string> {
+  readonly mark?: string | undefined;
+}
+
+/** Formats some of the steps as a table. Each is numbered by its place among all of them. */
+function formatSteps(
+  all: readonly StoryStep[],
+  shown: readonly StoryStep[],
+  cellsOf: (step: StoryStep) => Cells,
+): string[] {
+  const steps = all.filter((step) => shown.includes(step));
+  const rows = steps.map((step) => {
+    const { mark = ' ', time, input, outcome } = cellsOf(step);
+    return {
+      mark,
       number: String(all.indexOf(step) + 1),
-      time: hasTimes ? timeOf(step.time, scenario) : '',
+      time,
       node: step.node,
       source: escapeControlCharacters(formatSource(step.source)),
-      input: escapeControlCharacters(shorten(step.input)),
-      outcome: escapeControlCharacters(outcomeOf(step)),
-    }));
+      input: escapeControlCharacters(input),
+      outcome: escapeControlCharacters(outcome),
+    };
+  });
   type Column = keyof (typeof rows)[number];
   const widthOf = (column: Column) => Math.max(...rows.map((row) => row[column].length));
-  const isNarrow = widthOf('input') <= INPUT_COLUMN_MAX;
-  return rows.flatMap((row) => {
+  const [input, source] = [widthOf('input'), widthOf('source')];
+  const isNarrow = input <= INPUT_COLUMN_MAX && input + source <= INPUT_AND_SOURCE_MAX;
+  const table = rows.flatMap((row, i) => {
     const left = (column: Column) => row[column].padEnd(widthOf(column));
     const right = (column: Column) => row[column].padStart(widthOf(column));
     const cells = [right('number'), right('time'), left('node'), isNarrow ? left('input') : ''];
-    const head = ` ${[...cells, left('source')].filter((cell) => cell !== '').join('  ')}  `;
+    const head = `${row.mark}${[...cells, left('source')].filter((cell) => cell !== '').join('  ')}  `;
     const text = isNarrow ? row.outcome : row.input + (row.outcome && ` ⇒ ${row.outcome}`);
     const indent = ' '.repeat(Math.min(head.length + 2, WIDTH / 2));
     const [first, ...rest] = text
       .split(/(?<=[;\u21d2] )/)
       .flatMap((phrase) => (head.length + 2 + phrase.length > WIDTH ? wordsOf(phrase) : phrase));
     const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
-    return lines.map((line) => line.trimEnd());
+    const { omitted = 0 } = steps[i]!;
+    const gap = omitted > 0 ? [` ... ${pluralize(omitted, 'step')} omitted`] : [];
+    return [...gap, ...lines.map((line) => line.trimEnd())];
   });
+  const left = all.length - steps.length;
+  const note = `Left out ${pluralize(left, 'less direct step')}; the viewer shows them all.`;
+  return left > 0 ? [...table, note] : table;
 }
 
 /** The times of a schedule matter only if it waits or ends, or if a timer overtakes a message. */
 function needsTimes(steps: readonly StoryStep[], { schedule }: Scenario): boolean {
   if (schedule === undefined || schedule.until !== undefined) return true;
   const isOvertaken = ({ cause }: StoryStep, index: number) =>
-    cause !== undefined && steps.slice(cause + 1, index).some(({ isTimer }) => isTimer);
+    cause !== undefined && steps.slice(cause + 1, index).some(({ role }) => role === 'timer');
   return schedule.steps.some((step) => 'waitTicks' in step) || steps.some(isOvertaken);
 }
 

@@ -4,38 +4,47 @@ import { isMessageName } from '../../../host/base/segment';
 import { REPLY_SUFFIX } from '../../../plugins/running/async-api';
 import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
 import type { Call, CallGraph } from './call-graph';
-import { settersOf, threadOf } from './threads';
+import { settersOf, type Thread, threadOf, threadsAround } from './threads';
 
 const STEPS_MAX = 100;
 /** What each kind of dependency adds to the distance of a step. Only a message is a certain cause. */
-const DISTANCE = { message: 1, fault: 2, reply: 2, timer: 3, state: 3, schedule: 20 };
+const DISTANCE = { message: 1, fault: 2, reply: 2, timer: 3, state: 3, context: 10, schedule: 20 };
 const FAULTS = ['crashed', 'stopped', 'paused', 'resumed', 'changed'];
 
 export function isFault(event: { readonly kind: string; readonly boot?: number }): boolean {
   return FAULTS.includes(event.kind) || (event.kind === 'started' && event.boot !== 1);
 }
 
-export interface Selection {
+export interface Targets {
   /** The events whose calls are selected with their causes. */
   readonly anchors: readonly number[];
   /** The same, for events that led to the failure less directly. */
   readonly near: readonly number[];
   /** The events whose calls are selected without their causes. */
   readonly idle: readonly number[];
+  /** The events whose threads are added for context, and the write behind the first, if it is a read. */
+  readonly subjects: readonly number[];
+  readonly origin: readonly number[];
+  readonly isBuiltIn: boolean;
   /** Whether only near causes matter, as when a node repeated rounds that went well until it got stuck. */
   readonly isShallow: boolean;
 }
 
-/**
- * Returns the distance of each call, oldest call first.
- * @param hasChanged whether a call changed the state of its node
- */
+export interface Selection {
+  /** The distance of each call, oldest call first. */
+  readonly distances: ReadonlyMap<Call, number>;
+  /** The nearest calls, and those of the threads. */
+  readonly essential: ReadonlySet<Call>;
+  readonly threads: readonly Thread[];
+}
+
+/** @param hasChanged whether a call changed the state of its node */
 export function selectCalls(
   graph: CallGraph,
-  { anchors, near, idle, isShallow }: Selection,
+  { anchors, near, idle, subjects, origin, isShallow, isBuiltIn }: Targets,
   hasChanged: (call: Call) => boolean,
   { schedule, cluster }: Scenario,
-): Map<Call, number> {
+): Selection {
   const queue: Call[][] = [];
   const add = (calls: readonly (Call | undefined)[], distance: number) =>
     (queue[distance] ??= []).push(...calls.filter((call) => call !== undefined));
@@ -62,11 +71,14 @@ export function selectCalls(
     add([call], (hasChanged(call) ? DISTANCE.message : DISTANCE.fault) + (age >> 1));
   // A schedule does not choose the messages of a built-in protocol.
   const kinds = pluginMessagesOf(cluster);
-  const chosen = calls.filter(
-    ({ input }) =>
-      input && input.sentAt <= (schedule?.until ?? Infinity) && isMessageName(input.type, kinds),
-  );
-  if (schedule !== undefined) add(chosen.reverse(), DISTANCE.schedule);
+  const isChosen = ({ trigger, input, setter, effects }: Call) => {
+    if (!schedule || (input?.sentAt ?? trigger.time) > (schedule.until ?? Infinity)) return false;
+    if (input) return isMessageName(input.type, kinds);
+    const isWoken = schedule.pause === true && setter !== undefined && effects.length > 0;
+    const isAsked = trigger.kind === 'acted' || 'operation' in trigger;
+    return trigger.time >= schedule.from && (isWoken || isAsked);
+  };
+  add(calls.filter(isChosen).reverse(), DISTANCE.schedule);
   const found = new Map<Call, number>();
   for (let distance = 0; distance < queue.length; distance++)
     for (const call of queue[distance] ?? []) {
@@ -89,7 +101,16 @@ export function selectCalls(
     }
   for (const call of idle.flatMap((id) => graph.callOf.get(id) ?? []))
     found.set(call, Math.min(found.get(call) ?? Infinity, DISTANCE.message));
-  return new Map([...found].sort(([a], [b]) => a.trigger.id - b.trigger.id));
+  const threads = threadsAround(subjects, origin, graph, cluster.customStore !== undefined);
+  const context = threads.flatMap((thread) => [...thread.calls.keys()]);
+  const essential = new Set([...context, ...settersOf(context)]);
+  for (const call of essential) if (!found.has(call)) found.set(call, DISTANCE.context);
+  const reach = isBuiltIn ? DISTANCE.message : DISTANCE.state;
+  for (const [call, distance] of found) if (distance <= reach) essential.add(call);
+  // The rest of a built-in node's work is routine.
+  const kept = [...found].filter(([call]) => !isBuiltIn || essential.has(call));
+  const distances = new Map(kept.sort(([a], [b]) => a.trigger.id - b.trigger.id));
+  return { distances, essential, threads };
 }
 
 function repliesTo({ outputs }: Call): Call[] {

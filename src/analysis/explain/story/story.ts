@@ -7,19 +7,26 @@ import { traitsOfCheck } from '../../../scenario/model/check-traits';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { consoleOutput } from '../../../simulation/leak-guard';
-import { RunChecks } from '../../checks/run-checks';
-import { explainVerdict } from '../explain-check';
+import { contextOf } from '../explanation';
 import type { Change } from '../format/state-diff';
-import type { Passes, PassResult } from '../passes';
+import type { Passes } from '../passes';
+import { EventTrace } from '../trace/event-trace';
+import type { Steps } from '../types';
 import { type Call, CallGraph } from './call-graph';
-import { watchChanges } from './state-changes';
-import { sectionOf } from '../types';
+import { CallRecorder } from './call-recorder';
 import { describeSteps, type StepContext } from './describe-steps';
-import { type Ending, findEnding, PROPERTIES } from './ending';
-import { isFault, selectCalls } from './select-calls';
-import { SourceFinder } from './source-finder';
+import { type Ending, findEnding } from './ending';
+import { isFault, selectCalls, type Selection } from './select-calls';
+import { watchChanges } from './state-changes';
 import { withSources } from './stuck';
 import type { Failure, Story } from './types';
+
+/** A story as a section of an explanation, with the calls from which it was made. */
+export interface Telling {
+  readonly section: Steps;
+  readonly graph: CallGraph;
+  readonly selection: Selection;
+}
 
 /** @param event ID of the event whose handler threw */
 export function crashOf({ message, cause: thrown }: Error, event: number): Failure {
@@ -34,64 +41,51 @@ export function hasStory({ cluster }: Scenario, check: string): boolean {
   return isOfStore ? cluster.customStore !== undefined : pluginsIn(cluster).length > 0;
 }
 
-/** Returns undefined unless a check of that name fails. */
-export function* storyOfCheck(scenario: Scenario, check: string): Passes<Story | undefined> {
-  const checks = new RunChecks(scenario);
-  const run = yield { sinks: checks.sinks, isEnough: () => false };
-  const { verdicts, expected } = checks.finish(run);
-  const all = [...expected, ...verdicts.map((verdict) => ({ verdict, expectation: undefined }))];
-  const failed = all.find(({ verdict }) => verdict.check === check && verdict.verdict === 'fail');
-  if (failed === undefined) return undefined;
-  const story = yield* storyOf(scenario, failed.verdict);
-  if (PROPERTIES.includes(check)) return story;
-  if (failed.expectation?.check === 'assertion')
-    return { ...story, headline: `The assertion failed (${failed.expectation.source})` };
-  // The explainer of a built-in check knows what it expected. Its first sentence repeats the event.
-  const passes = explainVerdict(scenario, failed.verdict, failed.expectation, run.counts.events);
-  let pass = passes.next();
-  while (pass.done !== true) pass = passes.next({ ...(yield pass.value), omitsIds: true });
-  const [, why] = /\. (.+)\.$/.exec(sectionOf(pass.value, 'headline')?.text ?? '') ?? [];
-  return why === undefined ? story : { ...story, headline: `${story.headline}. ${why}` };
+export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
+  return (yield* tell(scenario, failure)).section.story;
 }
 
-/** Each pass needs a live run, and must tolerate an exception that ends it. */
-export function* storyOf(scenario: Scenario, failure: Failure): Passes<Story> {
+/** For a plug-in, each pass needs a live run, and must tolerate an exception that ends it. */
+export function* tell(scenario: Scenario, failure: Failure): Passes<Telling> {
   const ending = yield* findEnding(scenario, failure);
-  const { headline, source, reads, stuck, last } = ending;
-  const { graph, changesOf, plan } = yield* recordCalls(scenario, ending);
-  const hasChanged = (call: Call) => changesOf(call).length > 0;
-  const selected = selectCalls(graph, ending, hasChanged, scenario);
+  const { headline, source, reads, stuck, last, isBuiltIn } = ending;
+  const context = yield* recordCalls(scenario, ending);
+  const { graph, changesOf } = context;
+  const selection = selectCalls(graph, ending, (call) => changesOf(call).length > 0, scenario);
 
   const exact = failure.isExact
     ? failure.evidence.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
     : [];
-  const finder = new SourceFinder(graph, selected.keys(), exact);
-  consoleOutput.listener = finder.onPrint;
-  yield { sinks: [finder], isEnough: () => finder.isDone };
-  consoleOutput.listener = undefined;
-
-  const { tickMicros } = scenario;
-  const context = { ...plan, tickMicros, omitsIds: true, graph, changesOf, finder };
-  // The finder sees only lines that complete.
-  const steps = describeSteps(selected, context).map((step) =>
+  const recorder = new CallRecorder(graph, [...selection.distances.keys()], exact);
+  if (!isBuiltIn) {
+    consoleOutput.listener = recorder.onPrint;
+    yield { sinks: [recorder], isEnough: () => recorder.isDone };
+    consoleOutput.listener = undefined;
+  }
+  // The recorder sees only lines that complete.
+  const steps = describeSteps(selection, { ...context, records: recorder.records }).map((step) =>
     failure.thrown !== undefined && source && step.event === last ? { ...step, source } : step,
   );
-  return { headline, source, reads, steps, stuck: stuck && withSources(stuck, steps) };
+  const story = { headline, source, reads, steps, stuck: stuck && withSources(stuck, steps) };
+  const code = isBuiltIn ? 'built-in' : 'plug-in';
+  return { section: { role: 'steps', code, story }, graph, selection };
 }
-
-type RecordedCalls = Pick<StepContext, 'graph' | 'changesOf'> & Pick<PassResult, 'plan'>;
 
 /** Records the faults, and the handler calls near the ending's events with the changes they made. */
 function* recordCalls(
   scenario: Scenario,
-  { anchors, near, idle, last, eventCount }: Ending,
-): Passes<RecordedCalls> {
-  const graph = new CallGraph([...anchors, ...near, ...idle, Math.min(last, eventCount)]);
-  const on = (view: EventView) => {
-    // The handler of the last event still has its effects.
-    if (view.id <= last || view.cause === last) graph.on(view, () => 0);
+  { anchors, near, idle, origin, last, eventCount, isBuiltIn }: Ending,
+): Passes<Omit<StepContext, 'records'>> {
+  const graph = new CallGraph([...anchors, ...near, ...idle, ...origin, Math.min(last, eventCount)]);
+  const on = (view: EventView, sendOrder: () => number) => {
+    graph.on(view, sendOrder);
     if (view.id < last && !graph.isNear(view.id) && isFault(view))
       graph.begin(toSimulationEvent(view));
+  };
+  const trace = new EventTrace(scenario, [], { on }, last);
+  // The handler of the last event still has its effects.
+  const onLater = (view: EventView) => {
+    if (view.cause === last) graph.on(view, () => 0);
   };
   const changes = new Map<number, readonly Change[]>();
   const watching = watchChanges(
@@ -100,9 +94,10 @@ function* recordCalls(
     (id) => graph.isNear(id),
     (id, each) => changes.set(id, each.changes),
   );
-  const sinks = [{ kinds: EVENT_LEVELS.messages, on }, ...watching.sinks];
-  const { plan } = yield { ...watching, sinks };
+  const later = { kinds: EVENT_LEVELS.messages, on: onLater };
+  const sinks = [trace, later, ...(isBuiltIn ? [] : watching.sinks)];
+  const run = yield { sinks, isEnough: () => trace.isComplete };
   const changesOf = ({ trigger, effects }: Call) =>
     [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
-  return { graph, changesOf, plan };
+  return { ...contextOf(scenario, run, trace), omitsIds: true, isBuiltIn, graph, changesOf };
 }

@@ -10,6 +10,7 @@ export interface Thread {
   readonly calls: ReadonlyMap<Call, number>;
 }
 
+const THREADS_MAX = 4;
 /** Maximum length of a chain of messages. */
 const HOPS_MAX = 8;
 /** Calls off the path are added only until a thread has this many. */
@@ -22,7 +23,7 @@ export function isSameOperation(a: object, b: object | undefined): boolean {
 }
 
 /** Whether an effect belongs to a different operation that shares the same handler call. */
-export function isOfOtherOperation(effect: object, subject: object): boolean {
+function isOfOtherOperation(effect: object, subject: object): boolean {
   return 'request' in subject && 'request' in effect && !isSameOperation(effect, subject);
 }
 
@@ -70,10 +71,35 @@ export function settersOf(calls: readonly Call[]): Call[] {
   });
 }
 
-/** Adds the call that set each timer, but not its causes: a periodic timer leads back to the boot. */
-export function withTimerSetters({ subject, calls }: Thread): Thread {
-  const setters = settersOf([...calls.keys()]);
-  return { subject, calls: new Map([...setters.map((call) => [call, 1] as const), ...calls]) };
+/**
+ * Returns the threads of some events, and of those that may have led to the first.
+ * @param origin the write whose value the first event read, if any
+ */
+export function threadsAround(
+  ids: readonly number[],
+  origin: readonly number[],
+  graph: CallGraph,
+  isCustomStore: boolean,
+): Thread[] {
+  const [event, ...cited] = [...ids.slice(0, 1), ...origin, ...ids.slice(1)].flatMap((id) => {
+    const call = graph.callOf.get(id);
+    return call ? [call.trigger, ...call.effects].filter((each) => each.id === id) : [];
+  });
+  // No handler records the result of an eventual property.
+  if (event?.node === undefined) return [];
+  const threads = [threadOf(event, graph)];
+  const related = 'request' in event ? [] : relatedTo(threads[0]!, graph);
+  const uncited = isCustomStore && ids.length > 1 ? operationsBefore(event, graph) : [];
+  for (const subject of [...cited, ...related, ...uncited]) {
+    const isShown = threads.some((thread) =>
+      'request' in subject
+        ? isSameOperation(subject, thread.subject)
+        : thread.calls.has(graph.callOf.get(subject.id)!),
+    );
+    if (!isShown && threads.length < THREADS_MAX)
+      threads.push(threadOf(subject, graph, uncited.includes(subject) ? event.id : subject.id));
+  }
+  return threads;
 }
 
 /** Returns a call and the calls whose messages led to it, latest first. */
@@ -88,7 +114,7 @@ function pathTo(call: Call): Call[] {
  * Returns earlier events that may have produced the state that an event depends on, most relevant
  * first. The history does not record that dependency, so they are only ever presented as context.
  */
-export function relatedTo({ subject, calls }: Thread, graph: CallGraph): SimulationEvent[] {
+function relatedTo({ subject, calls }: Thread, graph: CallGraph): SimulationEvent[] {
   const earlier = graph.calls.filter((call) => call.trigger.id < subject.id && !calls.has(call));
   if ('member' in subject) return lastContacts(subject.node, subject.member, earlier);
   const path = [...calls.keys()].filter((call) => calls.get(call) === 0);
@@ -127,7 +153,7 @@ export function relatedTo({ subject, calls }: Thread, graph: CallGraph): Simulat
  * Returns the starts of the earlier operations on an event's key, latest first. A check cites only
  * the results that conflict, but another operation, even a read, may have damaged the key.
  */
-export function operationsBefore(event: SimulationEvent, graph: CallGraph): SimulationEvent[] {
+function operationsBefore(event: SimulationEvent, graph: CallGraph): SimulationEvent[] {
   if (!('key' in event)) return [];
   return graph.calls
     .flatMap(({ effects }) => effects)

@@ -1,4 +1,4 @@
-/** A failure of user code as plain data. The terminal, Jest, the SVG and the viewer all render it. */
+/** The steps that led to a failure, as plain data. Reports, `explain` and the viewer all render them. */
 
 import type { Verdict } from '../../../history/verdict';
 import type { SourceSite } from '../../../runtime/process-types';
@@ -10,6 +10,10 @@ export interface Failure extends Pick<Verdict, 'check' | 'reason' | 'evidence'> 
   readonly thrown?: unknown;
   /** Whether to show the very lines that caused the evidence and sent its inputs. */
   readonly isExact?: boolean;
+  /** Whether the handlers are ringsim's own, so that steps have neither states nor source lines. */
+  readonly isBuiltIn?: boolean;
+  /** ID of the last event that counts, if that comes after the evidence. */
+  readonly last?: number | undefined;
 }
 
 export interface Story {
@@ -23,6 +27,8 @@ export interface Story {
   readonly steps: readonly StoryStep[];
   /** Present if the failure is that something never happened. */
   readonly stuck?: Stuck | undefined;
+  /** For apps, the program of each machine: `c1 runs worker.js`. */
+  readonly programs?: string;
 }
 
 /** The path is absolute, or relative to the module of an async plug-in. */
@@ -34,7 +40,7 @@ export interface Read {
   readonly values: Readonly<Record<string, string>>;
 }
 
-/** A call of a handler, or a fault. */
+/** A call of a handler, something that an app did, or a fault. */
 export interface StoryStep {
   /** ID of the event that began the step. Its index in the history is one less. */
   readonly event: number;
@@ -45,8 +51,9 @@ export interface StoryStep {
   readonly node: string;
   /** Such as `timer`, `vote {term: 2} from n3` or `restart`. */
   readonly input: string;
-  readonly isFault: boolean;
-  readonly isTimer: boolean;
+  /** How the input came, such as `a duplicate` or `set in step 2`. Only `explain` shows this. */
+  readonly circumstances: readonly string[];
+  readonly role?: 'fault' | 'failure' | 'timer' | undefined;
   /** The index of the step that sent the input. */
   readonly cause?: number | undefined;
   /** The line that first changed the state, or else one that shows what the handler did. */
@@ -55,6 +62,12 @@ export interface StoryStep {
   readonly sent: readonly { readonly event: number; readonly name: string; readonly to: string }[];
   /** Its other effects, such as a recorded event or the result of an operation. */
   readonly effects: readonly string[];
+  /** Everything that it did, in order and in full. `explain` shows this for `sent` and `effects`. */
+  readonly actions: readonly string[];
+  /** Whether `explain` shows the step, however long the list is. */
+  readonly isEssential: boolean;
+  /** For apps, the number of steps just before this one that the list leaves out. */
+  readonly omitted?: number;
   /** How indirectly the step led to the failure. A short report omits the most distant steps. */
   readonly distance: number;
 }

@@ -28,7 +28,6 @@ import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
-import { withStuckSection } from '../../../analysis/explain/story/stuck-section';
 
 export interface ExplainRequest {
   readonly scenario: Scenario;
@@ -42,7 +41,7 @@ export interface ExplainRequest {
   readonly picture: SingleOutputFile | undefined;
 }
 
-/** @param failure if it is one of user code, the diagram shows its steps */
+/** @param failure an exception or a student's mistake, whose steps replace the explanation's */
 async function writeDiagram(
   { picture, about, scenario, runPasses }: ExplainRequest,
   explanations: readonly Explanation[],
@@ -51,15 +50,10 @@ async function writeDiagram(
 ): Promise<void> {
   if (picture === undefined) return;
   const isTold = failure !== undefined && hasStory(scenario, failure.check);
-  const [svg] = isTold
-    ? [
-        renderStorySvg(
-          await runPasses(storyOf(scenario, failure), () => undefined),
-          scenario,
-          about,
-        ),
-      ]
-    : explanations.flatMap((each) => renderExplanationSvg(each, about) ?? []);
+  // The run may end with an exception, which has been reported already.
+  const replay = <T>(passes: Passes<T>) => runPasses(passes, () => undefined);
+  let svg = isTold ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about) : undefined;
+  for (const each of explanations) svg ??= await replay(renderExplanationSvg(each, scenario, about, what));
   if (svg === undefined) throw new InputError('--svg', `no diagram is available for ${what}`);
   picture.write(svg);
   printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));
@@ -110,16 +104,15 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
     throw new InputError('--check', `unknown check ${JSON.stringify(name)}, ${hint}`);
   }
   printTitle(name);
-  const first = found[0]!.verdict;
   const explanations = found.map(({ explanation }) => explanation);
   for (const [i, { verdict, explanation }] of found.entries()) {
-    print(await runPasses(withStuckSection(scenario, { verdict, explanation })), scenario);
+    print(explanation, scenario);
     const result = formatVerdictLine(verdict, scenario);
     if (i < found.length - 1) {
       printProse(escapeControlCharacters(`${result}.`));
       continue;
     }
-    await writeDiagram(request, explanations, result, first.verdict === 'fail' ? first : undefined);
+    await writeDiagram(request, explanations, result);
     printProse(
       escapeControlCharacters(`${result}. Rerun:`),
       `${again} ${formatFlag('check', name)}`,

@@ -97,7 +97,9 @@ async function explainFailure(
     const verdictLine = escapeControlCharacters(`${formatVerdictLine(verdict, seeded.scenario)}.`);
     return ['', ...lines, ...(lines.length > 0 ? [''] : []), verdictLine];
   });
-  const [svg] = found.flatMap(({ explanation }) => renderExplanationSvg(explanation, title) ?? []);
+  let svg: string | undefined;
+  for (const { explanation, verdict } of found)
+    svg ??= await runPasses(seeded, renderExplanationSvg(explanation, seeded.scenario, title, verdict.reason));
   return [
     [EXPLANATION, wrapText([title, ...paragraphs])],
     ...(svg === undefined ? [] : [[PICTURE, svg] as const]),

@@ -7,7 +7,7 @@ function storyOf(apps: readonly AppSpec[], faults: ScenarioSpec['faults'] = []):
   const scenario = cluster({ nodes: 3, preset: 'production', duration: '4s', apps, faults });
   const { lines } = explainedCheck(scenario, '1', 'appsPass')[0]!;
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);
-  return unwrap(lines.map((line) => line.replace(/^(.) \d\.\d{3} s /, '$1|').replace(/^ \|/, '|')))
+  return unwrap(lines.map((line) => line.replace(/^(.) *\d+ +[\d.]+ m?s /, '$1|').replace(/^ \|/, '|')))
     .replace(/ +/g, ' ')
     .replace(/\d\.\d+ s( \(event \d+\))?/g, 'T');
 }
@@ -22,13 +22,13 @@ test('a call appears where it took effect, with its line, its reply and its faul
     /^At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\. At T, c1 was paused/,
   );
   expect(story).toContain(`
-| c1 app.mjs:5 GET n -> (nil)
+| c1 app.mjs:5 GET n ⇒ (nil)
 !| c1 app.mjs:6 was paused for 1 s before sending SET n 1
-| c2 app.mjs:5 GET n -> (nil)
-| c2 app.mjs:6 SET n 1 -> OK
+| c2 app.mjs:5 GET n ⇒ (nil)
+| c2 app.mjs:6 SET n 1 ⇒ OK
 | c2 app.mjs:7 passed increasing(n): 1
 | c1 resumed
-| c1 app.mjs:6 SET n 1 -> OK
+| c1 app.mjs:6 SET n 1 ⇒ OK
 X| c1 app.mjs:7 violated increasing(n)`);
 });
 
@@ -38,7 +38,7 @@ test("a stuck program's story has its unanswered call and the cluster's fault", 
   });
   const story = storyOf([audit], [{ at: '1500ms', pause: ['n1', 'n2', 'n3'] }]);
   expect(story).toContain('c1 (app.mjs) had not finished when the run ended');
-  expect(story).toContain('!| n3 was paused\n| c1 app.mjs:5 GET k -> no reply');
+  expect(story).toContain('!| n3 was paused\n| c1 app.mjs:5 GET k ⇒ no reply');
 });
 
 test('a long story keeps its first fault, and user text stays within its column', () => {
@@ -49,9 +49,9 @@ test('a long story keeps its first fault, and user text stays within its column'
     [app(worker)],
     [{ at: '0s', interrupt: { with: 'reset', before: 'reply' } }],
   );
-  expect(story).toContain('INCR n -> 1 (not received)\n!| c1 app.mjs:5 lost its connection');
+  expect(story).toContain('INCR n ⇒ 1 (not received)\n!| c1 app.mjs:5 lost its connection');
   expect(story).toMatch(
-    /INCR n \(resent\) -> 2\n.*\.\.\. \d+ steps omitted.*X\| c1 \S+ threw Error: oops/s,
+    /INCR n \(resent\) ⇒ 2\n.*\.\.\. \d+ steps omitted.*X\| c1 \S+ threw Error: oops/s,
   );
   expect(story).not.toContain('\u001b');
 });
@@ -63,6 +63,6 @@ test("an audit's story has the key's last write and the logged error, but no pol
     setInterval(() => redis.get('poll'), 100);`;
   const audit = `${IOREDIS}await redis.ttl('hits'); throw new Error('no TTL');`;
   const story = storyOf([app(worker), app(audit, { at: '3s' })]);
-  expect(story).toMatch(/logged: giving up.*SET hits 1 -> OK.*TTL hits -> -1/s);
+  expect(story).toMatch(/logged: giving up.*SET hits 1 ⇒ OK.*TTL hits ⇒ -1/s);
   expect(story).not.toContain('poll');
 });

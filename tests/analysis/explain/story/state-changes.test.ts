@@ -51,15 +51,15 @@ const store = keyValueStore({
 });
 
 test.each([
-  ['workload: { operations: [{ at: 2s, operation: delete, key: k }] }', 'n2 on pop {count: 1}'],
-  ['faults: [{ at: 2s, crash: { nodes: n2, restartAfter: 100ms } }]', 'n2 restarted'],
-])('shows the last change to a node that an invariant names, with %s', (step, handler) => {
+  ['workload: { operations: [{ at: 2s, operation: delete, key: k }] }', 'n2 pop {count: 1}'],
+  ['faults: [{ at: 2s, crash: { nodes: n2, restartAfter: 100ms } }]', 'n2 restart'],
+])('shows the last change to a node that an invariant reads, with %s', (step, handler) => {
   const yaml = `duration: 4s\ncluster: { nodes: 3, replication: {} }\nexpect: [invariants]\n${step}`;
   const file = readYaml('x.yaml', Buffer.from(yaml), [], createPlugins({ store }));
   const { lines } = explainedCheck(file.scenarioFor('1'), '1', 'invariants')[0]!;
-  const [steps, last] = unwrap(lines).split('Last change to each other node involved');
-  expect(steps).toContain('n1 changed isSure: false → true');
-  expect(last).toContain(handler);
-  expect(last).toContain('n2 changed log: 1 → 0 entries');
-  expect(last).not.toContain('n3 changed');
+  const text = unwrap(lines).replace(/ +/g, ' ');
+  const last = text.slice(text.indexOf(handler));
+  expect(last).toMatch(/log: 1 → 0 entries.* n1 .*isSure: false → true/s);
+  // The property does not read n3, which matters only if it coordinates the delete.
+  expect(text.includes('n3 push')).toBe(text.includes('n3 delete'));
 });

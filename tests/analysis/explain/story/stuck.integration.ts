@@ -2,7 +2,7 @@
 
 import { formatExplanation } from '../../../../src/analysis/explain/format-explanation';
 import { formatStory } from '../../../../src/analysis/explain/story/format-story';
-import { storyOfCheck } from '../../../../src/analysis/explain/story/story';
+import { storyOfCheck } from '../../../../src/analysis/explain/story-of-check';
 import { explanationOf, runPasses } from '../../../../src/application/explain-run';
 import { loadScenario } from '../../../../src/io/load-scenario';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
@@ -87,7 +87,7 @@ test('names a timer that keeps firing in vain', () => {
     PARTITION,
   );
   expect(text).toMatch(/n2 .* Its timer had no visible effect at 6 s \(p.js:16\)/);
-  expect(story.steps.filter(({ isFault, source }) => isFault && source)).toEqual([]);
+  expect(story.steps.filter(({ role, source }) => role === 'fault' && source)).toEqual([]);
 });
 
 test('says that a node has had no timer since its restart', () => {
@@ -114,7 +114,7 @@ test('the explanation follows the nodes beyond the point at which the property w
   const scenario = load(joinOnce('1000'), PARTITION);
   const passes = explanationOf(scenario, { expectation: { check: 'eventually' } });
   const text = unwrap(formatExplanation(runPasses('1', scenario, passes), scenario));
-  expect(text).toContain('n2 changed state: "joining" → "gave up"');
+  expect(text).toMatch(/n2 .* state: "joining" → "gave up"/);
   expect(text).toContain('No later one arrived.');
 });
 

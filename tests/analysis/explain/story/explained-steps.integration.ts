@@ -6,6 +6,7 @@ import { fields, keyValueStore, membershipProtocol } from '../../../../src/index
 import { loadImported } from '../../../../src/plugins/loading/load-plugin';
 import { createPlugins } from '../../../../src/scenario/builder/plugins';
 import { readYaml } from '../../../../src/scenario/formats/yaml/read';
+import { causeOf } from '../../../../src/search/cause';
 import { explained, explainedCheck, unwrap } from '../../../support/explained-runs';
 import { runWith } from '../../../support/random-plans';
 
@@ -19,7 +20,12 @@ function explain(plugins: Plugins, yaml: string, check: string): string {
   const { verdict, lines } = explainedCheck(scenarioWith(plugins, yaml), '1', check)[0]!;
   expect(verdict.verdict).toBe('fail');
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  return unwrap(lines).replace(/ +/g, ' ');
+  return flatten(lines);
+}
+
+/** Undoes wrapping and alignment, and drops the source lines. */
+function flatten(lines: readonly string[]): string {
+  return unwrap(lines).replace(/\S+\.ts:\d+ /g, '').replace(/ +/g, ' ');
 }
 
 const cell = { fields: { op: fields.counter, value: fields.text(100) } };
@@ -74,14 +80,14 @@ test('names the handler that acknowledged a write before its sync', () => {
     `n3's access handler appended a record and sent done {op: 0, value: "v"} without waiting for a sync. n3 crashed at 2 s`,
   );
   expect(text).toContain('appended to disk (not synced before the crash at 2 s)');
-  expect(text).toContain('n3 on access from n2: sent done {op: 0, value: ""} to n2');
+  expect(text).toContain('n3 access {op: 0, value: ""} from n2 ⇒ sent done {op: 0, value: ""} to n2');
 });
 
 test('does not blame a handler that waited for its sync', () => {
   const text = explain(register(true), putAndRead('wipe: true'), 'linearizable');
-  expect(text).toContain('n3 on access from n1: appended to disk; synced; sent done');
+  expect(text).toContain('from n1 ⇒ appended to disk; synced; sent done');
   expect(text).not.toContain('without waiting');
-  expect(text).toMatch(/Steps of the read.*Steps of the put/s);
+  expect(text).toMatch(/started the put.*started the read/s);
 });
 
 test('shows an operation that damaged the key, although the check does not cite it', () => {
@@ -111,15 +117,16 @@ workload:
     - { at: 1s, operation: put, key: k, value: v, coordinator: n1 }
     - { at: 3s, operation: read, key: k, coordinator: n1 }
 expect: [linearizable]`;
-  expect(explain({ store }, yaml, 'linearizable')).toContain('1.04 s n1 on access from n2');
+  expect(explain({ store }, yaml, 'linearizable')).toContain('1.04 s n1 access {op: 0, value: ""} from n2');
 });
 
-test('says nothing about the effects of a call that the replay did not reach', () => {
+test('shows the effects of the call that the explained event begins', () => {
   const scenario = scenarioWith(register(true), putAndRead('wipe: true'));
   const history = new History('messages');
   runWith(scenario, '1', [history]);
   const [arrival] = history.where({ kind: 'delivered', type: 'access' });
-  expect(explained(scenario, '1', arrival!.id)).toContain('  1.001 s  n3 on access from n1');
+  expect(flatten(explained(scenario, '1', arrival!.id))).toContain(
+'1.001 s n3 access {op: 0, value: "v"} from n1 ⇒ appended to disk');
 });
 
 test('shows both attempts of a write that a retry completed twice', () => {
@@ -129,7 +136,7 @@ expect: [linearizable]`;
   const text = explain(register(true), yaml, 'linearizable');
   expect(text).toMatch(/was retried, and completed twice: first on n[23] at .*last on n1 at 3/);
   expect(text).toMatch(
-    /on its retry timer: sent the request.*n1 on the request from c\d \(sent at \d+ ms\): started.*delayed by step "slow"/,
+    /timer \(retry\) ⇒ sent the request.*n1 put \S+ \S+ from c\d \(sent at \d+ ms; delayed by step "slow"\) ⇒ started/s,
   );
 });
 
@@ -160,7 +167,7 @@ test.each([true, false])('shows both elections of a double vote (events: %s)', (
   expect(text).toContain(
     'n3 sent vote {term: 7} to n1 at 1.001 s, and its ask handler sent the same to n2 at 2.001 s.',
   );
-  expect(text).toMatch(/n1 on a timer from its boot: sent ask.*n2 on a timer.*: sent ask/s);
+  expect(text).toMatch(/n1 timer \(set at boot\) ⇒ sent ask.*n2 timer \(set at boot\) ⇒ sent ask/s);
   expect(text).not.toContain('joinRequest');
 });
 
@@ -170,7 +177,7 @@ cluster: { nodes: 2 }
 faults: [{ id: mute, at: 3s, link: { from: n2, loss: 100% } }]
 expect: [noFalseRemovals]`;
   expect(explain({ protocol: gossip }, yaml, 'noFalseRemovals')).toMatch(
-    /n1 on table from n2.*sent table \{entries: .* to n1 \(never received: 100% loss set by step "mute"\)/s,
+    /n1 table .* from n2.*sent table \{entries: .* to n1 \(never received: 100% loss set by step "mute"\)/s,
   );
 });
 
@@ -204,7 +211,7 @@ describe('a node that times out while messages wait', () => {
   test('in a timed run', () => {
     const text = explainWith('faults: [{ at: 5ms, partition: { groups: [[n2], [n3]] } }]');
     expect(text).toMatch(
-      /11 ms n1 on go from n2: sent nothing\s+61 ms n1 on a timer from its step at 11 ms/,
+      /3 11 ms n1 go from n2 4 61 ms n1 timer \(set in step 3\)/,
     );
     expect(text).toContain(
       'work {n: 1} from n2 to n3, sent at 10 ms (delayed by step "partition at 5ms"), and 2 later ones',
@@ -215,9 +222,37 @@ describe('a node that times out while messages wait', () => {
     const text = explainWith(`schedule:
   pause: true
   steps: [{ at: 20ms, wake: n2 }, { at: 30ms, deliver: go, from: n2, to: n1 }, { at: 90ms, wake: n1 }]`);
-    expect(text).toContain('the timer of step 2 fired');
+    expect(text).toContain('3 90 ms n1 timer (set in step 2)');
     expect(text).toMatch(/had not arrived:\s+work {n: 1} from n2 to n3, sent at 20 ms/);
   });
+
+  test('in a schedule whose steps run no handler', () => {
+    const text = explainWith(`schedule:
+  steps:
+    - { at: 5ms, deliver: go, from: n2, to: n1 }
+    - { at: 6ms, stall: n3 }
+    - { at: 30ms, deliver: go, from: n2, to: n1 }`);
+    expect(text).toContain(
+      'no handler: At 5 ms, n1 did not receive go from n2. At 6 ms, n3 stopped syncing its disk.\n',
+    );
+  });
+});
+
+test('explain numbers the steps as the short report does', () => {
+  const scenario = scenarioWith(register(true), putAndRead('wipe: true'));
+  const rowsOf = (lines: readonly string[]) =>
+    lines.flatMap((line) => /^. *(\d+ +[\d.]+ s +n\d)  /.exec(line)?.[1] ?? []);
+  const rows = rowsOf(causeOf({ scenario, seed: '1' }, { check: 'linearizable' }));
+  expect(rows).toHaveLength(7);
+  expect(rowsOf(explainedCheck(scenario, '1', 'linearizable')[0]!.lines)).toEqual(rows);
+});
+
+test('the headline of a story keeps a key that contains a period', () => {
+  const yaml = putAndRead('wipe: true').replaceAll('key: k', 'key: Mr. X');
+  const scenario = scenarioWith(register(true), yaml);
+  expect(flatten(causeOf({ scenario, seed: '1' }, { check: 'linearizable' }))).toContain(
+    `at 3.007 s. The read is stale: n1's put of "Mr. X" succeeded`,
+  );
 });
 
 test('a split ring is explained by the request that timed out, and not by the start-up', () => {
@@ -252,6 +287,6 @@ test('a revived member fails newerIncarnations, without earlier rounds of a peri
   });
   const yaml = 'duration: 1s\ncluster: { nodes: 2 }\nexpect: [newerIncarnations]';
   expect(explain({ protocol }, yaml, 'newerIncarnations')).toContain(
-    '(n1 added n2 to its view): 400 ms n2 on a timer from its step at 300 ms',
+    'effect: 1 300 ms n2 timer (set at 200 ms)',
   );
 });
