@@ -167,7 +167,7 @@ test('storageKeepsAcknowledged: shows the recovery and the restart that caused i
     ],
   });
   expect(text).toMatch(/^At tick 110 \(event \d+\), n\d recovered 0 records/);
-  expect(text).toContain('n1 restarted (boot 2)');
+  expect(text).toContain('n1  power failure, restart (boot 2)');
 });
 
 test('oneVersionPerRequest: shows the conflicting attempt and the earlier one', () => {

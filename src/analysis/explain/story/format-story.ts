@@ -41,7 +41,7 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   if (steps.length === 0) return [...head, ...tail];
   const hasTimes = needsTimes(steps, scenario);
   for (const nearest = byRelevance(story); ; nearest.pop()) {
-    const rows = formatSteps(steps, nearest, (step) => ({
+    const rows = formatSteps(steps, nearest, INPUT_COLUMN_MAX, (step) => ({
       time: hasTimes ? timeOf(step.time, scenario) : '',
       input: shorten(step.input),
       outcome: outcomeOf(step),
@@ -55,7 +55,7 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
 export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
   const { reads, steps, stuck, programs } = story;
   const shown = byRelevance(story).filter((step, i) => i < EXPLAINED_STEPS || step.isEssential);
-  const rows = formatSteps(steps, shown, ({ time, role, input, circumstances, ...step }) => ({
+  const rows = formatSteps(steps, shown, 0, ({ time, role, input, circumstances, ...step }) => ({
     mark: role && MARKS[role],
     time: timeOf(time, ticks),
     input: circumstances.length === 0 ? input : `${input} (${circumstances.join('; ')})`,
@@ -112,10 +112,14 @@ interface Cells extends Record<'time' | 'input' | 'outcome', string> {
   readonly mark?: string | undefined;
 }
 
-/** Formats some of the steps as a table. Each is numbered by its place among all of them. */
+/**
+ * Formats some of the steps as a table. Each is numbered by its place among all of them.
+ * @param inputMax the inputs get a column of their own if none is longer
+ */
 function formatSteps(
   all: readonly StoryStep[],
   shown: readonly StoryStep[],
+  inputMax: number,
   cellsOf: (step: StoryStep) => Cells,
 ): string[] {
   const steps = all.filter((step) => shown.includes(step));
@@ -134,7 +138,7 @@ function formatSteps(
   type Column = keyof (typeof rows)[number];
   const widthOf = (column: Column) => Math.max(...rows.map((row) => row[column].length));
   const [input, source] = [widthOf('input'), widthOf('source')];
-  const isNarrow = input <= INPUT_COLUMN_MAX && input + source <= INPUT_AND_SOURCE_MAX;
+  const isNarrow = input <= inputMax && input + source <= INPUT_AND_SOURCE_MAX;
   const table = rows.flatMap((row, i) => {
     const left = (column: Column) => row[column].padEnd(widthOf(column));
     const right = (column: Column) => row[column].padStart(widthOf(column));
