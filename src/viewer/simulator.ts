@@ -271,11 +271,16 @@ function explain(index: number): void {
 function explainCheck(check: number): void {
   const explanation = explainFailure(checks[check]!, history, run!, states);
   const { cause, story, key } = explanation;
-  const hasStates = cause !== undefined && story?.programs === undefined && showsState(run!.scenario.cluster);
+  const hasStates =
+    cause !== undefined && story?.programs === undefined && showsState(run!.scenario.cluster);
   const atFailure = (events: number) =>
     tabulate(statesAt(events, addressesOf(run!.scenario.cluster)), FIELDS_MAX.other, key);
   const hasSteps = story !== undefined && story.programs === undefined;
-  const tables = hasSteps ? tabulateSteps(story, key) : hasStates ? [atFailure(cause.event + 1)] : [];
+  const tables = hasSteps
+    ? tabulateSteps(story, key)
+    : hasStates
+      ? [atFailure(cause.event + 1)]
+      : [];
   const ring = hasStates ? pluginRingAt(run!.scenario, states!, cause.event + 1) : undefined;
   page.postMessage({ failure: { check, explanation, states: tables, ring } });
 }

@@ -9,7 +9,13 @@ import type { Scenario } from '../../scenario/model/scenario';
 import { chainSteps, describeCausalChain, isSameTimer } from './format/causal-chain';
 import { describeFault } from './format/describe-fault';
 import { EventTrace } from './trace/event-trace';
-import { type EventAnalysis, type ExplainContext, type Explainer, type Explanation, headline } from './types';
+import {
+  type EventAnalysis,
+  type ExplainContext,
+  type Explainer,
+  type Explanation,
+  headline,
+} from './types';
 import { lifecycleOf } from './node-state';
 import { clusterStateSection } from './operations/cluster-state';
 import { ActiveFaults } from './trace/active-faults';

@@ -1,12 +1,7 @@
 /** Renders an explanation as SVG: a headline, a sequence diagram, and the evidence below it. */
 
 import columnsOf from 'string-width';
-import {
-  type Explanation,
-  type Line,
-  listsOf,
-  sectionOf,
-} from '../../analysis/explain/types';
+import { type Explanation, type Line, listsOf, sectionOf } from '../../analysis/explain/types';
 import { escapeControlCharacters } from '../../common/input-error';
 import { withSource } from '../../analysis/explain/story/format-source';
 import { formatRead } from '../../analysis/explain/story/format-story';
@@ -14,7 +9,12 @@ import { formatStuck } from '../../analysis/explain/story/stuck-text';
 import type { Story } from '../../analysis/explain/story/types';
 import type { Passes } from '../../analysis/explain/passes';
 import { wordsOf, wrapWords } from '../../common/word-wrap';
-import { drawSequence, type Sequence, sequenceOfSteps, type Shape } from '../../viewer/diagram/story-diagram';
+import {
+  drawSequence,
+  type Sequence,
+  sequenceOfSteps,
+  type Shape,
+} from '../../viewer/diagram/story-diagram';
 import { sequenceOf } from '../../viewer/worker/sequence';
 import { type Content, element, type Markup } from './markup';
 import { type TickLength, timeOf } from '../../analysis/explain/times';

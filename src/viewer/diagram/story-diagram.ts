@@ -127,7 +127,11 @@ export function drawSequence(
     return element(
       'g',
       { class: `row ${step.look ?? ''}`, 'data-event': step.event },
-      element('rect', box, ...(title ? [element('title', {}, escapeControlCharacters(title))] : [])),
+      element(
+        'rect',
+        box,
+        ...(title ? [element('title', {}, escapeControlCharacters(title))] : []),
+      ),
       margin(28, String(i + 1)),
       margin(LANES.left - 2 * RADIUS, time === steps[i - 1]?.time ? '' : timeOf(time, ticks)),
       ...(path ? [element('path', path)] : []),

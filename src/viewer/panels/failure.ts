@@ -5,11 +5,7 @@ import type { Shape } from '../diagram/story-diagram';
 import { drawSource, nameOfSite } from './source';
 import { describePointers, pointersOf } from './ring-pointers';
 import { element, findPart, link } from '../ui/dom';
-import type {
-  ExplanationResponse,
-  ViewerCheck,
-  ViewerRun,
-} from '../worker/protocol';
+import type { ExplanationResponse, ViewerCheck, ViewerRun } from '../worker/protocol';
 import { drawStoreStates } from './store-states';
 
 const SOURCE_CONTEXT_LINES = 3;

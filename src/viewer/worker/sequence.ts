@@ -66,7 +66,10 @@ interface SequenceSource {
  * Returns undefined if the explanation has no diagram.
  * @param verdict what failed, for the last row if no event shows it
  */
-export function* sequenceOf(explanation: Explanation, verdict: string): Passes<Sequence | undefined> {
+export function* sequenceOf(
+  explanation: Explanation,
+  verdict: string,
+): Passes<Sequence | undefined> {
   const [told, diagram] = [sectionOf(explanation, 'steps'), sectionOf(explanation, 'diagram')];
   if (diagram === undefined) return undefined;
   const messages = diagram.marks.flatMap(({ message }) => message?.id ?? []);
@@ -167,7 +170,8 @@ class StepFinder {
       else if (kind === 'stored') {
         handlers.add(id);
         this.arrivalBefore.set(id, cause);
-      } else if (EFFECTS.includes(kind) && effects.length < MESSAGES_MAX) effects.push(toSimulationEvent(view));
+      } else if (EFFECTS.includes(kind) && effects.length < MESSAGES_MAX)
+        effects.push(toSimulationEvent(view));
     });
     for (const event of sent)
       this.addArrow(event, arrivals.get(event.id), commands.has(event.cause));

@@ -34,13 +34,22 @@ export function* explainAppEvent(
     appMachines(scenario).map(({ address, app }) => [nodeName(address), fileName(app.run)]),
   );
   const programs = [...files]
-    .flatMap(([name, file]) => (steps.some(({ node }) => node === name) ? `${name} runs ${file}` : []))
+    .flatMap(([name, file]) =>
+      steps.some(({ node }) => node === name) ? `${name} runs ${file}` : [],
+    )
     .join(', ');
   const located = (locate: (source: string) => string) =>
     'source' in subject ? { ...subject, source: locate(subject.source) } : subject;
-  const stuck = recorder.isOver ? undefined : describeStuck(subject, files.get(subject.node!)!, plan);
+  const stuck = recorder.isOver
+    ? undefined
+    : describeStuck(subject, files.get(subject.node!)!, plan);
   const story = {
-    headline: stuck ?? describeEvent(located(() => ''), plan),
+    headline:
+      stuck ??
+      describeEvent(
+        located(() => ''),
+        plan,
+      ),
     source: all.find(({ event }) => event === id)?.source,
     reads: [],
     steps,

@@ -77,7 +77,9 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): AppStep {
 /** Events give a line as `file:line`, or as an empty string. */
 function parseSource(text: string): Source | undefined {
   const colon = text.lastIndexOf(':');
-  return colon < 0 ? undefined : { file: text.slice(0, colon), line: Number(text.slice(colon + 1)) };
+  return colon < 0
+    ? undefined
+    : { file: text.slice(0, colon), line: Number(text.slice(colon + 1)) };
 }
 
 export function isFailure(event: SimulationEvent): boolean {
@@ -106,9 +108,7 @@ export function selectSteps(
   );
   const recoveries = faults.flatMap((fault) => {
     const { node } = steps[fault]!;
-    const end = steps.findIndex(
-      (step, i) => i > fault && step.isRecovery && step.node === node,
-    );
+    const end = steps.findIndex((step, i) => i > fault && step.isRecovery && step.node === node);
     return end < 0 ? [] : end;
   });
   const ends = cited.map((id) => steps.findLastIndex((step) => step.event <= id));

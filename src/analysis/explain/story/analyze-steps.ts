@@ -67,7 +67,7 @@ function stepsWithoutCalls(graph: CallGraph, context: ExplainContext): string[] 
   return (schedule ? stepsOf(schedule) : []).flatMap((step, i) => {
     const { deliver, from, stall, sync } = step;
     const note = triggers.find((each) => each.kind === 'note' && each.text === stepId(i));
-    const time = 'at' in step ? (step.at as number) : note?.time;
+    const time = 'at' in step ? step.at : note?.time;
     if (time === undefined || time > context.trace.now) return [];
     if (deliver === undefined && (stall ?? sync) === undefined) return [];
     const node = nodeName(nodeOfStep(step));

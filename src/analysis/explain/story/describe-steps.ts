@@ -66,10 +66,7 @@ export function describeSteps(selection: Selection, context: StepContext): Story
       source: sourceOf(call, records),
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
-      effects: [
-        ...new Set(effects.flatMap((each) => describeEffect(each, context))),
-        ...remarks,
-      ],
+      effects: [...new Set(effects.flatMap((each) => describeEffect(each, context))), ...remarks],
       actions: [...actions, ...remarks],
       isEssential: essential.has(call) || context.scenario.schedule !== undefined,
       distance: selected.get(call)!,

@@ -76,7 +76,13 @@ function* recordCalls(
   scenario: Scenario,
   { anchors, near, idle, origin, last, eventCount, isBuiltIn }: Ending,
 ): Passes<Omit<StepContext, 'records'>> {
-  const graph = new CallGraph([...anchors, ...near, ...idle, ...origin, Math.min(last, eventCount)]);
+  const graph = new CallGraph([
+    ...anchors,
+    ...near,
+    ...idle,
+    ...origin,
+    Math.min(last, eventCount),
+  ]);
   const on = (view: EventView, sendOrder: () => number) => {
     graph.on(view, sendOrder);
     if (view.id < last && !graph.isNear(view.id) && isFault(view))

@@ -52,8 +52,11 @@ async function writeDiagram(
   const isTold = failure !== undefined && hasStory(scenario, failure.check);
   // The run may end with an exception, which has been reported already.
   const replay = <T>(passes: Passes<T>) => runPasses(passes, () => undefined);
-  let svg = isTold ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about) : undefined;
-  for (const each of explanations) svg ??= await replay(renderExplanationSvg(each, scenario, about, what));
+  let svg = isTold
+    ? renderStorySvg(await replay(storyOf(scenario, failure)), scenario, about)
+    : undefined;
+  for (const each of explanations)
+    svg ??= await replay(renderExplanationSvg(each, scenario, about, what));
   if (svg === undefined) throw new InputError('--svg', `no diagram is available for ${what}`);
   picture.write(svg);
   printLine(escapeControlCharacters(`Wrote the diagram to ${picture.path}.`));

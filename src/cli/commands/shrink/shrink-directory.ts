@@ -99,7 +99,10 @@ async function explainFailure(
   });
   let svg: string | undefined;
   for (const { explanation, verdict } of found)
-    svg ??= await runPasses(seeded, renderExplanationSvg(explanation, seeded.scenario, title, verdict.reason));
+    svg ??= await runPasses(
+      seeded,
+      renderExplanationSvg(explanation, seeded.scenario, title, verdict.reason),
+    );
   return [
     [EXPLANATION, wrapText([title, ...paragraphs])],
     ...(svg === undefined ? [] : [[PICTURE, svg] as const]),

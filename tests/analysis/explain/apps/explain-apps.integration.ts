@@ -7,7 +7,9 @@ function storyOf(apps: readonly AppSpec[], faults: ScenarioSpec['faults'] = []):
   const scenario = cluster({ nodes: 3, preset: 'production', duration: '4s', apps, faults });
   const { lines } = explainedCheck(scenario, '1', 'appsPass')[0]!;
   expect(lines.filter(({ length }) => length > 80)).toEqual([]);
-  return unwrap(lines.map((line) => line.replace(/^(.) *\d+ +[\d.]+ m?s /, '$1|').replace(/^ \|/, '|')))
+  return unwrap(
+    lines.map((line) => line.replace(/^(.) *\d+ +[\d.]+ m?s /, '$1|').replace(/^ \|/, '|')),
+  )
     .replace(/ +/g, ' ')
     .replace(/\d\.\d+ s( \(event \d+\))?/g, 'T');
 }

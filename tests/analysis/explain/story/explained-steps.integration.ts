@@ -25,7 +25,9 @@ function explain(plugins: Plugins, yaml: string, check: string): string {
 
 /** Undoes wrapping and alignment, and drops the source lines. */
 function flatten(lines: readonly string[]): string {
-  return unwrap(lines).replace(/\S+\.ts:\d+ /g, '').replace(/ +/g, ' ');
+  return unwrap(lines)
+    .replace(/\S+\.ts:\d+ /g, '')
+    .replace(/ +/g, ' ');
 }
 
 const cell = { fields: { op: fields.counter, value: fields.text(100) } };
@@ -80,7 +82,9 @@ test('names the handler that acknowledged a write before its sync', () => {
     `n3's access handler appended a record and sent done {op: 0, value: "v"} without waiting for a sync. n3 crashed at 2 s`,
   );
   expect(text).toContain('appended to disk (not synced before the crash at 2 s)');
-  expect(text).toContain('n3 access {op: 0, value: ""} from n2 ⇒ sent done {op: 0, value: ""} to n2');
+  expect(text).toContain(
+    'n3 access {op: 0, value: ""} from n2 ⇒ sent done {op: 0, value: ""} to n2',
+  );
 });
 
 test('does not blame a handler that waited for its sync', () => {
@@ -117,7 +121,9 @@ workload:
     - { at: 1s, operation: put, key: k, value: v, coordinator: n1 }
     - { at: 3s, operation: read, key: k, coordinator: n1 }
 expect: [linearizable]`;
-  expect(explain({ store }, yaml, 'linearizable')).toContain('1.04 s n1 access {op: 0, value: ""} from n2');
+  expect(explain({ store }, yaml, 'linearizable')).toContain(
+    '1.04 s n1 access {op: 0, value: ""} from n2',
+  );
 });
 
 test('shows the effects of the call that the explained event begins', () => {
@@ -126,7 +132,8 @@ test('shows the effects of the call that the explained event begins', () => {
   runWith(scenario, '1', [history]);
   const [arrival] = history.where({ kind: 'delivered', type: 'access' });
   expect(flatten(explained(scenario, '1', arrival!.id))).toContain(
-'1.001 s n3 access {op: 0, value: "v"} from n1 ⇒ appended to disk');
+    '1.001 s n3 access {op: 0, value: "v"} from n1 ⇒ appended to disk',
+  );
 });
 
 test('shows both attempts of a write that a retry completed twice', () => {
@@ -210,9 +217,7 @@ describe('a node that times out while messages wait', () => {
 
   test('in a timed run', () => {
     const text = explainWith('faults: [{ at: 5ms, partition: { groups: [[n2], [n3]] } }]');
-    expect(text).toMatch(
-      /3 11 ms n1 go from n2 4 61 ms n1 timer \(set in step 3\)/,
-    );
+    expect(text).toMatch(/3 11 ms n1 go from n2 4 61 ms n1 timer \(set in step 3\)/);
     expect(text).toContain(
       'work {n: 1} from n2 to n3, sent at 10 ms (delayed by step "partition at 5ms"), and 2 later ones',
     );
@@ -241,7 +246,7 @@ describe('a node that times out while messages wait', () => {
 test('explain numbers the steps as the short report does', () => {
   const scenario = scenarioWith(register(true), putAndRead('wipe: true'));
   const rowsOf = (lines: readonly string[]) =>
-    lines.flatMap((line) => /^. *(\d+ +[\d.]+ s +n\d)  /.exec(line)?.[1] ?? []);
+    lines.flatMap((line) => /^. *(\d+ +[\d.]+ s +n\d) {2}/.exec(line)?.[1] ?? []);
   const rows = rowsOf(causeOf({ scenario, seed: '1' }, { check: 'linearizable' }));
   expect(rows).toHaveLength(7);
   expect(rowsOf(explainedCheck(scenario, '1', 'linearizable')[0]!.lines)).toEqual(rows);
