@@ -61,7 +61,8 @@ test.each([
 ])('an explanation shows a short form of the body %s', async (body, expected) => {
   run(`fetch('http://n2/vote?id=7', { method: 'POST', body: ${body} }).then(String)`, '');
   const { stdout } = await runCli(a.here, 'explain', 'x.yaml', '--seed', '1');
-  expect(stdout.replace(/\s+/g, ' ')).toContain(expected);
+  // A long word may be wrapped within its column.
+  expect(stdout.replace(/\s+/g, '')).toContain(expected.replaceAll(' ', ''));
 });
 
 test('fetch tells an end from a reset if a crash cuts a body short', () => {

@@ -57,7 +57,9 @@ test.each([
   const yaml = `duration: 4s\ncluster: { nodes: 3, replication: {} }\nexpect: [invariants]\n${step}`;
   const file = readYaml('x.yaml', Buffer.from(yaml), [], createPlugins({ store }));
   const { lines } = explainedCheck(file.scenarioFor('1'), '1', 'invariants')[0]!;
-  const text = unwrap(lines).replace(/ +/g, ' ');
+  const text = unwrap(lines)
+    .replace(/\S+\.ts:\d+ /g, '')
+    .replace(/ +/g, ' ');
   const last = text.slice(text.indexOf(handler));
   expect(last).toMatch(/log: 1 → 0 entries.* n1 .*isSure: false → true/s);
   // The property does not read n3, which matters only if it coordinates the delete.
