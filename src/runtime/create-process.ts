@@ -17,7 +17,22 @@ const PARAMETERS = [...SHARED, 'Math'];
 // Saved at load time, because the leak guard replaces them during a run.
 const NATIVE_MATH = Object.getOwnPropertyDescriptors(Math);
 const NativePromise = Promise;
+const natives = {
+  Proxy,
+  structuredClone: structuredClone.bind(globalThis),
+  WebAssembly: Reflect.get(globalThis, 'WebAssembly') as object,
+};
 const NativeDate = withoutFakeTimers(Date);
+
+/** The language cannot tell a proxy from its target, but `util.types.isProxy` must. */
+const proxies = new WeakSet<object>();
+const RecordedProxy = new Proxy(Proxy, {
+  construct(_, args: [object, object]): object {
+    const proxy = new Proxy(...args);
+    proxies.add(proxy);
+    return proxy;
+  },
+});
 
 /** Hides every other global of Node.js, the test framework or the browser. */
 const HIDDEN = new Proxy(
@@ -48,12 +63,18 @@ export function createProcess(program: CompiledProgram, host: ProcessHost): Virt
 export function createRuntime(program: CompiledProgram, host: ProcessHost): Runtime {
   const global: Record<string, unknown> = { Math: Object.create(Object.prototype, NATIVE_MATH) };
   for (const name of SHARED) global[name] = Reflect.get(globalThis, name);
+  global['Proxy'] = RecordedProxy;
   global['globalThis'] = global['global'] = global;
   const values = PARAMETERS.map((name) => global[name]);
   const evaluate: Realm['evaluate'] = (code, name, value) =>
     scriptOf(code, name)(HIDDEN, global)(value, ...values);
   if (sharedObjects === undefined) {
-    sharedObjects = findBuiltIns({ Date: NativeDate, Math: Object.create(null, NATIVE_MATH) });
+    sharedObjects = findBuiltIns({
+      Date: NativeDate,
+      Math: Object.create(null, NATIVE_MATH),
+      WebAssembly: natives.WebAssembly,
+      Proxy: RecordedProxy,
+    });
     for (const [object, name] of sharedObjects) builtIns.add(object, name);
   }
   const realm: Realm = {
@@ -62,6 +83,8 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     NativeDate,
     NativePromise,
     nativeEval: globalThis.eval,
+    natives,
+    proxies,
     UnsupportedError,
     sharedObjects,
     openTurn,

@@ -16,6 +16,13 @@ export interface Realm {
   readonly NativeDate: DateConstructor;
   readonly NativePromise: PromiseConstructor;
   readonly nativeEval: typeof eval;
+  readonly natives: {
+    readonly structuredClone: (value: unknown, options: { transfer: ArrayBuffer[] }) => unknown;
+    /** Faster than the global, which records each proxy. */
+    readonly Proxy: ProxyConstructor;
+    readonly WebAssembly: object;
+  };
+  readonly proxies: WeakSet<object>;
   /** Ends a search, whereas any other error only fails a run. */
   readonly UnsupportedError: new (place: string, problem: string) => Error;
   /** The built-in objects and functions that all processes share with the simulator. */

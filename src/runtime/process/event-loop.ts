@@ -8,6 +8,7 @@ import {
   undoBuiltInChanges,
   watchSharedObjects,
 } from './built-in-changes';
+import { active } from './context';
 import { host, program, realm } from './current-realm';
 import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
 import { VirtualFunction } from './language/function';
@@ -52,7 +53,7 @@ let wakeMs = Infinity;
 export function turn(callback: () => void, site: number): void {
   if (execution.stop !== undefined) return;
   if (restore !== undefined) {
-    ticks.add(callback, site);
+    ticks.add(callback, site, { context: undefined });
     return;
   }
   beginTurn();
@@ -88,6 +89,8 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
     functionPrototype.constructor = constructor;
   };
   setErrorHooks(0, undefined);
+  // An error may have ended the last turn, which can belong to another boot.
+  active.context = undefined;
   // Any function leads to this constructor, whose code would see the real globals.
   functionPrototype.constructor = VirtualFunction;
   useSort('own');

@@ -1,41 +1,63 @@
 /** Fills the global object of the process. */
 
 import { Buffer } from 'buffer';
-import {
-  AbortController,
-  AbortSignal,
-  CustomEvent,
-  DOMException,
-  Event,
-  EventTarget,
-  MessageEvent,
-} from './utilities/abort';
-import { addBase64Url } from './utilities/base64url';
+import { latest } from './advice';
+import { completeBuffer } from './utilities/buffer';
 import { share } from './built-in-changes';
+import { completed, NODE_API, partialApi } from './complete-api';
 import { virtualConsole } from './utilities/console';
-import { random, webCrypto } from './utilities/crypto';
+import { random, webCrypto } from './utilities/random';
 import { DateTimeFormat, VirtualDate } from './language/date';
 import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
 import { portableMath } from './language/math';
 import { requireModule } from './modules';
+import { processResources } from './utilities/os';
 import { performance, virtualProcess } from './process';
 import { VirtualPromise } from './language/promise';
 import { structuredClone } from './utilities/structured-clone';
 import { timerFunctions } from './timers';
-import { partialApi, unsupportedApi, withStandIns } from './unsupported';
+import { loading, unsupportedApi, withStandIns } from './unsupported';
 
-const UNSUPPORTED = `Atomics Blob BroadcastChannel ByteLengthQueuingStrategy CompressionStream
-  CountQueuingStrategy Crypto CryptoKey DecompressionStream EventSource File FormData MessageChannel
-  MessagePort Performance PerformanceEntry PerformanceMark PerformanceMeasure PerformanceObserver
-  PerformanceObserverEntryList PerformanceResourceTiming ReadableByteStreamController ReadableStream
-  ReadableStreamBYOBReader ReadableStreamBYOBRequest ReadableStreamDefaultController
-  ReadableStreamDefaultReader SubtleCrypto TextDecoderStream TextEncoderStream TransformStream
-  TransformStreamDefaultController WebAssembly WebSocket WritableStream
-  WritableStreamDefaultController WritableStreamDefaultWriter eval`.split(/\s+/);
+const { members, parts } = NODE_API['global']!;
 
-/** These globals are evaluated when the program first reads one of them. */
-const OF_FETCH = ['fetch', 'Headers', 'Request', 'Response'] as const;
+let eventClasses: Record<string, unknown> | undefined;
+
+/** Completes the classes together, because an instance of one leads to the others. */
+function completeAll(classes: Record<string, unknown>): Record<string, unknown> {
+  for (const name in parts)
+    if (name in classes) completed(name, classes[name] as object, parts[name]);
+  return classes;
+}
+
+/** Returns a global that is prepared when the program first reads it. */
+function lateGlobal(name: string): unknown {
+  if (/Stream|QueuingStrategy/.test(name))
+    return Reflect.get(requireModule('node:stream/web') as object, name);
+  if (name === 'WebAssembly')
+    return (require('./utilities/web-assembly') as typeof import('./utilities/web-assembly'))
+      .WebAssembly;
+  const events = (eventClasses ??= completeAll(
+    require('./utilities/abort') as Record<string, unknown>,
+  ));
+  if (!/^(fetch|Headers|Request|Response)$/.test(name)) return events[name] ?? unsupportedApi(name);
+  return completeAll(require('./http/fetch') as Record<string, unknown>)[name];
+}
+
+/** Node.js 20 lacks these, so a package must not find them. In the user's code, they stop the run. */
+const OF_LATER_VERSIONS = ['EventSource', 'WebSocket'];
+
+function defineLate(name: string): void {
+  let value: unknown;
+  const isHidden = () =>
+    OF_LATER_VERSIONS.includes(name) && (loading.isPackage || latest.package !== '');
+  Object.defineProperty(globalThis, name, {
+    configurable: true,
+    get: () => (isHidden() ? undefined : (value ??= share(lateGlobal(name), name))),
+    set: (given: unknown) =>
+      Object.defineProperty(globalThis, name, { value: given, writable: true }),
+  });
+}
 
 /** Garbage collection is not deterministic, so nothing is ever collected. */
 class WeakRef {
@@ -51,32 +73,23 @@ class WeakRef {
 }
 
 class FinalizationRegistry {
-  readonly register = () => undefined;
-  readonly unregister = () => false;
+  register(): void {
+    // The callback would never run.
+  }
+
+  unregister(): boolean {
+    return false;
+  }
 }
 
 export function installGlobals(): void {
-  addBase64Url();
+  completeBuffer();
   Object.assign(Math, portableMath, { random });
-  for (const name of UNSUPPORTED) Reflect.set(globalThis, name, unsupportedApi(name));
-  for (const name of OF_FETCH) {
-    Object.defineProperty(globalThis, name, {
-      configurable: true,
-      get: () => share((require('./http/fetch') as typeof import('./http/fetch'))[name], name),
-      set: (value: unknown) => Object.defineProperty(globalThis, name, { value, writable: true }),
-    });
-  }
   Object.assign(globalThis, timerFunctions, {
-    ...{
-      AbortController,
-      AbortSignal,
-      CustomEvent,
-      DOMException,
-      Event,
-      EventTarget,
-      MessageEvent,
-    },
-    ...{ Buffer, FinalizationRegistry, WeakRef, queueMicrotask, structuredClone },
+    FinalizationRegistry: completed('FinalizationRegistry', FinalizationRegistry),
+    WeakRef: completed('WeakRef', WeakRef),
+    ...{ Buffer: completed('Buffer', Buffer), queueMicrotask, structuredClone },
+    eval: unsupportedApi('eval'),
     // A process has no other thread to share memory with.
     SharedArrayBuffer: class SharedArrayBuffer extends ArrayBuffer {},
     Date: VirtualDate,
@@ -88,7 +101,9 @@ export function installGlobals(): void {
     performance: partialApi('performance', performance),
     process: partialApi(
       'process',
-      Object.assign(virtualProcess, { getBuiltinModule: requireModule }),
+      Object.assign(virtualProcess, processResources, { getBuiltinModule: requireModule }),
     ),
   });
+  for (const name of [...members!.split(' '), ...OF_LATER_VERSIONS, 'Atomics', 'WebAssembly'])
+    if (!(name in globalThis)) defineLate(name);
 }

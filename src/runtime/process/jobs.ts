@@ -1,11 +1,13 @@
 /** The `nextTick` queue and the microtask queue. */
 
+import { active, type Context } from './context';
 import { callHost, execution, HEAVY_STEPS, spend } from './execution';
 import { invalidType } from './node-errors';
 
 interface Job {
   readonly run: () => void;
   readonly site: number;
+  readonly context: Context;
   next: Job | undefined;
 }
 
@@ -17,9 +19,9 @@ class JobQueue {
     return this.first === undefined;
   }
 
-  add(run: () => void, site = execution.site): void {
+  add(run: () => void, site = execution.site, from: { context: Context } = active): void {
     spend(HEAVY_STEPS);
-    const job = { run, site, next: undefined };
+    const job = { run, site, context: from.context, next: undefined };
     if (this.first === undefined) this.first = job;
     else this.last!.next = job;
     this.last = job;
@@ -34,10 +36,12 @@ class JobQueue {
     for (let job = this.first; job !== undefined; job = this.first) {
       this.first = job.next;
       execution.site = job.site;
+      active.context = job.context;
       execution.jobs++;
       spend(1);
       job.run();
     }
+    active.context = undefined;
   }
 }
 

@@ -4,17 +4,18 @@ import type { ProcessLink } from '../process-host';
 import type { Probes } from '../realm';
 import { share } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
-import { nodeCrypto } from './utilities/crypto';
+import { bufferFunctions } from './utilities/buffer';
+import { partialApi } from './complete-api';
+import { os } from './utilities/os';
 import { host, program } from './current-realm';
 import { dnsPromises, lookup } from './net/dns';
 import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
 import { callHost, siteWithCallers, execution, unsupported } from './execution';
-import { DIRECTORY, performance, virtualPath, virtualProcess } from './process';
+import { performance, virtualPath, virtualProcess } from './process';
 import { timerPromises } from './utilities/timer-promises';
 import { timerFunctions } from './timers';
-import { partialApi, refuseFeature, unsupportedApi, withStandIns } from './unsupported';
-import { util } from './utilities/util';
+import { refuseFeature, unsupportedApi } from './unsupported';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -38,80 +39,60 @@ const link: ProcessLink = {
   },
 };
 
-/** Nothing can subscribe, so clients skip their tracing. */
-const channel = () =>
-  withStandIns('diagnostics_channel', { hasSubscribers: false, publish: () => undefined });
-const tracingChannel = () =>
-  Object.assign(
-    channel(),
-    ...['start', 'end', 'asyncStart', 'asyncEnd', 'error'].map((name) => ({ [name]: channel() })),
-  ) as object;
-
-/** There is no `AsyncLocalStorage`, so a resource has no context to restore. */
-class AsyncResource {
-  static bind = (callback: AnyFunction) => callback;
-
-  runInAsyncScope(callback: AnyFunction, self: unknown, ...args: unknown[]): unknown {
-    return callback.apply(self, args);
-  }
-}
-
-const os = {
-  arch: () => virtualProcess.arch,
-  availableParallelism: () => 1,
-  cpus: () => [
-    { model: 'simulated', speed: 0, times: { user: 0, nice: 0, sys: 0, idle: 0, irq: 0 } },
-  ],
-  endianness: () => 'LE',
-  homedir: () => DIRECTORY,
-  hostname: () => host.hostname,
-  networkInterfaces: () => ({}),
-  platform: () => virtualProcess.platform,
-  release: () => '6.1.0',
-  tmpdir: () => '/tmp',
-  type: () => 'Linux',
-};
-
 /** Many libraries import `assert` and never call it, and it is slow to evaluate. */
 function lazyAssert(load: () => AnyFunction): unknown {
   return new Proxy(() => undefined, {
     apply: (_, __, args: unknown[]) => load()(...args),
+    has: (_, key) => key in load(),
     get: (_, key) => (key === '__esModule' ? undefined : (Reflect.get(load(), key) as unknown)),
   });
 }
 
-/** Decoding replaces whatever is invalid. */
-const isUtf8 = (bytes: Uint8Array) =>
-  Buffer.from(Buffer.from(bytes).toString()).equals(Buffer.from(bytes));
-
 const assert = () => (require('./utilities/assert') as typeof import('./utilities/assert')).assert;
 const files = () => require('./fs/fs') as typeof import('./fs/fs');
-const stream = () => require('stream') as { promises: object };
+const streams = () => require('./streams/stream') as typeof import('./streams/stream');
+const readline = () =>
+  (require('./streams/readline') as typeof import('./streams/readline')).readline();
+const util = () => require('./utilities/util-module') as typeof import('./utilities/util-module');
 
-/** Modules that have all members. */
+/** Gives a module a member that is another module, which is evaluated on first use. */
+function withModule(api: object, key: string, name: string): object {
+  const get = () => requireBuiltIn(name);
+  return Object.defineProperty(api, key, { get, enumerable: true, configurable: true });
+}
+
+/** Modules that have all members, or that add their own stand-ins. */
 const COMPLETE: Record<string, () => unknown> = {
   assert: () => lazyAssert(assert),
   'assert/strict': () => lazyAssert(() => assert().strict),
   console: () => virtualConsole,
   process: () => virtualProcess,
-  'stream/promises': () => stream().promises,
-  string_decoder: () => require('string_decoder') as unknown,
+  'stream/promises': () => streams().stream['promises'],
+  'stream/web': () => streams().web().webStreams,
+  zlib: () => (require('./utilities/zlib') as typeof import('./utilities/zlib')).zlib,
   'ringsim:process': () => link,
 };
 
 /** Modules whose other members stop the run. */
 const PARTIAL: Record<string, () => object> = {
-  async_hooks: () => ({ AsyncResource }),
-  buffer: () => ({ ...(require('buffer') as object), atob, btoa, isUtf8 }),
-  crypto: () => nodeCrypto,
+  async_hooks: () => ({ ...(require('./utilities/async-hooks') as object) }),
+  buffer: () => ({ ...(require('buffer') as object), atob, btoa, ...bufferFunctions }),
+  crypto: () => (require('./utilities/crypto') as typeof import('./utilities/crypto')).nodeCrypto,
   dgram: () => (require('./net/dgram') as typeof import('./net/dgram')).dgram,
-  diagnostics_channel: () => ({ channel, tracingChannel }),
+  diagnostics_channel: () =>
+    (require('./utilities/diagnostics-channel') as typeof import('./utilities/diagnostics-channel'))
+      .diagnosticsChannel,
   dns: () => ({ lookup, promises: requireBuiltIn('dns/promises') }),
   'dns/promises': () => dnsPromises,
   events: () => events,
   fs: () => ({ ...files().fs, promises: requireBuiltIn('fs/promises') }),
   'fs/promises': () => files().fsPromises,
-  http: () => (require('./http/http') as typeof import('./http/http')).http,
+  http() {
+    // A program gets the sockets of `http` without importing `net`, which completes their class.
+    requireBuiltIn('net');
+    return (require('./http/http') as typeof import('./http/http')).http;
+  },
+  https: () => (require('./http/https') as typeof import('./http/https')).https,
   module: () => ({ createRequire: () => requireModule }),
   net: () => (require('./net/net') as typeof import('./net/net')).net,
   os: () => os,
@@ -120,14 +101,17 @@ const PARTIAL: Record<string, () => object> = {
   perf_hooks: () => ({ performance }),
   querystring: () =>
     (require('./utilities/querystring') as typeof import('./utilities/querystring')).querystring,
-  stream,
+  readline: () => withModule(readline(), 'promises', 'readline/promises'),
+  'readline/promises': readline,
+  stream: () => streams().stream,
+  'stream/consumers': () => streams().consumers,
+  string_decoder: () => require('string_decoder') as object,
   timers: () => ({ ...timerFunctions, promises: timerPromises }),
   'timers/promises': () => timerPromises,
   tty: () => ({ isatty: () => false }),
   url: () => (require('./utilities/url') as typeof import('./utilities/url')).url,
-  util: () => util,
-  'util/types': () => util.types,
-  zlib: () => (require('./utilities/zlib') as typeof import('./utilities/zlib')).zlib,
+  util: () => withModule(util().util, 'types', 'util/types'),
+  'util/types': () => util().types(),
 };
 
 export const loaded = new Map<string, unknown>();

@@ -36,6 +36,10 @@ export function invalidType(name: string, type: string): Error {
   );
 }
 
+export function outOfRange(name: string): Error {
+  return failure('ERR_OUT_OF_RANGE', `The value of "${name}" is out of range.`, RangeError);
+}
+
 export function portOf(given: unknown, lowest = 0): number {
   const port = given === '' ? NaN : Number(given);
   if (Number.isInteger(port) && port >= lowest && port <= 0xffff) return port;

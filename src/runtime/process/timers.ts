@@ -1,5 +1,6 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
+import { active } from './context';
 import { host } from './current-realm';
 import { callHost, execution, stopRunaway } from './execution';
 import { requireCallback } from './jobs';
@@ -45,6 +46,7 @@ export function monotonicMs(): number {
 class Timeout {
   readonly #id = ++timers.queue.lastId;
   readonly #site = execution.site;
+  readonly #context = active.context;
   #hasRef = true;
   #isCleared = false;
   #remove: (() => void) | undefined;
@@ -95,6 +97,7 @@ class Timeout {
   fire(): void {
     this.#unschedule();
     execution.site = this.#site;
+    active.context = this.#context;
     try {
       this.callback(...this.args);
     } finally {

@@ -1,13 +1,8 @@
 /** Stand-ins for APIs that cannot be simulated. Importing one is harmless; using it stops the run. */
 
 import { captureAdvice } from './advice';
+import { realm } from './current-realm';
 import { refuse, unsupported } from './execution';
-
-/** The exports of Node.js 20 by module, as listed by `scripts/build/node-api.js`. */
-const NODE_API = require('./node-api.json') as Record<
-  string,
-  { members: string; constants: object }
->;
 
 /** Properties that module loaders and promises read from any value. */
 const PROBED = new Set(['then', 'toJSON', '__esModule']);
@@ -50,7 +45,7 @@ export function rejectOptions(owner: string, given: unknown, names: readonly str
 export function unsupportedApi(name: string): unknown {
   // Not an arrow function, so that it also works with `new` and `extends`.
   function reject(this: object): object {
-    // Packages create objects, such as an `https.Agent`, that the program may never use.
+    // Packages create objects, such as an `Intl.Segmenter`, that the program may never use.
     const isNew = (new.target as unknown) !== undefined;
     if (!isNew || !loading.isPackage || REACHES_OUTSIDE.test(name)) rejectApi(name);
     return withStandIns(name, this);
@@ -60,7 +55,7 @@ export function unsupportedApi(name: string): unknown {
 
 /** Returns `members`, with a stand-in for any other name. */
 export function withStandIns<T extends object>(name: string, members: T): T {
-  return new Proxy(members, {
+  return new realm.natives.Proxy(members, {
     get(target, key): unknown {
       if (key === Symbol.toPrimitive) return () => rejectApi(name);
       const isReal = key in target || typeof key === 'symbol' || PROBED.has(key);
@@ -69,10 +64,14 @@ export function withStandIns<T extends object>(name: string, members: T): T {
   });
 }
 
-/** Adds the constants of a module of Node.js 20, and stand-ins for the members that `api` lacks. */
-export function partialApi<T extends object>(name: string, api: T): T {
-  const { members = '', constants = {} } = NODE_API[name] ?? {};
-  for (const key of members.match(/\S+/g) ?? [])
-    if (!(key in api)) Reflect.set(api, key, unsupportedApi(`${name}.${key}`));
-  return Object.assign(api, constants);
+/**
+ * Hides members while a package loads. Packages look for these, and have a fallback. Any later use
+ * finds the stand-in.
+ */
+export function withOptional<T extends object>(api: T, names: readonly PropertyKey[]): T {
+  const isHidden = (key: PropertyKey) => loading.isPackage && names.includes(key);
+  return new Proxy(api, {
+    has: (_, key) => !isHidden(key) && key in api,
+    get: (_, key): unknown => (isHidden(key) ? undefined : Reflect.get(api, key)),
+  });
 }

@@ -20,6 +20,10 @@ test.each([
   [`require('crypto').createHash('sha3-256')`, 'sha3-256 is not available'],
   [`require(['io', 'redis'].join(''))`, 'module ioredis was not compiled into the program'],
   [`require('zlib').brotliCompressSync('')`, 'zlib.brotliCompressSync is not available'],
+  [`Buffer.copyBytesFrom(Buffer.alloc(1))`, 'Buffer.copyBytesFrom is not available'],
+  [`new Event('a').timeStamp`, 'Event.prototype.timeStamp is not available'],
+  [`require('crypto').createPrivateKey('-----BEGIN KEY')`, 'createPrivateKey is not available'],
+  [`require('zlib').gzipSync('', { info: true })`, 'the option info of zlib is not available'],
   [`eval('1')`, 'eval is not available'],
   [`new Function('return async () => 1')`, 'native promise'],
   [`await Array.fromAsync([])`, 'Array.fromAsync is not available'],
@@ -77,11 +81,25 @@ describe.each(['exports.use =', 'export const use ='])('a package with %s', (dec
 
   test.each([
     `try { require('https').get('https://service.invalid') } catch {}`,
-    `WebAssembly.validate()`,
+    `Atomics.load()`,
     `for (;;);`,
     `Object.freeze(JSON)`,
   ])('stops the run with %s', (code) => {
     expect(load(code)).toMatchObject({ output: [], end: refusal(/package inner\b.*`replace`/) });
+  });
+});
+
+test('a package that looks for Brotli or WebSocket finds neither, but a call stops the run', () => {
+  const { output, end } = run({
+    'main.js': `const { found, later } = require('prober');\nconsole.log(found.join(), later());\nrequire('zlib').createBrotliCompress();`,
+    'node_modules/prober/index.js': `const zlib = require('zlib');
+      exports.found = ['createBrotliCompress' in zlib, typeof zlib.createBrotliDecompress, 'createGzip' in zlib, typeof WebSocket];
+      exports.later = () => typeof WebSocket;`,
+  });
+  expect(output).toEqual(['false,undefined,true,undefined undefined']);
+  expect(end).toMatchObject({
+    message: expect.stringContaining('zlib.createBrotliCompress is not available') as unknown,
+    site: { line: 3 },
   });
 });
 

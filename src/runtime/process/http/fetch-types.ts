@@ -1,12 +1,17 @@
 /** `Headers`, `Request` and `Response`. */
 
 import { Buffer } from 'buffer';
-import { Readable } from 'stream';
+import { Readable, Stream } from 'stream';
+import { consumers, web } from '../streams/stream';
+import type { WebReadable } from '../streams/web-streams';
 import { AbortSignal } from '../utilities/abort';
 import { validateHeaderName, validateHeaderValue } from './http-outgoing';
-import { rejectApi, rejectOptions, withStandIns } from '../unsupported';
+import { rejectApi, rejectOptions } from '../unsupported';
 
 type HeadersInit = Iterable<readonly [string, unknown]> | Record<string, unknown>;
+
+/** The headers of a response that `fetch` has received. */
+export const immutableHeaders = new WeakSet<Headers>();
 
 export class Headers {
   /** By the name in lowercase. A request is sent with the original names. */
@@ -29,6 +34,7 @@ export class Headers {
 
   append(name: string, value: unknown): void {
     const text = String(value).trim();
+    this.#requireMutable();
     validateHeaderName(name);
     validateHeaderValue(name, text);
     const [first, values] = this.#entries.get(name.toLowerCase()) ?? [name, []];
@@ -41,7 +47,12 @@ export class Headers {
   }
 
   delete(name: string): void {
+    this.#requireMutable();
     this.#entries.delete(name.toLowerCase());
+  }
+
+  #requireMutable(): void {
+    if (immutableHeaders.has(this)) throw new TypeError('immutable');
   }
 
   get(name: string): string | null {
@@ -82,12 +93,15 @@ export class Headers {
   }
 }
 
-type Source = Buffer | Readable | null;
+type Source = Buffer | Readable | WebReadable | null;
+
+const { isDisturbed } = Stream as unknown as { isDisturbed: (stream: unknown) => boolean };
+const isWeb = (body: unknown): body is WebReadable => 'getReader' in Object(body);
 
 /** Returns the bytes of a body, and the content type that its kind implies. */
 function sourceOf(body: unknown): [Source, string?] {
   if (body === null || body === undefined) return [null];
-  if (body instanceof Readable) return [body];
+  if (body instanceof Readable || isWeb(body)) return [body];
   if (body instanceof ArrayBuffer) return [Buffer.from(body.slice(0))];
   if (ArrayBuffer.isView(body))
     return [Buffer.from(new Uint8Array(body.buffer, body.byteOffset, body.byteLength))];
@@ -98,9 +112,8 @@ function sourceOf(body: unknown): [Source, string?] {
 
 class Body {
   readonly headers: Headers;
-  bodyUsed = false;
   #source: Source;
-  #stream: object | undefined;
+  #isTaken = false;
 
   constructor(body: unknown, headers: HeadersInit | undefined) {
     const [source, type] = sourceOf(body);
@@ -109,55 +122,46 @@ class Body {
   }
 
   /** Returns the body, which can be read only once. */
-  static take(owner: Body): Source {
-    if (owner.bodyUsed) throw new TypeError('Body is unusable: Body has already been read');
-    owner.bodyUsed = owner.#source !== null;
-    return owner.#source;
+  static take(owner: Body): Buffer | Readable | null {
+    const source = owner.#unread();
+    owner.#isTaken = source !== null;
+    return isWeb(source) ? web().conversions.Readable.fromWeb(source) : source;
   }
 
   /** Returns a copy of the body, and leaves it unread. */
   protected static copy(owner: Body): Source {
-    const source = Body.take(owner);
-    owner.bodyUsed = false;
-    if (!(source instanceof Readable)) return source;
-    const all = source.toArray();
-    const replay = async function* () {
-      yield* (await all) as Buffer[];
-    };
-    all.catch(() => undefined);
-    owner.#source = Readable.from(replay());
-    return Readable.from(replay());
+    const source = owner.#unread();
+    if (source === null || Buffer.isBuffer(source)) return source;
+    const [kept, copy] = owner.body!.tee();
+    owner.#source = kept;
+    return copy;
   }
 
-  /** Has the members of a `ReadableStream` that read or discard it. */
-  get body(): object | null {
+  #unread(): Source {
     const source = this.#source;
-    if (source === null) return null;
-    const open = () =>
-      Body.take(this) instanceof Readable ? (this.#source as Readable) : Readable.from([source]);
-    const cancel = () => {
-      if (source instanceof Readable) source.destroy();
-      return Promise.resolve();
-    };
-    const values = () => open()[Symbol.asyncIterator]();
-    const getReader = (chunks = values()) =>
-      withStandIns('ReadableStreamDefaultReader', {
-        read: () => chunks.next(),
-        cancel,
-        releaseLock: () => undefined,
-      });
-    return (this.#stream ??= withStandIns('ReadableStream', {
-      cancel,
-      getReader,
-      values,
-      [Symbol.asyncIterator]: values,
-    }));
+    if (!this.bodyUsed && !(isWeb(source) && source.locked)) return source;
+    throw new TypeError('Body is unusable: Body has already been read');
+  }
+
+  get bodyUsed(): boolean {
+    return this.#isTaken || (isWeb(this.#source) && isDisturbed(this.#source));
+  }
+
+  /** A body becomes a web stream only on demand, because that makes it much slower. */
+  get body(): WebReadable | null {
+    const source = this.#source;
+    if (source === null || isWeb(source)) return source;
+    const isStream = source instanceof Readable && !this.#isTaken;
+    const stream = web().readableToWeb(
+      isStream ? source : Readable.from(this.#isTaken ? [] : [source], { objectMode: false }),
+    );
+    if (this.#isTaken) stream.getReader();
+    return (this.#source = stream);
   }
 
   async bytes(): Promise<Uint8Array> {
     const source = Body.take(this) ?? Buffer.alloc(0);
-    const chunks = source instanceof Readable ? ((await source.toArray()) as Buffer[]) : [source];
-    return new Uint8Array(Buffer.concat(chunks.map((chunk) => Buffer.from(chunk))));
+    return new Uint8Array(source instanceof Readable ? await consumers.buffer(source) : source);
   }
 
   async arrayBuffer(): Promise<ArrayBufferLike> {
@@ -181,44 +185,61 @@ class Body {
   }
 }
 
-export type RequestInit = Partial<
-  Pick<Request, 'method' | 'redirect' | 'signal' | 'cache' | 'mode'>
-> & {
+const REQUEST_DEFAULTS = {
+  ...{ method: 'GET', redirect: 'follow', cache: 'default', mode: 'cors' },
+  ...{ credentials: 'same-origin', keepalive: false, duplex: 'half', integrity: '' },
+  ...{ referrer: 'about:client', referrerPolicy: '', destination: '' },
+};
+
+export type RequestInit = Partial<typeof REQUEST_DEFAULTS> & {
   readonly headers?: HeadersInit;
   readonly body?: unknown;
-  readonly referrer?: string;
+  readonly signal?: AbortSignal;
 };
 
 export class Request extends Body {
   readonly url: string;
-  readonly method: string;
-  readonly redirect: string;
-  readonly cache: string;
-  readonly mode: string;
   readonly signal: AbortSignal;
+  declare method: string;
+  declare readonly redirect: string;
+  declare readonly cache: string;
+  declare readonly mode: string;
 
   constructor(input: Request | URL | string, init?: RequestInit | null) {
     const base = input instanceof Request ? input : undefined;
-    const body = init?.body ?? (base && Body.take(base));
+    const given = init?.body ?? null;
+    const body = given ?? (base && Body.take(base)) ?? null;
     super(body, init?.headers ?? base?.headers);
     const url = base?.url ?? (input as URL).toString();
     if (!URL.canParse(url)) throw new TypeError(`Failed to parse URL from ${url}`);
-    this.url = new URL(url).href;
-    this.method = (init?.method ?? base?.method ?? 'GET').toUpperCase();
-    this.redirect = init?.redirect ?? base?.redirect ?? 'follow';
-    this.cache = init?.cache ?? base?.cache ?? 'default';
-    this.mode = init?.mode ?? base?.mode ?? 'cors';
+    const { href, username, password } = new URL(url);
+    if (username + password !== '')
+      throw new TypeError(
+        `Request cannot be constructed from a URL that includes credentials: ${url}`,
+      );
+    this.url = href;
+    this.signal = init?.signal ?? base?.signal ?? new AbortSignal();
+    for (const [name, value] of Object.entries(REQUEST_DEFAULTS))
+      Reflect.set(this, name, init?.[name as 'mode'] ?? base?.[name as 'mode'] ?? value);
+    // Any other method, even `patch`, is sent as it is written.
+    if (/^(DELETE|GET|HEAD|OPTIONS|POST|PUT)$/i.test(this.method))
+      this.method = this.method.toUpperCase();
+    if (/^(CONNECT|TRACE|TRACK)$/i.test(this.method))
+      throw new TypeError(`'${this.method}' HTTP method is unsupported.`);
     rejectOptions('fetch', init, ['dispatcher', 'integrity']);
     if (String(init?.referrer).startsWith('http')) rejectApi('fetch with a referrer');
-    this.signal = init?.signal ?? base?.signal ?? new AbortSignal();
-    if (body !== undefined && body !== null && /^(GET|HEAD)$/.test(this.method))
+    if (body !== null && /^(GET|HEAD)$/.test(this.method))
       throw new TypeError('Request with GET/HEAD method cannot have body.');
+    if (Symbol.asyncIterator in Object(given) && init?.duplex === undefined)
+      throw new TypeError('RequestInit: duplex option is required when sending a body.');
   }
 
   clone(): Request {
-    return new Request(this, { body: Body.copy(this) });
+    return new Request(this, { body: Body.copy(this), duplex: 'half' });
   }
 }
+
+export const NO_BODY_STATUSES = [204, 205, 304];
 
 interface ResponseInit {
   readonly status?: number;
@@ -234,8 +255,13 @@ export class Response extends Body {
   readonly url: string = '';
   readonly redirected: boolean = false;
 
-  constructor(body?: unknown, { status = 200, statusText = '', headers }: ResponseInit = {}) {
+  constructor(body?: unknown, init?: ResponseInit | null) {
+    const { status = 200, statusText = '', headers } = init ?? {};
     super(body, headers);
+    if (!(status >= 200 && status <= 599))
+      throw new RangeError('init["status"] must be in the range of 200 to 599, inclusive.');
+    if (NO_BODY_STATUSES.includes(status) && (body ?? null) !== null)
+      throw new TypeError(`Response constructor: Invalid response status code ${status}`);
     [this.status, this.statusText, this.ok] = [status, statusText, status >= 200 && status < 300];
   }
 
@@ -246,16 +272,13 @@ export class Response extends Body {
     return response;
   }
 
-  static error(): never {
-    rejectApi('Response.error');
-  }
-
   static redirect(location: string | URL, status = 302): Response {
     return new Response(null, { status, headers: { location: new URL(location) } });
   }
 
   clone(): Response {
-    const { type, url, redirected } = this;
-    return Object.assign(new Response(Body.copy(this), this), { type, url, redirected });
+    const { type, url, redirected, status, statusText, ok } = this;
+    const copy = new Response(Body.copy(this), { headers: this.headers });
+    return Object.assign(copy, { type, url, redirected, status, statusText, ok });
   }
 }

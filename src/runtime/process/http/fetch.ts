@@ -2,7 +2,14 @@
 
 import { Buffer } from 'buffer';
 import { PassThrough, Readable, type Transform } from 'stream';
-import { Headers, Request, type RequestInit, Response } from './fetch-types';
+import {
+  Headers,
+  immutableHeaders,
+  NO_BODY_STATUSES,
+  Request,
+  type RequestInit,
+  Response,
+} from './fetch-types';
 import { agentPerBoot } from './http-agent';
 import { ClientRequest } from './http-client';
 import { type IncomingMessage, pairsOf } from './http-incoming';
@@ -15,6 +22,13 @@ const REDIRECTS_MAX = 20;
 const CONNECT_TIMEOUT_MS = 10_000;
 const SILENCE_TIMEOUT_MS = 300_000;
 const agent = agentPerBoot({ keepAlive: true, timeout: 4000 });
+
+/** The Fetch standard blocks the ports of other protocols. */
+const BLOCKED_PORTS =
+  `1 7 9 11 13 15 17 19 20 21 22 23 25 37 42 43 53 69 77 79 87 95 101 102 103 104
+  109 110 111 113 115 117 119 123 135 137 139 143 161 179 389 427 465 512 513 514 515 526 530 531 532
+  540 548 554 556 563 587 601 636 989 990 993 995 1719 1720 1723 2049 3659 4045 4190 5060 5061 6000
+  6566 6665 6666 6667 6668 6669 6679 6697 10080`.split(/\s+/);
 
 const DEFAULT_HEADERS = {
   accept: '*/*',
@@ -37,6 +51,18 @@ function networkError(message: string, error: Error & { code?: string }): Error 
     name: 'SocketError',
   });
   return new TypeError(message, { cause: isClose ? closed : error });
+}
+
+/** Returns the reason why Node.js does not send a request, if there is one. */
+function objection(port: string, headers: Headers, body: unknown): Error | undefined {
+  if (BLOCKED_PORTS.includes(port)) return new Error('bad port');
+  const name = ['transfer-encoding', 'keep-alive', 'upgrade'].find((each) => headers.has(each));
+  if (name) return failure('UND_ERR_INVALID_ARG', `invalid ${name} header`);
+  if (headers.has('expect')) return failure('UND_ERR_NOT_SUPPORTED', 'expect header not supported');
+  const length = headers.get('content-length');
+  if (length === null || !Buffer.isBuffer(body) || Number(length) === body.length) return undefined;
+  const message = 'Request body length does not match content-length header';
+  return failure('UND_ERR_REQ_CONTENT_LENGTH_MISMATCH', message);
 }
 
 export async function fetch(input: Request | URL | string, init?: RequestInit): Promise<Response> {
@@ -77,9 +103,11 @@ function exchange(
   { url, method, headers, signal, cache, mode }: Request,
   body: Buffer | Readable | null,
 ) {
-  const { protocol, host } = new URL(url);
+  const { protocol, host, port } = new URL(url);
   if (protocol !== 'http:') rejectApi(`${protocol.slice(0, -1)} in fetch`);
   signal.throwIfAborted();
+  const problem = objection(port, headers, body);
+  if (problem) throw networkError('fetch failed', problem);
   const all = [
     ['host', host],
     ['connection', 'keep-alive'],
@@ -95,6 +123,8 @@ function exchange(
     all.push(['content-length', String(body.length)]);
   return new Promise<Response>((resolve, reject) => {
     const request = new ClientRequest(url, { method, headers: all, agent: agent.get() });
+    // The constructor has changed it to uppercase.
+    request.method = method;
     let content: Transform | undefined;
     const fail = (error: Error) => {
       reject(error);
@@ -120,7 +150,7 @@ function exchange(
     });
     request.on('response', (message: IncomingMessage) => {
       const [status, statusText] = [message.statusCode!, message.statusMessage!];
-      const hasBody = method !== 'HEAD' && ![204, 205, 304].includes(status);
+      const hasBody = method !== 'HEAD' && !NO_BODY_STATUSES.includes(status);
       const isCompressed =
         hasBody && /^(gzip|deflate)$/.test(message.headers['content-encoding'] ?? '');
       // Reading ahead frees the connection even if the program ignores a short body.
@@ -135,13 +165,12 @@ function exchange(
       content.on('error', () => undefined).on('close', () => message.destroy());
       content.on('close', forgetSignal);
       if (!hasBody) content.resume();
-      resolve(
-        new Response(hasBody ? content : null, {
-          status,
-          statusText,
-          headers: pairsOf(message.rawHeaders),
-        }),
-      );
+      const response = new Response(hasBody ? content : null, {
+        headers: pairsOf(message.rawHeaders),
+      });
+      immutableHeaders.add(response.headers);
+      // A server may send a status that the constructor rejects.
+      resolve(Object.assign(response, { status, statusText, ok: status < 300 }));
     });
     if (body instanceof Readable) body.on('error', onError).pipe(request);
     else request.end(body);

@@ -4,7 +4,6 @@ import type { Socket } from 'node:net';
 import { EventEmitter } from 'events';
 import { net } from '../net/net';
 import { timers } from '../timers';
-import { rejectOptions } from '../unsupported';
 
 export interface Target {
   readonly host?: string | undefined;
@@ -89,29 +88,31 @@ export class Agent extends EventEmitter {
     const name = this.getName(target);
     const free = this.freeSockets[name]?.filter(({ writable }) => writable);
     const reused = free?.at(this.options.scheduling === 'fifo' ? 0 : -1);
-    const use = (socket: Socket) => {
-      (this.sockets[name] ??= []).push(socket);
-      request.onSocket(socket.ref().setTimeout(target.timeout ?? this.options.timeout ?? 0));
-    };
-    rejectOptions('http.Agent', this, ['createSocket']);
     if (reused) {
       this.reuseSocket(reused, request);
-      use(remove(this.freeSockets, name, reused)!);
+      this.#lend(remove(this.freeSockets, name, reused)!, request, target);
     } else if (
       (this.sockets[name]?.length ?? 0) >= this.maxSockets ||
       this.totalSocketCount >= this.maxTotalSockets
     )
       (this.requests[name] ??= []).push([request, target]);
-    else {
-      connectWith(
-        this.createConnection.bind(this),
-        { ...this.options, ...target },
-        (error, socket) => {
-          if (socket) use(this.#watch(socket, name));
-          else request.onSocket(undefined, error);
-        },
-      );
-    }
+    else this.#connect(request, target);
+  }
+
+  createSocket(_request: Waiter, target: Target, done: Parameters<Connect>[1]): void {
+    connectWith(this.createConnection.bind(this), target, done);
+  }
+
+  #connect(request: Waiter, target: Target): void {
+    this.createSocket(request, { ...this.options, ...target }, (error, socket) => {
+      if (socket) this.#lend(this.#watch(socket, this.getName(target)), request, target);
+      else request.onSocket(undefined, error);
+    });
+  }
+
+  #lend(socket: Socket, request: Waiter, target: Target): void {
+    (this.sockets[this.getName(target)] ??= []).push(socket);
+    request.onSocket(socket.ref().setTimeout(target.timeout ?? this.options.timeout ?? 0));
   }
 
   /** A request emits `free` when it is done with a socket, and `agentRemove` after an upgrade. */
@@ -119,11 +120,13 @@ export class Agent extends EventEmitter {
     const release = (isReusable: boolean) => {
       remove(this.sockets, name, remove(this.freeSockets, name, socket));
       if (isReusable) (this.freeSockets[name] ??= []).push(socket.unref());
-      // A request to another host may be waiting for `maxTotalSockets`.
-      const starved = Object.keys(this.requests).find((each) => !isReusable && !this.sockets[each]);
+      // A request to another host may be waiting for `maxTotalSockets`. As in Node.js, it then
+      // gets a connection even if a free one keeps the total at the limit.
+      const starved = Object.keys(this.requests).find((each) => !this.sockets[each]);
       const queue = this.requests[name] ? name : (starved ?? name);
       const next = remove(this.requests, queue, this.requests[queue]?.[0]);
-      if (next) this.addRequest(...next);
+      if (next && queue !== name) this.#connect(...next);
+      else if (next) this.addRequest(...next);
     };
     const dropIfFree = () => this.freeSockets[name]?.includes(socket) && socket.destroy();
     const listeners = Object.entries({

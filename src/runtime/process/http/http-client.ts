@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
 import type { EndCall } from '../../process-types';
 import { abortable, type AbortSignal } from '../utilities/abort';
+import { active, bindContext, runInContext } from '../context';
 import { host as simulator } from '../current-realm';
 import { currentSite } from '../execution';
 import { Agent, type Connect, connectWith, globalAgent, type Target } from './http-agent';
@@ -60,6 +61,8 @@ export class ClientRequest extends OutgoingMessage {
   readonly #options: Options;
   /** Whether the socket now belongs to the agent, or to the protocol of an upgrade. */
   #isReleased = false;
+  /** A pooled socket has the context of the request that opened it. */
+  readonly #context = active.context;
   readonly #endCall: EndCall | undefined;
 
   constructor(...args: unknown[]) {
@@ -121,7 +124,7 @@ export class ClientRequest extends OutgoingMessage {
 
   onSocket(socket: Socket | undefined, error?: Error | null): void {
     // The socket may fail before the next tick.
-    if (socket && !this.destroyed) this.#listenTo(socket);
+    if (socket && !this.destroyed) runInContext(this.#context, this.#listenTo.bind(this, socket));
     nextTick(() => {
       if (!socket) this.destroy(error!);
       else if (this.destroyed) socket.destroy();
@@ -130,12 +133,12 @@ export class ClientRequest extends OutgoingMessage {
   }
 
   #listenTo(socket: Socket): void {
-    const listeners = Object.entries({
+    const listeners = Object.entries<(error: Error) => unknown>({
       error: (error: Error) => this.destroy(error),
       end: () => socket.destroy(),
       close: () => this.destroy(),
       timeout: () => [this, this.res].map((each) => each?.emit('timeout')),
-    });
+    }).map(([name, listener]) => [name, bindContext(listener)] as const);
     const release = () => {
       stopReading();
       for (const [name, listener] of listeners) socket.off(name, listener);

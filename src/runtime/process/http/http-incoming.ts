@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import { HTTPParser } from 'http-parser-js';
 import { Readable } from 'stream';
+import { bindContext } from '../context';
 import { failure } from '../node-errors';
 
 export const MAX_HEADER_SIZE = 16_384;
@@ -64,6 +65,10 @@ export class IncomingMessage extends Readable {
 
   get headersDistinct(): object {
     return distinct(this.rawHeaders);
+  }
+
+  get trailersDistinct(): object {
+    return distinct(this.rawTrailers);
   }
 
   setTimeout(delayMs: number, listener?: () => void): this {
@@ -148,7 +153,7 @@ export function readMessages(socket: Socket, type: 'REQUEST' | 'RESPONSE', reade
     message.push(null);
     socket.resume();
   };
-  const onData = (chunk: Buffer) => {
+  const onData = bindContext((chunk: Buffer) => {
     const used = parser.execute(chunk);
     if (typeof used !== 'number')
       error = parseError((used as { code?: string }).code ?? 'HPE_INVALID_METHOD', 'Not HTTP');
@@ -164,7 +169,7 @@ export function readMessages(socket: Socket, type: 'REQUEST' | 'RESPONSE', reade
       if (state.startsWith('BODY')) reader.onWait?.('body');
       else if (state === 'HEADER' || line !== '') reader.onWait?.('head');
     }
-  };
+  });
   // The end of the connection completes a response that has no length.
   const onEnd = () => {
     if (parser.finish() && type === 'REQUEST')

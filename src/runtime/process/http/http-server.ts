@@ -17,9 +17,12 @@ import { type Done, type HeaderList, OutgoingMessage, validateHeaderValue } from
 import { net } from '../net/net';
 import { failure } from '../node-errors';
 import { monotonicMs, type Timeout, timerFunctions } from '../timers';
-import { partialApi, rejectApi, rejectOptions, unsupportedApi } from '../unsupported';
+import { NODE_API } from '../complete-api';
+import { rejectOptions, unsupportedApi } from '../unsupported';
 
-export const { STATUS_CODES } = partialApi('http', {}) as { STATUS_CODES: Record<number, string> };
+export const { STATUS_CODES } = NODE_API['http']!.constants as {
+  STATUS_CODES: Record<number, string>;
+};
 
 /** A server keeps an idle connection this much longer than it tells its clients. */
 export const KEEP_ALIVE_MARGIN_MS = 1000;
@@ -78,12 +81,12 @@ export class ServerResponse extends OutgoingMessage {
     this._withSocket((socket) => socket.write('HTTP/1.1 102 Processing\r\n\r\n'));
   }
 
-  writeEarlyHints(): never {
-    rejectApi('http.ServerResponse.writeEarlyHints');
-  }
-
   assignSocket(socket: Socket): void {
     this.emit('socket', (this.socket = socket));
+  }
+
+  detachSocket(): void {
+    this.socket = null;
   }
 
   override _destroy(error: Error | null, done: Done): void {
@@ -115,8 +118,8 @@ export class Server extends NetServer {
   declare headersTimeout: number;
   declare requestTimeout: number;
   readonly #options: typeof DEFAULTS;
-  /** The unfinished responses of each connection. The first one has the socket. */
-  readonly #connections = new Map<Socket, ServerResponse[]>();
+  /** Each function says whether its connection is idle. One that has yet to send a request is not. */
+  readonly #connections = new Map<Socket, () => boolean>();
 
   constructor(...args: unknown[]) {
     const given = omitUndefined({ ...(typeof args[0] === 'object' && args[0]) });
@@ -142,8 +145,7 @@ export class Server extends NetServer {
   }
 
   closeIdleConnections(): void {
-    for (const [socket, responses] of this.#connections)
-      if (responses.every(({ finished }) => finished)) socket.destroy();
+    for (const [socket, isIdle] of this.#connections) if (isIdle()) socket.destroy();
   }
 
   closeAllConnections(): void {
@@ -151,6 +153,7 @@ export class Server extends NetServer {
   }
 
   #serve(socket: Socket): void {
+    /** The unfinished responses. The first one has the socket. */
     const responses: ServerResponse[] = [];
     let requests = 0;
     let deadline: Timeout | undefined;
@@ -180,7 +183,7 @@ export class Server extends NetServer {
       const response = responses.shift()!;
       // Discards a body that the handler has not read.
       if (response.req.readableFlowing === null) response.req.resume();
-      response.socket = null;
+      response.detachSocket();
       if (!response.shouldKeepAlive) socket.end(() => socket.destroy());
       else if (responses.length > 0) responses[0]!.assignSocket(socket);
       else if (this.keepAliveTimeout > 0)
@@ -201,8 +204,8 @@ export class Server extends NetServer {
         deadline?.close();
         this.#connections.delete(socket);
         for (const response of responses) {
-          response.req.destroy(failure('ECONNRESET', 'aborted'));
           response.destroy();
+          response.req.destroy(failure('ECONNRESET', 'aborted'));
         }
       },
     });
@@ -238,7 +241,7 @@ export class Server extends NetServer {
     onWait('head');
     this.#connections.set(
       Object.assign(socket.setTimeout(this.timeout), { server: this }),
-      responses,
+      () => startMs === undefined && responses.every(({ finished }) => finished),
     );
   }
 

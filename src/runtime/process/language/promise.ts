@@ -4,6 +4,7 @@
  * the source position from `then` to its callback.
  */
 
+import { active, type Context } from '../context';
 import { realm } from '../current-realm';
 import { execution, HEAVY_STEPS, isObject, originOf, refuse, spend } from '../execution';
 import { microtasks } from '../jobs';
@@ -16,6 +17,7 @@ type Handler = (value: unknown) => unknown;
 interface Reaction {
   readonly run: () => void;
   readonly site: number;
+  readonly context: Context;
 }
 
 /** Rejected promises that have no handler yet, with the reason and its origin. */
@@ -57,7 +59,8 @@ export class VirtualPromise {
       else if (isRejected) next.#settle('rejected', value);
       else next.#resolve(value);
     };
-    if (this.#state === 'pending') (this.#reactions ??= []).push({ run, site: execution.site });
+    if (this.#state === 'pending')
+      (this.#reactions ??= []).push({ run, site: execution.site, context: active.context });
     else microtasks.add(run);
     if (this.#state === 'rejected') unhandledRejections.delete(this);
     return next;
@@ -128,7 +131,7 @@ export class VirtualPromise {
       const site = originOf(value, this.#site);
       if (this.#reactions === undefined) unhandledRejections.set(this, { reason: value, site });
     }
-    for (const { run, site } of this.#reactions ?? []) microtasks.add(run, site);
+    for (const each of this.#reactions ?? []) microtasks.add(each.run, each.site, each);
     this.#reactions = undefined;
   }
 

@@ -6,65 +6,117 @@ import { timerFunctions } from '../timers';
 
 type Listener = ((event: Event) => void) | { handleEvent(event: Event): void };
 
+const DOM_CODES: Record<string, number> = {
+  ...{ InvalidCharacterError: 5, NotSupportedError: 9, InvalidStateError: 11, SyntaxError: 12 },
+  ...{
+    InvalidAccessError: 15,
+    NetworkError: 19,
+    AbortError: 20,
+    TimeoutError: 23,
+    DataCloneError: 25,
+  },
+};
+
 export class DOMException extends Error {
-  constructor(
-    message?: string,
-    override readonly name = 'Error',
-  ) {
-    super(message);
+  override readonly name: string;
+
+  constructor(message?: string, options: string | { name?: string; cause?: unknown } = {}) {
+    super(message, Object(options) as object);
+    this.name = typeof options === 'string' ? options : (options.name ?? 'Error');
+  }
+
+  get code(): number {
+    return DOM_CODES[this.name] ?? 0;
   }
 }
 
+type EventInit = Partial<Record<'bubbles' | 'cancelable' | 'composed', boolean>>;
+
+const stoppedEvents = new WeakSet<Event>();
+
 export class Event {
   target: EventTarget | null = null;
+  currentTarget: EventTarget | null = null;
+  defaultPrevented = false;
+  readonly bubbles: boolean;
+  readonly cancelable: boolean;
+  readonly composed: boolean;
 
-  constructor(readonly type: string) {}
+  constructor(
+    readonly type: string,
+    init?: EventInit | null,
+  ) {
+    const { bubbles = false, cancelable = false, composed = false } = init ?? {};
+    [this.bubbles, this.cancelable, this.composed] = [bubbles, cancelable, composed];
+  }
+
+  preventDefault(): void {
+    this.defaultPrevented = this.cancelable;
+  }
+
+  stopImmediatePropagation(): void {
+    stoppedEvents.add(this);
+  }
 }
 
 export class CustomEvent extends Event {
   readonly detail: unknown;
 
-  constructor(type: string, init?: { detail?: unknown }) {
-    super(type);
+  constructor(type: string, init?: EventInit & { detail?: unknown }) {
+    super(type, init);
     this.detail = init?.detail ?? null;
   }
 }
 
 export class MessageEvent extends Event {
   constructor(type: string, init?: object) {
-    super(type);
+    super(type, init);
     Object.assign(this, { data: null, origin: '', lastEventId: '', source: null, ports: [] }, init);
   }
 }
 
-export class EventTarget {
-  #listeners: readonly { type: string; listener: Listener; once: boolean }[] = [];
+type ListenerOptions = boolean | { once?: boolean; capture?: boolean; signal?: AbortSignal };
 
-  addEventListener(
-    type: string,
-    listener: Listener,
-    options?: { once?: boolean; signal?: AbortSignal },
-  ): void {
-    if (options?.signal?.aborted === true) return;
-    if (this.#listeners.some((each) => each.type === type && each.listener === listener)) return;
-    this.#listeners = [...this.#listeners, { type, listener, once: options?.once === true }];
-    options?.signal?.addEventListener('abort', () => {
-      this.removeEventListener(type, listener);
+const optionsOf = (given?: ListenerOptions) =>
+  typeof given === 'boolean' ? { capture: given } : (given ?? {});
+
+export let listenersOf: (target: EventTarget, type: string) => Listener[];
+
+export class EventTarget {
+  #listeners: readonly { type: string; listener: Listener; once: boolean; capture: boolean }[] = [];
+
+  static {
+    listenersOf = (target, type) =>
+      target.#listeners.flatMap((each) => (each.type === type ? each.listener : []));
+  }
+
+  addEventListener(type: string, listener: Listener, given?: ListenerOptions): void {
+    const { once = false, capture = false, signal } = optionsOf(given);
+    if (signal?.aborted === true || this.#find(type, listener, capture)) return;
+    this.#listeners = [...this.#listeners, { type, listener, once, capture }];
+    signal?.addEventListener('abort', () => {
+      this.removeEventListener(type, listener, capture);
     });
   }
 
-  removeEventListener(type: string, listener: Listener): void {
-    this.#listeners = this.#listeners.filter(
-      (each) => each.type !== type || each.listener !== listener,
+  removeEventListener(type: string, listener: Listener, options?: ListenerOptions): void {
+    const entry = this.#find(type, listener, optionsOf(options).capture ?? false);
+    this.#listeners = this.#listeners.filter((each) => each !== entry);
+  }
+
+  #find(type: string, listener: Listener, capture: boolean): object | undefined {
+    return this.#listeners.find(
+      (each) => each.type === type && each.listener === listener && each.capture === capture,
     );
   }
 
   dispatchEvent(event: Event): boolean {
-    event.target = this;
+    event.target = event.currentTarget = this;
     for (const entry of this.#listeners) {
-      const { type, listener, once } = entry;
+      const { type, listener, once, capture } = entry;
       if (type !== event.type || !this.#listeners.includes(entry)) continue;
-      if (once) this.removeEventListener(type, listener);
+      if (stoppedEvents.has(event)) break;
+      if (once) this.removeEventListener(type, listener, capture);
       try {
         if (typeof listener === 'function') listener.call(this, event);
         else listener.handleEvent(event);
@@ -74,7 +126,8 @@ export class EventTarget {
         });
       }
     }
-    return true;
+    event.currentTarget = null;
+    return !event.defaultPrevented;
   }
 }
 
@@ -131,6 +184,11 @@ function abort(
   return signal;
 }
 
+export function abortError(signal: AbortSignal): Error {
+  const error = new Error('The operation was aborted', { cause: signal.reason });
+  return Object.assign(error, { name: 'AbortError', code: 'ABORT_ERR' });
+}
+
 /**
  * Returns a promise that an optional signal can reject, as in the promise APIs of Node.js.
  * @param start starts the work, and returns a function that releases its resources
@@ -141,19 +199,14 @@ export function abortable(
 ): Promise<unknown> {
   return new Promise(
     watchPromise((resolve, reject) => {
-      const abortError = () =>
-        Object.assign(new Error('The operation was aborted', { cause: signal?.reason }), {
-          name: 'AbortError',
-          code: 'ABORT_ERR',
-        });
-      if (signal?.aborted === true) throw abortError();
+      if (signal?.aborted === true) throw abortError(signal);
       const settleWith = (settle: (value: unknown) => void) => (value: unknown) => {
         signal?.removeEventListener('abort', onAbort);
         release();
         settle(value);
       };
       const onAbort = () => {
-        settleWith(reject)(abortError());
+        settleWith(reject)(abortError(signal!));
       };
       const release = start(settleWith(resolve), settleWith(reject));
       signal?.addEventListener('abort', onAbort);

@@ -1,5 +1,6 @@
 /** The package `assert`, which on its own ignores the contents of URLs and the causes of errors. */
 
+import { partialApi } from '../complete-api';
 import { isObject } from '../execution';
 
 type Compare = (a: unknown, b: unknown) => boolean;
@@ -29,3 +30,5 @@ for (const [name, compare] of Object.entries(comparisons))
   Reflect.set(comparisons, name, (a: unknown, b: unknown) => isEqual(compare, a, b, []));
 
 export const assert = require('assert') as { (): void; strict: () => void };
+partialApi('assert', assert);
+partialApi('assert/strict', assert.strict);

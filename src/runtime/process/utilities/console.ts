@@ -2,10 +2,17 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
+import { partialApi } from '../complete-api';
 import { host } from '../current-realm';
 import { callHost, siteWithCallers, execution, originOf } from '../execution';
 import { ticks } from '../jobs';
-import { format, util } from './util';
+import { format, inspect } from './util';
+
+const ignore = () => undefined;
+const writable = partialApi(
+  'process.stdout',
+  Object.assign(Object.create(EventEmitter.prototype) as object, { cork: ignore, uncork: ignore }),
+);
 
 function outputStream(name: 'stdout' | 'stderr', fd: number) {
   const write = (chunk: string | Uint8Array, ...rest: unknown[]) => {
@@ -17,7 +24,8 @@ function outputStream(name: 'stdout' | 'stderr', fd: number) {
     if (typeof callback === 'function') ticks.add(callback as () => void);
     return true;
   };
-  return Object.assign(new EventEmitter(), { fd, isTTY: false, writable: true, write });
+  const emitter = Object.setPrototypeOf(new EventEmitter(), writable) as EventEmitter;
+  return Object.assign(emitter, { fd, isTTY: false, writable: true, write });
 }
 
 export const stdout = outputStream('stdout', 1);
@@ -39,13 +47,13 @@ function printer(stream: typeof stdout) {
 
 const log = printer(stdout);
 const error = printer(stderr);
-const ignore = () => undefined;
 
 export const virtualConsole = {
   ...{ log, info: log, debug: log, table: log, group: log, error, warn: error, trace: error },
   ...{ groupEnd: ignore, time: ignore, timeLog: ignore, timeEnd: ignore, count: ignore },
+  ...{ dirxml: log, groupCollapsed: log, countReset: ignore, clear: ignore },
   dir(value: unknown, options?: object): void {
-    log('%s', util.inspect(value, options));
+    log('%s', inspect(value, options));
   },
   assert(condition: unknown, ...args: unknown[]): void {
     if (!condition) error('Assertion failed:', ...args);

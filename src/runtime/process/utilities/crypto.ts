@@ -1,97 +1,158 @@
-/** Randomness from the host's stream, and hashes. */
+/** The module `crypto`: hashes, secret keys and key derivation. */
 
 import { Buffer } from 'buffer';
 import type { CHash } from '@noble/hashes/utils';
-import { share } from '../built-in-changes';
-import { host } from '../current-realm';
-import { callHost, spend } from '../execution';
-import { nextTick } from '../jobs';
-import { partialApi, rejectApi } from '../unsupported';
+import { Transform, type TransformCallback, type TransformOptions } from 'stream';
+import { failure } from '../node-errors';
+import { rejectApi, rejectOptions } from '../unsupported';
+import { bytesOf } from './buffer';
+import { deliver, randomFunctions, webCrypto } from './random';
 
-type Data = string | Uint8Array;
+type State = ReturnType<CHash['create']>;
 
-/** One draw has 32 bits. */
-const RANDOM_VALUES = 0x1_0000_0000;
+/** Many packages import `crypto` and never call it. */
+const noble = {
+  hmac: () => (require('@noble/hashes/hmac') as typeof import('@noble/hashes/hmac')).hmac,
+  hkdf: () => (require('@noble/hashes/hkdf') as typeof import('@noble/hashes/hkdf')).hkdf,
+  pbkdf2: () => (require('@noble/hashes/pbkdf2') as typeof import('@noble/hashes/pbkdf2')).pbkdf2,
+};
 
-export function random(): number {
-  spend(1);
-  return host.random();
+const HASHES = ['md5', 'sha1', 'sha224', 'sha256', 'sha384', 'sha512'];
+
+function algorithmOf(given: string): CHash {
+  const name = given.toLowerCase().replace(/^rsa-|-/g, '');
+  if (!HASHES.includes(name)) rejectApi(`the hash function ${given}`);
+  const family: unknown = /^(md5|sha1)$/.test(name)
+    ? require('@noble/hashes/legacy')
+    : require('@noble/hashes/sha2');
+  return (family as Record<string, CHash>)[name]!;
 }
 
-function fill<T extends ArrayBufferView>(view: T, offset = 0, size = view.byteLength - offset): T {
-  const bytes = new Uint8Array(view.buffer, view.byteOffset + offset, size);
-  callHost(() => {
-    for (let index = 0; index < size; index++) bytes[index] = host.random() * 256;
-  });
-  return view;
+function encoded(bytes: Uint8Array, encoding?: string): Buffer | string {
+  const buffer = Buffer.from(bytes);
+  return encoding && Buffer.isEncoding(encoding) ? buffer.toString(encoding) : buffer;
 }
 
-/** Returns a value, or passes it to the callback if there is one. */
-function deliver<T>(value: T, callback: unknown): T | undefined {
-  if (typeof callback !== 'function') return value;
-  nextTick(callback as () => void, null, value);
-  return undefined;
+class KeyObject {
+  readonly type = 'secret';
+  readonly #bytes: Buffer;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = Buffer.from(bytes);
+  }
+
+  get symmetricKeySize(): number {
+    return this.#bytes.length;
+  }
+
+  export(options?: { format?: string }): unknown {
+    if (options?.format !== 'jwk') return Buffer.from(this.#bytes);
+    return { kty: 'oct', k: this.#bytes.toString('base64url') };
+  }
+
+  equals(other: KeyObject): boolean {
+    return this.#bytes.equals(other.#bytes);
+  }
 }
 
-function randomUUID(): string {
-  const bytes = fill(Buffer.alloc(16));
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
-  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-}
+const keyBytes = (key: unknown, encoding?: BufferEncoding) =>
+  bytesOf(key instanceof KeyObject ? key.export() : key, 'key', encoding);
 
-function randomInt(...args: unknown[]): number | undefined {
-  const bounds = args.filter((arg) => typeof arg === 'number');
-  const [min = 0, max = 0] = bounds.length === 1 ? [0, ...bounds] : bounds;
-  if (max <= min) throw new RangeError('The value of "max" is out of range');
-  const range = max - min;
-  const share = range > RANDOM_VALUES ? random() + random() / RANDOM_VALUES : random();
-  return deliver(min + Math.min(Math.floor(share * range), range - 1), args.at(-1));
-}
+/** Libraries tell a secret from an asymmetric key by trying to parse it as one. */
+const keyParser = (name: string) => (key: unknown) => {
+  const isText = typeof key === 'string' || key instanceof Uint8Array;
+  if (!isText || Buffer.from(key).includes('-----BEGIN ')) rejectApi(`crypto.${name}`);
+  throw failure('ERR_OSSL_UNSUPPORTED', 'error:1E08010C:DECODER routines::unsupported');
+};
 
-function algorithmOf(name: string): CHash {
-  const { md5, sha1 } = require('@noble/hashes/legacy') as Record<string, CHash>;
-  const { sha256, sha384, sha512 } = require('@noble/hashes/sha2') as Record<string, CHash>;
-  const known: Record<string, CHash | undefined> = { md5, sha1, sha256, sha384, sha512 };
-  return known[name.toLowerCase().replace('-', '')] ?? rejectApi(`the hash function ${name}`);
-}
+class Digest extends Transform {
+  #state: State | undefined;
+  /** A stream's result, which `digest` can still return. */
+  #flushed: Uint8Array | undefined;
 
-function bytesOf(data: Data, encoding?: BufferEncoding): Uint8Array {
-  return typeof data === 'string' ? Buffer.from(data, encoding) : data;
-}
+  constructor(state: State, options?: TransformOptions) {
+    super(options);
+    rejectOptions('crypto', options, ['outputLength']);
+    this.#state = state;
+  }
 
-class Hash {
-  constructor(
-    private readonly state: { update(bytes: Uint8Array): unknown; digest(): Uint8Array },
-  ) {}
+  protected get _state(): State {
+    if (this.#state) return this.#state;
+    throw failure('ERR_CRYPTO_HASH_FINALIZED', 'Digest already called');
+  }
 
-  update(data: Data, encoding?: BufferEncoding): this {
-    this.state.update(bytesOf(data, encoding));
+  update(data: unknown, encoding?: BufferEncoding): this {
+    this._state.update(bytesOf(data, 'data', encoding));
     return this;
   }
 
-  digest(encoding?: BufferEncoding): Data {
-    const bytes = Buffer.from(this.state.digest());
-    return encoding === undefined ? bytes : bytes.toString(encoding);
+  digest(encoding?: string): Buffer | string {
+    const bytes = this.#flushed ?? this._state.digest();
+    this.#state = this.#flushed = undefined;
+    return encoded(bytes, encoding);
+  }
+
+  override _transform(chunk: Buffer, encoding: BufferEncoding, done: TransformCallback): void {
+    this.update(chunk, encoding);
+    done();
+  }
+
+  override _flush(done: TransformCallback): void {
+    done(null, (this.#flushed = this.digest() as Buffer));
   }
 }
 
-// No export leads to the class, so a library's hash would pass for plain data.
-share(Hash, 'crypto.Hash');
+class Hash extends Digest {
+  constructor(algorithm: string | Hash, options?: TransformOptions) {
+    const isCopy = algorithm instanceof Hash;
+    super(isCopy ? (algorithm._state.clone() as State) : algorithmOf(algorithm).create(), options);
+  }
 
-export const webCrypto = partialApi('webcrypto', { getRandomValues: fill, randomUUID });
+  copy(options?: TransformOptions): Hash {
+    return new Hash(this, options);
+  }
+}
 
-export const nodeCrypto = {
-  webcrypto: webCrypto,
-  getRandomValues: fill,
-  randomFillSync: fill,
-  randomBytes: (size: number, callback?: unknown) => deliver(fill(Buffer.alloc(size)), callback),
-  randomInt,
-  randomUUID,
-  createHash: (name: string) => new Hash(algorithmOf(name).create()),
-  createHmac(name: string, key: Data): Hash {
-    const { hmac } = require('@noble/hashes/hmac') as typeof import('@noble/hashes/hmac');
-    return new Hash(hmac.create(algorithmOf(name), bytesOf(key)));
-  },
-  timingSafeEqual: (a: Uint8Array, b: Uint8Array) => Buffer.compare(a, b) === 0,
+class Hmac extends Digest {
+  constructor(algorithm: string, key: unknown, options?: TransformOptions) {
+    super(noble.hmac().create(algorithmOf(algorithm), keyBytes(key, options?.encoding)), options);
+  }
+}
+
+const DERIVATIONS = {
+  pbkdf2: (password: unknown, salt: unknown, c: number, dkLen: number, hash: string) =>
+    encoded(noble.pbkdf2()(algorithmOf(hash), keyBytes(password), keyBytes(salt), { c, dkLen })),
+  hkdf: (hash: string, key: unknown, salt: unknown, info: unknown, length: number) =>
+    noble.hkdf()(algorithmOf(hash), keyBytes(key), keyBytes(salt), keyBytes(info), length).buffer,
 };
+
+export const nodeCrypto: Record<string, unknown> = {
+  ...randomFunctions,
+  ...{ Hash, Hmac, KeyObject, webcrypto: webCrypto },
+  createHash: (name: string, options?: TransformOptions) => new Hash(name, options),
+  createHmac: (...args: ConstructorParameters<typeof Hmac>) => new Hmac(...args),
+  hash: (name: string, data: unknown, encoding = 'hex') =>
+    encoded(algorithmOf(name)(bytesOf(data, 'input')), encoding),
+  createSecretKey: (key: unknown, encoding?: BufferEncoding) =>
+    new KeyObject(keyBytes(key, encoding)),
+  createPrivateKey: keyParser('createPrivateKey'),
+  createPublicKey: keyParser('createPublicKey'),
+  timingSafeEqual(a: unknown, b: unknown): boolean {
+    const [first, second] = [bytesOf(a, 'buf1'), bytesOf(b, 'buf2')];
+    if (first.length === second.length) return Buffer.compare(first, second) === 0;
+    const message = 'Input buffers must have the same byte length';
+    throw failure('ERR_CRYPTO_TIMING_SAFE_EQUAL_LENGTH', message, RangeError);
+  },
+  // Packages choose their algorithms from these lists.
+  getHashes: () => [...HASHES],
+  getCiphers: () => [],
+  getCurves: () => [],
+  getFips: () => 0,
+};
+
+for (const [name, derive] of Object.entries(DERIVATIONS)) {
+  nodeCrypto[`${name}Sync`] = derive;
+  nodeCrypto[name] = (...args: unknown[]) => {
+    deliver(Reflect.apply(derive, undefined, args), args.at(-1));
+  };
+}

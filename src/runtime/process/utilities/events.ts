@@ -1,28 +1,96 @@
 /** The module `events`: the package of that name, and the helpers that Node.js added later. */
 
 import { EventEmitter } from 'events';
-import { abortable, type AbortSignal, type EventTarget } from './abort';
-import { nextTick } from '../jobs';
+import { abortable, abortError, type AbortSignal, type EventTarget, listenersOf } from './abort';
+import { nextTick, queueMicrotask } from '../jobs';
 
-function once(
-  source: EventEmitter | EventTarget,
-  name: string,
-  options?: { signal?: AbortSignal },
-): Promise<unknown> {
+type Source = EventEmitter | EventTarget;
+type Listener = (...args: unknown[]) => void;
+
+/** Returns a function that removes the listeners. */
+function listen(source: Source, listeners: [name: string, Listener][]): () => void {
+  const callAll = (method: string, ofTarget: 'addEventListener' | 'removeEventListener') => {
+    for (const [name, listener] of listeners) {
+      if ('on' in source) source[method as 'on'](name, listener);
+      else source[ofTarget](name, listener);
+    }
+  };
+  callAll('on', 'addEventListener');
+  return callAll.bind(undefined, 'removeListener', 'removeEventListener');
+}
+
+/** Only an emitter's `error` event is special. */
+const onError = (source: Source, name: string, listener: Listener): [string, Listener][] =>
+  name !== 'error' && 'on' in source ? [['error', listener]] : [];
+
+function once(source: Source, name: string, options?: { signal?: AbortSignal }): Promise<unknown> {
   return abortable(options?.signal, (resolve, reject) => {
-    const listener = (...args: unknown[]) => {
+    const listener: Listener = (...args) => {
       resolve(args);
     };
-    if ('on' in source) {
-      source.on(name, listener);
-      if (name !== 'error') source.on('error', reject);
-      return () => source.off(name, listener).off('error', reject);
-    }
-    source.addEventListener(name, listener);
-    return () => {
-      source.removeEventListener(name, listener);
-    };
+    return listen(source, [[name, listener], ...onError(source, name, reject)]);
   });
+}
+
+interface OnOptions {
+  readonly signal?: AbortSignal;
+  readonly close?: readonly string[];
+  readonly highWaterMark?: number;
+  readonly lowWaterMark?: number;
+}
+
+export function on(source: Source, name: string, options: OnOptions = {}) {
+  const { signal, close = [], highWaterMark = Infinity, lowWaterMark = 1 } = options;
+  if (signal?.aborted) throw abortError(signal);
+  const flow = source as unknown as Record<'pause' | 'resume', () => void>;
+  const unread: unknown[][] = [];
+  const readers: ((result: Promise<IteratorResult<unknown[]>>) => void)[] = [];
+  /** Set at the end. It holds the error, if there is one, until that is read. */
+  let errors: Error[] | undefined;
+  let isPaused = false;
+  const next = (): Promise<IteratorResult<unknown[]>> => {
+    const value = unread.shift();
+    if (isPaused && unread.length < lowWaterMark) {
+      isPaused = false;
+      flow.resume();
+    }
+    if (value) return Promise.resolve({ value, done: false });
+    if (errors === undefined) return new Promise((resolve) => readers.push(resolve));
+    return errors.length > 0
+      ? Promise.reject(errors.pop()!)
+      : Promise.resolve({ value, done: true });
+  };
+  const add: Listener = (...args) => {
+    unread.push(args);
+    readers.shift()?.(next());
+    if (isPaused || unread.length <= highWaterMark) return;
+    isPaused = true;
+    flow.pause();
+  };
+  const fail: Listener = (...given) => {
+    errors ??= given as Error[];
+    for (const remove of removers) remove?.();
+    for (const reader of readers.splice(0)) reader(next());
+  };
+  const end = () => {
+    fail();
+    return Promise.resolve({ value: undefined, done: true });
+  };
+  const endings = close.map((each): [string, Listener] => [each, () => void end()]);
+  const abort = () => {
+    fail(abortError(signal!));
+  };
+  const removers = [
+    listen(source, [[name, add], ...onError(source, name, fail), ...endings]),
+    signal && listen(signal, [['abort', abort]]),
+  ];
+  const iterator = { next, return: end, [Symbol.asyncIterator]: () => iterator };
+  return iterator;
+}
+
+function addAbortListener(signal: AbortSignal, listener: Listener): object {
+  if (signal.aborted) queueMicrotask(listener);
+  return { [Symbol.dispose]: listen(signal, [['abort', listener]]) };
 }
 
 const errorMonitor = Symbol('events.errorMonitor');
@@ -71,7 +139,14 @@ export const events = Object.assign(
   }),
   Base as object,
   {
-    ...{ once, errorMonitor, captureRejectionSymbol, captureRejections: false },
-    setMaxListeners: () => undefined,
+    ...{ on, once, addAbortListener },
+    ...{ errorMonitor, captureRejectionSymbol, captureRejections: false },
+    getEventListeners: (source: Source, name: string) =>
+      'on' in source ? source.listeners(name) : listenersOf(source, name),
+    // The limit only causes warnings, so an `EventTarget` has none.
+    getMaxListeners: (source: Source) => ('on' in source ? source.getMaxListeners() : 0),
+    setMaxListeners(limit: number, ...sources: Source[]): void {
+      for (const source of sources) if ('on' in source) source.setMaxListeners(limit);
+    },
   },
 );

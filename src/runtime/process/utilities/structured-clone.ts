@@ -1,15 +1,18 @@
-/** `structuredClone`. The package drops the causes of errors, so it copies only the leaves. */
+/** `structuredClone`. The engine's own would return objects of another realm under Jest. */
 
 import { DOMException } from './abort';
+import { realm } from '../current-realm';
 import { isObject } from '../execution';
 import { rejectApi } from '../unsupported';
 
-type Codec = Record<'serialize' | 'deserialize', (value: unknown) => unknown>;
+type View = new (buffer: unknown, offset: number, length: number) => object;
 
 const ERRORS = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
 
 export function structuredClone(root: unknown, options?: { transfer?: unknown[] }): unknown {
-  if (options?.transfer?.length) rejectApi('structuredClone with transfer');
+  const transfer = options?.transfer ?? [];
+  if (!transfer.every((each) => each instanceof ArrayBuffer))
+    rejectApi('a transfer of anything but an ArrayBuffer');
   const copies = new Map<unknown, object>();
   const clone = (value: unknown): unknown => {
     if ([Function, Symbol, Promise, WeakMap, WeakSet].some((type) => Object(value) instanceof type))
@@ -26,9 +29,15 @@ export function structuredClone(root: unknown, options?: { transfer?: unknown[] 
       const type = ERRORS.find(({ name }) => name === value.name) ?? Error;
       const copy = keep(new type(value.message, value));
       if ('cause' in value) copy.cause = clone(value.cause);
-    } else if (isLeaf(value)) {
-      const { serialize, deserialize } = require('@ungap/structured-clone') as Codec;
-      keep(deserialize(serialize(value)) as object);
+    } else if (ArrayBuffer.isView(value)) {
+      const { buffer, byteOffset, byteLength, length = byteLength } = value as Partial<Uint8Array>;
+      const Type = Reflect.get(globalThis, (value as Uint8Array)[Symbol.toStringTag]) as View;
+      keep(new Type(clone(buffer), byteOffset!, length!));
+    } else if (value instanceof ArrayBuffer) keep(value.slice(0));
+    else if (value instanceof Date) keep(new Date(value.getTime()));
+    else if (value instanceof RegExp) keep(new RegExp(value));
+    else if ([BigInt, Boolean, Number, String].some((type) => value instanceof type)) {
+      keep(Object(value.valueOf()) as object);
     } else {
       const copy = keep(Array.isArray(value) ? new Array<unknown>(value.length) : {});
       const flags = { configurable: true, enumerable: true, writable: true };
@@ -37,10 +46,8 @@ export function structuredClone(root: unknown, options?: { transfer?: unknown[] 
     }
     return copies.get(value);
   };
-  return clone(root);
-}
-
-function isLeaf(value: object): boolean {
-  const types = [ArrayBuffer, BigInt, Boolean, Date, Number, RegExp, String];
-  return ArrayBuffer.isView(value) || types.some((type) => value instanceof type);
+  const result = clone(root);
+  // Only the engine can detach a buffer.
+  if (transfer.length > 0) realm.natives.structuredClone(undefined, { transfer });
+  return result;
 }

@@ -2,7 +2,7 @@
 
 import { abortable, type AbortSignal } from './abort';
 import { type Timeout, timerFunctions } from '../timers';
-import { util } from './util';
+import { promisify } from './util';
 
 interface Options {
   readonly signal?: AbortSignal;
@@ -46,8 +46,8 @@ async function* setInterval(delayMs?: number, value?: unknown, options?: Options
   }
 }
 
-Object.assign(timerFunctions.setTimeout, { [util.promisify.custom]: setTimeout });
-Object.assign(timerFunctions.setImmediate, { [util.promisify.custom]: setImmediate });
+Object.assign(timerFunctions.setTimeout, { [promisify.custom]: setTimeout });
+Object.assign(timerFunctions.setImmediate, { [promisify.custom]: setImmediate });
 
 export const timerPromises = {
   setTimeout,

@@ -1,5 +1,6 @@
 /** The module `url`. */
 
+import { failure } from '../node-errors';
 import { virtualProcess } from '../process';
 import { unescape } from './querystring';
 import { rejectApi } from '../unsupported';
@@ -33,6 +34,14 @@ export const url = {
     return value instanceof URL ? value.href : legacy().format(value);
   },
   resolve: (from: string, to: string) => legacy().resolve(from, to),
-  fileURLToPath: (file: string | URL) => decodeURIComponent(new URL(file).pathname),
-  pathToFileURL: (path: string) => new URL(path, `file://${virtualProcess.cwd()}/`),
+  fileURLToPath(file: string | URL): string {
+    const { protocol, pathname } = new URL(file);
+    if (protocol === 'file:') return decodeURIComponent(pathname);
+    throw failure('ERR_INVALID_URL_SCHEME', 'The URL must be of scheme file', TypeError);
+  },
+  pathToFileURL: (path: string) =>
+    new URL(
+      path.replace(/[%?#\\]/g, encodeURIComponent).replace(/^(?!\/)/, './'),
+      `file://${virtualProcess.cwd()}/`,
+    ),
 };

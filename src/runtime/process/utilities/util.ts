@@ -1,13 +1,13 @@
-/** The module `util`. The packages behind it are slow to evaluate, so they load on first use. */
+/** The functions of `util` that the runtime itself needs. */
 
-import type * as NodeUtil from 'node:util';
+import { invalidType } from '../node-errors';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 const CUSTOM_PROMISIFY = Symbol.for('nodejs.util.promisify.custom');
 
 /** Prints on one line, and with less detail than Node.js does. */
-function inspect(value: unknown, options?: { depth?: number | null }): string {
+export function inspect(value: unknown, options?: { depth?: number | null }): string {
   if (value instanceof Date && !Number.isNaN(value.getTime())) return value.toISOString();
   const depth = options?.depth === null ? Infinity : (options?.depth ?? 2) + 1;
   return (require('object-inspect') as (value: unknown, options: object) => string)(value, {
@@ -49,7 +49,10 @@ export function format(...args: unknown[]): string {
   return [text, ...args.map(show)].join(' ');
 }
 
-function promisify(original: AnyFunction & { [CUSTOM_PROMISIFY]?: AnyFunction }): AnyFunction {
+export function promisify(
+  original: AnyFunction & { [CUSTOM_PROMISIFY]?: AnyFunction },
+): AnyFunction {
+  if (typeof original !== 'function') throw invalidType('original', 'function');
   return (
     original[CUSTOM_PROMISIFY] ??
     function (...args) {
@@ -63,26 +66,5 @@ function promisify(original: AnyFunction & { [CUSTOM_PROMISIFY]?: AnyFunction })
   );
 }
 
-export const util = {
-  format,
-  formatWithOptions: (_options: object, ...args: unknown[]) => format(...args),
-  inspect: Object.assign(inspect, { custom: Symbol.for('nodejs.util.inspect.custom') }),
-  promisify: Object.assign(promisify, { custom: CUSTOM_PROMISIFY }),
-  callbackify: (original: AnyFunction) =>
-    (require('util') as typeof NodeUtil).callbackify(original as never),
-  inherits(child: AnyFunction, parent: AnyFunction): void {
-    Object.setPrototypeOf(child.prototype, parent.prototype as object);
-    Object.assign(child, { super_: parent });
-  },
-  deprecate: (original: unknown) => original,
-  debuglog: () => Object.assign(() => undefined, { enabled: false }),
-  isDeepStrictEqual(actual: unknown, expected: unknown): boolean {
-    const { comparisons } = require('./assert') as typeof import('./assert');
-    return comparisons.isDeepStrictEqual(actual, expected);
-  },
-  get types() {
-    return (require('util') as typeof NodeUtil).types;
-  },
-  TextDecoder,
-  TextEncoder,
-};
+promisify.custom = CUSTOM_PROMISIFY;
+inspect.custom = Symbol.for('nodejs.util.inspect.custom');

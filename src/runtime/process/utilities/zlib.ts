@@ -2,15 +2,22 @@
 
 import { Buffer } from 'buffer';
 import { Transform, type TransformCallback } from 'stream';
+import { partialApi } from '../complete-api';
 import { nextTick } from '../jobs';
-import { rejectApi } from '../unsupported';
+import { failure } from '../node-errors';
+import { rejectApi, rejectOptions, withOptional } from '../unsupported';
+import { bytesOf } from './buffer';
 
 type Pako = typeof import('pako');
 type Flush = Parameters<Pako['zlibDeflate']>[1];
-type Options = Partial<Record<'level' | 'windowBits' | 'memLevel' | 'strategy', number>> &
+type Options = Partial<
+  Record<'level' | 'windowBits' | 'memLevel' | 'strategy' | 'maxOutputLength', number>
+> &
   Partial<Record<'flush' | 'finishFlush', Flush>>;
 
 const [Z_NO_FLUSH, Z_FULL_FLUSH, Z_FINISH, Z_DEFLATED, Z_BUF_ERROR] = [0, 3, 4, 8, -5] as const;
+const Z_STREAM_END = 1;
+const GZIP_MAGIC = 0x1f;
 const CHUNK_SIZE = 16_384;
 
 /** Many packages import `zlib` and never call it. */
@@ -28,18 +35,23 @@ const FORMATS = {
 } as const;
 
 class Zlib extends Transform {
+  bytesWritten = 0;
   readonly #stream = new (pako().ZStream)();
   readonly #compresses: boolean;
+  /** Whether more members may follow the first, as in a gzip file. */
+  #hasMembers: boolean | undefined;
   readonly #options: Options;
   /** The empty chunks that stand for calls of `flush`. */
   readonly #flushes = new WeakMap<Buffer, Flush>();
 
-  constructor(format: keyof typeof FORMATS, options: Options = {}) {
-    super();
-    if ('dictionary' in options && options.dictionary) rejectApi('a dictionary in zlib');
+  constructor(format: keyof typeof FORMATS, given?: Options | null) {
+    const options = given ?? {};
+    super({ ...(options as object), objectMode: false });
+    rejectOptions('zlib', options, ['dictionary', 'info']);
     const { level = -1, windowBits = 15, memLevel = 8, strategy = 0 } = (this.#options = options);
     const bits = FORMATS[format][0] * windowBits + FORMATS[format][1];
     this.#compresses = /^(Deflate|Gzip)/.test(format);
+    if (format !== 'Unzip') this.#hasMembers = format === 'Gunzip';
     if (!this.#compresses) pako().zlibInflateInit2(this.#stream, bits);
     else pako().zlibDeflateInit2(this.#stream, level, Z_DEFLATED, bits, memLevel, strategy as 0);
   }
@@ -48,6 +60,8 @@ class Zlib extends Transform {
     const stream = Object.assign(this.#stream, { input, next_in: 0, avail_in: input.length });
     const chunks = [];
     let status: number;
+    let hasNextMember: boolean;
+    if (input.length > 0) this.#hasMembers ??= input[0] === GZIP_MAGIC;
     do {
       Object.assign(stream, {
         output: new Uint8Array(CHUNK_SIZE),
@@ -56,7 +70,11 @@ class Zlib extends Transform {
       });
       status = pako()[this.#compresses ? 'zlibDeflate' : 'zlibInflate'](stream, flush);
       chunks.push(stream.output.subarray(0, stream.next_out));
-    } while (stream.avail_out === 0);
+      // Zeros after a member are padding.
+      hasNextMember = !!this.#hasMembers && status === Z_STREAM_END && !!input[stream.next_in];
+      if (hasNextMember) this.reset();
+    } while (stream.avail_out === 0 || hasNextMember);
+    this.bytesWritten += stream.next_in;
     const isCut = status === Z_BUF_ERROR;
     if (status >= 0 || (isCut && flush !== Z_FINISH)) return Buffer.concat(chunks);
     const error = new Error(isCut ? 'unexpected end of file' : stream.msg);
@@ -80,6 +98,10 @@ class Zlib extends Transform {
     else if (done) nextTick(done);
   }
 
+  params(): never {
+    rejectApi('the method params of a zlib stream');
+  }
+
   reset(): void {
     pako()[this.#compresses ? 'zlibDeflateReset' : 'zlibInflateReset'](this.#stream);
   }
@@ -100,15 +122,31 @@ function deliver(work: () => Buffer, done: TransformCallback): void {
 
 export const createUnzip = () => new Zlib('Unzip');
 
-export const zlib: Record<string, unknown> = {};
+const api: Record<string, unknown> = {};
 for (const format of Object.keys(FORMATS) as (keyof typeof FORMATS)[]) {
   const name = format[0]!.toLowerCase() + format.slice(1);
-  const convert = (data: string, options?: Options) =>
-    new Zlib(format, options)._convert(Buffer.from(data));
-  zlib[`create${format}`] = (options?: Options) => new Zlib(format, options);
-  zlib[`${name}Sync`] = convert;
-  zlib[name] = (data: string, ...args: unknown[]) => {
+  class Format extends Zlib {
+    constructor(options?: Options) {
+      super(format, options);
+    }
+  }
+  const convert = (data: unknown, options?: Options) => {
+    const output = new Format(options)._convert(bytesOf(data, 'buffer'));
+    const limit = options?.maxOutputLength ?? Infinity;
+    if (output.length <= limit) return output;
+    const message = `Cannot create a Buffer larger than ${limit} bytes`;
+    throw failure('ERR_BUFFER_TOO_LARGE', message, RangeError);
+  };
+  api[format] = Format;
+  api[`create${format}`] = (options?: Options) => new Format(options);
+  api[`${name}Sync`] = convert;
+  api[name] = (data: string, ...args: unknown[]) => {
     const done = args.pop() as TransformCallback;
     deliver(() => convert(data, args[0] as Options), done);
   };
 }
+
+export const zlib = withOptional(partialApi('zlib', api), [
+  'createBrotliCompress',
+  'createBrotliDecompress',
+]);

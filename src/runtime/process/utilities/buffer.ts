@@ -1,0 +1,84 @@
+/** The package `buffer`, with what it lacks of Node.js 20. */
+
+import { Buffer } from 'buffer';
+import { invalidType } from '../node-errors';
+import { rejectApi } from '../unsupported';
+
+type Method = (this: Buffer, ...args: unknown[]) => unknown;
+
+/** Returns the bytes of text, of an `ArrayBuffer` or of any view. Only text is copied. */
+export function bytesOf(data: unknown, name: string, encoding?: BufferEncoding): Uint8Array {
+  if (typeof data === 'string') return Buffer.from(data, encoding);
+  if (data instanceof ArrayBuffer) return new Uint8Array(data);
+  if (ArrayBuffer.isView(data))
+    return new Uint8Array(data.buffer, data.byteOffset, data.byteLength);
+  throw invalidType(name, 'string or an instance of Buffer, TypedArray, or DataView');
+}
+
+export function completeBuffer(): void {
+  const statics = Buffer as unknown as Record<string, Method>;
+  const prototype = Buffer.prototype as Record<string, Method>;
+  statics['copyBytesFrom'] = () => rejectApi('Buffer.copyBytesFrom');
+  // The decoder of `base64` accepts both alphabets.
+  const withBase64Url = (method: Method): Method =>
+    function (first, ...rest) {
+      return method.call(
+        this,
+        first,
+        ...rest.map((each) => (each === 'base64url' ? 'base64' : each)),
+      );
+    };
+  for (const name of ['from', 'byteLength']) statics[name] = withBase64Url(statics[name]!);
+  prototype['write'] = withBase64Url(prototype['write']!);
+  const [isEncoding, toString] = [statics['isEncoding']!, Reflect.get(prototype, 'toString')];
+  statics['isEncoding'] = function (name) {
+    return name === 'base64url' || isEncoding.call(this, name);
+  };
+  // The package replaces each byte of an incomplete character, where Node.js replaces all at once.
+  const decode = (bytes: Buffer) => new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
+  (prototype as { toString: unknown }).toString = function (
+    this: Buffer,
+    encoding?: string,
+    start = 0,
+    end = this.length,
+  ) {
+    const isUrl = encoding === 'base64url';
+    const text = toString.call(this, isUrl ? 'base64' : encoding, start, end) as string;
+    if (isUrl) return text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+    const isInvalid = text.includes('\uFFFD') && /^(utf-?8)?$/i.test(encoding ?? '');
+    return isInvalid ? decode(this.subarray(Math.max(start, 0), end)) : text;
+  };
+  for (const name of ['readBigUInt64LE', 'readBigUInt64BE', 'writeBigUInt64LE', 'writeBigUInt64BE'])
+    prototype[name.replace('UInt', 'Uint')] = prototype[name]!;
+  // These are undocumented, but the parsers of database clients call them.
+  for (const encoding of [
+    'ascii',
+    'base64',
+    'base64url',
+    'latin1',
+    'hex',
+    'ucs2',
+    'utf8',
+  ] as const) {
+    prototype[`${encoding}Slice`] = function (start, end) {
+      return this.toString(encoding, start as number, end as number);
+    };
+    prototype[`${encoding}Write`] = function (text, offset = 0, length) {
+      return this.write(
+        text as string,
+        offset as number,
+        (length ?? this.length) as number,
+        encoding,
+      );
+    };
+  }
+}
+
+export const bufferFunctions = {
+  isAscii: (input: unknown) => bytesOf(input, 'input').every((byte) => byte < 0x80),
+  /** Decoding replaces whatever is invalid. */
+  isUtf8(input: unknown): boolean {
+    const bytes = Buffer.from(bytesOf(input, 'input'));
+    return Buffer.from(bytes.toString()).equals(bytes);
+  },
+};

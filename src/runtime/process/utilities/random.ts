@@ -1,0 +1,66 @@
+/** Randomness from the host's stream. */
+
+import { Buffer } from 'buffer';
+import { partialApi } from '../complete-api';
+import { host } from '../current-realm';
+import { callHost, spend } from '../execution';
+import { nextTick } from '../jobs';
+import { outOfRange } from '../node-errors';
+import { bytesOf } from './buffer';
+
+/** One draw has 32 bits. */
+const RANDOM_VALUES = 0x1_0000_0000;
+
+export function random(): number {
+  spend(1);
+  return host.random();
+}
+
+/** The offset and the size count the elements of a typed array. */
+function fill<T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, size?: number): T {
+  const all = bytesOf(target, 'buf');
+  const unit = (target as Partial<Uint8Array>).BYTES_PER_ELEMENT ?? 1;
+  const [start, end] = [offset * unit, size === undefined ? all.length : (offset + size) * unit];
+  if (!(start >= 0 && start <= end && end <= all.length)) throw outOfRange('size + offset');
+  callHost(() => {
+    for (let index = start; index < end; index++) all[index] = host.random() * 256;
+  });
+  return target;
+}
+
+/** Returns a value, or passes it to the callback if there is one. */
+export function deliver<T>(value: T, callback: unknown): T | undefined {
+  if (typeof callback !== 'function') return value;
+  nextTick(callback as () => void, null, value);
+  return undefined;
+}
+
+function randomUUID(): string {
+  const bytes = fill(Buffer.alloc(16));
+  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
+  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
+  return bytes.toString('hex').replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+function randomInt(...args: unknown[]): number | undefined {
+  const bounds = args.filter((arg) => typeof arg === 'number');
+  const [min = 0, max = 0] = bounds.length === 1 ? [0, ...bounds] : bounds;
+  if (max <= min) throw outOfRange('max');
+  const range = max - min;
+  const share = range > RANDOM_VALUES ? random() + random() / RANDOM_VALUES : random();
+  return deliver(min + Math.min(Math.floor(share * range), range - 1), args.at(-1));
+}
+
+export const webCrypto = partialApi('crypto.webcrypto', { getRandomValues: fill, randomUUID });
+
+export const randomFunctions = {
+  getRandomValues: fill,
+  randomFillSync: fill,
+  randomFill(...args: [ArrayBuffer, ...number[]]): void {
+    const callback = args.pop();
+    deliver(fill(...args), callback);
+  },
+  randomBytes: (size: number, callback?: unknown) => deliver(fill(Buffer.alloc(size)), callback),
+  randomInt,
+  randomUUID,
+};

@@ -1,0 +1,178 @@
+import { compareWithNode } from './compare-with-node';
+
+const PRELUDE = `
+  const { AsyncLocalStorage, AsyncResource } = require('node:async_hooks');
+  const crypto = require('node:crypto'), events = require('node:events'), http = require('node:http'), net = require('node:net');
+  const readline = require('node:readline'), util = require('node:util'), zlib = require('node:zlib');
+  const { Duplex, PassThrough, Readable, Writable } = require('node:stream'), consumers = require('node:stream/consumers');
+  const { finished, pipeline } = require('node:stream/promises'), { setTimeout: sleep } = require('node:timers/promises');
+  const codeOf = async (work) => { try { return await work(); } catch (error) { return [error.name, error.code]; } };
+  async function serving(server, use) {
+    if (typeof server === 'function') server = http.createServer(server);
+    await events.once(server.listen(0, '127.0.0.1'), 'listening');
+    try { return await use('http://127.0.0.1:' + server.address().port, server.address().port); }
+    finally { server.close(); server.closeAllConnections?.(); }
+  }`;
+
+compareWithNode(PRELUDE, {
+  'a store follows promises, timers and ticks': `
+    const storage = new AsyncLocalStorage(), other = new AsyncLocalStorage(), show = (label) => log(label, storage.getStore(), other.getStore());
+    let release;
+    const shared = new Promise((resolve) => (release = resolve));
+    const work = (id) => storage.run(id, async () => {
+      process.nextTick(show, 'tick');
+      setTimeout(show, id, 'timer');
+      await shared;
+      show('after await');
+      for await (const _ of (async function* () { await sleep(20 * id); show('generator'); yield; })()) show('loop');
+      await other.run('inner', async () => { await null; show('nested'); });
+      storage.exit(show, 'exit');
+    });
+    const all = Promise.all([work(1), work(2)]);
+    await sleep(20);
+    storage.run('resolver', release);
+    await all;
+    show('outside');
+    const [resource, bound, snapshot] = storage.run('kept', () => [new AsyncResource('a'), AsyncResource.bind(show), AsyncLocalStorage.snapshot()]);
+    resource.runInAsyncScope(show, null, 'resource'), bound('bound'), snapshot(show, 'snapshot');
+    await attempt(() => storage.run(1, () => { throw new Error('thrown'); }));
+    await new Promise((resolve) => setTimeout(() => { storage.enterWith('entered'); setTimeout(() => resolve(show('later'))); }));
+    show('after enterWith');
+    storage.run(1, () => { storage.disable(); show('disabled'); });`,
+  'a response has the store of its request, also on a pooled connection': `
+    const storage = new AsyncLocalStorage(), agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
+    await serving((_, response) => { log('server', storage.getStore()); response.end('a'); }, (url) =>
+      Promise.all([1, 2].map((id) => storage.run(id, () => new Promise((resolve) => {
+        http.get(url, { agent }, (response) => response.resume().on('end', () => resolve(log(id, storage.getStore()))));
+      })))));`,
+  'constructors without new, and factories with it': `
+    function Server(handler) { http.Server.call(this, handler); }
+    function Agent() { http.Agent.call(this, { maxSockets: 3 }); }
+    util.inherits(Server, http.Server), util.inherits(Agent, http.Agent);
+    const server = new Server((_, response) => response.end('served')), agent = new Agent();
+    await serving(server, async (url, port) => {
+      log(await consumers.text((await events.once(new http.get(url, { agent }), 'response'))[0]), agent.maxSockets);
+      log(new net.createConnection(port, '127.0.0.1').destroy() instanceof net.Socket);
+    });
+    log(server instanceof net.Server, http.Server() instanceof http.Server, net.Socket().constructor === net.Socket, zlib.Gzip() instanceof zlib.Gzip);`,
+  'events.on': `
+    const emitter = new events(), controller = new AbortController();
+    const drain = async (iterator) => { try { for await (const args of iterator) log(args); } catch (error) { log(error.name, error.message); } log(emitter.eventNames()); };
+    for (const end of [() => emitter.emit('done'), () => emitter.emit('error', new Error('bad')), () => controller.abort()]) {
+      const iterator = events.on(emitter, 'a', { close: ['done'], signal: controller.signal });
+      emitter.emit('a', 1, 2);
+      setTimeout(() => { emitter.emit('a', 3); emitter.emit('a', 4); end(); });
+      await drain(iterator);
+    }
+    const stream = Readable.from([1, 2, 3, 4]), slow = events.on(stream, 'data', { highWaterMark: 1, close: ['end'] });
+    await sleep(5);
+    log(stream.isPaused());
+    await drain(slow);`,
+  'event targets': `
+    const target = new EventTarget(), first = (event) => { log('first', event.currentTarget === target); event.preventDefault(); };
+    target.addEventListener('a', first, true), target.removeEventListener('a', first);
+    target.addEventListener('a', (event) => event.stopImmediatePropagation()), target.addEventListener('a', log);
+    log(target.dispatchEvent(new Event('a')), target.dispatchEvent(new Event('a', { cancelable: true })), events.getEventListeners(target, 'a').length);
+    const controller = new AbortController();
+    events.addAbortListener(controller.signal, () => log('removed'))[Symbol.dispose]();
+    events.addAbortListener(controller.signal, () => log('aborted'));
+    controller.abort();
+    log(controller.signal.reason.code, String(controller.signal));`,
+  'hashes and keys': `
+    const key = crypto.createSecretKey('6b', 'hex'), hash = crypto.createHash('sha224').update(new Uint16Array([258]));
+    log(key.type, key.symmetricKeySize, key.export({ format: 'jwk' }), key instanceof crypto.KeyObject, util.types.isKeyObject(key));
+    log(crypto.createHmac('sha256', key).update('a').digest('base64url'), hash.copy().update('b').digest('hex'), hash.digest(), crypto.hash('sha1', 'a'));
+    for (const misuse of [() => hash.digest(), () => crypto.createHash('md5').update(1), () => crypto.createPrivateKey('secret'),
+      () => crypto.timingSafeEqual(Buffer.alloc(1), Buffer.alloc(2)), () => crypto.randomFillSync(Buffer.alloc(1), 1, 1)]) log(await codeOf(misuse));
+    const piped = crypto.createHash('md5');
+    await pipeline(Readable.from(['a', 'b']), piped);
+    log(piped.digest('hex'), crypto.createHmac('md5', 'k').setEncoding('hex').end('a').read());
+    log(await util.promisify(crypto.pbkdf2)('a', 'b', 3, 9, 'sha512'), Buffer.from(crypto.hkdfSync('sha256', key, 'salt', 'info', 5)));
+    log([...crypto.randomFillSync(new Uint32Array(4), 1, 2)].map(Boolean));`,
+  Buffer: `
+    let state = 1;
+    const byte = () => [0x41, 0x80, 0x82, 0xa0, 0xbb, 0xbf, 0xc2, 0xe2, 0xed, 0xef, 0xf0, 0x9f, 0xf4, 0xff][(state = (state * 48271) % 2147483647) % 14];
+    for (let i = 0; i < 300; i++) log(escape(Buffer.from(Array.from({ length: 6 }, byte)).toString('utf8', i % 2)));
+    const bytes = Buffer.alloc(8);
+    log(bytes.write('-_8', 1, 'base64url'), bytes.utf8Write('é', 6), bytes.readBigUint64BE(), bytes.hexSlice(1, 3), Buffer.byteLength('-_8', 'base64url'));`,
+  zlib: `
+    const members = Buffer.concat([zlib.gzipSync('ab'), zlib.gzipSync(new Uint16Array([0x6463])), Buffer.alloc(3)]);
+    log(String(zlib.gunzipSync(members)), String(zlib.unzipSync(members)));
+    log(await consumers.text(Readable.from([...members].map((each) => Buffer.of(each))).pipe(zlib.createGunzip())));
+    await attempt(() => zlib.gunzipSync(members, { maxOutputLength: 3 }));`,
+  util: `
+    const options = { port: { type: 'string', short: 'p', default: '1' }, all: { type: 'boolean', multiple: true } };
+    log(util.parseArgs({ args: ['--all', '--all', 'x'], options, allowPositionals: true }), await codeOf(() => util.parseArgs({ args: ['--other'] })));
+    log([{}, new Proxy({}, {})].map(util.types.isProxy), util.types.isPromise({ then() {}, catch() {} }), util.isArray([]));
+    log(util.stripVTControlCharacters('\\x1b[1;31ma\\x1b[0m'), escape(util.toUSVString('\\ud800😀')), require('node:url').pathToFileURL('/a#b%').href);`,
+  structuredClone: `
+    const buffer = new ArrayBuffer(4), copy = structuredClone([new Uint8Array(buffer), new DataView(buffer, 2), /a/g, Object(1n)], { transfer: [buffer] });
+    copy[0][2] = 7;
+    log(copy[1].getUint8(0), buffer.byteLength, String(copy[2]), typeof copy[3]);`,
+  WebAssembly: `
+    const bytes = Buffer.from('0061736d010000000105016000017f03020100070501016600000a0601040041070b', 'hex');
+    const { module, instance } = await WebAssembly.instantiate(bytes);
+    log(instance.exports.f(), (await WebAssembly.instantiate(module)).exports.f(), WebAssembly.validate(bytes));
+    await WebAssembly.compile(Buffer.alloc(8)).catch((error) => log(error instanceof WebAssembly.CompileError));`,
+  readline: `
+    const chunks = ['a\\r', '\\nb\\rc\\n\\n', Buffer.of(0xc3), Buffer.of(0xa9, 10), 'last'];
+    for await (const line of readline.createInterface({ input: Readable.from(chunks), crlfDelay: Infinity })) log(line);
+    const input = new PassThrough(), lines = readline.createInterface(input);
+    for (const name of ['line', 'pause', 'resume', 'close']) lines.on(name, (line) => log(name, line));
+    input.write('x\\ny');
+    await sleep(5);
+    lines.pause().resume().close();
+    const broken = new Readable({ read() { this.destroy(new Error('unreadable')); } });
+    await attempt(async () => { for await (const line of readline.createInterface(broken)) log(line); });`,
+  'web streams': `
+    const upper = new TransformStream({ transform: (text, controller) => controller.enqueue(text.toUpperCase()) });
+    const source = ReadableStream.from(['a\\ud83d', '\\ude00é']).pipeThrough(new TextEncoderStream()).pipeThrough(new TextDecoderStream());
+    log(await consumers.text(source.pipeThrough(upper)));
+    const bytes = new ReadableStream({ type: 'bytes', pull(controller) { controller.enqueue(Uint8Array.of(1)); controller.close(); } });
+    await Promise.all([finished(bytes), consumers.buffer(bytes).then(log)]);
+    const sink = new WritableStream({ write: (chunk) => log(String(chunk)), close: () => log('closed') });
+    await pipeline(Readable.fromWeb(Readable.toWeb(Readable.from(['b'], { objectMode: false }))), Writable.fromWeb(sink));
+    await ReadableStream.from(['c']).pipeTo(Writable.toWeb(new Writable({ write: (chunk, _, done) => done(log(chunk)) })));
+    log(await consumers.json(Duplex.fromWeb(Duplex.toWeb(new PassThrough())).end('[1]')));
+    await attempt(() => Readable.fromWeb(new ReadableStream({ pull() { throw new Error('failed'); } })).toArray());
+    const canceled = new PassThrough();
+    await Readable.toWeb(canceled).cancel();
+    log(canceled.destroyed);`,
+  'the bodies of fetch are web streams': `
+    await serving((request, response) => request.pipe(response), async (url) => {
+      const body = ReadableStream.from(['a', 'b']).pipeThrough(new TextEncoderStream());
+      const response = await fetch(url, { method: 'POST', body, duplex: 'half' }), copy = response.clone();
+      log(response.body instanceof ReadableStream, response.bodyUsed, await consumers.text(response.body), response.bodyUsed, await copy.text());
+      log(await codeOf(() => response.text()), await codeOf(() => response.headers.set('a', 'b')));
+      log((await (await fetch(url, { method: 'PUT', body: 'c' })).body.getReader().read()).value);
+    });`,
+  'fetch rejects what Node.js rejects': `
+    await serving((request, response) => request.resume().on('end', () => response.end()), async (url) => {
+      for (const init of [{ method: 'patch' }, { method: 'TRACE' }, { method: 'POST', body: Readable.from(['a']) },
+        { headers: { 'transfer-encoding': 'chunked' } }, { headers: { expect: '100-continue' } }, { method: 'POST', body: 'a', headers: { 'content-length': 2 } }])
+        await fetch(url, init).then(({ status }) => log(status), ({ message, cause }) => log(message, cause?.code));
+    });
+    log(await codeOf(() => new Request('http://a:b@c')), await codeOf(() => new Response('', { status: 204 })), await codeOf(() => new Response('', { status: 99 })));
+    await serving(() => {}, (url) => fetch(url.replace(/\\d+$/, 6000)).catch(({ cause }) => log(cause.message)));`,
+  'a server that closes waits for a connection that has sent nothing': `
+    const server = http.createServer();
+    await serving(server, async (_, port) => {
+      const client = net.connect(port, '127.0.0.1').resume();
+      await events.once(server, 'connection');
+      const closed = events.once(server.close(), 'close').then(() => log('closed'));
+      await sleep(100);
+      log('leaving'), client.destroy();
+      await closed;
+    });`,
+  'a free connection does not starve a request to another host': `
+    const agent = new http.Agent({ keepAlive: true, maxTotalSockets: 1 }), handler = (_, response) => response.end();
+    await serving(handler, (a) => serving(handler, (b) =>
+      Promise.all([a, b].map((url) => events.once(http.get(url, { agent }, (response) => response.resume()), 'close')))));`,
+  'a response closes before its aborted request': `
+    await serving((request, response) => {
+      request.on('close', () => log('request')).on('error', ({ code }) => log(code)), response.on('close', () => log('response'));
+    }, async (url) => {
+      const request = http.get(url).on('error', () => {});
+      await sleep(100), request.destroy(), await sleep(100);
+    });`,
+});
