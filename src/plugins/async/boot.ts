@@ -164,6 +164,8 @@ export class Boot implements TimerQueue {
    *   That is slow, and polyfills make them while they load. Reusable libraries always need it.
    */
   turn<T>(callback: () => T, site = NO_SITE, isGuarded = false): T {
+    // A report may call `inspect` during a handler. A nested turn would end the handler's too.
+    if (current === this && openTurn.abort === abortTurn) return callback();
     // eslint-disable-next-line @typescript-eslint/no-this-alias -- the globals follow this variable
     timers.queue = current = this;
     execution.site = site;
