@@ -68,9 +68,12 @@ type Properties = Record<string, unknown>;
 /** Replaces one property. It first adds to `restorers`, because a time limit can abort it. */
 type Patch = () => unknown;
 
+/** Printing reinstalls the guard, and a new stub would look like a program's change to `Date`. */
+const DATE_NOW = throwingStub('Date.now');
+
 const PATCHES: Patch[] = [
   // Patch the real `Date` first, for code that already holds a reference to it. Fake timers replace it.
-  () => replace(Date, 'now', throwingStub('Date.now')),
+  () => replace(Date, 'now', DATE_NOW),
   ...forbid(globalThis, '', [...CALLS, ...OBJECTS]),
   ...forbid(Math, 'Math.', ['random', ...APPROXIMATED]),
   // Browsers have no `process`.
