@@ -34,6 +34,8 @@ import type { PluginMonitors } from './plugin-monitors';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { ProposedFault } from '../plugins/running/plugin-api';
 import type { PluginSink } from '../plugins/running/property-monitor';
+import type { Interrupts } from './faults/interrupts';
+import type { Lan } from '../runtime/machine/lan';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -57,6 +59,7 @@ export interface RunExtensions {
   deploy(): Deployment | undefined;
   monitorPlugins(): PluginMonitors | undefined;
   startApps(): Apps | undefined;
+  interrupts(): Interrupts;
   startClients(clients: CourseTimeline['clients']): void;
   runSchedule(): ScheduleRunner | undefined;
   connectPlugins(): void;
@@ -122,7 +125,8 @@ export class Application {
     } = cluster;
     const { deployment, apps, monitors: assumptions } = this;
     const actions = this.monitors?.of('protocol')?.actions;
-    const known = { nodes, introducers, ring, deployment, apps, assumptions, actions };
+    const interrupts = extensions?.interrupts();
+    const known = { nodes, introducers, ring, deployment, apps, assumptions, actions, interrupts };
     this.faults = new FaultInjector(this.kernel, known, this.timeline.faults);
     this.script = new ScriptRunner(this.kernel, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
@@ -135,6 +139,11 @@ export class Application {
 
   get now(): number {
     return this.kernel.now;
+  }
+
+  /** The networks on which users' code makes system calls. */
+  get lans(): Lan[] {
+    return [this.apps, ...(this.monitors?.all ?? [])].flatMap((each) => each?.lan ?? []);
   }
 
   /** Processes about `maxEvents` events. Returns true when all events before `endTick` are done. */

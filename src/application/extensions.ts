@@ -1,6 +1,6 @@
 /** What a run needs beyond a course scenario: plug-ins, clients, servers, apps and schedules. */
 
-import { allNodes, isClient } from '../host/base/address';
+import { type Address, allNodes, isClient } from '../host/base/address';
 import type { Host } from '../host/host';
 import type { ViewStore } from '../membership/core/membership-protocol';
 import { clusterNodeMessages } from '../node/cluster/catalogs';
@@ -32,11 +32,14 @@ import { UntimedRunner } from './schedule/untimed-runner';
 import { clientReactor } from './workload/client-reactors';
 import { ClientRunner } from './workload/client-runner';
 import { lanOf } from '../plugins/running/plugin-machines';
-import { SEGMENT_KIND } from '../host/base/segment';
+import { isAutomatic, isSegment, SEGMENT_KIND } from '../host/base/segment';
 import { withSocketMessages } from './apps/app-network';
+import { Interrupts } from './faults/interrupts';
+import type { Message } from '../host/base/message';
 
 export class Extensions implements RunExtensions {
   private readonly plugins;
+  private ownInterrupts: Interrupts | undefined;
 
   /** @param cluster has this run's instances of the plug-ins */
   constructor(
@@ -89,10 +92,23 @@ export class Extensions implements RunExtensions {
               (node) => startTick(scenario, node),
             )
           : undefined,
+      socketReader: this.socketReader.bind(this),
       // The built-in code never mutates a message.
       checkMessages: describePlugins(scenario) !== undefined,
       ...(store && { clients: (clients?.count ?? 0) + appMachines(scenario).length }),
     };
+  }
+
+  private socketReader(to: Address, message: Message): 'kernel' | 'process' | undefined {
+    if (isSegment(message)) return isAutomatic(message) ? 'kernel' : 'process';
+    const isFromStore =
+      message.kind === 'tcpSegment' && isClient(to) && !this.application.apps!.isHeld(to);
+    return isFromStore || ('sourcePort' in message && 'group' in message) ? 'process' : undefined;
+  }
+
+  interrupts(): Interrupts {
+    const { kernel, monitors } = this.application;
+    return (this.ownInterrupts ??= new Interrupts(kernel, monitors?.judge.bind(monitors)));
   }
 
   deploy(): Deployment | undefined {
@@ -109,7 +125,7 @@ export class Extensions implements RunExtensions {
 
   startApps(): Apps | undefined {
     const { kernel, deployment, scenario } = this.application;
-    return scenario.apps && new Apps(kernel, deployment!, scenario);
+    return scenario.apps && new Apps(kernel, deployment!, scenario, this.interrupts());
   }
 
   startClients(clients: ClientsOptions | undefined): void {
@@ -139,10 +155,11 @@ export class Extensions implements RunExtensions {
   }
 
   connectPlugins(): void {
-    const { kernel, schedule, monitors } = this.application;
+    const { kernel, scenario, schedule, monitors } = this.application;
     const send = schedule?.send ?? kernel.send.bind(kernel);
-    const create = lanOf.bind(undefined, this.cluster.nodes);
+    const context = { kernel, scenario, send, interrupts: this.interrupts() };
+    const create = lanOf.bind(undefined, this.cluster.nodes, scenario.network);
     for (const monitor of monitors?.all.filter(({ plugin }) => plugin.isAsync) ?? [])
-      monitor.lan = new SimulatedLan(kernel, monitor.plugin.messages.segmentKind, send, create).lan;
+      monitor.lan = new SimulatedLan(context, monitor.plugin.messages.segmentKind, create).lan;
   }
 }

@@ -72,12 +72,19 @@ export class PluginMonitors {
 
   /** Records no event, because a replay omits the faults that were skipped. */
   allows(fault: ProposedFault): boolean {
+    return this.judge(fault)();
+  }
+
+  /** Evaluates the assumptions now, for a fault that may follow. The result is like `allows`. */
+  judge(fault: ProposedFault): () => boolean {
     const [broken] = this.evaluate('an assumption', () =>
       this.all.flatMap((monitor) => monitor.brokenBy(fault) ?? []),
     );
-    if (broken === undefined) this.faults.push({ ...fault, at: this.now });
-    else this.skipped.set(broken, (this.skipped.get(broken) ?? 0) + 1);
-    return broken === undefined;
+    return () => {
+      if (broken === undefined) this.faults.push({ ...fault, at: this.now });
+      else this.skipped.set(broken, (this.skipped.get(broken) ?? 0) + 1);
+      return broken === undefined;
+    };
   }
 
   afterUpdate(monitor: PropertyMonitor, node: Address, state: unknown): void {

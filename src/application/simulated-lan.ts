@@ -3,8 +3,10 @@
 import type { Address } from '../host/base/address';
 import type { EventSink, ViewFor } from '../host/base/events';
 import type { Segment } from '../host/base/segment';
-import type { Lan, LanOptions } from '../runtime/machine/lan';
+import type { CallFaults, Lan, LanDriver } from '../runtime/machine/lan';
 import type { Kernel } from '../simulation/kernel';
+import type { Scenario } from '../scenario/model/scenario';
+import { isUntimed } from '../scenario/parts/schedule';
 
 /** The shortest retransmission timeout of Linux, at a millisecond per tick. */
 const RETRANSMIT_TICKS = 200;
@@ -12,6 +14,14 @@ const STARTS = ['started', 'clientStarted'] as const;
 const ENDS = ['crashed', 'stopped', 'clientCrashed', 'appExited'] as const;
 
 type Sent = readonly [from: Address, to: Address, segment: Segment];
+
+/** What the networks of a run share. */
+export interface LanContext {
+  readonly kernel: Kernel;
+  readonly scenario: Scenario;
+  readonly interrupts: CallFaults | undefined;
+  readonly send: Kernel['send'];
+}
 
 export class SimulatedLan implements EventSink {
   readonly kinds = ['sent', 'delivered', 'lost', 'dropped', ...STARTS, ...ENDS] as const;
@@ -22,19 +32,33 @@ export class SimulatedLan implements EventSink {
   private readonly causes = new WeakMap<Segment, number>();
   /** By machine. One without a process rejects segments because of that crash. */
   private readonly crashes = new Map<Address, number>();
+  /** The ID of each machine's latest power failure, which lost what its kernel had not sent. */
+  private readonly outages = new Map<Address, number>();
+  private readonly kernel: Kernel;
   private currentCause = 0;
 
   /** @param kind the name of this network's segments among the run's messages, if it has any */
   constructor(
-    private readonly kernel: Kernel,
+    private readonly context: LanContext,
     private readonly kind: string | undefined,
-    private readonly send: Kernel['send'],
-    create: (options: Pick<LanOptions, 'hasTcp' | 'send'>) => Lan,
+    create: (driver: LanDriver) => Lan,
   ) {
+    const { kernel, scenario, interrupts } = context;
+    const { schedule, tickMicros = 1000 } = scenario;
+    const isStepped = schedule !== undefined && isUntimed(schedule);
+    this.kernel = kernel;
     this.lan = create({
       hasTcp: kind !== undefined,
-      send: (from, to, segment) => {
-        this.sendAfter(0, [
+      // The explorer runs such a schedule too, and must get the same ports.
+      seed: isStepped ? (schedule.seed ?? 0) : kernel.random.stream('ports').next() | 0,
+      faults: interrupts,
+      isPaused: kernel.isPaused.bind(kernel),
+      inOneSecond: (callback) => {
+        kernel.at(kernel.now + Math.ceil(1_000_000 / tickMicros), 'faults', callback);
+      },
+      send: (from, to, segment, delayTicks = 0) => {
+        if (delayTicks > 0) this.currentCause = kernel.log.cause;
+        this.sendAfter(delayTicks, [
           from,
           to,
           segment.kind === kind ? segment : { ...segment, kind: kind! },
@@ -60,6 +84,11 @@ export class SimulatedLan implements EventSink {
     else {
       this.crashes.set(node, id);
       lan.onCrashed(node, kernel.unpowered.has(node));
+      if (!kernel.unpowered.has(node)) return;
+      this.outages.set(node, id);
+      kernel.at(kernel.now, 'faults', () => {
+        kernel.net.dropHeld(node, this.kind!, id);
+      });
     }
   }
 
@@ -67,7 +96,9 @@ export class SimulatedLan implements EventSink {
     const sent = this.inFlight.get(sentId);
     if (sent === undefined) return;
     this.inFlight.delete(sentId);
-    if (!hasArrived) this.sendAfter(RETRANSMIT_TICKS, sent);
+    if (!hasArrived) {
+      if (sentId > (this.outages.get(sent[0]) ?? 0)) this.sendAfter(RETRANSMIT_TICKS, sent);
+    }
     // The network drops what was sent to an earlier boot, but a real one would not.
     else if (this.kernel.isUp(sent[1])) this.sendAfter(0, sent);
     else {
@@ -80,9 +111,11 @@ export class SimulatedLan implements EventSink {
   private sendAfter(ticks: number, [from, to, segment]: Sent): void {
     const { kernel } = this;
     const cause = this.causes.get(segment) ?? this.currentCause;
+    const outage = this.outages.get(from);
     kernel.at(kernel.now + ticks, 'faults', () => {
+      if (this.outages.get(from) !== outage) return;
       kernel.log.cause = cause;
-      this.send(from, to, segment);
+      this.context.send(from, to, segment);
     });
   }
 }

@@ -1,5 +1,10 @@
 /** What a search left untested, which its report states even if every run passed. */
 
+import type { Lan } from '../runtime/machine/lan';
+
+/** The most findings of one kind that a run reports about a network. */
+const SUBJECTS_MAX = 3;
+
 export const CAVEAT_KINDS = [
   'asWritten',
   'undecidedAsWritten',
@@ -14,6 +19,9 @@ export const CAVEAT_KINDS = [
   'untestedSyncs',
   'sampled',
   'noPowerFailures',
+  'connected',
+  'refused',
+  'unlikeLinux',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -51,6 +59,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
     ...line(`Checks that only took samples (${FOR_CHANGES})`, 'sampled', all),
+    ...line('Code that Linux can treat worse than the simulation', 'unlikeLinux'),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(
@@ -59,4 +68,23 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
       all,
     ),
   ];
+}
+
+/** Returns what the networks of a run have noticed. */
+export function networkCaveats(lans: readonly Lan[]): Caveat[] {
+  return lans.flatMap(({ hasConnected, refusals, differences }) => [
+    ...(hasConnected
+      ? caveatsOf('connected')
+      : caveatsOf('refused', [...refusals].slice(0, SUBJECTS_MAX))),
+    ...caveatsOf('unlikeLinux', [...differences].slice(0, SUBJECTS_MAX)),
+  ]);
+}
+
+/** Machines that never reach each other can hardly violate a property. */
+export function connectionWarnings(caveats: readonly Caveat[]): string[] {
+  const [commonest] = caveats
+    .filter(({ kind }) => kind === 'refused')
+    .toSorted((a, b) => b.runs - a.runs);
+  if (commonest === undefined || caveats.some(({ kind }) => kind === 'connected')) return [];
+  return [`no connections between machines succeeded in any run: ${commonest.subject}`];
 }

@@ -8,7 +8,7 @@ import { exploredLines } from './order/explored';
 import { pluralize } from '../common/pluralize';
 
 /** The kinds that apply to a cluster's nodes. */
-const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset');
+const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset' && name !== 'split-read');
 
 export function coverageLines({ faults, events, skipped = [], explored }: Coverage): string[] {
   if (events.length === 0) return [];

@@ -46,6 +46,7 @@ const CLASS_OF: Readonly<Record<FaultKindName, FaultClass | undefined>> = {
   membership: undefined,
   load: undefined,
   reset: undefined,
+  'split-read': undefined,
 };
 
 /** Whether every part of a generated fault is both selected and tolerated. */

@@ -12,6 +12,7 @@ import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from './failure-identity';
 import { runSeedSync } from './seed-run';
 import { HANDLER_MS } from './shrink/trials';
+import { usesTcp } from '../scenario/model/cluster-plugins';
 
 export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[] {
   const { faults, schedule } = scenario;
@@ -20,24 +21,31 @@ export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[
   );
   const sets = (step: object, ...keys: string[]) => keys.some((key) => Reflect.get(step, key));
   const has = (...keys: string[]) => steps.some((step) => sets(step, ...keys));
-  const crashes = steps.filter((step) => sets(step, 'crash', 'restart'));
+  const interrupts = faults.flatMap((step) => ('interrupt' in step ? step : []));
+  const injects = (...kinds: string[]) => interrupts.some((step) => kinds.includes(step.interrupt));
+  const crashes = [
+    ...steps.filter((step) => sets(step, 'crash', 'restart')),
+    ...interrupts.filter(({ interrupt }) => interrupt === 'crash'),
+  ];
   const plain = crashes.filter((step) => !sets(step, 'unsynced', 'wipe'));
   const returns = (crash: object) => sets(crash, 'restart', 'restartAfter') || has('start');
   const isNeeded: Partial<Record<FaultKindName, boolean>> = {
     loss: has('loss', 'lose', 'capacity') || losesAtEnd(scenario, seed),
-    delay: schedule !== undefined || has('delay', 'hold', 'bandwidth'),
+    delay: schedule !== undefined || has('delay', 'hold', 'bandwidth') || injects('delay'),
     duplicate: has('duplicate'),
-    reorder: has('reorder'),
+    reorder: has('reorder') || scenario.disk.reorder === true,
     partition: has('partition', 'cut'),
-    pause: has('pause') || needsLateTimers(scenario, seed),
+    pause: has('pause') || injects('pause') || needsLateTimers(scenario, seed),
     crash: !plain.every(returns),
     restart: plain.some(returns),
     'power-failure': has('unsynced'),
     'slow-disk': has('stall', 'slowTicks', 'slowSyncTicks', 'stallTicks'),
-    'full-disk': has('full'),
-    'disk-error': has('fails'),
+    'full-disk': has('full') || injects('full-disk', 'short-write'),
+    'disk-error': has('fails') || injects('disk-error'),
     'disk-loss': has('wipe', 'rot'),
-    clock: has('clock'),
+    clock: has('clock') || injects('clock'),
+    reset: injects('reset'),
+    'split-read': injects('split-read') || needsSplitReads(scenario, seed),
     membership: has('leave') || faults.some((step) => hasEffect(step, 'ring')),
   };
   return FAULT_KINDS.filter((kind) => isNeeded[kind]);
@@ -60,6 +68,20 @@ function losesAtEnd(scenario: Scenario, seed: string): boolean {
 function needsLateTimers(scenario: Scenario, seed: string): boolean {
   if (scenario.schedule?.pause !== true) return false;
   const { pause: _pause, wakeOnly: _wakeOnly, ...schedule } = scenario.schedule;
+  return hasOtherOutcome(scenario, { ...scenario, schedule }, seed);
+}
+
+function needsSplitReads(scenario: Scenario, seed: string): boolean {
+  const { cluster, network } = scenario;
+  if (!usesTcp(cluster) || network.splitReads === false) return false;
+  return hasOtherOutcome(
+    scenario,
+    { ...scenario, network: { ...network, splitReads: false } },
+    seed,
+  );
+}
+
+function hasOtherOutcome(scenario: Scenario, other: Scenario, seed: string): boolean {
   const outcomeOf = (each: Scenario) => {
     const { failure, undecided } = runSeedSync({ scenario: each, seed }, 'none').result;
     const unmet = failure ?? undecided;
@@ -67,7 +89,7 @@ function needsLateTimers(scenario: Scenario, seed: string): boolean {
   };
   // With other timing, a handler may never return.
   return withRunLimits(HANDLER_MS.plugins, runLimits.events, () =>
-    withoutConsole(() => outcomeOf(scenario) !== outcomeOf({ ...scenario, schedule })),
+    withoutConsole(() => outcomeOf(scenario) !== outcomeOf(other)),
   );
 }
 

@@ -18,7 +18,7 @@ import type { Oversized } from '../simulation/network/emulnet';
 import type { Bounds } from './bounds';
 import { type Caveat, CAVEAT_KINDS } from './caveats';
 import type { Coverage, KindCount } from './coverage';
-import { GENERATOR_VERSION, LIBRARY_GENERATOR_VERSION } from './generate/generator-version';
+import { GENERATOR_VERSIONS } from './generate/generator-version';
 import type { Explored } from './order/explored';
 import type { ConstantRead, PropertyReads } from './property-reads';
 import {
@@ -220,9 +220,7 @@ function upgraded(file: UnvalidatedFile): object {
 
 /** Whether this version of ringsim would generate different faults for the seeds of a search. */
 export function hasOtherGenerator({ faults, generator }: Search): boolean {
-  return (
-    faults !== 'none' && generator !== GENERATOR_VERSION && generator !== LIBRARY_GENERATOR_VERSION
-  );
+  return faults !== 'none' && !GENERATOR_VERSIONS.includes(generator!);
 }
 
 export function countOf({ first, last }: SeedRange): number {

@@ -1,7 +1,7 @@
 /** The runs that a search performs for one seed, and the checks of each. */
 
 import { createApplication } from '../application/create-application';
-import { pluginsIn } from '../scenario/model/cluster-plugins';
+import { pluginsIn, usesTcp } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import { repeatUserCode } from '../application/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
@@ -45,7 +45,7 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
 /** Returns the seed's result, with the run that explains it. Stops at the first failure. */
 export function* seedSteps(given: SearchSeed): Steps {
   const properties = given.checksAll === true ? PropertyCoverage.of(given.scenario) : undefined;
-  const seed = { ...given, properties };
+  const seed = { ...given, properties, scenario: withNamedSplits(given) };
   const runs: SeedRun[] = [];
   for (const perform of RUNS) {
     const run = yield* perform(seed, runs);
@@ -59,6 +59,13 @@ export function* seedSteps(given: SearchSeed): Steps {
   if (properties === undefined) return { ...decisive!, result };
   const goals = [...result.goals, ...properties.goals()];
   return { ...decisive!, result: { ...result, goals, reads: properties.propertyReads() } };
+}
+
+/** A plug-in's reads are split in every run, unless the user names kinds of fault and omits that one. */
+function withNamedSplits({ scenario, mode }: Seed): Scenario {
+  if (typeof mode === 'string' || mode.includes('split-read') || !usesTcp(scenario.cluster))
+    return scenario;
+  return { ...scenario, network: { ...scenario.network, splitReads: false } };
 }
 
 /** Varies the faults, settings, workload and order, with the checks that must hold despite them. */

@@ -12,7 +12,7 @@ import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';
 import type { AssertionResult } from './assertion';
 import { NO_BOUNDS } from './bounds';
-import { caveatsOf } from './caveats';
+import { caveatsOf, networkCaveats } from './caveats';
 import { crashOf, NONDETERMINISM } from './failure-identity';
 import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
@@ -121,6 +121,7 @@ export function* runOnce(
       ...result.caveats!,
       ...caveatsOf('unevaluated', run.dropped ?? []),
       ...caveatsOf('idleStep', idle),
+      ...networkCaveats(application.lans),
       ...(isIdle ? caveatsOf('noSteps') : []),
     ];
     const { kernel } = application;

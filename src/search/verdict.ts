@@ -2,7 +2,7 @@
 
 import { describeFailedRuns, type RunEvaluation } from '../application/run-evaluator';
 import { NOTHING_TO_CHECK } from '../history/verdict';
-import { type CaveatKind, caveatLines } from './caveats';
+import { type CaveatKind, caveatLines, connectionWarnings } from './caveats';
 import { describeInjected, injectedKinds } from './coverage-report';
 import { vacuityWarnings } from './property-reads';
 import type { Goal, SearchResults } from './results';
@@ -92,7 +92,8 @@ export function verdictOf(
       ),
       ...(broken.length > 0 ? [HOW_TO_REQUIRE] : []),
     ],
-    warnings: failed > 0 ? [] : vacuityWarnings(found.reads ?? []),
+    warnings:
+      failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(found.reads ?? [])],
     problems: problems.filter((problem) => problem !== false),
     faults: isVacuous || injected?.length ? [describeInjected(coverage)] : [],
   };

@@ -6,7 +6,13 @@
 
 import { isTableOperation, TABLE, type TableOperation, type TableRow } from '../host/table';
 import { SimulatedTable, type TableOutcome } from './simulated-table';
-import { type ByteRange, type RandomSource, Files, type Unsynced } from './file-system';
+import {
+  type ByteRange,
+  type RandomSource,
+  Files,
+  type FileSystem,
+  type Unsynced,
+} from './file-system';
 
 /** An operation on keyed records. */
 export type RecordOperation =
@@ -60,6 +66,10 @@ export interface DiskOptions {
   readonly fsyncTicks?: number;
   /** Whether a full disk also fails half of its other changes to files, and of its fsyncs. */
   readonly copyOnWrite?: boolean;
+  /** How the files of users' code get durable names. Default: `posix`. */
+  readonly fileSystem?: FileSystem;
+  /** Whether the concurrent `fs` calls of users' code finish in random order. */
+  readonly reorder?: boolean;
   /** The maximum number of records that the disk can store. Files are not limited. */
   readonly maxRecords: number;
 }
@@ -79,8 +89,8 @@ export interface DiskImage {
 export const PROGRAM_FILE = 'fs';
 
 const DONE: StorageResult = { ok: true, entries: [] };
-const FULL: StorageResult = { ok: false, reason: 'full' };
-const FAILED: StorageResult = { ok: false, reason: 'failed' };
+export const FULL: StorageResult = { ok: false, reason: 'full' };
+export const FAILED: StorageResult = { ok: false, reason: 'failed' };
 
 export class SimulatedDisk {
   readonly table: SimulatedTable;
@@ -132,7 +142,7 @@ export class SimulatedDisk {
     return storageIdOf(this.node, this.wipes);
   }
 
-  /** Number of completed operations. */
+  /** Grows with each completed operation, and each synchronous call that meets a fault. */
   performed = 0;
 
   /** Applies an operation at its completion time. */
@@ -168,12 +178,22 @@ export class SimulatedDisk {
   /** Returns the files of a program that uses `fs`. It cannot see any others. */
   filesOf(program: string): Files {
     this.programFiles ??= new Map();
-    if (!this.programFiles.has(program)) this.programFiles.set(program, new Files());
+    if (!this.programFiles.has(program))
+      this.programFiles.set(program, new Files(this.options.fileSystem));
     return this.programFiles.get(program)!;
+  }
+
+  /** Chooses which of a program's waiting file calls finishes next, counting from the oldest. */
+  readonly choose = (waiting: number): number =>
+    this.options.reorder === true && waiting > 1 ? this.draws.below(waiting) : 0;
+
+  get isFaulty(): boolean {
+    return this.isFull || this.errors.length > 0;
   }
 
   /** Decides whether faults let an operation on files succeed, unless it writes data. */
   attempt(operation: DiskError): StorageResult {
+    if (this.isFaulty) this.performed++;
     if (this.errors.includes(operation)) return FAILED;
     const mayFail = operation !== 'read' && this.isFull && this.options.copyOnWrite === true;
     return mayFail && this.draws.below(2) === 0 ? FULL : DONE;
@@ -183,6 +203,7 @@ export class SimulatedDisk {
   attemptWrite(bytes: Uint8Array, store: (written: Uint8Array) => void): StorageResult {
     const fails = this.errors.includes('write');
     const isCut = this.isFull || fails;
+    if (isCut) this.performed++;
     store(isCut ? bytes.subarray(0, this.draws.below(Math.max(1, bytes.length))) : bytes);
     return fails ? FAILED : isCut ? FULL : DONE;
   }

@@ -8,6 +8,7 @@ import { mapStackOf } from '../common/source-maps';
 import type { Address } from '../host/base/address';
 import type { EventLog } from '../host/base/events';
 import type { MutationDetector } from './mutation-detector';
+import type { Unsynced } from './file-system';
 
 /** Wraps an exception thrown by a node's reactor or a plug-in, which is available as `cause`. */
 export class ReactorError extends Error {
@@ -31,6 +32,11 @@ export class UnsupportedError extends InputError {}
 /** Thrown by `Host.abort` to unwind the reactor's stack. */
 export class Aborted extends Error {
   override readonly name = 'Aborted';
+
+  /** @param unsynced makes the crash a power failure */
+  constructor(readonly unsynced?: Unsynced) {
+    super();
+  }
 }
 
 export class ExecutionContext {
@@ -45,7 +51,7 @@ export class ExecutionContext {
   constructor(
     private readonly log: EventLog,
     private readonly sent: MutationDetector | undefined,
-    private readonly takeDown: (node: Address) => void,
+    private readonly takeDown: (node: Address, unsynced?: Unsynced) => void,
   ) {}
 
   enter(node: Address, event: number): void {
@@ -75,7 +81,7 @@ export class ExecutionContext {
   /** Stops the running node if it aborted, and rethrows any other error. */
   endIfAborted(error: unknown): void {
     if (!(error instanceof Aborted)) throw this.wrapError(error);
-    this.takeDown(this.node);
+    this.takeDown(this.node, error.unsynced);
   }
 
   /** Adds the running node and its current event to an error. */

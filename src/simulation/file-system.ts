@@ -21,6 +21,9 @@ export interface ByteRange {
   readonly length: number;
 }
 
+export const FILE_SYSTEMS = ['posix', 'ext4'] as const;
+export type FileSystem = (typeof FILE_SYSTEMS)[number];
+
 export type Entry = SimulatedFile | Directory;
 
 export class Directory {
@@ -33,9 +36,12 @@ export class Directory {
 type Naming = readonly [directory: Directory, name: string, entry?: Entry | undefined];
 
 /** A file with more unsynced bytes than this is flushed automatically, as by the OS. */
-const UNSYNCED_BYTES_MAX = 4_194_304;
+export const UNSYNCED_BYTES_MAX = 4_194_304;
 /** If more directory changes than this are unsynced, the oldest is flushed automatically. */
 const UNSYNCED_NAMES_MAX = 63;
+
+const EXT4_HINT =
+  '; POSIX allows this, but ext4 keeps the name of a synced file, which `disk: { fileSystem: ext4 }` assumes';
 
 /** The methods that take a name act on the files of the root directory. */
 export class Files {
@@ -44,6 +50,10 @@ export class Files {
   losses: string[] = [];
   /** The unsynced changes to directories, oldest first. Each is atomic. */
   private journal: (readonly Naming[])[] = [];
+  /** The unsynced changes that ext4 would have made durable. */
+  private readonly committed = new WeakSet<readonly Naming[]>();
+
+  constructor(private readonly fileSystem: FileSystem = 'posix') {}
 
   append(name: string, bytes: Uint8Array): void {
     this.fileToWrite(name).append(bytes);
@@ -126,6 +136,19 @@ export class Files {
   }
 
   /**
+   * Fsyncs a file or a directory of a program. On ext4, that commits the journal through the last
+   * change that concerns the entry, so its name and those of its new directories become durable.
+   */
+  syncEntry(entry: Entry): void {
+    const count = this.journal.findLastIndex((change) => change.flat().includes(entry)) + 1;
+    if (this.fileSystem === 'ext4')
+      for (const change of this.journal.splice(0, count)) applyNames(change, 'durable');
+    else for (const change of this.journal.slice(0, count)) this.committed.add(change);
+    if (entry instanceof Directory) this.syncDirectory(entry);
+    else entry.sync();
+  }
+
+  /**
    * Simulates a power failure. The directories and each file lose their unsynced changes
    * independently.
    */
@@ -134,7 +157,8 @@ export class Files {
     const journal = this.journal.splice(0);
     for (const change of journal.slice(0, kept)) applyNames(change, 'durable');
     const undone = [...new Set(journal.slice(kept).map(describeChange))];
-    this.losses = undone.length > 0 ? [`${undone.join(', ')} (directory not synced)`] : [];
+    const hint = journal.slice(kept).some((change) => this.committed.has(change)) ? EXT4_HINT : '';
+    this.losses = undone.length > 0 ? [`${undone.join(', ')} (directory not synced${hint})`] : [];
     const entries = new Map<Entry, string>([[this.root, '']]);
     for (const [entry, name] of entries) {
       if ('names' in entry) {
@@ -199,6 +223,10 @@ export class SimulatedFile {
   /** Writes whose fsync failed. They stay readable, but only the file's size reaches the disk. */
   private readonly failed = new Set<Change>();
   private weight = 0;
+
+  get unsyncedBytes(): number {
+    return this.weight;
+  }
 
   append(bytes: Uint8Array): void {
     this.write(this.visibleSize, bytes);

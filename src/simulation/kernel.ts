@@ -53,6 +53,11 @@ export interface KernelOptions {
    * were scheduled (`arrival`), or highest address first as in the course (`falling`).
    */
   readonly nodeOrder: 'arrival' | 'falling';
+  /**
+   * Says who handles a message that arrives on a socket. The `kernel` of a machine does so even during
+   * a pause. A `process` that resumes reads it after its overdue timers, as in Node.js.
+   */
+  readonly socketReader?: (to: Address, message: Message) => 'kernel' | 'process' | undefined;
   /** Verifies on delivery that a message has not been mutated since it was sent. Slow. */
   readonly checkMessages?: boolean;
   /** Whether to compute the run's fingerprint, a hash of all events. Runs are faster without it. */
@@ -111,9 +116,7 @@ export class Kernel {
     );
     const sent =
       options.checkMessages === true ? new MutationDetector(reactor.messages) : undefined;
-    this.context = new ExecutionContext(this.log, sent, (node) => {
-      this.takeDown(this.host(node), isClient(node) ? clientCrashed : crashed);
-    });
+    this.context = new ExecutionContext(this.log, sent, this.crash.bind(this));
     const slots = nodes + 1 + (clients === undefined ? 0 : clients + 1);
     this.world = {
       scheduler: this.scheduler,
@@ -157,6 +160,10 @@ export class Kernel {
 
   isUp(node: Address): boolean {
     return this.reactorOf(node) !== undefined;
+  }
+
+  bootOf(node: Address): number {
+    return this.host(node).boot;
   }
 
   /** Live nodes, in ascending order. */
@@ -462,9 +469,13 @@ export class Kernel {
     const ref = scheduler.takeRef(entry);
     const tag = scheduler.tag(entry);
     if (this.world.paused.size > 0 && tag !== ENTRY.action && this.world.paused.has(node)) {
-      const handle = scheduler.handleOfTaken(entry);
-      this.defer(this.host(node), tag, x, boot, data, cause, ref, handle);
-      return;
+      const reader = tag === ENTRY.delivery && this.options.socketReader?.(node, ref as Message);
+      if (reader !== 'kernel') {
+        const lane = reader === 'process' ? LANE.plan : laneOf(tag, ref);
+        const handle = scheduler.handleOfTaken(entry);
+        this.defer(this.host(node), { tag, lane, x, boot, data, cause, ref, handle });
+        return;
+      }
     }
     if (this.intercept !== undefined && tag !== ENTRY.action) {
       const handle = scheduler.handleOfTaken(entry);
@@ -488,22 +499,14 @@ export class Kernel {
   }
 
   /** Queues an event until a paused node resumes. Messages are dropped if the queue is full. */
-  private defer(
-    host: SimulatedHost,
-    tag: number,
-    x: number,
-    boot: number,
-    data: number,
-    cause: number,
-    ref: unknown,
-    handle: number,
-  ): void {
+  private defer(host: SimulatedHost, event: Deferred): void {
+    const { tag, x, data, cause } = event;
     const deferred = host.deferred!;
     if (tag === ENTRY.delivery && deferred.length >= DEFERRED_MAX) {
       this.net.purge(x, host.self, data, cause, 'mailbox full');
       return;
     }
-    deferred.push({ tag, lane: laneOf(tag, ref), x, boot, data, cause, ref, handle });
+    deferred.push(event);
   }
 
   private deferCommand(host: SimulatedHost, retry: () => void): void {

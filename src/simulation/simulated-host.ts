@@ -182,6 +182,13 @@ export class SimulatedHost extends Stream implements Host {
   cancel(timer: TimerId): void {
     const renamed = this.machineIfAny?.rescheduledTimers.get(timer);
     this.world.scheduler.cancel(renamed ?? timer);
+    // The kernel of a paused machine can cancel a timer that has become due.
+    const { deferred } = this;
+    if (deferred === undefined) return;
+    const index = deferred.findIndex(
+      ({ tag, handle }) => tag === ENTRY.timer && handle === (renamed ?? timer),
+    );
+    if (index >= 0) deferred.splice(index, 1);
   }
 
   abort(): never {

@@ -5,7 +5,15 @@ import type { EventSink, EventView } from '../../host/base/events';
 import type { PluginKind } from '../../scenario/builder/plugins';
 import { eventualTimesOf, type TimedCluster } from '../../scenario/model/cluster-plugins';
 
-const FAULTS = ['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const;
+const FAULTS = [
+  'started',
+  'crashed',
+  'stopped',
+  'paused',
+  'resumed',
+  'changed',
+  'appInterrupted',
+] as const;
 
 /** The events by which clients act on a plug-in, and the kind of plug-in that each reaches. */
 const ACTIONS = { invoked: 'store', completed: 'store', acted: 'protocol' } as const;

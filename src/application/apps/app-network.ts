@@ -6,9 +6,8 @@ import { SEGMENT_KIND, UNNAMED_DATAGRAM } from '../../host/base/segment';
 import { catalogOf } from '../../plugins/running/declarations';
 import { DATAGRAM, SEGMENT } from '../../plugins/running/socket-fields';
 import { ipOf } from '../../runtime/machine/addresses';
-import { Lan, type LanOptions } from '../../runtime/machine/lan';
-import type { Kernel } from '../../simulation/kernel';
-import { SimulatedLan } from '../simulated-lan';
+import { Lan, type LanDriver } from '../../runtime/machine/lan';
+import { type LanContext, SimulatedLan } from '../simulated-lan';
 
 const MESSAGES = {
   [SEGMENT_KIND]: { number: 177, fields: SEGMENT, [IS_REQUEST]: true },
@@ -21,17 +20,20 @@ export function withSocketMessages(messages: Catalog): Catalog {
   return messages.withPlugin(catalogOf(Object.fromEntries(missing)));
 }
 
-export function appLanOf(kernel: Kernel, machines: readonly Address[]): Lan {
+export function appLanOf(context: LanContext, machines: readonly Address[]): Lan {
   const addresses = new Map(
     machines.flatMap((each) => [nodeName(each), ipOf(each)].map((name) => [name, each] as const)),
   );
-  const create = (options: Pick<LanOptions, 'hasTcp' | 'send'>) =>
+  const create = (driver: LanDriver) =>
     new Lan({
       addressOf: (name) => addresses.get(name),
       nameOf: nodeName,
       exists: (address) => machines.includes(address),
       all: () => machines,
-      ...options,
+      isLocalhostShared: context.scenario.network.localhost === 'shared',
+      splitsReads: false,
+      checksListenAddress: true,
+      ...driver,
     });
-  return new SimulatedLan(kernel, SEGMENT_KIND, kernel.send.bind(kernel), create).lan;
+  return new SimulatedLan(context, SEGMENT_KIND, create).lan;
 }

@@ -24,6 +24,7 @@ import type { ClusterAddresses } from './cluster-addresses';
 import type { Segment } from '../production/tcp';
 import type { Datagram } from '../../host/base/segment';
 import { Files } from '../../simulation/file-system';
+import { isBeforeCall } from '../../scenario/model/interrupts';
 
 const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
@@ -84,6 +85,15 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   leave(): void {
     this.isTerminating = true;
     this.later(this.process.signal.bind(this.process, 'SIGTERM'));
+  }
+
+  replace(): void {
+    this.isReplaced = true;
+    this.leave();
+  }
+
+  get isHeld(): boolean {
+    return this.backlog !== undefined;
   }
 
   onMessage(from: Address, message: Message): boolean {
@@ -172,21 +182,19 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
     // A step keeps waiting if another one has already stopped the process.
     if (this.backlog) return undefined;
-    return this.context.interrupts.take(this, call, this.sources.get(call)!, before);
+    return this.context.interrupts.atCommand(this.address, call, this.sources.get(call)!, before);
   }
 
   interrupt(hit: Hit, sockets: Iterable<AppSocket>): void {
     const { id, step, call } = hit;
-    const { interrupt: fault, before } = step;
+    const [fault, before] = [step.interrupt, isBeforeCall(step) ? 'send' : 'reply'] as const;
     const ticks = step.for ?? step.stepTicks ?? 0;
     hit.onHit();
     this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
     if (fault === 'reset') for (const socket of sockets) socket.reset();
     else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
-    else if (fault === 'terminate') {
-      this.isReplaced = true;
-      this.leave();
-    } else [this.stopping, this.backlog] = [hit, []];
+    else if (fault === 'terminate') this.replace();
+    else [this.stopping, this.backlog] = [hit, []];
   }
 
   private applyStop(): void {
@@ -304,6 +312,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const error = end.kind === 'uncaught' ? end.message : '';
     this.whenRunning(() => {
       if (isClean && !this.isReplaced) this.restartAfter = undefined;
+      this.machine.exit();
       this.record({ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) });
       this.context.kernel.exit(this.address);
     });

@@ -12,13 +12,13 @@ import type { Deployment } from '../production/deployment';
 import { AppProcess, type ProcessContext } from './app-process';
 import { Assertions } from './assertions';
 import { ClusterAddresses } from './cluster-addresses';
-import { Interrupts } from '../faults/interrupts';
+import type { Interrupts } from '../faults/interrupts';
 import { appLanOf } from './app-network';
+import type { Lan } from '../../runtime/machine/lan';
 
 const READY_POLL_TICKS = 10;
 
 export class Apps {
-  readonly interrupts: Interrupts;
   private readonly options: ReadonlyMap<Address, AppOptions>;
   private readonly context: ProcessContext;
   /** The latest boot on each machine. */
@@ -28,15 +28,18 @@ export class Apps {
     private readonly kernel: Kernel,
     private readonly deployment: Deployment,
     private readonly scenario: Scenario,
+    interrupts: Interrupts,
   ) {
     const { nodes } = scenario.cluster;
     this.options = new Map(appMachines(scenario).map(({ address, app }) => [address, app]));
-    this.interrupts = new Interrupts(kernel);
+    interrupts.processOf = (machine) => this.processes.get(machine);
     this.context = {
       kernel,
       cluster: new ClusterAddresses(kernel, deployment, nodes),
-      lan: appLanOf(kernel, [...this.options.keys()]),
-      interrupts: this.interrupts,
+      lan: appLanOf({ kernel, scenario, interrupts, send: kernel.send.bind(kernel) }, [
+        ...this.options.keys(),
+      ]),
+      interrupts,
       assertions: new Assertions(),
       calls: 0,
     };
@@ -58,6 +61,15 @@ export class Apps {
     const process = new AppProcess(host, app, this.context);
     this.processes.set(host.self, process);
     return process;
+  }
+
+  get lan(): Lan {
+    return this.context.lan;
+  }
+
+  /** Whether an `interrupt` has stopped a process in the middle of reading its replies. */
+  isHeld(machine: Address): boolean {
+    return this.processes.get(machine)?.isHeld === true;
   }
 
   /** Sends SIGTERM to a running process. */
@@ -89,6 +101,7 @@ export class Apps {
     const process = this.processes.get(node);
     if (process === undefined) return;
     process.kill();
+    this.context.running = undefined;
     this.context.assertions.onEnded(node);
     if (process.restartAfter !== undefined)
       this.startAt(time + process.restartAfter, node, process);

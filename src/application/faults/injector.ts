@@ -33,6 +33,7 @@ import { kindsOfPattern, matchesPattern } from '../../scenario/model/event-patte
 import type { ActionRunner } from '../../plugins/running/action-runner';
 import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
+import type { Interrupts } from './interrupts';
 
 export interface InjectorContext {
   readonly nodes: number;
@@ -44,6 +45,7 @@ export interface InjectorContext {
    */
   readonly deployment?: Deployment | undefined;
   readonly apps?: Apps | undefined;
+  readonly interrupts?: Interrupts | undefined;
   readonly actions?: ActionRunner | undefined;
   readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
 }
@@ -396,7 +398,7 @@ export class FaultInjector {
   private interrupt(step: StepOf<'interrupt'>, occurrence: Occurrence): Action {
     const { id } = occurrence;
     const { kernel, pauses } = this;
-    this.cluster.apps!.interrupts.arm({
+    this.cluster.interrupts!.arm({
       id,
       step,
       onHit: () => this.idle.delete(occurrence.step),
@@ -533,7 +535,8 @@ export class FaultInjector {
       disk.stallTicks = stallTicks ?? disk.stallTicks;
       disk.errors = fails ?? disk.errors;
       disk.isFull = full ?? disk.isFull;
-      if (fails !== undefined) this.restarts.set(node, { id, restartAfter, count: 0 });
+      if ((fails ?? restartAfter) !== undefined)
+        this.restarts.set(node, { id, restartAfter, count: 0 });
       const details = { ...change, offset: offsets.get(node) };
       this.kernel.changed(node, id, `disk ${JSON.stringify(details)}`);
       const { performed } = disk;

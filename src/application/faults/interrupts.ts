@@ -1,11 +1,18 @@
-/** The `interrupt` steps that are waiting for a call. */
+/** The `interrupt` steps that are waiting for a Redis command or a system call. */
 
-import type { Address } from '../../host/base/address';
+import { type Address, isClient } from '../../host/base/address';
+import type { ProposedFault } from '../../plugins/running/plugin-api';
+import { nodeFault } from '../../plugins/running/property-monitor';
+import type { CallFault, CallFaults } from '../../runtime/machine/lan';
+import type { SystemCall } from '../../runtime/machine/system-calls';
+import { formatSite, type SourceSite } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
-import type { AppMachine } from '../../scenario/parts/apps';
+import { callsOf, isBeforeCall, isDiskError, originOf } from '../../scenario/model/interrupts';
+import { Aborted } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
+import type { AppInterrupted } from '../../scenario/model/app-events';
 
-/** Identifies a call in events. */
+/** Identifies a Redis command in events. */
 export interface Call {
   readonly call: number;
   readonly command: string;
@@ -25,52 +32,182 @@ export interface Hit extends ArmedInterrupt {
   readonly call: Call;
 }
 
-interface Waiting extends ArmedInterrupt {
-  readonly lastTick: number;
-  /** For a `distinct` step, the commands and source lines that it has matched. */
-  readonly seen: Set<string>;
-  skip: number;
+/** The running boot of an app. */
+export interface SupervisedProcess {
+  readonly app: { readonly mustFinish?: boolean };
+  readonly isTerminating: boolean;
+  /** The delay before the next boot, if this one crashes. */
+  restartAfter: number | undefined;
+  /** Sends SIGTERM, and starts the program again however it exits. */
+  replace(): void;
 }
 
-export class Interrupts {
-  private readonly waiting = new Set<Waiting>();
+interface Waiting extends ArmedInterrupt {
+  readonly lastTick: number;
+  /** For a `distinct` step, the calls and source lines that it has matched. */
+  readonly seen: Set<string>;
+  skip: number;
+  /** Asks the plug-ins' assumptions about a fault on the node that is running. */
+  isAllowed?: (() => boolean) | undefined;
+}
 
-  constructor(private readonly kernel: Kernel) {}
+/** The events with which a handler begins. */
+const HANDLERS = ['started', 'delivered', 'timer', 'stored', 'command', 'acted'] as const;
+
+export class Interrupts implements CallFaults {
+  /** Apps set this. */
+  processOf: (machine: Address) => SupervisedProcess | undefined = () => undefined;
+  private readonly waiting = new Set<Waiting>();
+  private isJudging = false;
+
+  /** @param judge evaluates the assumptions now, and returns a function that applies the result */
+  constructor(
+    private readonly kernel: Kernel,
+    private readonly judge?: (fault: ProposedFault) => () => boolean,
+  ) {}
+
+  get isArmed(): boolean {
+    return this.waiting.size > 0;
+  }
 
   arm(armed: ArmedInterrupt): void {
     const { skip = 0, withinTicks = Infinity } = armed.step;
     this.waiting.add({ ...armed, skip, seen: new Set(), lastTick: this.kernel.now + withinTicks });
+    if (this.judge === undefined || this.isJudging) return;
+    this.isJudging = true;
+    this.kernel.subscribe({ kinds: HANDLERS, on: this.judgeAll.bind(this) });
   }
 
-  /** Counts a call against the waiting steps. Removes and returns the first one that is due. */
-  take(
-    { address, app, isTerminating }: AppMachine & { readonly isTerminating: boolean },
+  /** Counts a Redis command against the waiting steps, and returns the first one that is due. */
+  atCommand(
+    machine: Address,
     call: Call,
     source: string,
-    before: Interrupt['before'],
+    before: 'send' | 'reply',
   ): Hit | undefined {
-    let hit: Hit | undefined;
+    const hit = this.take(machine, before === 'send', `${call.command} ${source}`, (step) => {
+      const { command = call.command, key = call.key } = step;
+      const isSame = command.toUpperCase() === call.command.toUpperCase() && key === call.key;
+      return step.call === undefined && isSame;
+    });
+    return hit && { ...hit, call };
+  }
+
+  atCall(call: SystemCall, before: 'call' | 'return'): CallFault | undefined {
+    const { host, name, site, target, label } = call;
+    const hit = this.take(host, before === 'call', originOf(call), (step) => {
+      const { key = target, line } = step;
+      const isAtLine = line === undefined || [site, ...(site?.callers ?? [])].some(isAt(line));
+      // Only TCP has connections to reset, and reads to split.
+      const isPossible =
+        !['reset', 'split-read', 'delay'].includes(step.interrupt) || 'connection' in call;
+      return (
+        callsOf(step).includes(name) && (key === target || key === label) && isAtLine && isPossible
+      );
+    });
+    if (hit === undefined || hit.isAllowed?.() === false) return undefined;
+    const { id, step } = hit;
+    const ticks = step.for ?? step.stepTicks ?? 0;
+    hit.onHit();
+    const event: AppInterrupted = {
+      ...{ kind: 'appInterrupted', call: 0, command: name, key: label ?? target },
+      ...{ step: id, before, ticks, source: formatSite(site) },
+      fault: step.unsynced === undefined ? step.interrupt : 'power-failure',
+    };
+    this.kernel.record(host, event);
+    return this.apply(hit, host, ticks);
+  }
+
+  /** Returns the part of a fault that the machine performs. */
+  private apply({ step, pause }: Waiting, host: Address, ticks: number): CallFault | undefined {
+    const { kernel } = this;
+    const { interrupt: kind } = step;
+    const process = this.processOf(host);
+    if (kind === 'clock') kernel.machineOf(host).clock.step(ticks);
+    else if (kind === 'terminate') process!.replace();
+    // JavaScript cannot be suspended, so the pause begins when the handler ends.
+    else if (kind === 'pause')
+      this.afterTicks(0, host, () => {
+        if (kernel.isUp(host)) pause(host);
+      });
+    else {
+      // The exit of a program that nothing restarts is its result, and not a crash.
+      const isRestarted = process === undefined || process.restartAfter !== undefined;
+      const mayCrash = kind === 'crash' || ((kind === 'reset' || isDiskError(step)) && isRestarted);
+      return { kind, ticks, crash: mayCrash ? this.crash.bind(this, host, step) : undefined };
+    }
+    return undefined;
+  }
+
+  private crash(host: Address, { restartAfter, unsynced }: Interrupt): never {
+    const { kernel } = this;
+    const process = this.processOf(host);
+    if (process !== undefined) process.restartAfter = restartAfter ?? process.restartAfter;
+    else if (restartAfter !== undefined)
+      this.afterTicks(restartAfter, host, () => {
+        if (!kernel.isUp(host)) kernel.start(host);
+      });
+    throw new Aborted(unsynced);
+  }
+
+  /** Does nothing if the machine has booted again by then. */
+  private afterTicks(ticks: number, host: Address, action: () => void): void {
+    const { kernel } = this;
+    const boot = kernel.bootOf(host);
+    kernel.at(kernel.now + ticks, 'faults', () => {
+      if (kernel.bootOf(host) === boot) action();
+    });
+  }
+
+  /** An assumption is the plug-in's code, which cannot run in the middle of one of its handlers. */
+  private judgeAll({ node }: { readonly node: Address }): void {
+    for (const waiting of isClient(node) ? [] : this.waiting) {
+      const { step } = waiting;
+      const kind = isDiskError(step) ? 'disk-error' : step.interrupt;
+      const isJudged = kind === 'crash' || kind === 'pause' || kind === 'disk-error';
+      if (isJudged && step.nodes?.includes(node) !== false)
+        waiting.isAllowed = this.judge!(nodeFault(kind, node));
+    }
+  }
+
+  /** Removes and returns the first step that is due. */
+  private take(
+    machine: Address,
+    isBefore: boolean,
+    origin: string,
+    matches: (step: Interrupt) => boolean,
+  ): Waiting | undefined {
+    let hit: Waiting | undefined;
     for (const waiting of this.waiting) {
-      const { apps, command = call.command, key = call.key } = waiting.step;
+      const { step } = waiting;
       if (this.kernel.now > waiting.lastTick) this.waiting.delete(waiting);
       else if (
-        waiting.step.before === before &&
-        // A supervisor signals once. Many programs treat a second signal as an error.
-        !(isTerminating && waiting.step.interrupt === 'terminate') &&
-        (apps?.includes(address) ?? app.mustFinish !== true) &&
-        command.toUpperCase() === call.command.toUpperCase() &&
-        key === call.key &&
-        isCounted(waiting, `${call.command} ${source}`) &&
+        isBeforeCall(step) === isBefore &&
+        this.isTarget(machine, step) &&
+        matches(step) &&
+        isCounted(waiting, origin) &&
         waiting.skip-- <= 0 &&
         hit === undefined
       ) {
         this.waiting.delete(waiting);
-        hit = { ...waiting, call };
+        hit = waiting;
       }
     }
     return hit;
   }
+
+  private isTarget(machine: Address, { interrupt, apps, nodes }: Interrupt): boolean {
+    const process = this.processOf(machine);
+    // A supervisor signals once. Many programs treat a second signal as an error.
+    if (interrupt === 'terminate' && process?.isTerminating !== false) return false;
+    if (apps === undefined && nodes === undefined) return process?.app.mustFinish !== true;
+    return [apps, nodes].some((listed) => listed?.includes(machine));
+  }
 }
+
+/** A line may omit the leading directories of its file. */
+const isAt = (line: string) => (site: SourceSite | undefined) =>
+  `/${formatSite(site)}`.endsWith(`/${line}`);
 
 function isCounted({ step, seen }: Waiting, origin: string): boolean {
   if (step.distinct !== true) return true;

@@ -36,7 +36,7 @@ import {
 } from '../../runtime/process/timers';
 import { loading } from '../../runtime/process/unsupported';
 import { format } from '../../runtime/process/utilities/util';
-import { callerOf, fatalErrors } from '../../runtime/process/system-call';
+import { callerOf, isDiskFailure } from '../../runtime/process/system-call';
 import type { Machine } from '../../runtime/machine/machine';
 
 /** The boot whose code is running. */
@@ -188,7 +188,7 @@ export class Boot implements TimerQueue {
     } catch (thrown) {
       const error = failureOf(thrown);
       abortTurn();
-      fatalErrors.get(error as object)?.();
+      if (isDiskFailure(error)) this.ownMachine?.crashIfInjected();
       throw error;
     } finally {
       openTurn.abort = undefined;

@@ -39,7 +39,9 @@ const KINDS_MAX = 32;
 type Create = AdaptedPlugin['create'] & {
   readonly sourceBytes?: number;
   readonly libraryBytes?: number;
-  readonly fileUse?: string;
+  readonly fileUse?: AdaptedPlugin['fileUse'];
+  readonly importsTcp?: boolean;
+  readonly importsDgram?: boolean;
 };
 
 /**
@@ -73,12 +75,15 @@ export function adaptPlugin(
   };
   const code = given as { create: Create; memory(): unknown };
   let isFirstBoot = true;
+  const { fileUse = 'none', importsTcp = false, importsDgram = false } = code.create;
   const plugin: AdaptedPlugin = {
     ...{ kind, name: name as string, path, ownsNode, usesPluginHost, ...times },
     bootBytes: code.create.sourceBytes ?? 0,
     libraryBytes: code.create.libraryBytes ?? 0,
     isAsync: isAsync(members),
-    usesDisk: records !== undefined || code.create.fileUse === 'writes',
+    usesDisk: records !== undefined || fileUse === 'writes',
+    fileUse,
+    makesSystemCalls: fileUse !== 'none' || importsTcp || importsDgram,
     definedAt: callSiteOf(given),
     messages: new PluginMessages(kind, table('messages'), [nodeMessages, ...others]),
     events: new Declarations('event', table('events')),

@@ -38,6 +38,9 @@ export interface AdaptedPlugin {
   readonly libraryBytes: number;
   /** Whether it has records, or may write files. */
   readonly usesDisk: boolean;
+  /** What its code may do with `fs`, and whether it may use that or sockets. */
+  readonly fileUse: 'none' | 'reads' | 'writes';
+  readonly makesSystemCalls: boolean;
   readonly ownsNode: boolean;
   /** Whether the bounds that it does not state follow its timeouts, and recovery waits for slow syncs. */
   readonly infersBounds: boolean;

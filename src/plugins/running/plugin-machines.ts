@@ -3,7 +3,7 @@
 import { allNodes, nodeName } from '../../host/base/address';
 import { addressOf } from '../../runtime/machine/addresses';
 import type { Hardware, ProgramDisk } from '../../runtime/machine/hardware';
-import { Lan, type LanOptions } from '../../runtime/machine/lan';
+import { Lan, type LanDriver } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
 import {
   APPS_EPOCH_MS,
@@ -13,6 +13,7 @@ import {
 import { Files } from '../../simulation/file-system';
 import type { PluginHost } from './plugin-api';
 import { DEFAULT_TICK_MICROS } from './plugin-time';
+import type { NetworkOptions } from '../../simulation/network/emulnet';
 
 /** The host of an async plug-in has these members, which are not public. */
 export interface HostWithMachine {
@@ -28,9 +29,17 @@ export interface PluginMachines {
 }
 
 /** Returns the network of a cluster's nodes. */
-export function lanOf(nodes: number, options: Pick<LanOptions, 'hasTcp' | 'send'>): Lan {
-  const exists = (node: number) => node <= nodes;
-  return new Lan({ addressOf, nameOf: nodeName, exists, all: () => allNodes(nodes), ...options });
+export function lanOf(
+  nodes: number,
+  { localhost, splitReads = true }: Pick<NetworkOptions, 'localhost' | 'splitReads'>,
+  driver: LanDriver,
+): Lan {
+  return new Lan({
+    ...{ addressOf, nameOf: nodeName, exists: (node) => node <= nodes, all: () => allNodes(nodes) },
+    ...{ isLocalhostShared: localhost === 'shared', splitsReads: splitReads },
+    checksListenAddress: false,
+    ...driver,
+  });
 }
 
 export function pluginMachines(program: CompiledProgram): PluginMachines {
@@ -43,7 +52,7 @@ export function pluginMachines(program: CompiledProgram): PluginMachines {
       const hardware = { self: 0, boot: 0, random: { below: () => 1 }, project, send: ignore };
       return new Machine(
         { ...hardware, wallMs: () => APPS_EPOCH_MS, setTimer: () => ignore, disk: () => disk },
-        lanOf(0, { hasTcp: true, send: ignore }),
+        lanOf(0, {}, { hasTcp: true, seed: 0, send: ignore }),
       );
     },
   };

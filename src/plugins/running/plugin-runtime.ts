@@ -178,6 +178,7 @@ export class PluginRuntime<Extra = unknown> {
     return {
       faults,
       files: faults.filesOf(plugin.kind),
+      choose: faults.choose,
       wait: (operation, done) => {
         // A schedule tells operations apart by their identity.
         const token = host.disk.submit({ ...DISK_OPERATIONS[operation] });

@@ -1,6 +1,8 @@
 /** The IP addresses and host names of machines. */
 
 export const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+/** The addresses on which a socket is reachable only from its own machine. */
+export const LOCAL_ONLY = /^(localhost|127(\.\d+){3}|::1)$/;
 export const MULTICAST = /^2(2[4-9]|3\d)(\.\d+){3}$/;
 
 export function ipOf(node: number): string {

@@ -1,7 +1,7 @@
-/** Performs the system calls of one process, and tells the run about each. */
+/** Performs the system calls of one process, with the faults that fall at them. */
 
 import type { Hardware } from './hardware';
-import type { Lan } from './lan';
+import type { CallFault, Lan } from './lan';
 import type { Caller, CallName, SystemCall } from './system-calls';
 
 /** The site defaults to the current position of the process. */
@@ -9,20 +9,52 @@ export type CallDetails = Partial<SystemCall> & Pick<SystemCall, 'target'>;
 
 export class Calls {
   caller!: Caller;
+  /** Ends the process as a crash. It is set once a fault has made a call fail. */
+  private crashAfterError: (() => void) | undefined;
 
+  /** @param flush sends what the process has written, which a crash does not undo */
   constructor(
     readonly hardware: Hardware,
     private readonly lan: Lan,
+    private readonly flush: () => void,
   ) {}
 
-  /** @param describe is called only if the run follows system calls */
-  make<T>(name: CallName, describe: () => CallDetails, perform: () => T): T {
-    const { observer } = this.lan;
-    if (observer === undefined) return perform();
+  /**
+   * @param describe is called only if the run follows system calls
+   * @param perform gets the fault that changes the call's effect, if any
+   * @param reset resets the call's connection
+   */
+  make<T>(
+    name: CallName,
+    describe: () => CallDetails,
+    perform: (fault?: CallFault) => T,
+    reset?: () => void,
+  ): T {
+    const { observer, options } = this.lan;
+    if (observer === undefined && options.faults?.isArmed !== true) return perform();
     const { self: host, boot } = this.hardware;
     const call = { host, boot, name, site: this.caller.site(), ...describe() };
-    const result = perform();
-    observer(call, result);
+    const result = perform(this.inject(options.faults?.atCall(call, 'call'), reset));
+    observer?.(call, result);
+    this.inject(options.faults?.atCall(call, 'return'), reset);
     return result;
+  }
+
+  onInjectedError(crash: (() => void) | undefined): void {
+    this.crashAfterError = crash ?? this.crashAfterError;
+  }
+
+  crashIfInjected(): void {
+    if (this.crashAfterError === undefined) return;
+    this.flush();
+    this.crashAfterError();
+  }
+
+  private inject(fault: CallFault | undefined, reset?: () => void): CallFault | undefined {
+    if (fault === undefined) return undefined;
+    this.onInjectedError(fault.crash);
+    if (fault.kind === 'crash') this.crashIfInjected();
+    if (fault.kind === 'reset') reset!();
+    return fault;
   }
 }

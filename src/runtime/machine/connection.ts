@@ -5,7 +5,7 @@ import { isOrdered, SEGMENT_KIND, type Segment } from '../../host/base/segment';
 import { byteStringOf, bytesOf } from '../../node/redis/protocol/byte-string';
 import { ipOf } from './addresses';
 import type { CallDetails, Calls } from './calls';
-import type { Lan } from './lan';
+import type { CallFault, Lan } from './lan';
 import type { Accept, HostSocket, SocketEvents, SystemCall, WriteLabel } from './system-calls';
 
 const SEGMENT_BYTES_MAX = 0xffff;
@@ -19,16 +19,20 @@ const SPLIT_ODDS = 4;
 const RESET_ODDS = 2;
 /** Node.js has Linux send ten keep-alive probes, a second apart. */
 const PROBE_TIMEOUT_MS = 10_000;
+/** Linux gives up on a connect after six retries, and on data after fifteen. */
+const TIMEOUT_SECONDS = { connect: 127, data: 924 };
 
 type Failure = Parameters<SocketEvents['failed']>[0];
 type Content = Pick<Segment, 'type'> & Partial<Pick<Segment, 'data' | 'label' | 'summary'>>;
+/** A fault can delay a write on its way. */
+type Outgoing = Content & { readonly delayTicks?: number };
 
 /** The TCP stack that holds a connection. */
 export interface Owner {
   readonly calls: Calls;
   readonly lan: Lan;
   readonly connections: Map<string, Connection>;
-  transmit(to: Address, segment: Segment): void;
+  transmit(to: Address, segment: Segment, delayTicks?: number): void;
 }
 
 /** It outlives its socket until the peer has closed too. */
@@ -50,8 +54,13 @@ export class Connection implements HostSocket {
   private keepAliveMs: number | undefined;
   private cancelKeepAlive: (() => void) | undefined;
   /** What this turn has written. It leaves when the turn ends, in as few segments as possible. */
-  private readonly outbox: Content[] = [];
+  private readonly outbox: Outgoing[] = [];
+  /** The ordered segments that this end has sent, and those that the other has got. */
   private sent = 0;
+  private acknowledged = 0;
+  private hasHeard = false;
+  private secondsUnanswered = 0;
+  private bytesWritten = 0;
   private bytesUnread = 0;
   /** The segments that overtook an earlier one, by sequence number. */
   private readonly early = new Map<number, Segment>();
@@ -61,6 +70,9 @@ export class Connection implements HostSocket {
   private inboxLabel: string | undefined;
   private last: 'end' | Failure | 'reported' | undefined;
   private bytesRead = 0;
+  /** The bytes that have arrived, and the most that can, once the writer has crashed. */
+  private bytesReceived = 0;
+  private bytesAccepted = Infinity;
 
   constructor(
     private readonly owner: Owner,
@@ -68,10 +80,13 @@ export class Connection implements HostSocket {
     private readonly localPort: number,
     readonly peer: Address,
     private readonly remotePort: number,
+    /** Whether both ends take the other for the same computer. */
+    readonly isLocal: boolean,
   ) {
     const { self } = owner.calls.hardware;
-    const [localAddress, remoteAddress] =
-      peer === self ? ['127.0.0.1', '127.0.0.1'] : [ipOf(self), ipOf(peer)];
+    const [localAddress, remoteAddress] = isLocal
+      ? ['127.0.0.1', '127.0.0.1']
+      : [ipOf(self), ipOf(peer)];
     this.addresses = { localAddress, localPort, remoteAddress, remotePort };
     owner.connections.set(`${id} ${localPort}`, this);
   }
@@ -79,51 +94,67 @@ export class Connection implements HostSocket {
   connect(events: SocketEvents): void {
     this.events = events;
     this.site = this.owner.calls.caller.site();
-    this.owner.calls.make('connect', this.describe, () => {
-      this.send({ type: 'connect' });
+    this.owner.calls.make('connect', this.describe, (fault) => {
+      this.send({ type: 'connect' }, fault?.ticks);
     });
   }
 
-  accept(accept: Accept, site: SystemCall['site'], client: Connection | undefined): void {
-    [this.isEstablished, this.isServer, this.site, this.other] = [true, true, site, client];
+  /** @param listener returns the server, which may close before a paused process accepts */
+  accept(listener: () => Accept | undefined, site: SystemCall['site'], client?: Connection): void {
+    this.isEstablished = this.isServer = this.hasHeard = true;
+    [this.site, this.other] = [site, client];
     if (client !== undefined) client.other = this;
     this.send({ type: 'accept' });
-    this.owner.calls.make('accept', this.describe, () => {
-      this.events = accept(this);
+    this.whenRunning(() => {
+      const accept = listener();
+      if (accept === undefined) this.reset();
+      else this.owner.calls.make('accept', this.describe, () => void (this.events = accept(this)));
     });
   }
 
   write(bytes: Uint8Array, _origins: unknown, given?: WriteLabel): void {
-    if (this.isReset) {
-      this.events?.failed(this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET', 'write');
-      return;
-    }
     const { calls } = this.owner;
     const [data, site] = [byteStringOf(bytes), calls.caller.site()];
     const label = given?.name.slice(0, LABEL_LENGTH_MAX);
+    const summary = given?.summary?.slice(0, LABEL_LENGTH_MAX);
     if (!this.isServer) this.site = site;
-    const describe = () => ({ ...this.describe(), site, label, data });
-    calls.make('send', describe, () => {
+    const send = (fault?: CallFault) => {
+      if (this.isReset) return;
+      this.bytesWritten += data.length;
       this.bytesUnread += data.length;
-      const previous = given === undefined ? this.outbox.pop() : undefined;
-      const summary = given?.summary?.slice(0, LABEL_LENGTH_MAX);
-      this.enqueue({
-        type: 'data',
-        label,
-        summary,
-        ...previous,
-        data: (previous?.data ?? '') + data,
-      });
-    });
+      const previous = given === undefined && !fault ? this.outbox.pop() : undefined;
+      const content = { type: 'data', label, summary, delayTicks: fault?.ticks ?? 0 } as const;
+      this.enqueue({ ...content, ...previous, data: (previous?.data ?? '') + data });
+    };
+    if (!this.isReset)
+      calls.make('send', () => ({ ...this.describe(), site, label, data }), send, this.abort);
+    if (this.isReset) this.events?.failed(this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET', 'write');
   }
 
-  /** Whether the peer would still wait for this end if its process crashed. */
-  get isOpen(): boolean {
-    return !this.hasSentEnd && this.other?.isReset !== true;
-  }
-
-  closingSegment(): Segment {
+  /** Returns the segment that tells the peer, unless that no longer waits for this end. */
+  onCrashed(): Segment | undefined {
+    this.other?.keepOnly(this.bytesWritten - Math.max(0, this.bytesUnread - WINDOW_BYTES));
+    if (this.hasSentEnd || this.other?.isReset === true) return undefined;
     return { ...this.segmentOf({ type: 'close' }), sequence: this.sent };
+  }
+
+  /** Unlike a crash, an exit ends the stream in order if all input has been read. */
+  closeAtExit(): void {
+    if (!this.isFull) this.close();
+    this.flush();
+  }
+
+  /** Applies the timeouts of Linux. A paused peer has acknowledged its input, so it gets a probe. */
+  onSecond(): void {
+    const isWaiting = !this.hasHeard || this.acknowledged < this.sent;
+    this.secondsUnanswered = isWaiting ? this.secondsUnanswered + 1 : 0;
+    const limit = this.hasHeard
+      ? TIMEOUT_SECONDS.data - PROBE_TIMEOUT_MS / 1000
+      : TIMEOUT_SECONDS.connect;
+    if (this.secondsUnanswered !== limit) return;
+    this.cancelKeepAlive?.();
+    const expire = this.hasHeard ? this.probe.bind(this, true) : this.timeOut;
+    this.cancelKeepAlive = this.owner.calls.hardware.setTimer(0, expire);
   }
 
   /** A write to a connection that was reset fails instead of completing. */
@@ -158,34 +189,72 @@ export class Connection implements HostSocket {
   }
 
   setKeepAlive(periodMs: number | undefined): void {
-    const { hardware, caller } = this.owner.calls;
+    const { hardware } = this.owner.calls;
     this.cancelKeepAlive?.();
     this.keepAliveMs = periodMs;
     if (periodMs === undefined || this.peer === hardware.self || this.isForgotten) return;
-    this.cancelKeepAlive = hardware.setTimer(periodMs, () => {
-      this.send({ type: 'probe' });
-      this.cancelKeepAlive = hardware.setTimer(PROBE_TIMEOUT_MS, () => {
-        caller.turn(this.fail.bind(this, 'ETIMEDOUT'));
-      });
-    });
+    this.cancelKeepAlive = hardware.setTimer(periodMs, this.probe.bind(this, false));
   }
 
   receive(segment: Segment): void {
-    const { type } = segment;
+    [this.hasHeard, this.secondsUnanswered] = [true, 0];
     this.setKeepAlive(this.keepAliveMs);
-    if (type === 'close') this.receive({ ...segment, type: this.outcomeOfCrash() });
+    if (segment.type === 'probe') this.send({ type: 'alive' });
+    else if (segment.type !== 'alive') this.whenRunning(this.handle.bind(this, segment));
+  }
+
+  private handle(segment: Segment): void {
+    const { type } = segment;
+    if (type === 'close') this.handle({ ...segment, type: this.outcomeOfCrash() });
     else if (isOrdered(segment)) {
       this.early.set(segment.sequence, segment);
       for (let next; (next = this.early.get(this.received)) !== undefined;) {
         this.early.delete(this.received++);
+        if (this.other)
+          [this.other.acknowledged, this.other.secondsUnanswered] = [this.received, 0];
         this.receiveInOrder(next);
       }
     } else if (type === 'window') {
       this.bytesUnread -= CREDIT_BYTES;
       if (!this.isFull) this.events?.drained();
-    } else if (type === 'probe') this.send({ type: 'alive' });
-    else if (type !== 'alive') this.fail(type === 'refuse' ? 'ECONNREFUSED' : 'ECONNRESET');
+    } else this.fail(type === 'refuse' ? 'ECONNREFUSED' : 'ECONNRESET');
     this.readLater();
+  }
+
+  /** The kernel of a paused process still answers, but the process learns of it only on resuming. */
+  private whenRunning(job: () => void): void {
+    const { hardware, caller } = this.owner.calls;
+    if (this.owner.lan.options.isPaused?.(hardware.self) !== true) job();
+    else hardware.setTimer(0, caller.turn.bind(caller, job));
+  }
+
+  /** While data is unacknowledged, Linux applies the timeout for data and not that of keep-alive. */
+  private probe(isForData: boolean): void {
+    this.send({ type: 'probe' });
+    this.cancelKeepAlive = this.owner.calls.hardware.setTimer(PROBE_TIMEOUT_MS, () => {
+      if (isForData || this.acknowledged === this.sent) this.timeOut();
+    });
+  }
+
+  private readonly timeOut = (): void => {
+    if (!this.hasHeard) this.owner.lan.refusals.add(`${this.describe().target} never answered`);
+    this.owner.calls.caller.turn(this.fail.bind(this, 'ETIMEDOUT'));
+  };
+
+  /** Resets both ends, as a firewall or a load balancer can. */
+  private readonly abort = (): void => {
+    this.inbox = '';
+    this.enqueue({ type: 'reset' });
+    this.fail('ECONNRESET');
+  };
+
+  /** Discards the input that never left the crashed writer, although the simulation has sent it. */
+  private keepOnly(bytes: number): void {
+    this.bytesAccepted = bytes;
+    const excess = Math.min(this.bytesReceived - bytes, this.inbox.length);
+    if (excess <= 0) return;
+    this.inbox = this.inbox.slice(0, -excess);
+    this.bytesReceived -= excess;
   }
 
   /** Linux resets if the process left input unread, which is certain while a writer waits. */
@@ -202,7 +271,11 @@ export class Connection implements HostSocket {
       if (this.events === undefined) this.end();
       else this.events.connected();
     } else if (this.events === undefined && data !== '') this.reset();
-    else this.inbox += data;
+    else {
+      this.inbox += data;
+      this.bytesReceived += data.length;
+      this.keepOnly(this.bytesAccepted);
+    }
     if (type !== 'end') return;
     this.hasReceivedEnd = true;
     this.last = 'end';
@@ -229,20 +302,33 @@ export class Connection implements HostSocket {
       this.last &&= 'reported';
       return;
     }
-    const { calls } = this.owner;
-    const { random } = calls.hardware;
-    const available = Math.min(inbox.length, SEGMENT_BYTES_MAX);
-    const length = random.below(SPLIT_ODDS) === 0 ? 1 + random.below(available) : available;
-    const data = inbox.slice(0, length);
-    const describe = () => ({ ...this.describe(), label: this.inboxLabel, data });
-    calls.make('receive', describe, () => {
-      this.inbox = inbox.slice(length);
-      events.data(bytesOf(data));
+    let length = this.lengthOfRead(Math.min(inbox.length, SEGMENT_BYTES_MAX));
+    const describe = () => ({
+      ...this.describe(),
+      label: this.inboxLabel,
+      data: inbox.slice(0, length),
     });
+    const receive = (fault?: CallFault) => {
+      if (this.inbox === '') return undefined;
+      if (fault?.kind === 'split-read') length = Math.max(1, length - (length >> 2) - 1);
+      this.inbox = inbox.slice(length);
+      events.data(bytesOf(inbox.slice(0, length)));
+      return { count: length, available: inbox.length };
+    };
+    this.owner.calls.make('receive', describe, receive, this.abort);
     for (this.bytesRead += length; this.bytesRead >= CREDIT_BYTES; this.bytesRead -= CREDIT_BYTES)
       this.send({ type: 'window' });
     this.readLater();
   };
+
+  /** Without splits, this still draws their numbers, so that the node's later draws stay the same. */
+  private lengthOfRead(available: number): number {
+    const { random } = this.owner.calls.hardware;
+    const draw = (left: number) => (random.below(SPLIT_ODDS) === 0 ? 1 + random.below(left) : left);
+    if (this.owner.lan.options.splitsReads) return draw(available);
+    for (let left = available; left > 0;) left -= draw(left);
+    return available;
+  }
 
   private readLater(): void {
     this.owner.calls.caller.whenIdle(this.read);
@@ -254,8 +340,8 @@ export class Connection implements HostSocket {
     return { target, connection: this.id, site: this.site };
   };
 
-  private send(content: Content): void {
-    this.owner.transmit(this.peer, this.segmentOf(content));
+  private send(content: Content, delayTicks?: number): void {
+    this.owner.transmit(this.peer, this.segmentOf(content), delayTicks);
   }
 
   private segmentOf(content: Content): Segment {
@@ -264,18 +350,21 @@ export class Connection implements HostSocket {
     return { kind: SEGMENT_KIND, connection, port, sourcePort, sequence, data: '', ...content };
   }
 
-  private enqueue(content: Content): void {
+  private enqueue(content: Outgoing): void {
     this.outbox.push(content);
     this.owner.calls.caller.whenIdle(this.flush);
   }
 
-  private readonly flush = (): void => {
-    for (const { data = '', ...content } of this.outbox.splice(0)) {
+  readonly flush = (): void => {
+    for (const { data = '', delayTicks, ...content } of this.outbox.splice(0)) {
       let start = 0;
       for (; data.length - start > SEGMENT_BYTES_MAX; start += SEGMENT_BYTES_MAX)
-        this.send({ ...content, type: 'data', data: data.slice(start, start + SEGMENT_BYTES_MAX) });
+        this.send(
+          { ...content, type: 'data', data: data.slice(start, start + SEGMENT_BYTES_MAX) },
+          delayTicks,
+        );
       if (data !== '' || content.type !== 'data')
-        this.send({ ...content, data: data.slice(start) });
+        this.send({ ...content, data: data.slice(start) }, delayTicks);
     }
   };
 

@@ -8,10 +8,7 @@ import type { FileAttributes, FileFailure } from './system-calls';
 
 /** Unwinds a file call, which then returns it. */
 export class Failure extends Error implements FileFailure {
-  constructor(
-    readonly code: FileFailure['code'],
-    readonly crash?: FileFailure['crash'],
-  ) {
+  constructor(readonly code: FileFailure['code']) {
     super(code);
   }
 }

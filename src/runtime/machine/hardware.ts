@@ -25,7 +25,7 @@ export interface Hardware {
   connect?(name: string, port: number, events: SocketEvents): HostSocket | undefined;
 }
 
-export type DiskFaults = Pick<SimulatedDisk, 'attempt' | 'attemptWrite'>;
+export type DiskFaults = Pick<SimulatedDisk, 'isFaulty' | 'attempt' | 'attemptWrite'>;
 
 export interface ProgramDisk {
   readonly files: Files;
@@ -34,6 +34,8 @@ export interface ProgramDisk {
   readonly faults?: DiskFaults;
   /** Calls `done` after the time that an operation takes, if any. Operations complete in order. */
   wait?(operation: DiskError, done: () => void): void;
+  /** Chooses which of several waiting calls gets the next completion. By default, the oldest does. */
+  choose?(waiting: number): number;
   /** Ends the process, which has not handled the failure of an operation. */
   exit?(operation: DiskError, file: string): never;
 }

@@ -3,8 +3,45 @@
 import type { Address } from '../../host/base/address';
 import { rejectionOf, type Segment } from '../../host/base/segment';
 import type { SystemCall } from './system-calls';
+import { formatSite } from '../process-types';
 
-export interface LanOptions {
+/** What an `interrupt` step does to a system call. */
+export interface CallFault {
+  readonly kind:
+    'crash' | 'reset' | 'delay' | 'split-read' | 'disk-error' | 'full-disk' | 'short-write';
+  /** The length of a delay. */
+  readonly ticks: number;
+  /** Crashes the process: at once for a `crash`, and otherwise if it exits because of the error. */
+  readonly crash: (() => never) | undefined;
+}
+
+export interface CallFaults {
+  readonly isArmed: boolean;
+  atCall(call: SystemCall, before: 'call' | 'return'): CallFault | undefined;
+}
+
+/** What the simulator or the explorer does for a network. */
+export interface LanDriver {
+  /** Whether the run has a kind of message for TCP segments. */
+  readonly hasTcp: boolean;
+  /** Decides the ephemeral ports. */
+  readonly seed: number;
+  /** Sends a segment on behalf of a machine, whether or not a process runs on it. */
+  send(from: Address, to: Address, segment: Segment, delayTicks?: number): void;
+  /** The explorer has no faults at calls, no pauses and no long waits. */
+  readonly faults?: CallFaults | undefined;
+  isPaused?(address: Address): boolean;
+  /** Calls a function in one second, outside any process and without an event. */
+  inOneSecond?(callback: () => void): void;
+}
+
+export interface LanOptions extends LanDriver {
+  /** Whether `localhost` reaches whichever machine has the port. */
+  readonly isLocalhostShared: boolean;
+  /** Whether reads are split at random, besides by faults. */
+  readonly splitsReads: boolean;
+  /** Whether a socket on a loopback address is hidden from other machines. Plug-ins rely on it not being. */
+  readonly checksListenAddress: boolean;
   /** Returns the machine with a host name or an IP address. It need not exist. */
   addressOf(name: string): Address | undefined;
   /** Returns the name that reports use for a machine. */
@@ -13,26 +50,48 @@ export interface LanOptions {
   exists(address: Address): boolean;
   /** The machines that a broadcast reaches. */
   all(): readonly Address[];
-  /** Whether the run has a kind of message for TCP segments. */
-  readonly hasTcp: boolean;
-  /** Sends a segment on behalf of a machine on which no process runs. */
-  send(from: Address, to: Address, segment: Segment): void;
 }
 
 /** What the network needs of the TCP stack of a running process. */
 export interface Stack {
-  /** Returns the segments that tell each peer that the process has crashed. */
-  closingSegments(): [to: Address, segment: Segment][];
+  /** Loses what the kernel had not accepted. Returns the segments that tell each peer of the crash. */
+  onCrashed(): [to: Address, segment: Segment][];
 }
 
 export class Lan {
   readonly stacks = new Map<Address, Stack>();
   /** Sees each system call once it has taken effect. */
   observer: ((call: SystemCall, result: unknown) => void) | undefined;
+  /** Whether any machine has reached another, and why attempts to connect have failed. */
+  hasConnected = false;
+  readonly refusals = new Set<string>();
+  /** The calls that Linux could have treated worse, each with the difference. */
+  readonly differences = new Set<string>();
+  /** The machine that has last taken each port, by protocol and number. */
+  private readonly owners = new Map<string, Address>();
   /** The machines without power, and the segments that their peers keep sending to them. */
   private readonly unpowered = new Map<Address, [from: Address, segment: Segment][]>();
 
   constructor(readonly options: LanOptions) {}
+
+  onPortTaken(protocol: 'tcp' | 'udp', port: number, owner: Address): void {
+    if (this.options.isLocalhostShared) this.owners.set(`${protocol} ${port}`, owner);
+  }
+
+  /** Returns the machine that `localhost` reaches on a port, if machines share that name. */
+  ownerOf(protocol: 'tcp' | 'udp', port: number): Address | undefined {
+    return this.owners.get(`${protocol} ${port}`);
+  }
+
+  onLocalRefusal(): void {
+    const fix =
+      'if the peers are configured for one computer, set `network: { localhost: shared }`';
+    this.refusals.add(`localhost refused them${this.options.isLocalhostShared ? '' : `; ${fix}`}`);
+  }
+
+  noteDifference(site: SystemCall['site'], difference: string): void {
+    this.differences.add(`${formatSite(site).replace(/^.*\//, '') || 'a package'} ${difference}`);
+  }
 
   /** Handles a segment that arrived at a machine whose process is down. */
   onUnclaimed(from: Address, to: Address, segment: Segment): void {
@@ -43,10 +102,17 @@ export class Lan {
   }
 
   onCrashed(address: Address, losesPower: boolean): void {
-    const closing = this.stacks.get(address)?.closingSegments() ?? [];
+    const closing = this.stacks.get(address)?.onCrashed() ?? [];
     this.stacks.delete(address);
-    if (losesPower) this.unpowered.set(address, []);
-    else for (const [to, segment] of closing) this.options.send(address, to, segment);
+    if (!losesPower) for (const [to, segment] of closing) this.options.send(address, to, segment);
+    else {
+      for (const [each, waiting] of this.unpowered)
+        this.unpowered.set(
+          each,
+          waiting.filter(([from]) => from !== address),
+        );
+      this.unpowered.set(address, []);
+    }
   }
 
   onStarted(address: Address): void {

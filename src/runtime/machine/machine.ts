@@ -23,6 +23,7 @@ import type {
 } from './system-calls';
 import { Tcp } from './tcp';
 import { Udp } from './udp';
+import { EphemeralPorts } from './ports';
 
 export class Machine implements SystemCalls {
   private readonly calls: Calls;
@@ -38,9 +39,12 @@ export class Machine implements SystemCalls {
     private readonly hardware: Hardware,
     private readonly lan: Lan,
   ) {
-    this.calls = new Calls(hardware, lan);
-    this.tcp = new Tcp(this.calls, lan);
-    this.udp = new Udp(this.calls, lan);
+    const ports = new EphemeralPorts(lan.options.seed, hardware);
+    this.calls = new Calls(hardware, lan, () => {
+      this.tcp.flush();
+    });
+    this.tcp = new Tcp(this.calls, lan, ports);
+    this.udp = new Udp(this.calls, lan, ports);
     lan.stacks.set(hardware.self, this.tcp);
   }
 
@@ -55,10 +59,22 @@ export class Machine implements SystemCalls {
 
   /** Handles what the network has delivered. */
   receive(from: Address, message: Segment | Datagram): void {
-    this.calls.caller.turn(() => {
+    const receive = () => {
       if (isSegment(message)) this.tcp.receive(from, message);
       else this.udp.receive(from, message);
-    });
+    };
+    // A paused process gets only the segments that its kernel handles alone.
+    if (this.lan.options.isPaused?.(this.hardware.self) === true) receive();
+    else this.calls.caller.turn(receive);
+  }
+
+  /** Closes the sockets of a process that has exited. */
+  exit(): void {
+    this.tcp.closeAll();
+  }
+
+  crashIfInjected(): void {
+    this.calls.crashIfInjected();
   }
 
   resolve(name: string): string | undefined {
@@ -71,21 +87,22 @@ export class Machine implements SystemCalls {
 
   listen(address: string, port: number, accept: Accept): HostListener | undefined {
     const describe = () => ({ target: `${address}:${port}` });
-    return this.calls.make('listen', describe, () => this.tcp.listen(port, accept));
+    return this.calls.make('listen', describe, () => this.tcp.listen(address, port, accept));
   }
 
-  bind(port: number, receive: Receive): DatagramSocket | undefined {
-    return this.udp.bind(port, receive);
+  bind(address: string, port: number, receive: Receive): DatagramSocket | undefined {
+    return this.udp.bind(address, port, receive);
   }
 
   file<Name extends keyof FileCalls>(name: Name, ...args: Parameters<FileCalls[Name]>) {
-    const files = (this.files ??= new OpenFiles(this.hardware, this.calls.caller));
+    const files = (this.files ??= new OpenFiles(this.calls, this.lan));
     const [file, second] = args as unknown as [string | number, unknown];
     const describe = () => ({
       target: name === 'rename' ? (second as string) : files.pathOf(file),
       ...(name === 'write' && { data: second as Uint8Array }),
     });
-    return this.calls.make(name, describe, () => {
+    return this.calls.make(name, describe, (fault) => {
+      files.fault = fault;
       try {
         return { value: Reflect.apply(files[name], files, args) as ReturnType<FileCalls[Name]> };
       } catch (error) {
@@ -104,7 +121,7 @@ export class Machine implements SystemCalls {
     this.diskSteps.push(done);
     disk.wait(operation, () => {
       if (this.skippedWaits > 0) this.skippedWaits--;
-      else caller.turn(this.diskSteps.shift()!);
+      else caller.turn(this.diskSteps.splice(disk.choose?.(this.diskSteps.length) ?? 0, 1)[0]!);
     });
   }
 

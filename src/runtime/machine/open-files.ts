@@ -1,11 +1,17 @@
 /** The file calls of one process, and its descriptors. */
 
-import type { DiskError, StorageResult } from '../../simulation/disk';
-import { Directory, type Entry, SimulatedFile } from '../../simulation/file-system';
-import { attributesOf, fail, Failure, FileTree, isDirectory, type Place } from './file-tree';
-import type { Hardware, ProgramDisk } from './hardware';
+import { type DiskError, FAILED, FULL, type StorageResult } from '../../simulation/disk';
 import {
-  type Caller,
+  Directory,
+  type Entry,
+  SimulatedFile,
+  UNSYNCED_BYTES_MAX,
+} from '../../simulation/file-system';
+import { attributesOf, fail, FileTree, isDirectory, type Place } from './file-tree';
+import type { Calls } from './calls';
+import type { DiskFaults, ProgramDisk } from './hardware';
+import type { CallFault, Lan } from './lan';
+import {
   canWrite,
   type FileAttributes,
   type FileCalls,
@@ -20,6 +26,8 @@ interface OpenFile {
   readonly path: string;
   readonly flags: number;
   position: number;
+  /** Whether its last write was short, so that the next one gets the error. */
+  wasCut?: boolean;
 }
 
 /** Node.js uses the lower numbers itself. */
@@ -34,12 +42,15 @@ export class OpenFiles implements FileCalls {
   private readonly tree: FileTree;
   private readonly descriptors: (OpenFile | undefined)[] = [];
 
+  /** The fault of the call that is in progress. */
+  fault: CallFault | undefined;
+
   constructor(
-    hardware: Hardware,
-    private readonly caller: Caller,
+    private readonly calls: Calls,
+    private readonly lan: Lan,
   ) {
-    this.disk = hardware.disk();
-    this.tree = new FileTree(this.disk.files, hardware);
+    this.disk = calls.hardware.disk();
+    this.tree = new FileTree(this.disk.files, calls.hardware);
   }
 
   /** Returns the path that a call names, or with which its descriptor was opened. */
@@ -63,6 +74,8 @@ export class OpenFiles implements FileCalls {
       if (canWrite(flags) || flags & O.CREAT) fail('EISDIR');
     } else if (flags & O_DIRECTORY) fail('ENOTDIR');
     else if (flags & O.TRUNC) this.resize(entry, 0, path);
+    if (place.entry && (attributesOf(entry).mode & (canWrite(flags) ? 0o200 : 0o400)) === 0)
+      this.noteDifference('opens a file whose mode allows that only for root');
     const free = this.descriptors.indexOf(undefined);
     const index = free < 0 ? this.descriptors.length : free;
     if (index === OPEN_FILES_MAX) fail('EMFILE');
@@ -92,25 +105,33 @@ export class OpenFiles implements FileCalls {
     if (bytes.length === 0) return { count: 0, needsSync: false };
     const at = flags & O.APPEND ? entry.visibleSize : (position ?? file.position);
     this.requireSize(at + bytes.length, path);
+    this.noteUnsyncedOrder(entry, at, bytes.length);
+    if (file.wasCut) {
+      file.wasCut = false;
+      this.requireDisk('write', path, FULL);
+    }
+    let count = 0;
     const store = (written: Uint8Array) => {
+      count = written.length;
       entry.write(at, new Uint8Array(written));
       this.tree.touch(entry);
-      if (position === undefined) file.position = at + written.length;
+      if (position === undefined) file.position = at + count;
     };
-    const { faults } = this.disk;
-    if (faults === undefined) store(bytes);
-    else this.requireDisk('write', path, faults.attemptWrite(bytes, store));
-    return { count: bytes.length, needsSync: (flags & O_DSYNC) !== 0 };
+    const result = this.faults?.attemptWrite(bytes, store);
+    if (result === undefined) store(bytes);
+    else if (!result.ok && result.reason === 'full' && count > 0) file.wasCut = true;
+    else this.requireDisk('write', path, result);
+    if (file.wasCut) this.onInjectedError('write', path);
+    return { count, needsSync: (flags & O_DSYNC) !== 0 };
   }
 
   fsync(fd: number): void {
     const { entry, path } = this.opened(fd);
-    const result = this.disk.faults?.attempt('sync');
+    const result = this.faults?.attempt('sync');
     if (result?.ok === false) {
       if (!isDirectory(entry)) entry.failToSync();
       this.requireDisk('sync', path, result);
-    } else if (isDirectory(entry)) this.tree.files.syncDirectory(entry);
-    else entry.sync();
+    } else this.tree.files.syncEntry(entry);
   }
 
   truncate(fd: number, size: number): void {
@@ -198,7 +219,7 @@ export class OpenFiles implements FileCalls {
 
   private requireSize(size: number, path: string): void {
     if (size > FILE_BYTES_MAX)
-      this.caller.unsupported(`${path} would exceed 256 MiB, the limit of a simulated file`);
+      this.calls.caller.unsupported(`${path} would exceed 256 MiB, the limit of a simulated file`);
   }
 
   private requireWritable(): void {
@@ -209,10 +230,44 @@ export class OpenFiles implements FileCalls {
   private requireDisk(
     operation: DiskError,
     path: string,
-    result: StorageResult | undefined = this.disk.faults?.attempt(operation),
+    result: StorageResult | undefined = this.faults?.attempt(operation),
   ): void {
     if (result?.ok !== false) return;
-    const code = result.reason === 'full' ? 'ENOSPC' : 'EIO';
-    throw new Failure(code, this.disk.exit?.bind(undefined, operation, path));
+    this.onInjectedError(operation, path);
+    fail(result.reason === 'full' ? 'ENOSPC' : 'EIO');
+  }
+
+  /** An `interrupt` step has its own way to restart the process. */
+  private onInjectedError(operation: DiskError, path: string): void {
+    if (this.disk.faults?.isFaulty === true && this.fault === undefined)
+      this.calls.onInjectedError(this.disk.exit?.bind(undefined, operation, path));
+  }
+
+  private get faults(): DiskFaults | undefined {
+    const kind = this.fault?.kind;
+    if (kind === undefined) return this.disk.faults;
+    const result = kind === 'disk-error' ? FAILED : FULL;
+    return {
+      isFaulty: true,
+      attempt: () => result,
+      attemptWrite(bytes, store) {
+        store(bytes.subarray(0, kind === 'full-disk' ? 0 : bytes.length >> 1));
+        return result;
+      },
+    };
+  }
+
+  /** Names the writes for which a simulated power failure is kinder than a real one. */
+  private noteUnsyncedOrder(file: SimulatedFile, at: number, length: number): void {
+    if (file.unsyncedBytes > 0 && at < file.visibleSize)
+      this.noteDifference(
+        'overwrites a file with unsynced writes, which can reach the disk in any order',
+      );
+    if (file.unsyncedBytes + length > UNSYNCED_BYTES_MAX)
+      this.noteDifference('leaves more than 4 MiB unsynced, all of which a power failure can lose');
+  }
+
+  private noteDifference(difference: string): void {
+    this.lan.noteDifference(this.calls.caller.site(), difference);
   }
 }

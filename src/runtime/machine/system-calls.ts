@@ -17,7 +17,7 @@ export interface SystemCalls {
   /** Takes a TCP port, or a free one for 0. Returns undefined if it is in use. */
   listen(address: string, port: number, accept: Accept): HostListener | undefined;
   /** Takes a UDP port, or a free one for 0. Returns undefined if it is in use. */
-  bind(port: number, receive: Receive): DatagramSocket | undefined;
+  bind(address: string, port: number, receive: Receive): DatagramSocket | undefined;
   file<Name extends keyof FileCalls>(
     name: Name,
     ...args: Parameters<FileCalls[Name]>
@@ -26,6 +26,8 @@ export interface SystemCalls {
   awaitDisk(operation: DiskError, done: () => void): void;
   /** Returns the oldest `done` of `awaitDisk`, which the caller then runs without waiting. */
   skipDiskWait(): (() => void) | undefined;
+  /** Ends the process as a crash, if a fault has made one of its calls fail. */
+  crashIfInjected(): void;
 }
 
 /** What a machine needs of its process. */
@@ -42,7 +44,12 @@ export interface Caller {
   unsupported(message: string): never;
 }
 
-export type CallName = ('connect' | 'listen' | 'accept' | 'send' | 'receive') | keyof FileCalls;
+export const CALL_NAMES = [
+  ...(['connect', 'listen', 'accept', 'send', 'receive'] as const),
+  ...(['open', 'close', 'read', 'write', 'fsync', 'truncate', 'stat', 'setattr'] as const),
+  ...(['rename', 'mkdir', 'unlink', 'rmdir', 'scandir'] as const),
+];
+export type CallName = (typeof CALL_NAMES)[number];
 
 export interface SystemCall {
   readonly host: Address;
@@ -163,7 +170,7 @@ export interface FileCalls {
   open(path: string, flags: number, mode: number): number;
   close(fd: number): void;
   read(fd: number, length: number, position: number | undefined): Uint8Array;
-  /** `needsSync` is set if the file was opened with `O_DSYNC`. */
+  /** The count is short if the disk has filled up. `needsSync` is set for `O_DSYNC`. */
   write(
     fd: number,
     bytes: Uint8Array,
@@ -186,6 +193,4 @@ export interface FileFailure {
   readonly code:
     | ('ENOENT' | 'EIO' | 'EBADF' | 'EEXIST' | 'ENOTDIR' | 'EISDIR')
     | ('EINVAL' | 'EMFILE' | 'ENOSPC' | 'EROFS' | 'ENOTEMPTY');
-  /** Present if a fault caused the error. It ends a process that does not handle the error. */
-  readonly crash?: (() => void) | undefined;
 }

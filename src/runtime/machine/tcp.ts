@@ -2,16 +2,15 @@
 
 import type { Address } from '../../host/base/address';
 import { rejectionOf, type Segment } from '../../host/base/segment';
-import { LOOPBACK } from './addresses';
+import { LOCAL_ONLY, LOOPBACK } from './addresses';
 import type { Calls } from './calls';
 import { Connection, type Owner } from './connection';
 import type { Lan, Stack } from './lan';
 import type { Accept, HostListener, HostSocket, SocketEvents, SystemCall } from './system-calls';
-
-/** The range of Linux. */
-const EPHEMERAL_PORTS = { first: 32768, count: 28232 };
+import type { EphemeralPorts } from './ports';
 
 interface Listener {
+  readonly address: string;
   readonly accept: Accept;
   readonly site: SystemCall['site'];
 }
@@ -20,69 +19,128 @@ export class Tcp implements Stack, Owner {
   private readonly listeners = new Map<number, Listener>();
   /** By ID and local port, because a machine can hold both ends. */
   readonly connections = new Map<string, Connection>();
-  private portsUsed = 0;
+  private isWatching = false;
 
   constructor(
     readonly calls: Calls,
     readonly lan: Lan,
+    private readonly ports: EphemeralPorts,
   ) {}
 
   get hasSockets(): boolean {
     return this.listeners.size + this.connections.size > 0;
   }
 
-  listen(wanted: number, accept: Accept): HostListener | undefined {
-    const port = wanted || this.freePort();
+  listen(address: string, wanted: number, accept: Accept): HostListener | undefined {
+    const port = wanted || this.ports.next(this.listeners);
     if (this.listeners.has(port)) return undefined;
-    this.listeners.set(port, { accept, site: this.calls.caller.site() });
+    this.listeners.set(port, { address, accept, site: this.calls.caller.site() });
+    this.lan.onPortTaken('tcp', port, this.calls.hardware.self);
     return { port, close: () => void this.listeners.delete(port) };
   }
 
   connect(name: string, port: number, events: SocketEvents): HostSocket | undefined {
     const { self, boot, isClientOnly } = this.calls.hardware;
-    const { options } = this.lan;
-    const peer = LOOPBACK.test(name) ? self : options.addressOf(name);
-    if (peer === undefined || (peer === self && isClientOnly && !this.listeners.has(port)))
+    const { lan, listeners, ports } = this;
+    const isLoopback = LOOPBACK.test(name);
+    const local = () => (listeners.has(port) ? self : (lan.ownerOf('tcp', port) ?? self));
+    const peer = isLoopback ? local() : lan.options.addressOf(name);
+    if (peer === undefined || (peer === self && isClientOnly && !listeners.has(port)))
       return undefined;
-    if (peer !== self && !options.hasTcp)
+    if (peer !== self && !lan.options.hasTcp)
       throw new TypeError(`to connect to ${name}, add an import of node:net to the plug-in`);
-    const localPort = this.freePort();
-    const id = `${options.nameOf(self)}.${boot}.${this.portsUsed}`;
-    const connection = new Connection(this, id, localPort, peer, port);
+    const localPort = ports.next(listeners);
+    const id = `${lan.options.nameOf(self)}.${boot}.${ports.used}`;
+    const connection = new Connection(this, id, localPort, peer, port, isLoopback || peer === self);
     connection.connect(events);
+    this.watch();
     return connection;
   }
 
   receive(from: Address, segment: Segment): void {
-    const { type, connection: id, port, sourcePort } = segment;
-    const listener = type === 'connect' ? this.listeners.get(port) : undefined;
-    const known = type === 'connect' ? undefined : this.connections.get(`${id} ${port}`);
-    if (listener !== undefined) {
-      const other = (this.lan.stacks.get(from) as Tcp | undefined)?.connections;
-      const connection = new Connection(this, id, port, from, sourcePort);
-      connection.accept(listener.accept, listener.site, other?.get(`${id} ${sourcePort}`));
-    } else if (known !== undefined) known.receive(segment);
+    const known = this.connections.get(`${segment.connection} ${segment.port}`);
+    if (segment.type === 'connect') this.onConnect(from, segment);
+    else if (known !== undefined) known.receive(segment);
     else this.transmit(from, rejectionOf(segment));
   }
 
   /** What a machine sends to itself stays off the network, so it needs no time and no step. */
-  transmit(to: Address, segment: Segment | undefined): void {
+  transmit(to: Address, segment: Segment | undefined, delayTicks = 0): void {
     const { hardware, caller } = this.calls;
     if (segment === undefined) return;
     if (to === hardware.self) caller.soon(this.receive.bind(this, to, segment));
-    else if (this.lan.options.exists(to)) hardware.send(to, segment);
+    else if (!this.lan.options.exists(to)) return;
+    else if (delayTicks > 0) this.lan.options.send(hardware.self, to, segment, delayTicks);
+    else hardware.send(to, segment);
   }
 
-  closingSegments(): [Address, Segment][] {
-    const { self } = this.calls.hardware;
-    return Array.from(this.connections.values()).flatMap((each): [Address, Segment][] => {
-      const isRemote = each.peer !== self && this.lan.options.exists(each.peer);
-      return isRemote && each.isOpen ? [[each.peer, each.closingSegment()]] : [];
+  /** Sends what the process has written to other machines, because the process is about to end. */
+  flush(): void {
+    for (const connection of this.remoteConnections()) connection.flush();
+  }
+
+  /** Closes the sockets of a process that exits. */
+  closeAll(): void {
+    for (const connection of this.remoteConnections()) connection.closeAtExit();
+  }
+
+  onCrashed(): [Address, Segment][] {
+    return this.remoteConnections().flatMap((connection): [Address, Segment][] => {
+      const segment = connection.onCrashed();
+      return segment === undefined ? [] : [[connection.peer, segment]];
     });
   }
 
-  private freePort(): number {
-    const port = EPHEMERAL_PORTS.first + (this.portsUsed++ % EPHEMERAL_PORTS.count);
-    return this.listeners.has(port) ? this.freePort() : port;
+  private onConnect(from: Address, segment: Segment): void {
+    const { connection: id, port, sourcePort } = segment;
+    const { lan, listeners } = this;
+    const { self } = this.calls.hardware;
+    const listener = listeners.get(port);
+    const client = (lan.stacks.get(from) as Tcp | undefined)?.connections.get(
+      `${id} ${sourcePort}`,
+    );
+    const isLocal = client?.isLocal === true;
+    const isHidden =
+      LOCAL_ONLY.test(listener?.address ?? '') && !isLocal && !lan.options.isLocalhostShared;
+    if (listener === undefined || (isHidden && lan.options.checksListenAddress)) {
+      const why = listener ? `listens only on ${listener.address}` : 'does not listen there';
+      const name = lan.options.nameOf(self);
+      if (isLocal) lan.onLocalRefusal();
+      else lan.refusals.add(`${name}:${port} refused them, because ${name} ${why}`);
+      this.transmit(from, rejectionOf(segment));
+      return;
+    }
+    if (isHidden)
+      lan.noteDifference(
+        listener.site,
+        `listens on ${listener.address}, which no other machine could reach`,
+      );
+    lan.hasConnected ||= from !== self;
+    const current = () => (listeners.get(port) === listener ? listener.accept : undefined);
+    new Connection(this, id, port, from, sourcePort, isLocal).accept(
+      current,
+      listener.site,
+      client,
+    );
+    this.watch();
+  }
+
+  private remoteConnections(): Connection[] {
+    const { self } = this.calls.hardware;
+    return [...this.connections.values()].filter(
+      ({ peer }) => peer !== self && this.lan.options.exists(peer),
+    );
+  }
+
+  /** Lets the connections count the time for which their peers have not answered. */
+  private watch(): void {
+    if (this.isWatching) return;
+    this.isWatching = true;
+    this.lan.options.inOneSecond?.(() => {
+      if (this.lan.stacks.get(this.calls.hardware.self) !== this) return;
+      this.isWatching = false;
+      for (const connection of this.connections.values()) connection.onSecond();
+      if (this.connections.size > 0) this.watch();
+    });
   }
 }

@@ -2,14 +2,14 @@
 
 import type { Address } from '../../host/base/address';
 import type { Datagram } from '../../host/base/segment';
-import { ipOf, LOOPBACK, MULTICAST } from './addresses';
+import { ipOf, LOCAL_ONLY, LOOPBACK, MULTICAST } from './addresses';
 import type { Calls } from './calls';
 import type { Lan } from './lan';
 import type { DatagramSocket, Endpoint, Receive, SystemCall } from './system-calls';
-
-const FIRST_EPHEMERAL_PORT = 49152;
+import type { EphemeralPorts } from './ports';
 
 interface Bound {
+  readonly address: string;
   readonly socket: DatagramSocket;
   readonly receive: Receive;
   readonly site: SystemCall['site'];
@@ -21,11 +21,11 @@ export class Udp {
   constructor(
     private readonly calls: Calls,
     private readonly lan: Lan,
+    private readonly ephemeral: EphemeralPorts,
   ) {}
 
-  bind(wanted: number, receive: Receive): DatagramSocket | undefined {
-    let port = wanted;
-    if (port === 0) for (port = FIRST_EPHEMERAL_PORT; this.ports.has(port);) port++;
+  bind(address: string, wanted: number, receive: Receive): DatagramSocket | undefined {
+    const port = wanted || this.ephemeral.next(this.ports);
     if (this.ports.has(port)) return undefined;
     const socket: DatagramSocket = {
       port,
@@ -34,7 +34,8 @@ export class Udp {
       isBroadcast: this.isBroadcast.bind(this),
       send: this.send.bind(this, port),
     };
-    this.ports.set(port, { socket, receive, site: this.calls.caller.site() });
+    this.ports.set(port, { address, socket, receive, site: this.calls.caller.site() });
+    this.lan.onPortTaken('udp', port, this.calls.hardware.self);
     return socket;
   }
 
@@ -43,12 +44,25 @@ export class Udp {
     if (bound === undefined) return;
     const { peer } = bound.socket;
     if (peer && (peer.port !== sourcePort || this.receiversOf(peer)[0] !== from)) return;
+    const { lan } = this;
+    const isRemote = from !== this.calls.hardware.self;
+    if (isRemote && LOCAL_ONLY.test(bound.address) && !lan.options.isLocalhostShared) {
+      if (lan.options.checksListenAddress) return;
+      lan.noteDifference(bound.site, `binds ${bound.address}, which no other machine could reach`);
+    }
+    lan.hasConnected ||= isRemote;
+    const isShared =
+      lan.ownerOf('udp', sourcePort) === from && !(isRemote && this.ports.has(sourcePort));
     const describe = () => {
       const target = `${this.lan.options.nameOf(from)}:${sourcePort}`;
       return { target, data, label: kind, site: bound.site };
     };
     this.calls.make('receive', describe, () => {
-      bound.receive(data, { address: ipOf(from), port: sourcePort }, group);
+      bound.receive(
+        data,
+        { address: isShared ? '127.0.0.1' : ipOf(from), port: sourcePort },
+        group,
+      );
     });
   }
 
@@ -65,9 +79,16 @@ export class Udp {
     this.calls.make('send', describe, () => {
       for (const each of receivers) hardware.send(each, datagram);
     });
-    // Another machine would answer with ICMP, which a network may always drop.
-    const isLocal = LOOPBACK.test(address) || this.lan.options.addressOf(address) === hardware.self;
-    return !isLocal || this.ports.has(port);
+    if (group === undefined && receivers.length === 1 && receivers[0] === hardware.self) {
+      if (!this.ports.has(port)) this.lan.onLocalRefusal();
+      return this.ports.has(port);
+    }
+    if (this.ports.get(sourcePort)?.socket.peer !== undefined)
+      this.lan.noteDifference(
+        this.calls.caller.site(),
+        'sends on a connected UDP socket, which gets ECONNREFUSED if its peer is down',
+      );
+    return true;
   }
 
   private isBroadcast(ip: string): boolean {
@@ -76,9 +97,11 @@ export class Udp {
     return machine === undefined || !this.lan.options.exists(machine);
   }
 
-  private receiversOf({ address }: Endpoint): readonly Address[] {
+  private receiversOf({ address, port }: Endpoint): readonly Address[] {
     const { options } = this.lan;
-    if (LOOPBACK.test(address)) return [this.calls.hardware.self];
+    const { self } = this.calls.hardware;
+    if (LOOPBACK.test(address))
+      return [this.ports.has(port) ? self : (this.lan.ownerOf('udp', port) ?? self)];
     if (MULTICAST.test(address) || this.isBroadcast(address)) return options.all();
     const machine = options.addressOf(address);
     if (machine !== undefined) return options.exists(machine) ? [machine] : [];

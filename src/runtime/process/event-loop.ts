@@ -19,6 +19,7 @@ import { reportStuckPromises } from './language/stuck-promises';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
 import { stopIfFailedProbe } from './unsupported';
 import { format } from './utilities/util';
+import { crashIfInjected, isDiskFailure } from './system-call';
 
 /** The part of `process` that the event loop uses. */
 export const processEvents: EventEmitter & { exitCode?: unknown } = new EventEmitter();
@@ -138,6 +139,7 @@ export function awaitMain(main: PromiseLike<unknown>): void {
 export function exit(code: unknown = processEvents.exitCode): never {
   const site = siteWithCallers(code === planned.code ? planned.site : execution.site);
   emitExit(code);
+  if (Number(processEvents.exitCode ?? 0) !== 0) crashIfInjected();
   stop({ kind: 'exit', code: Number(processEvents.exitCode ?? 0) & 0xff, site });
 }
 
@@ -230,6 +232,7 @@ function handleUncaught(error: unknown, site: number, origin = 'uncaughtExceptio
   } catch (second) {
     [error, site] = [second, originOf(second, execution.site)];
   }
+  if (execution.stop === undefined && isDiskFailure(error)) crashIfInjected();
   const message = error instanceof Error ? `${error.name}: ${error.message}` : format('%O', error);
   try {
     if (!isExiting) emitExit(1);

@@ -6,6 +6,8 @@ import { callHost, siteWithCallers, unsupported } from './execution';
 import { lastJobs } from './jobs';
 import { timerFunctions } from './timers';
 
+const CAUSES_MAX = 8;
+
 export function systemCall<T>(make: (machine: SystemCalls) => T): T {
   return callHost(() => make(host.machine));
 }
@@ -25,5 +27,18 @@ export function callerOf(turn: (callback: () => void) => void): Caller {
   };
 }
 
-/** The process crashes if it does not handle one of these errors, which faults have caused. */
-export const fatalErrors = new WeakMap<object, () => void>();
+/**
+ * Whether an error is, wraps or quotes one that only a disk fault causes. A process that does not
+ * handle it has crashed, which is no bug.
+ */
+export function isDiskFailure(error: unknown, depth = 0): boolean {
+  if (!(error instanceof Error) || depth > CAUSES_MAX) return false;
+  const { code, message, cause } = error as NodeJS.ErrnoException;
+  return /\b(ENOSPC|EIO)\b/.test(`${code ?? ''} ${message}`) || isDiskFailure(cause, depth + 1);
+}
+
+export function crashIfInjected(): void {
+  systemCall((machine) => {
+    machine.crashIfInjected();
+  });
+}

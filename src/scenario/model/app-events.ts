@@ -121,13 +121,24 @@ export interface AppDisconnected {
   readonly unanswered: readonly number[];
 }
 
-/** An `interrupt` step hit a call. */
+const INTERRUPTS = [
+  ...(['crash', 'pause', 'reset', 'clock', 'terminate', 'power-failure'] as const),
+  ...(['delay', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
+];
+
+/**
+ * An `interrupt` step hit a call. For a system call, also of a plug-in, `call` is 0, `command` is its
+ * name, and `key` is its path, its peer or the name of its request.
+ */
 export interface AppInterrupted extends CallFields {
   readonly kind: 'appInterrupted';
   readonly step: string;
-  readonly fault: 'crash' | 'pause' | 'reset' | 'clock' | 'terminate';
-  readonly before: 'send' | 'reply';
-  /** The length of a pause or the size of a clock step; otherwise 0. */
+  readonly fault: (typeof INTERRUPTS)[number];
+  /** `send` or `reply` for a Redis command, and `call` or `return` for a system call. */
+  readonly before: 'send' | 'reply' | 'call' | 'return';
+  /** The line that made a system call, as `file:line`. */
+  readonly source?: string;
+  /** The length of a pause or a delay, or the size of a clock step; otherwise 0. */
   readonly ticks: number;
 }
 
@@ -213,9 +224,10 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
     fields: {
       ...call,
       step: unhashed,
-      fault: oneOf('crash', 'pause', 'reset', 'clock', 'terminate'),
-      before: oneOf('send', 'reply'),
+      fault: oneOf(...INTERRUPTS),
+      before: oneOf('send', 'reply', 'call', 'return'),
       ticks: counter,
+      source: { ...optional(string), digest: () => undefined },
     },
   },
   appLogged: {

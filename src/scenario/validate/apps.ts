@@ -1,14 +1,14 @@
 /** Validates `apps` and the fault steps that are aimed at their calls. */
 
-import { fieldAt, itemAt, withDetail } from '../../common/field-location';
+import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
-import { CLIENTS_MAX, nodeName } from '../../host/base/address';
-import type { Interrupt, StepName } from '../model/fault-plan';
-import { appMachines, type Scenario, workloadClientsOf } from '../model/scenario';
+import { CLIENTS_MAX } from '../../host/base/address';
+import { type Scenario, workloadClientsOf } from '../model/scenario';
 import { APP_VARIABLES, expandVariables } from '../parts/apps';
 import { requireInteger } from '../../common/validators';
 import { TICKS_MAX } from '../../common/quantities';
+import { requireInterrupt } from './interrupts';
 
 /** @throws InputError for the first invalid entry or step */
 export function requireApps(scenario: Scenario): void {
@@ -38,26 +38,4 @@ export function requireApps(scenario: Scenario): void {
   }
   for (const [index, step] of faults.entries())
     if ('interrupt' in step) requireInterrupt(step, index, scenario);
-}
-
-function requireInterrupt(step: Interrupt & StepName, index: number, scenario: Scenario): void {
-  const place = itemAt('faults', step.id, index);
-  const machines = appMachines(scenario).map(({ address }) => address);
-  if (machines.length === 0) throw new InputError(place, '`interrupt` needs `apps`');
-  const other = step.apps?.find((address) => !machines.includes(address));
-  if (other !== undefined) {
-    const known = `apps run on ${nodeName(machines[0]!)} to ${nodeName(machines.at(-1)!)}`;
-    throw new InputError(withDetail(place, 'apps'), `${nodeName(other)} runs no app: ${known}`);
-  }
-  const options = {
-    pause: ['for', step.for],
-    clock: ['step', step.stepTicks],
-    crash: ['restartAfter', step.restartAfter],
-  } as const;
-  for (const [fault, [key, value]] of Object.entries(options)) {
-    if (value !== undefined && fault !== step.interrupt)
-      throw new InputError(place, `\`${key}\` applies only with \`with: ${fault}\``);
-    if (value === undefined && fault === step.interrupt && fault !== 'crash')
-      throw new InputError(place, `\`with: ${fault}\` needs \`${key}\``);
-  }
 }

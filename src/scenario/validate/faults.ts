@@ -257,8 +257,8 @@ function requireFiles(
     const why = "needs storage: { kind: 'lsm' }, because other storage has no table";
     throw new InputError(withDetail(place, step.rot === 'table' ? 'rot' : 'stallTicks'), why);
   }
-  if (step.restartAfter !== undefined && step.fails === undefined) {
-    throw new InputError(withDetail(place, 'restartAfter'), 'applies only with `fails`');
+  if (step.restartAfter !== undefined && (step.fails ?? step.full) === undefined) {
+    throw new InputError(withDetail(place, 'restartAfter'), 'applies only with `fails` or `full`');
   }
   if (step.bytes === undefined) return;
   if (step.rot === undefined)

@@ -56,6 +56,9 @@ export interface FaultTargets {
   readonly hasLog: boolean;
   /** Whether a power failure can leave a plug-in's connections half open. */
   readonly usesTcp: boolean;
+  /** Whether a plug-in uses sockets or `fs`, and whether it may write files. */
+  readonly makesSystemCalls: boolean;
+  readonly writesFiles: boolean;
   /** Whether that log is the built-in store's. */
   readonly hasWal: boolean;
   /** Whether the nodes use `lsm` storage. */

@@ -27,6 +27,7 @@ import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
 import { type FaultTolerance, isTolerated } from '../fault-tolerance';
+import { CALL_KINDS, withRestart } from './call-kinds';
 
 const KINDS: FaultKinds = {
   ...BASIC_KINDS,
@@ -36,6 +37,7 @@ const KINDS: FaultKinds = {
   ...SERVING_KINDS,
   ...STORE_EVENT_KINDS,
   ...AIMED_KINDS,
+  ...CALL_KINDS,
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {
@@ -111,7 +113,8 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   const { shape, targets, tolerance, mayStartNodes } = settings;
   const { classes, kinds: named } = tolerance;
   // If only a few kinds are named, most runs would otherwise have no fault.
-  const leastProbability = named === undefined ? 0 : NAMED_PER_RUN / named.length;
+  const counted = named?.filter((name) => name !== 'split-read');
+  const leastProbability = counted === undefined ? 0 : NAMED_PER_RUN / counted.length;
   const { table, required } = kindsFor(random.stream('search: main fault'), settings);
   const isSingle = shape === 'single fault';
   const hasWaves = shape === 'episodes' || shape === 'overlap';
@@ -149,7 +152,8 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
       }
       const fault = kind.steps(own, span, targets);
       if (fault.length === 0 || period.at < targets.firstFaultTick || !isAllowed(fault)) return [];
-      steps.push(...fault);
+      const mayRestart = targets.writesFiles && mayStartNodes;
+      steps.push(...(mayRestart ? fault.map((step) => withRestart(step, own, targets)) : fault));
       return id;
     });
     kinds.set(name, ids);
@@ -158,8 +162,12 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
   for (const [name, kind] of Object.entries(withinBounds(KINDS, targets)))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
   const last = isSingle ? [] : blackout(random, settings);
+  if (last.length > 0 && isAllowed(last)) {
+    steps.push(...last);
+    kinds.set('power failure', [...(kinds.get('power failure') ?? []), last[0]!.id]);
+  }
   deferred.sort((a, b) => a.at - b.at);
-  return { steps: isAllowed(last) ? [...steps, ...last] : steps, deferred, kinds, waves };
+  return { steps, deferred, kinds, waves };
 }
 
 function isPossible(kind: FaultKind, tolerance: FaultTolerance, targets: FaultTargets): boolean {

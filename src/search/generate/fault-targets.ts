@@ -120,6 +120,8 @@ export function faultTargetsOf(
     writeQuorum: store?.writeQuorum ?? 0,
     maySlowDisks: kinds?.includes('slow-disk') !== false,
     usesTcp: usesTcp(cluster),
+    makesSystemCalls: pluginsIn(cluster).some(({ makesSystemCalls }) => makesSystemCalls),
+    writesFiles: pluginsIn(cluster).some(({ fileUse }) => fileUse === 'writes'),
     hasLog: hasWal(cluster.storage) || hasPluginDisk(cluster),
     hasWal: hasWal(cluster.storage),
     hasTable: cluster.storage?.kind === 'lsm',

@@ -36,7 +36,7 @@ import {
   maxLostNodes,
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
-import { noticeTicksOf, ownerOf } from '../../scenario/model/cluster-plugins';
+import { noticeTicksOf, ownerOf, pluginsIn } from '../../scenario/model/cluster-plugins';
 
 export interface GenerateOptions {
   /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */
@@ -80,11 +80,12 @@ export function generateScenario(
 
 /** Like `generateScenario`, but also reports which steps belong to which kind of fault. */
 export function generate(
-  scenario: Scenario,
+  written: Scenario,
   seed: string,
   { beyond = false, kinds: named, isFixed = false, checks }: GenerateOptions = {},
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
+  const scenario = withFileOrder(written, random);
   if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named, checks);
   if (isFixed) return generateFaultsOnly(scenario, random, beyond, named, checks);
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
@@ -123,6 +124,13 @@ export function generate(
     rubric: undefined,
   };
   return { scenario: generated, kinds, deferred, shape };
+}
+
+/** Node.js runs concurrent `fs` calls on several threads, so no code may rely on their order. */
+function withFileOrder(scenario: Scenario, random: RandomRoot): Scenario {
+  const usesFiles = pluginsIn(scenario.cluster).some(({ fileUse }) => fileUse !== 'none');
+  if (!usesFiles || random.stream('search: file order').below(2) === 0) return scenario;
+  return { ...scenario, disk: { reorder: true, ...scenario.disk } };
 }
 
 /** Adds no checks, because they rely on the settings and requests that a search normally adds. */

@@ -2,7 +2,20 @@
  * Identifies the mapping from seeds to generated scenarios. Increase it whenever that mapping
  * changes, so that saved searches never mix the seeds of two generators.
  */
-export const GENERATOR_VERSION = 10;
 
-/** The version if a plug-in has libraries, which change the explorer's budget, or TCP, which adds faults. */
-export const LIBRARY_GENERATOR_VERSION = 11;
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../scenario/model/scenario';
+
+export const GENERATOR_VERSION = 10;
+/** Libraries change the explorer's budget, and system calls add faults. */
+const VERSIONS = { libraries: 11, systemCalls: 12 };
+
+export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
+
+export function generatorVersionOf({ cluster }: Scenario): number {
+  const plugins = pluginsIn(cluster);
+  if (plugins.some(({ makesSystemCalls }) => makesSystemCalls)) return VERSIONS.systemCalls;
+  return plugins.some(({ libraryBytes }) => libraryBytes > 0)
+    ? VERSIONS.libraries
+    : GENERATOR_VERSION;
+}

@@ -56,9 +56,13 @@ export class BareCluster implements SteppedCluster {
   }
 
   get lan(): Lan {
-    const { settings, plugin } = this.setup;
-    const hasTcp = plugin.messages.hasSegments;
-    return (this.ownLan ??= lanOf(settings.nodes, { hasTcp, send: this.send.bind(this) }));
+    const { settings, plugin, scenario } = this.setup;
+    const [hasTcp, { seed = 0 }] = [plugin.messages.hasSegments, this.stepper.schedule];
+    return (this.ownLan ??= lanOf(settings.nodes, scenario.network, {
+      hasTcp,
+      seed,
+      send: this.send.bind(this),
+    }));
   }
 
   /** Runs until a check fails or no steps remain, and then through `lastTick`. */

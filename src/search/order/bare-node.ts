@@ -97,7 +97,7 @@ export class BareNode {
       this.synced.push(this.log.length);
       this.cluster.stepper.sync(this.self, complete, operation === 'sync');
     };
-    return { files: (this.files ??= new Files()), wait };
+    return { files: (this.files ??= new Files(this.cluster.setup.scenario.disk.fileSystem)), wait };
   }
 
   private get view(): PluginView {

@@ -17,6 +17,7 @@ import type { FaultMode } from '../saved-search';
 import { type OrderLimits, orderLimitsOf } from './order-limits';
 import { STRATEGIES } from './strategies';
 import type { Strategy } from './strategy';
+import { omitUndefined } from '../../common/omit-undefined';
 
 const SEEDS = 100_000;
 /** The schedules that begin once the cluster has formed, instead of at its boot. */
@@ -34,8 +35,8 @@ export function scheduleSourceOf(
   const limits = orderLimitsOf(scenario, random, faultToleranceOf(scenario, named));
   if (limits === undefined) return undefined;
   const expect = checksOf(scenario).filter((each) => testsPlugin(each, scenario));
-  const { maxMessageBytes, maxInFlight, limitRequests } = scenario.network;
-  const { latencyTicks, fsyncTicks = 0, maxRecords } = scenario.disk;
+  const { maxMessageBytes, maxInFlight, limitRequests, localhost, splitReads } = scenario.network;
+  const { latencyTicks, fsyncTicks = 0, maxRecords, fileSystem } = scenario.disk;
   const syncTicks = limits.stalls ? 0 : latencyTicks + fsyncTicks;
   const scheduled: Scenario = {
     ...scenario,
@@ -46,9 +47,14 @@ export function scheduleSourceOf(
       delay: { distribution: 'constant', ticks: limits.minDelayTicks },
       maxMessageBytes,
       maxInFlight,
-      ...(limitRequests !== undefined && { limitRequests }),
+      ...omitUndefined({ limitRequests, localhost, splitReads }),
     },
-    disk: { latencyTicks: 0, maxRecords, ...(syncTicks > 0 && { fsyncTicks: syncTicks }) },
+    disk: {
+      latencyTicks: 0,
+      maxRecords,
+      ...omitUndefined({ fileSystem }),
+      ...(syncTicks > 0 && { fsyncTicks: syncTicks }),
+    },
     workload: { announcements: [], operations: [] },
     faults: [],
     expect,

@@ -6,6 +6,8 @@
 import type { EventView } from '../../host/base/events';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { runAndCheck, type ShrinkStep, type Trials } from './trials';
+import { isClient } from '../../host/base/address';
+import type { CallName } from '../../runtime/machine/system-calls';
 
 /** Removes the audit programs at the end of `apps`, if the failure does not need them. */
 export function* withoutAudits(trials: Trials): ShrinkStep<void> {
@@ -17,7 +19,7 @@ export function* withoutAudits(trials: Trials): ShrinkStep<void> {
   }
 }
 
-/** Rewrites each `interrupt` step to name the command that it hits, instead of counting calls. */
+/** Rewrites each `interrupt` step to name the call that it hits, instead of counting calls. */
 export function* namedCalls(trials: Trials): ShrinkStep<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
     if (!('interrupt' in step && 'at' in step)) continue;
@@ -28,16 +30,23 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
       withinTicks: _within,
       apps: _apps,
       key: _key,
+      nodes: _nodes,
       ...plain
     } = step;
     const candidates: FaultStep[] = [];
     const on = ({ node, time, data }: EventView<'appInterrupted'>) => {
-      const { step: id, command, key } = data;
+      const { step: id, command, key, source = '' } = data;
       if (id !== step.id) return;
+      const line = source.replace(/^.*\//, '');
+      const named =
+        step.call === undefined
+          ? { command }
+          : { call: command as CallName, ...(line && { line }) };
+      const host = isClient(node) ? { apps: [node] } : { nodes: [node] };
       // A step is armed after the calls of its own tick.
       for (const at of [0, step.at, Math.max(0, time - 1)])
-        for (const narrower of [{}, { apps: [node] }, { apps: [node], ...(key !== '' && { key }) }])
-          candidates.push({ ...plain, at, command, ...narrower });
+        for (const narrower of [{}, host, { ...host, ...(key !== '' && { key }) }])
+          candidates.push({ ...plain, at, ...named, ...narrower });
     };
     runAndCheck(whole, trials.seed, [{ kinds: ['appInterrupted'], on }]);
     for (const candidate of candidates) {

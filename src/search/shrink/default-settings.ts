@@ -20,6 +20,9 @@ const OPTIONAL_STEP_KEYS = ['id', 'announce', 'quorum', 'ttl'];
  */
 const DEFAULTED_STEP_KEYS = ['id', 'value', 'from', 'to', 'after', 'times'];
 
+/** Without these settings, the same check could fail for a reason that the user has ruled out. */
+const ASSUMPTIONS = ['fileSystem', 'localhost', 'splitReads'];
+
 /**
  * The scenario as YAML, without settings that equal their defaults.
  * @param runKeys the seed and the plug-ins, which follow the name
@@ -49,7 +52,7 @@ function isSetting(path: Path): boolean {
   if (part === 'faults' || key === 'operations') return OPTIONAL_STEP_KEYS.includes(path.at(-1)!);
   // Do not reset the workload's `keys` setting, because the default would undo the shrinking of the
   // key count.
-  if (key === undefined || key === 'keys') return false;
+  if (key === undefined || key === 'keys' || ASSUMPTIONS.includes(key)) return false;
   return ['cluster', 'network', 'disk', 'workload'].includes(part!);
 }
 

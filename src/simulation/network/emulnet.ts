@@ -53,6 +53,10 @@ export interface NetworkOptions {
   readonly maxMessageBytes: number;
   /** Whether that limit applies to the requests, replies and datagrams of plug-ins. Default: true. */
   readonly limitRequests?: boolean;
+  /** With `shared`, `localhost` reaches whichever machine listens on the port. Default: `own`. */
+  readonly localhost?: 'own' | 'shared';
+  /** Whether the TCP reads of plug-ins are split at random. Default: true. */
+  readonly splitReads?: boolean;
   /**
    * The maximum number of messages in flight on all links, including messages queued on suspended
    * links. Further messages are dropped.
@@ -311,6 +315,16 @@ export class EmulNet {
   ): void {
     this.leave(from, to);
     this.drop(reason, from, to, type, sentId);
+  }
+
+  /** Drops the held messages that a sender sent before an event, if they are of this kind. */
+  dropHeld(sender: number, kind: string, beforeId: number): void {
+    const isDropped = ({ from, parcel, sentId }: HeldMessage) =>
+      from === sender && parcel.kind === kind && sentId < beforeId;
+    const dropped = this.held.filter(isDropped);
+    this.held = this.held.filter((message) => !isDropped(message));
+    for (const { from, to, parcel, sentId } of dropped)
+      this.purge(from, to, parcel.type, sentId, 'cut');
   }
 
   /** Records a delivered message whose kind the receiver did not recognize. */

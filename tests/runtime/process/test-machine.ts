@@ -82,7 +82,7 @@ export class TestMachine implements ProcessHost {
         isClientOnly: true,
         ...{ setTimer: () => ignore, disk: () => disk, connect: this.connect.bind(this) },
       },
-      lanOf(1, { hasTcp: true, send: ignore }),
+      lanOf(1, { splitReads: false }, { hasTcp: true, seed: 0, send: ignore }),
     );
     this.process = withLeakGuard(() => createProcess(program, this));
     this.deliveries.push(() => {

@@ -2,6 +2,7 @@
 
 import type { AppCalledEvent, AppEvent, SimulationEvent } from '../../../history/event';
 import { durationOf, type TickLength } from '../times';
+import { CALLS_OF_FAULT } from '../../../scenario/model/interrupts';
 
 const TEXT_MAX = 70;
 const SCRIPT_MAX = 20;
@@ -53,8 +54,21 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
         pause: `was paused for ${length}`,
         reset: 'lost its connection',
         clock: `had its clock stepped by ${length}`,
+        'power-failure': 'lost power',
+        delay: `had a delay of ${length} in`,
+        'split-read': 'read only a part in',
+        'disk-error': 'got EIO from',
+        'full-disk': 'got ENOSPC from',
+        'short-write': 'had a short',
       }[event.fault];
-      return `${fault} before ${event.before === 'send' ? 'sending' : 'the reply to'} ${name}`;
+      const when = {
+        send: 'before sending',
+        reply: 'before the reply to',
+        call: 'before',
+        return: 'after',
+      };
+      const changesCall = event.fault !== 'reset' && event.fault in CALLS_OF_FAULT;
+      return changesCall ? `${fault} ${name}` : `${fault} ${when[event.before]} ${name}`;
     }
     case 'appLogged':
       return `logged: ${shorten(event.text.split('\n')[0]!)}`;

@@ -25,12 +25,8 @@ import {
 } from '../../../search/saved-search';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
-import { pluginsIn, usesTcp } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
-import {
-  GENERATOR_VERSION,
-  LIBRARY_GENERATOR_VERSION,
-} from '../../../search/generate/generator-version';
+import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import { interceptNextSignal } from '../../process/exit-hooks';
@@ -247,14 +243,13 @@ function resumeSearch(words: readonly string[], path: string): SavedSearch {
 }
 
 /** @throws InputError if seeds have already run with other faults, or another budget for the explorer */
-function withGenerator({ found }: SavedSearch, search: Search, { cluster }: Scenario): Search {
-  const hasLibraries = pluginsIn(cluster).some(({ libraryBytes }) => libraryBytes > 0);
-  if (search.faults === 'none' || !(hasLibraries || usesTcp(cluster))) return search;
-  if (found.runs === 0 || search.generator === LIBRARY_GENERATOR_VERSION)
-    return { ...search, generator: LIBRARY_GENERATOR_VERSION };
+function withGenerator({ found }: SavedSearch, search: Search, scenario: Scenario): Search {
+  const generator = generatorVersionOf(scenario);
+  if (search.faults === 'none' || generator === GENERATOR_VERSION) return search;
+  if (found.runs === 0 || search.generator === generator) return { ...search, generator };
   throw new InputError(
     '--resume',
-    `cannot resume this search, because the seeds of a plug-in with libraries or TCP have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
+    `cannot resume this search, because the seeds of a plug-in with libraries, sockets or files have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
   );
 }
 

@@ -1,7 +1,7 @@
 /** Makes a file call, and turns its failure into the error of Node.js. */
 
 import type { FileCalls } from '../../machine/system-calls';
-import { fatalErrors, systemCall } from '../system-call';
+import { systemCall } from '../system-call';
 
 const ERRORS = {
   ENOENT: [-2, 'no such file or directory'],
@@ -36,9 +36,7 @@ export function fileCall<Name extends keyof FileCalls>(
 ): ReturnType<FileCalls[Name]> {
   const result = systemCall((machine) => machine.file(name, ...args));
   if ('value' in result) return result.value;
-  const error = fileError(result.code, call);
-  if (result.crash !== undefined) fatalErrors.set(error, result.crash);
-  throw error;
+  throw fileError(result.code, call);
 }
 
 /** Returns undefined if the call fails with one of these codes. */

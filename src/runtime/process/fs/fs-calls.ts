@@ -162,7 +162,9 @@ function* writeFile(file: unknown, data: unknown, given?: unknown, flag = 'w'): 
   requireNotAborted(options);
   yield* withFile(file, options.flag ?? flag, options.mode, function* (fd) {
     requireNotAborted(options);
-    yield* write(fd, bytes);
+    const count = yield* write(fd, bytes);
+    // The write of the rest reports why the first one was short.
+    if (count < bytes.length) fileCall(['write'], 'write', fd, bytes.subarray(count), undefined);
     if (options.flush) yield* fsync(fd);
   });
 }

@@ -110,7 +110,8 @@ export function fileStreams(fs: object) {
       const at = start === undefined ? null : start + this.bytesWritten;
       calls.write(this.fd, bytes, 0, bytes.length, at, (error: Error | null, count: number) => {
         this.bytesWritten += count;
-        done(error);
+        if (error || count === bytes.length) done(error);
+        else writev([{ chunk: bytes.subarray(count) }], done);
       });
     };
     this.bytesWritten = 0;

@@ -111,7 +111,7 @@ class Socket extends EventEmitter {
           this.#receive(...datagram);
         }, -1);
       };
-      this.#bound = systemCall((machine) => machine.bind(port, receive));
+      this.#bound = systemCall((machine) => machine.bind(address, port, receive));
       if (this.#bound === undefined) {
         fail(systemError('bind', 'EADDRINUSE', { address, port }));
         return;

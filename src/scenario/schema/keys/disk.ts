@@ -1,7 +1,8 @@
 /** The `disk` section of a scenario file. */
 
-import { count, duration, flag } from '../core/scalar-kinds';
+import { count, duration, flag, word } from '../core/scalar-kinds';
 import { map } from '../core/container-kinds';
+import { FILE_SYSTEMS } from '../../../simulation/file-system';
 
 const RECORDS_MAX = 10_000_000;
 
@@ -21,6 +22,14 @@ export const disk = map(
     }),
     copyOnWrite: flag(
       'Whether a full disk also fails half of its truncations, renames, deletions, overwrites and fsyncs.',
+    ),
+    fileSystem: word(
+      "When the name of a new file of users' code survives a power failure: once its directories are synced (`posix`), or also once the file is (`ext4`).",
+      FILE_SYSTEMS,
+      { implicitDefault: '`posix`' },
+    ),
+    reorder: flag(
+      'Whether concurrent `fs` calls finish in random order. A search sets it in half of its runs.',
     ),
     maxRecords: count('Capacity of the disk, in records.', {
       max: RECORDS_MAX,

@@ -28,8 +28,13 @@ import {
 import { latency } from './latency';
 import { list, map, pair } from '../core/container-kinds';
 import { groups, nodeTarget, target } from './target';
+import { CALL_NAMES } from '../../../runtime/machine/system-calls';
 
 const DRIFT_PPM_MAX = 900_000;
+const INTERRUPTS = [
+  ...(['crash', 'pause', 'reset', 'clock', 'terminate'] as const),
+  ...(['delay', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
+];
 const BURST_MAX = 100_000;
 
 const faultDuration = duration('Duration of the fault.');
@@ -181,7 +186,9 @@ export const FAULTS = {
         'Operations that fail, until a step sets `[]`. `write` includes truncations, renames and deletions. A failed write stores part of its data, and any failure makes the node exit.',
         word('A disk operation.', DISK_ERRORS),
       ),
-      restartAfter: duration('Delay before restarting a node that exited because of `fails`.'),
+      restartAfter: duration(
+        'Delay before restarting a node that exited because of `fails` or `full`.',
+      ),
       full: flag('Fill the disk, until a step sets `false`.'),
       rot: word(
         'File in which to flip a random bit. In the `table` of `lsm` storage, this corrupts a block of rows.',
@@ -247,23 +254,35 @@ export const FAULTS = {
     },
   ),
   interrupt: keyedFault(
-    'Injects a fault into an app at its next matching call.',
+    'Injects a fault at the next matching Redis command of an app or, with `call`, system call of an app or an async plug-in.',
     'with',
     word(
-      'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`).',
-      ['crash', 'pause', 'reset', 'clock', 'terminate'],
+      'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`). The others need `call`: they `delay` what it sends, split what it reads, or make a file call fail with EIO (`disk-error`), with ENOSPC (`full-disk`) or after half of its bytes.',
+      INTERRUPTS,
     ),
     {
       before: word(
-        'Whether the fault falls before the call is sent, or after it is applied but before its reply is delivered.',
-        ['send', 'reply'],
+        'Whether the fault falls before the call (`send` or `call`), or after it has taken effect but before the program sees its result (`reply` or `return`).',
+        ['send', 'reply', 'call', 'return'],
         { default: 'send' },
       ),
       apps: list('Match only calls from these machines.', host('A machine that runs an app.'), {
         implicitDefault: 'all without `mustFinish`',
       }),
+      nodes: list('Match only calls from a plug-in on these nodes.', node('A node.'), {
+        implicitDefault: 'all',
+      }),
+      call: word(
+        'Match this system call, or `any` that can have the fault, instead of Redis commands.',
+        ['any', ...CALL_NAMES],
+      ),
+      line: text(
+        'Match only system calls that this line, such as `server.js:20`, makes or leads to.',
+      ),
       command: text('Match only this Redis command or method of `ringsim/client`.'),
-      key: text('Match only calls on this key.'),
+      key: text(
+        'Match only calls on this key, path or peer, or with this name, such as `POST /vote`.',
+      ),
       skip: count('Number of matching calls to let pass first.', { implicitDefault: 0 }),
       distinct: flag(
         'Match only the first call of each command from each source line, so that `skip` counts a call in a loop once.',
@@ -272,10 +291,17 @@ export const FAULTS = {
         implicitDefault: 'unlimited',
         field: 'withinTicks',
       }),
-      for: duration('Duration of a `pause`.'),
-      restartAfter: duration('Delay before the process starts again after a `crash`.', {
-        implicitDefault: "the app's `restartAfter`",
-      }),
+      for: duration('Duration of a `pause` or a `delay`.'),
+      restartAfter: duration(
+        'Delay before the process starts again after a `crash`, or after it exits because of the error.',
+        {
+          implicitDefault: "the app's `restartAfter`",
+        },
+      ),
+      unsynced: word('Makes a `crash` at a system call a power failure, as in the `crash` step.', [
+        'lost',
+        'torn',
+      ]),
       step: shift('Amount by which `clock` moves the wall clock.', { field: 'stepTicks' }),
     },
   ),

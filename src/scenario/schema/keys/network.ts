@@ -1,6 +1,6 @@
 /** The `network` section of a scenario file. */
 
-import { count, end, flag, moment, share, size } from '../core/scalar-kinds';
+import { count, end, flag, moment, share, size, word } from '../core/scalar-kinds';
 import { latency } from './latency';
 import { withShorthand, map } from '../core/container-kinds';
 
@@ -49,6 +49,14 @@ export const network = map(
       'Whether `maxMessageSize` applies to the requests, replies and datagrams of async plug-ins.',
       { implicitDefault: 'true if `maxMessageSize` is set' },
     ),
+    localhost: word(
+      "What `localhost` reaches in users' code: its `own` machine, or with `shared` whichever machine listens on the port, as if all ran on one computer.",
+      ['own', 'shared'],
+      { implicitDefault: '`own`' },
+    ),
+    splitReads: flag("Whether the seed splits some of a plug-in's TCP reads.", {
+      implicitDefault: true,
+    }),
     maxInFlight: count(
       'Messages in flight in the whole network, beyond which messages are dropped.',
       {

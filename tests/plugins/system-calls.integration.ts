@@ -1,0 +1,222 @@
+import { loadScenario, runScenario } from '../../src';
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+/** The body of `create` starts on line 6 of `mine.js`. */
+function load(body: string, yaml = '', members = '') {
+  a.here.write(
+    'mine.js',
+    `const { fields, protocol } = require('ringsim'), fs = require('fs'), net = require('net');
+    const text = (path) => fs.existsSync(path) ? fs.readFileSync(path, 'utf8') : null;
+    module.exports = protocol({ name: 'mine', events: { noted: { fields: { value: fields.json() } } },
+      create(host) {
+        const note = (value) => host.record({ kind: 'noted', value }), state = {};
+        ${body}
+        return { inspect: () => state };
+      }, ${members} });`,
+  );
+  const duration = yaml.includes('duration') ? '' : 'duration: 1s';
+  a.here.write('x.yaml', `protocol: mine.js\ncluster: { nodes: 2 }\n${duration}\n${yaml}`);
+  return loadScenario(a.here.at('x.yaml'));
+}
+
+function notesOf(scenario: ReturnType<typeof load>, seed = 1): string[] {
+  const events = runScenario(scenario, { seed }).events.where({ kind: 'storeEvent' });
+  return events.map(({ node, fields }) => `${node} ${String(fields['value'])}`);
+}
+
+const interrupt = (keys: string) => `faults: [{ at: 1ms, interrupt: { nodes: [n1], ${keys} } }]`;
+const search = async (...args: string[]) => {
+  const result = await runCli(a.here, 'search', 'x.yaml', '--faults', '--jobs=1', ...args);
+  return { code: result.code, text: (result.stdout + result.stderr).replace(/\s+/g, ' ') };
+};
+
+/** n1 replies to n2, and then stores two files. */
+const SERVER = `if (host.boot > 1) note([text('/tmp/a'), text('/tmp/b')].map(String));
+  else if (host.self === 1) net.createServer((socket) => socket.on('error', ({ code }) => note(code)).on('data', () => { try {
+    socket.write('!');
+    fs.writeFileSync('/tmp/a', 'aaaa');
+    fs.writeFileSync('/tmp/b', 'bbbb');
+  } catch (error) { note(error.code ?? 'caught'); } note('done'); })).listen(7);
+  else setTimeout(() => net.connect(7, 'n1').on('error', ({ code }) => code !== 'ECONNRESET' || state.isAnswered || note(code))
+    .on('data', (data) => note((state.isAnswered = data).toString())).write('?'), 20);`;
+const RESTART = 'with: crash, restartAfter: 100ms';
+
+test.each([
+  [`${RESTART}, call: send`, 'n1 null,null'],
+  [`${RESTART}, call: send, before: return`, 'n2 !,n1 null,null'],
+  [`${RESTART}, call: write`, 'n2 !,n1 ,null'],
+  [`${RESTART}, call: write, before: return`, 'n2 !,n1 aaaa,null'],
+  [`${RESTART}, call: any, line: mine.js:10`, 'n2 !,n1 aaaa,null'],
+  [`${RESTART}, call: write, key: /tmp/b`, 'n2 !,n1 aaaa,'],
+  [`${RESTART}, call: write, skip: 1, unsynced: lost`, 'n2 !,n1 null,null'],
+  ['with: disk-error, call: write', 'n1 EIO,n1 done,n2 !'],
+  ['with: full-disk, call: any', 'n1 ENOSPC,n1 done,n2 !'],
+  ['with: short-write, call: write', 'n1 ENOSPC,n1 done,n2 !'],
+  ['with: reset, call: receive', 'n1 ECONNRESET,n2 ECONNRESET'],
+  ['with: reset, call: send', 'n1 done,n1 ECONNRESET,n2 ECONNRESET'],
+])('an interrupt { %s } gives %s', (keys, expected) => {
+  const notes = notesOf(load(SERVER, interrupt(keys)));
+  // After a crash, the seed decides between a reset and an end.
+  const certain = notes.filter((note) => !keys.includes('crash') || note !== 'n2 ECONNRESET');
+  expect(certain.join()).toBe(expected);
+});
+
+test('an interrupt can delay a write, and split a read', () => {
+  const body = `if (host.self === 2) net.createServer((socket) => socket.on('data', (data) => note(host.monotonicNow() + ' ' + data))).listen(7);
+    else setTimeout(() => net.connect(7, 'n2').write('abcd'), 20);`;
+  const faults = `faults: [{ at: 1ms, interrupt: { with: delay, call: send, for: 100ms } },
+    { at: 1ms, interrupt: { with: split-read, call: receive } }]`;
+  const notes = notesOf(load(body, `network: { splitReads: false }\n${faults}`));
+  expect(notes).toEqual(['n2 123 ab', 'n2 123 cd']);
+});
+
+test('an assumption rules out a crash at a call', () => {
+  const assumptions = `assumptions: { never: ({ kind }) => kind !== 'crash' }`;
+  const scenario = load(SERVER, interrupt(`${RESTART}, call: write`), assumptions);
+  expect(notesOf(scenario)).toEqual(['n1 done', 'n2 !']);
+  expect(runScenario(scenario).counts.faultsSkipped).toEqual({ never: 1 });
+});
+
+test.each([
+  ['with: crash', 'give it a `call`'],
+  ['with: short-write, call: rename', 'applies only to write'],
+  ['with: disk-error, call: write, before: return', 'cannot follow its call'],
+  ['with: crash, call: any, line: mine.js', 'a file and a line'],
+  ['with: delay, call: send', 'needs `for`'],
+])('the interrupt { %s } is refused', (keys, problem) => {
+  expect(() => load(SERVER, interrupt(keys))).toThrow(problem);
+});
+
+describe('a process that meets an injected error', () => {
+  const writer = (handler: string) => `note(host.boot);
+    if (host.self === 1 && host.boot === 1) setTimeout(() => {
+      try { fs.writeFileSync('/tmp/a', 'aaaa'); } catch (error) { ${handler} } }, 20);`;
+  const FAULTS = [
+    interrupt('with: full-disk, call: write, restartAfter: 9ms'),
+    'faults: [{ at: 1ms, disk: { nodes: n1, full: true, restartAfter: 9ms } }]',
+  ];
+
+  test.each(['process.exit(1)', 'throw error', `throw new Error('no', { cause: error })`])(
+    'crashes and restarts after %s',
+    (handler) => {
+      for (const faults of FAULTS) expect(notesOf(load(writer(handler), faults))).toContain('n1 2');
+    },
+  );
+
+  test('still fails the run with another error', () => {
+    expect(() => runScenario(load(writer('null.x'), FAULTS[0]))).toThrow('TypeError');
+  });
+});
+
+test('an exit without an injected error fails the run', () => {
+  expect(() => runScenario(load('process.exit(1);'))).toThrow('ended its process');
+});
+
+test.each([
+  ['', 'n1 null'],
+  ['disk: { fileSystem: ext4 }', 'n1 a'],
+])('with [%s], a synced file in a new directory is then %s', (disk, expected) => {
+  const body = `if (host.boot > 1) note(text('d/a'));
+    else { fs.mkdirSync('d'); fs.writeFileSync('d/a', 'a', { flush: true }); }`;
+  const faults = 'faults: [{ at: 9ms, crash: { nodes: n1, unsynced: lost, restartAfter: 9ms } }]';
+  expect(notesOf(load(body, `${disk}\n${faults}`))).toEqual([expected]);
+});
+
+test('concurrent file calls finish in every order with disk.reorder', () => {
+  const body = `const order = [];
+    if (host.self === 1) setTimeout(() => Promise.all([1, 2, 3].map((n) => fs.promises.stat('/tmp').then(() => order.push(n)))).then(() => note(order)), 1);`;
+  const orders = (yaml: string) => {
+    const scenario = load(body, yaml);
+    return new Set(Array.from({ length: 24 }, (_, seed) => notesOf(scenario, seed).join())).size;
+  };
+  expect([orders(''), orders('disk: { reorder: true }')]).toEqual([1, 6]);
+});
+
+describe('the kernel', () => {
+  const PEERS = (client: string) => `
+    if (host.self === 2) net.createServer((socket) => socket.on('error', () => {}).on('data', (data) => note(String(data)))).listen(7);
+    else if (host.boot === 1) setTimeout(() => {
+      const socket = net.connect(7, 'n2').on('error', ({ code }) => note(Math.round(host.monotonicNow() / 1000) + ' s ' + code));
+      ${client}
+    }, 20);`;
+  const cut = (at: string, length = '2000s') =>
+    `{ at: ${at}, partition: { groups: [[n1], [n2]], for: ${length} } }`;
+  const WRITE = `setTimeout(() => socket.write('x'), 100);`;
+
+  test.each([
+    ['a connect', '', '1ms', 'n1 127 s ETIMEDOUT'],
+    ['a write', WRITE, '50ms', 'n1 924 s ETIMEDOUT'],
+    ['a write with keep-alive', `socket.setKeepAlive(true, 1000); ${WRITE}`, '50ms', 'n1 924 s ETIMEDOUT'],
+  ])('gives up on %s when Linux does', (_, client, at, expected) => {
+    expect(notesOf(load(PEERS(client), `duration: 1000s\nfaults: [${cut(at)}]`))).toEqual([expected]);
+  });
+
+  test('does not give up on a paused peer', () => {
+    const yaml = 'duration: 1000s\nfaults: [{ at: 10ms, pause: { nodes: n2, for: 990s } }]';
+    expect(notesOf(load(PEERS(`socket.setKeepAlive(true, 60000); ${WRITE}`), yaml))).toEqual(['n2 x']);
+  });
+
+  test.each([
+    [cut('50ms', '500ms'), '', ['n2 x']],
+    [cut('50ms', '500ms'), ', unsynced: lost', []],
+    ['{ at: 50ms, link: { loss: 100%, for: 500ms } }', ', unsynced: lost', []],
+  ])('with %s and a crash%s, delivers %j', (fault, unsynced, expected) => {
+    const yaml = `faults: [${fault}, { at: 200ms, crash: { nodes: n1${unsynced} } }]`;
+    const notes = [1, 2, 3, 4].flatMap((seed) => notesOf(load(PEERS(WRITE), yaml), seed));
+    expect([...new Set(notes)]).toEqual(expected);
+  });
+
+  test('chooses ephemeral ports by the seed and the boot', () => {
+    const body = `const server = net.createServer().listen(0); if (host.self === 1) note(server.address().port);`;
+    const scenario = load(body, 'faults: [{ at: 9ms, crash: { nodes: n1, restartAfter: 9ms } }]');
+    expect(new Set([...notesOf(scenario, 1), ...notesOf(scenario, 2)]).size).toBe(4);
+  });
+});
+
+describe('a search', () => {
+  test('finds a reply that precedes its write, and saves the call that it hit', async () => {
+    const body = `if (host.self === 1) {
+        state.stored = Number(text('/tmp/n'));
+        net.createServer((socket) => socket.on('error', () => {}).on('data', () => {
+          socket.write(Buffer.of(++state.stored));
+          fs.writeFileSync('/tmp/new', String(state.stored)); fs.renameSync('/tmp/new', '/tmp/n');
+        })).listen(7);
+      } else setInterval(() => net.connect(7, 'n1').on('error', () => {}).on('data', ([n]) => (state.seen = n)).end('?'), 100);`;
+    const members = `tolerates: ['restart'], invariants: { isStored: (nodes) => !(nodes.get('n1')?.stored < nodes.get('n2')?.seen) }`;
+    load(body, 'duration: 3s', members);
+    const { code, text } = await search('--seeds=20', '--fail-fast');
+    expect([code, text]).toEqual([1, expect.stringContaining('Faults needed: restart.')]);
+    const saved = /shrunk\/\S+yaml/.exec(text)![0];
+    expect(a.here.read(saved)).toMatch(/line: mine\.js:(9|10)/);
+    expect((await runCli(a.here, 'run', saved, '--no-logs')).stdout).toContain('isStored');
+  });
+
+  test('can leave out split reads, and says if a failure needs one', async () => {
+    const body = `if (host.self === 1) net.createServer((socket) => socket.on('error', () => {}).on('data', (data) => (state.isPart ||= data.length % 4 > 0))).listen(7);
+      else setInterval(() => net.connect(7, 'n1').on('error', () => {}).end('abcd'), 100);`;
+    load(body, '', `tolerates: ['pause'], invariants: { whole: (nodes) => !nodes.get('n1')?.isPart }`);
+    expect((await search('--seeds=2')).text).toContain('Faults needed: split-read.');
+    expect((await search('--seeds=4', '--fault-kinds=pause')).code).toBe(0);
+  });
+
+  const LOCAL = (host: string) => `
+    net.createServer((socket) => socket.on('error', () => {}).end(String(host.self))).listen(7000 + host.self, 'localhost');
+    setInterval(() => net.connect(7003 - host.self, ${host}).on('error', () => {}).on('data', (data) => note(String(data))), 600);`;
+  const PASSES = `tolerates: ['delay'], invariants: { holds: () => true }`;
+
+  test('warns if no machine reached another, and localhost can be shared', async () => {
+    load(LOCAL(`'localhost'`), '', PASSES);
+    expect((await search('--seeds=2')).text).toMatch(/no connections.*localhost: shared/);
+    const shared = load(LOCAL(`'localhost'`), 'network: { localhost: shared }', PASSES);
+    expect(notesOf(shared).sort()).toEqual(['n1 2', 'n2 1']);
+    expect((await search('--seeds=2')).text).not.toMatch(/no connections|Linux/);
+  });
+
+  test('names code that Linux would treat worse', async () => {
+    load(LOCAL(`'n' + (3 - host.self)`), '', PASSES);
+    expect((await search('--seeds=2')).text).toContain('mine.js:7 listens on 127.0.0.1');
+  });
+});
