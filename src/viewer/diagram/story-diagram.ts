@@ -52,7 +52,7 @@ export interface Sequence {
 
 /** Sizes in pixels. */
 const [WIDTH, LINE, CHARACTER] = [800, 17, 7.2];
-/** The rows of a short story share the spare height of the screen, which untangles its arrows. */
+/** The rows of a short story share the spare height of the screen, which untangles curved arrows. */
 const PADDING = { min: 4, max: 14, total: 150 };
 const LANES = { left: 130, widthMax: 200, widthForArrows: 300, gapMax: 76 };
 /** Half the width of a node's label, at which arrows end. */
@@ -102,7 +102,8 @@ export function drawSequence(
     const lines = text === '' ? [] : wrapWords(words, columns, { widthOf, splitsLongWords: true });
     return lines.length > LINES_MAX ? [...lines.slice(0, LINES_MAX - 1), '…'] : lines;
   };
-  const padding = Math.max(PADDING.min, Math.min(PADDING.max, PADDING.total / steps.length));
+  const spare = ends.length > 0 ? 0 : PADDING.total / steps.length;
+  const padding = Math.max(PADDING.min, Math.min(PADDING.max, spare));
   const middles: number[] = [];
   // The far end of an arrow has no label, so its lane needs a heading.
   const headings = ends.length > 0 ? nodes : [];
@@ -139,9 +140,9 @@ export function drawSequence(
       margin(WIDTH - CHARACTER, sources[i]!),
     );
   });
+  const drawn = bands.filter(({ node }) => node === undefined || nodes.includes(node));
   const lanes = [
-    ...bands.flatMap(({ kind, node, from, to }) => {
-      if (node !== undefined && !nodes.includes(node)) return [];
+    ...drawn.map(({ kind, node, from, to }) => {
       const [x, end] = node ? [xOf(node) - 5, xOf(node) + 5] : [LANES.left - 24, left - 24];
       const y = middles[from]!;
       const box = { x, y, width: end - x, height: (middles[to] ?? height) - y };
@@ -159,7 +160,7 @@ export function drawSequence(
     }),
   );
   const notes = [
-    ...new Set(bands.map(({ kind }) => LEGEND[kind])),
+    ...new Set(drawn.map(({ kind }) => LEGEND[kind])),
     ...(omitted > 0 ? [`Left out ${pluralize(omitted, 'less relevant step')}.`] : []),
   ].map((note) => element('text', { x: 8, y: (height += LINE) - LINE / 2, class: 'legend' }, note));
   const attributes = { class: 'steps', viewBox: `0 0 ${WIDTH} ${height}` };
