@@ -2,39 +2,52 @@
 
 import type { FaultKindName } from '../../common/fault-kinds';
 import type { FaultStep, Interrupt } from '../../scenario/model/fault-plan';
-import { CALLS_OF_FAULT } from '../../scenario/model/interrupts';
+import { CALLS_OF_FAULT, callsOf } from '../../scenario/model/interrupts';
 import type { Stream } from '../../simulation/random';
 import type { FaultKind, FaultKinds, FaultTargets, Span } from './fault-kind';
 import { logUniform, oneOf } from './random-choice';
+import { omitUndefined } from '../../common/omit-undefined';
 
-/** The most calls that a fault lets pass, if it can fall at any call or at only a few kinds. */
-const SKIPPED_MAX = { anyCall: 31, someCalls: 3 };
+/** The most calls that a fault lets pass, if it can fall at any call or at only a few. */
+const SKIPPED_MAX = { anyCall: 15, someCalls: 2 };
 
 type Fault = Pick<Interrupt, 'interrupt' | 'unsynced'>;
 
 /**
- * The step waits for as long as a crashed node can still be back in time. Counting each line once
- * keeps frequent polls from hiding a rare call.
+ * Usually picks a line from a run without faults, so that frequent polls cannot hide a rare call.
+ * Otherwise, it counts lines during the run, which reaches the code that only faults lead to.
  */
-function atCall(
-  draw: Stream,
-  { id, at, ticks }: Span,
-  lastTick: number,
-  node: number,
-  fault: Fault,
-): FaultStep {
+function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBoot: boolean) {
+  const possible = callsOf({ interrupt, call: 'any' });
+  const isAimed = !isAtBoot && draw.below(4) > 0;
+  const lines = isAimed ? targets.callLines().filter(({ name }) => possible.includes(name)) : [];
+  const chosen = lines.length > 0 ? oneOf(draw, lines) : undefined;
+  const callers = targets.nodes.filter((node) => chosen?.counts.has(node));
+  if (chosen === undefined || callers.length === 0) {
+    const skip = draw.integer(0, SKIPPED_MAX[interrupt in CALLS_OF_FAULT ? 'someCalls' : 'anyCall']);
+    return { call: 'any' as const, nodes: [oneOf(draw, targets.nodes)], distinct: true, skip };
+  }
+  const { name: call, line } = chosen;
+  const skip = draw.integer(0, SKIPPED_MAX.someCalls);
+  return { call, ...omitUndefined({ line }), nodes: [oneOf(draw, callers)], skip };
+}
+
+/** The step waits for as long as a crashed node can still be back in time. */
+function stepsOf(draw: Stream, { id, at, ticks }: Span, targets: FaultTargets, fault: Fault): FaultStep[] {
   const { interrupt } = fault;
+  // Recovery code runs only after another crash.
+  const isAtBoot = interrupt === 'crash' && draw.below(4) === 0;
+  const aim = aimOf(draw, fault, targets, isAtBoot);
   const restartAfter = logUniform(draw, 1, ticks - 1);
-  const withinTicks = lastTick - at - restartAfter;
-  const most = interrupt in CALLS_OF_FAULT ? SKIPPED_MAX.someCalls : SKIPPED_MAX.anyCall;
   const mayFollow = interrupt === 'crash' || interrupt === 'reset';
-  return {
-    ...{ id, at, ...fault, call: 'any', nodes: [node], withinTicks, distinct: true },
-    skip: logUniform(draw, 1, most + 1) - 1,
+  const step: FaultStep = {
+    ...{ id, at, ...fault, ...aim, withinTicks: targets.lastTick - at - restartAfter },
     before: mayFollow ? oneOf(draw, ['call', 'return'] as const) : 'call',
     // A process may also exit because of an error.
     ...(interrupt !== 'split-read' && { restartAfter }),
   };
+  const restart = { id: `${id} follows a restart`, at, crash: { nodes: aim.nodes }, restartAfter: 1 };
+  return isAtBoot ? [restart, step] : [step];
 }
 
 function kindOf(
@@ -45,14 +58,7 @@ function kindOf(
   return {
     needs: [name],
     appliesTo,
-    steps(draw, span, { nodes, lastTick }) {
-      const [node, fault] = [oneOf(draw, nodes), oneOf(draw, faults)];
-      const step = atCall(draw, span, lastTick, node, fault);
-      if (fault.interrupt !== 'crash' || draw.below(4) > 0) return [step];
-      // Recovery code runs only after another crash.
-      const first = { id: `${span.id} after a restart`, at: span.at, restartAfter: 1 };
-      return [{ ...first, crash: { nodes: [node] } }, step];
-    },
+    steps: (draw, span, targets) => stepsOf(draw, span, targets, oneOf(draw, faults)),
   };
 }
 

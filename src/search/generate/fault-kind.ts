@@ -8,6 +8,7 @@ import type { FaultStep, Target } from '../../scenario/model/fault-plan';
 import type { Stream } from '../../simulation/random';
 import type { FaultClass } from '../../scenario/model/fault-traits';
 import { oneOf, someOf } from './random-choice';
+import type { CallLine } from './call-lines';
 
 /** The parts of a scenario that faults can target. */
 export interface FaultTargets {
@@ -59,6 +60,8 @@ export interface FaultTargets {
   /** Whether a plug-in uses sockets or `fs`, and whether it may write files. */
   readonly makesSystemCalls: boolean;
   readonly writesFiles: boolean;
+  /** Returns the lines that make system calls in a run without faults. It may be slow. */
+  readonly callLines: () => readonly CallLine[];
   /** Whether that log is the built-in store's. */
   readonly hasWal: boolean;
   /** Whether the nodes use `lsm` storage. */

@@ -20,7 +20,7 @@ import type { FaultTolerance } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
 import { survivesClockJumps } from './clock-jump';
 import type { FaultTargets } from './fault-kind';
-import { timeoutScaleOf } from './own-timeouts';
+import { probeOf, timeoutScaleOf } from './probe';
 import { oneOf, someOf } from './random-choice';
 import {
   faultBoundsOf,
@@ -52,6 +52,7 @@ export function faultTargetsOf(
   random: RandomRoot,
   { classes, lostDisks, lostNodes, kinds }: FaultTolerance,
   window: Pick<FaultTargets, 'firstTick' | 'lastTick'>,
+  written = scenario,
 ): FaultTargets {
   const { cluster, workload, faults, network } = scenario;
   const { store, membership } = cluster;
@@ -121,6 +122,7 @@ export function faultTargetsOf(
     maySlowDisks: kinds?.includes('slow-disk') !== false,
     usesTcp: usesTcp(cluster),
     makesSystemCalls: pluginsIn(cluster).some(({ makesSystemCalls }) => makesSystemCalls),
+    callLines: () => probeOf(written).lines,
     writesFiles: pluginsIn(cluster).some(({ fileUse }) => fileUse === 'writes'),
     hasLog: hasWal(cluster.storage) || hasPluginDisk(cluster),
     hasWal: hasWal(cluster.storage),

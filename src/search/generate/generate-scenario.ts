@@ -282,6 +282,7 @@ function faultsFor(
       firstTick: waitsForCluster ? formedTick : 0,
       lastTick: lastFaultTickOf(scenario),
     },
+    scenario,
   );
   const timeoutsTicks = TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity);
   // These scenarios keep their slow failure detector, so few faults of that scale would fit.

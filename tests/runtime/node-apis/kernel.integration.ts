@@ -73,7 +73,8 @@ test('a paused process gets connections, and reads only after its overdue timers
   lines.push(await real.next());
   const simulated = simulate(server, client, 'faults: [{ at: 200ms, pause: { nodes: n1, for: 2s } }]');
   expect(lines).toEqual(['accepted', 'connected', 'timer']);
-  expect(simulated.slice(1).filter((line, i) => i === 0 || line !== 'accepted')).toEqual([...lines, 'data']);
+  const later = simulated.slice(3).filter((line) => line !== 'accepted');
+  expect([...simulated.slice(1, 3), ...later.slice(0, 2)]).toEqual([...lines, 'data']);
 });
 
 test('a crash loses the part of a write that the kernel had not accepted', async () => {

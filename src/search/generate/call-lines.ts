@@ -1,0 +1,58 @@
+/** Lists the source lines that make system calls in a run. */
+
+import type { Address } from '../../host/base/address';
+import type { CallName, SystemCall } from '../../runtime/machine/system-calls';
+import { formatSite } from '../../runtime/process-types';
+import { originOf } from '../../scenario/model/interrupts';
+
+/** The calls of one kind that an `interrupt` step with this `line` matches. */
+export interface CallLine {
+  readonly name: CallName;
+  /** Undefined for the calls that no line of the user's files has led to. */
+  readonly line: string | undefined;
+  /** The number of calls on each machine that made any. */
+  readonly counts: ReadonlyMap<Address, number>;
+  readonly example: SystemCall;
+}
+
+/** Bounds the work for each seed. */
+const ORIGINS_MAX = 1000;
+
+/** The sites of a plug-in have absolute paths, which a reproducer must not depend on. */
+function linesOf({ site }: SystemCall): string[] {
+  const sites = site === undefined ? [] : [site, ...(site.callers ?? [])];
+  return sites.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]/, ''));
+}
+
+export class CallLines {
+  private readonly origins = new Map<string, { example: SystemCall; counts: Map<Address, number> }>();
+
+  /** @param groupOf names the program of a machine, since programs can share a file */
+  constructor(private readonly groupOf: (machine: Address) => unknown = () => '') {}
+
+  readonly add = (call: SystemCall): void => {
+    const key = `${String(this.groupOf(call.host))} ${originOf(call)}`;
+    if (!this.origins.has(key) && this.origins.size < ORIGINS_MAX)
+      this.origins.set(key, { example: call, counts: new Map() });
+    const counts = this.origins.get(key)?.counts;
+    counts?.set(call.host, (counts.get(call.host) ?? 0) + 1);
+  };
+
+  /** Names each origin by the line that it shares with the fewest others, such as a helper's caller. */
+  list(): CallLine[] {
+    const all = [...this.origins.values()];
+    const keyOf = (call: SystemCall, line = '') => `${String(this.groupOf(call.host))} ${call.name} ${line}`;
+    const uses = new Map<string, number>();
+    for (const { example } of all)
+      for (const key of new Set(linesOf(example).map((line) => keyOf(example, line))))
+        uses.set(key, (uses.get(key) ?? 0) + 1);
+    const lines = new Map<string, CallLine>();
+    for (const { example, counts } of all) {
+      const usesOf = (line: string) => uses.get(keyOf(example, line))!;
+      const [line] = linesOf(example).sort((a, b) => usesOf(a) - usesOf(b));
+      const key = keyOf(example, line);
+      if (!lines.has(key)) lines.set(key, { name: example.name, line, counts, example });
+    }
+    return [...lines.values()];
+  }
+}
