@@ -226,6 +226,7 @@ export class Application {
       },
       counts: {
         events: log.count,
+        ...(this.kernel.isOver && { ticks: this.now + 1 }),
         commandsDropped,
         ...(skipped.length > 0 && { faultsSkipped: Object.fromEntries(skipped) }),
         network: { ...net.counts, dropped: { ...net.counts.dropped } },
@@ -301,7 +302,7 @@ export class Application {
       });
     }
     kernel.at(TIME_NOTE_TICK, 'application', () => {
-      if (kernel.isUp(1)) kernel.note(1, `@@time=${TIME_NOTE_TICK}`);
+      if (nodes > 0 && kernel.isUp(1)) kernel.note(1, `@@time=${TIME_NOTE_TICK}`);
     });
   }
 }

@@ -95,7 +95,9 @@ export class Extensions implements RunExtensions {
       socketReader: this.socketReader.bind(this),
       // The built-in code never mutates a message.
       checkMessages: describePlugins(scenario) !== undefined,
-      ...(store && { clients: (clients?.count ?? 0) + appMachines(scenario).length }),
+      ...((store ?? scenario.apps) && {
+        clients: (clients?.count ?? 0) + appMachines(scenario).length,
+      }),
     };
   }
 
@@ -125,7 +127,7 @@ export class Extensions implements RunExtensions {
 
   startApps(): Apps | undefined {
     const { kernel, deployment, scenario } = this.application;
-    return scenario.apps && new Apps(kernel, deployment!, scenario, this.interrupts());
+    return scenario.apps && new Apps(kernel, deployment, scenario, this.interrupts());
   }
 
   startClients(clients: ClientsOptions | undefined): void {

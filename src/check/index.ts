@@ -1,9 +1,16 @@
 /**
  * Assertions for programs that run under `apps`. The simulator judges them across all processes of
  * a run, and a violation fails `appsPass` without throwing. Under plain Node.js, they do nothing.
+ * A client also has `withFaults`, `eventually` and `linearizable`, which work against real servers.
  *
  * @module ringsim/check
  */
+
+import type { Model } from '../analysis/linearizability/model';
+import { type CallInput, createRecorder, type Recorder } from './recorder';
+
+export { eventually } from './eventually';
+export type { CallInput, Recorder };
 
 /** Asserts that a condition is true every time that this line is reached. */
 export const always: (condition: boolean, name: string) => void = () => undefined;
@@ -22,3 +29,24 @@ export const exclusively: <T>(name: string, work: () => T | PromiseLike<T>) => P
   _name,
   work,
 ) => work();
+
+/**
+ * Runs `work`, during which a search injects its faults. Before this returns, the faults have ended
+ * and every server is up. Under plain Node.js, it only runs `work`.
+ */
+export const withFaults: <T>(work: () => T | PromiseLike<T>) => Promise<T> = async (work) => work();
+
+/**
+ * Returns a function that records calls, which must be linearizable for each `input.key` when the
+ * process exits. Under plain Node.js, any other result is printed and sets the exit code to 1.
+ * @param model the behavior of one key; by default, a register. It gets null for an undefined result.
+ */
+export function linearizable<Input extends object = CallInput, Output = unknown, State = unknown>(
+  model?: Model<State, Input, Output>,
+): Recorder<Input, Output> {
+  return createRecorder(model, performance.now.bind(performance), ({ verdict, detail }) => {
+    if (verdict === 'pass') return;
+    console.error(`linearizable ${verdict === 'fail' ? 'failed' : 'is undecided'}: ${detail}`);
+    process.exitCode = 1;
+  });
+}

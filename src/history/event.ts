@@ -718,7 +718,15 @@ export interface AppLoggedEvent extends NodeEvent, App.AppLogged {}
 export interface AppAssertedEvent extends NodeEvent, App.AppAsserted {}
 
 /** Any event of an app. Its `node` is the app's machine. */
+/** A server or a client began to listen on a port. */
+export interface AppListeningEvent extends NodeEvent, App.AppListening {}
+
+/** A client entered or left `withFaults`. */
+export interface AppFaultsEvent extends NodeEvent, App.AppFaults {}
+
 export type AppEvent =
+  | AppListeningEvent
+  | AppFaultsEvent
   | AppStartedEvent
   | AppExitedEvent
   | AppCalledEvent

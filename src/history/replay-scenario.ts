@@ -3,7 +3,7 @@
 import type { RunRecord } from './run';
 import { isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import type { Scenario } from '../scenario/model/scenario';
+import { hasPrograms, type Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isScheduled } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
@@ -26,7 +26,11 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
     const coordinator = found === undefined || isClient(found) ? asked : found;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });
-  const faults = plan.faults.filter(isListed).map(({ rule: _rule, ...step }): FaultStep => step);
+  // The steps of programs stay as written, because they depend on `withFaults` and on restarts.
+  const kept = hasPrograms(scenario) ? scenario.faults : [];
+  const isOfKept = ({ id }: FaultStep) => kept.some((step) => `${id} `.startsWith(`${step.id} `));
+  const executed = plan.faults.filter((step) => isListed(step) && !isOfKept(step));
+  const faults = [...kept, ...executed.map(({ rule: _rule, ...step }): FaultStep => step)];
   return {
     ...scenario,
     workload: { announcements: plan.announcements, operations, ...clients },

@@ -25,6 +25,8 @@ export interface RunRecord {
   };
   readonly counts: {
     readonly events: number;
+    /** Number of ticks that were run, if the scenario's clients finished before its `duration`. */
+    readonly ticks?: number;
     readonly network: NetworkCounts;
     /**
      * Number of client requests that paused nodes dropped because their queue of 10,000 was full.

@@ -146,6 +146,7 @@ const savedRunValidator = (protocols: Protocols): Validator =>
     counts: object<RunRecord['counts']>({
       events: count,
       network: table(anything),
+      ticks: optional(count),
       commandsDropped: count,
       faultsSkipped: optional(table(count)),
     }),

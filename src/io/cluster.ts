@@ -7,6 +7,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import {
   FILE_SYNTAX_EQUIVALENTS,
   FILE_SYNTAX_KEYS,
+  type ProgramOptions,
   type ScenarioSpec,
   type TimedOptions,
 } from '../scenario/fluent/input-types';
@@ -76,7 +77,7 @@ type TickKeys = Exclude<keyof ClusterOptions, Common>;
  * ```
  *
  * By default, times are in ticks and omitted options take the course's values. If you pass
- * `duration`, `tick`, `replication`, `order` or `preset`, the options use the keys and defaults of
+ * `duration`, `tick`, `replication`, `order`, `preset` or `apps`, the options use the keys and defaults of
  * a scenario file instead, with the keys of its `cluster` section at the top level.
  *
  * `at`, `every` and `when` add steps in scenario-file form. They also work on a scenario that sets
@@ -86,7 +87,7 @@ type TickKeys = Exclude<keyof ClusterOptions, Common>;
  * @throws InputError naming the invalid option and its allowed values
  */
 export function cluster(
-  options: TimedOptions & Without<Exclude<TickKeys, FileKeys>>,
+  options: (TimedOptions | ProgramOptions) & Without<Exclude<TickKeys, FileKeys>>,
   building?: BuildOptions,
 ): FluentScenario;
 /** Builds a scenario that may set only `name`, `nodes` and `ring`. */
@@ -107,7 +108,7 @@ export function cluster(
   building?: PluginOptions,
 ): Scenario;
 export function cluster(
-  options: ClusterOptions | TimedOptions,
+  options: ClusterOptions | TimedOptions | ProgramOptions,
   building: BuildOptions = {},
 ): FluentScenario {
   requireKnownOptions('cluster', building, ['seed', ...PLUGIN_OPTIONS]);
@@ -172,6 +173,7 @@ function commonOf(options: ClusterOptions): () => object {
   };
 }
 
-function isTimed(options: ClusterOptions | TimedOptions): options is TimedOptions {
-  return FILE_SYNTAX_KEYS.some((mark) => (options as Partial<TimedOptions>)[mark] !== undefined);
+function isTimed(options: object): options is TimedOptions | ProgramOptions {
+  const marks = [...FILE_SYNTAX_KEYS, 'apps'] as const;
+  return marks.some((mark) => (options as Partial<TimedOptions>)[mark] !== undefined);
 }

@@ -9,8 +9,10 @@ import type { ViewerRun } from '../viewer/worker/protocol';
 import { InputError } from '../common/input-error';
 import { readBundledScenarios } from './bundled-scenarios';
 import { PACKAGE_ROOT } from '../common/bundle';
+import type { RunRecord } from '../history/run';
+import { endingAt } from '../search/times';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
-import { workloadClientsOf } from '../scenario/model/scenario';
+import { hasPrograms, workloadClientsOf } from '../scenario/model/scenario';
 import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
@@ -83,16 +85,22 @@ function withModules(run: ViewerRun): ViewerRun {
 }
 
 /** A page holds only those of a project's files that have been read, which takes a run. */
-function readProjectFiles({ scenario, seed }: ViewerRun): void {
+function readProjectFiles({ scenario, seed }: ViewerRun): RunRecord | undefined {
   try {
-    runToEnd(scenario, seed);
+    return runToEnd(scenario, seed);
   } catch {
     // The page's own run reports the error.
+    return undefined;
   }
 }
 
 function withPrograms(run: ViewerRun): ViewerRun {
-  return run.scenario.apps === undefined ? run : { ...run, programs: programsOf(run.scenario) };
+  const { scenario } = run;
+  if (scenario.apps === undefined) return run;
+  const ticks = hasPrograms(scenario) ? readProjectFiles(run)?.counts.ticks : undefined;
+  // The timeline should end with the clients, not with their time limit.
+  const shown = ticks === undefined ? scenario : endingAt(scenario, ticks);
+  return { ...run, scenario: shown, programs: programsOf(scenario) };
 }
 
 /**

@@ -74,6 +74,7 @@ export interface CompiledProgram {
   readonly assertions: readonly SourceSite[];
   /** The bundle of `src/runtime/process`, which every boot evaluates before the program. */
   readonly runtime: string;
+  readonly project: ProjectFiles;
   /** Present if the program is the module of an async plug-in. Its sites have absolute paths. */
   readonly plugin?: Transports & {
     /** The size of the files that are not libraries. */
@@ -81,12 +82,11 @@ export interface CompiledProgram {
     readonly libraryBytes: number;
     /** What the program may do with `fs`, to judge by its text. */
     readonly fileUse: 'none' | 'reads' | 'writes';
-    readonly project: ProjectFiles;
   };
 }
 
 /**
- * The real files that are on a plug-in's disk from the start, by their paths there. A file's content
+ * The real files that are on a program's disk from the start, by their paths there. A file's content
  * is in Base64. That of a directory is its names, separated by NUL. A directory's name ends in `/`.
  */
 export interface ProjectFiles {

@@ -7,6 +7,7 @@ export type Assertion = { readonly name: string } & (
   | { readonly assertion: 'always' | 'sometimes'; readonly holds: boolean }
   | { readonly assertion: 'increasing'; readonly value: number | bigint }
   | { readonly assertion: 'exclusively' | 'release' }
+  | { readonly assertion: 'linearizable'; readonly holds: boolean; readonly detail: string }
 );
 
 export interface CallDescription {
@@ -17,6 +18,8 @@ export interface CallDescription {
 
 export interface Services {
   assert(assertion: Assertion, site: SourceSite | undefined): void;
+  /** Enters or leaves `withFaults`, and calls `done` once the faults have begun or ended. */
+  faults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void): void;
   /** Reports a call of `ringsim/client`, before any of its messages is sent. */
   called(request: number, call: CallDescription, site: SourceSite | undefined): void;
   replied(request: number, reply: string, isError: boolean): void;

@@ -1,12 +1,15 @@
 /** Names the code that a search runs, so that a scenario that forgot its plug-in shows. */
 
+import { describePrograms } from '../analysis/summary/run-summary';
 import { pluralize } from '../common/pluralize';
 import { customProtocolOf } from '../membership/protocols';
 import { ownerOf } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 
 /** Returns a phrase such as `built-in protocol swim, store raft, 3 nodes`. */
-export function describeSubject({ cluster }: Scenario): string {
+export function describeSubject(scenario: Scenario): string {
+  const { cluster } = scenario;
+  if (cluster.nodes === 0) return describePrograms(scenario);
   const { membership, store, customStore, nodes } = cluster;
   const origin = customProtocolOf(membership) === undefined ? 'built-in ' : '';
   const hasProtocol = ownerOf(cluster)?.kind !== 'store';

@@ -86,6 +86,8 @@ export class Kernel {
   intercept: ((node: Address, event: Deferred) => boolean) | undefined;
   /** The nodes that are down because their machines lost power. */
   readonly unpowered = new Set<Address>();
+  /** Ends the run after the current event, once it is set. */
+  isOver = false;
   private readonly scheduler: Scheduler;
   /** The host of each node and client, indexed by `World.slotOf`. Created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
@@ -291,6 +293,11 @@ export class Kernel {
     return { clock, disk: storage };
   }
 
+  /** Returns the tick at which the last operation that a machine has submitted to its disk completes. */
+  diskIdleTick(node: Address): number {
+    return this.host(node).machine.diskBusyUntil;
+  }
+
   /** Returns the largest clock step and disk delay that any machine has had. */
   largestFaults(): { readonly clockStepTicks: number; readonly diskDelayTicks: number } {
     let [clockStepTicks, diskDelayTicks] = [0, 0];
@@ -413,7 +420,7 @@ export class Kernel {
    */
   skipTo(limit: number): boolean {
     if (!Number.isSafeInteger(limit)) throw new RangeError(`cannot advance to tick ${limit}`);
-    if (limit >= this.now && this.scheduler.seek(limit)) return false;
+    if (!this.isOver && limit >= this.now && this.scheduler.seek(limit)) return false;
     this.log.time = this.now;
     return true;
   }
@@ -436,7 +443,7 @@ export class Kernel {
 
   private handleEvents(limit: number, lastEvent: number): boolean {
     while (this.log.count < lastEvent) {
-      const entry = this.scheduler.take(limit);
+      const entry = this.isOver ? -1 : this.scheduler.take(limit);
       if (entry < 0) {
         this.log.time = this.scheduler.now;
         return true;

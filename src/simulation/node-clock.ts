@@ -23,6 +23,11 @@ export class NodeClock {
     return this.monotonic(now) + this.ahead;
   }
 
+  /** Sets the date at which the wall clock starts, which is not a fault. */
+  startAt(epoch: number): void {
+    this.ahead = epoch;
+  }
+
   /** Steps the wall clock forward, or backward if `ticks` is negative. */
   step(ticks: number): void {
     this.ahead += ticks;

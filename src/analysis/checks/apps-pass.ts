@@ -10,17 +10,24 @@ import {
   type Problem,
   reportProblem,
 } from '../../history/verdict';
-import { type Address, nodeName } from '../../host/base/address';
+import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { programsOf } from '../../scenario/builder/programs';
 import {
   type AppAsserted,
   type AppCalled,
   errorClassOf,
+  formatAssertion,
   loggedBug,
   SIGTERM_EXIT_CODE,
 } from '../../scenario/model/app-events';
-import { appMachines, type Scenario } from '../../scenario/model/scenario';
+import {
+  appMachines,
+  hasPrograms,
+  hostNamesOf,
+  type Scenario,
+} from '../../scenario/model/scenario';
+import { mustFinish } from '../../scenario/parts/apps';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
 import { formatTime } from '../../common/time-format';
@@ -33,6 +40,7 @@ export const UNREACHED = 'unreached';
 
 /** A program with `mustFinish` that has not exited. */
 interface Unfinished {
+  readonly name: string;
   readonly run: string;
   /** Its latest event, or 0 if it never started. */
   event: number;
@@ -56,6 +64,7 @@ export class AppsPass implements EventSink {
   ] as const;
   /** The first failure with each code and site. */
   private readonly failures = new Map<string, Problem>();
+  private readonly nameOf: (machine: Address) => string;
   private readonly evidence: number[] = [];
   /** When and where each process last wrote to stderr. */
   private readonly lastErrors = new Map<Address, { time: number; site: string }>();
@@ -77,9 +86,10 @@ export class AppsPass implements EventSink {
 
   constructor(private readonly scenario: Scenario) {
     this.activity = new ProgramActivity(scenario);
-    for (const { address, app } of appMachines(scenario))
-      if (app.mustFinish === true)
-        this.unfinished.set(address, { run: app.run, event: 0, calls: [] });
+    this.nameOf = hostNamesOf(scenario);
+    for (const { address, app, name } of appMachines(scenario))
+      if (mustFinish(app))
+        this.unfinished.set(address, { name, run: app.run, event: 0, calls: [] });
     for (const site of programsOf(scenario).flatMap(({ assertions }) => assertions))
       this.sources.set(formatSite(site), false);
   }
@@ -90,7 +100,7 @@ export class AppsPass implements EventSink {
       return;
     }
     if (event.kind === 'appWaiting') {
-      const note = `; ${nodeName(node)} is still waiting after ${event.ms / 1000} s (${event.source})`;
+      const note = `; ${this.nameOf(node)} is still waiting after ${event.ms / 1000} s (${event.source})`;
       if (!this.waits.has(event.source)) this.waits.set(event.source, note);
       return;
     }
@@ -114,16 +124,16 @@ export class AppsPass implements EventSink {
       }
       const bug = loggedBug(event);
       if (bug === undefined) return;
-      const what = `${nodeName(node)} logged ${JSON.stringify(bug)} at ${formatTime(time, this.scenario.tickMicros)}`;
+      const what = `${this.nameOf(node)} logged ${JSON.stringify(bug)} at ${formatTime(time, this.scenario.tickMicros)}`;
       this.fail(id, 'logged', locate(event), what + inParentheses(event.source));
     } else if (event.kind === 'appDropped' && event.command === '') {
       const what = `never settles the promise around a call${inParentheses(event.source)}`;
       const why = `no reply or timer is left at ${formatTime(time, this.scenario.tickMicros)}; resolve or reject it on every path`;
-      this.fail(id, 'stuck', locate(event), `${nodeName(node)} ${what}: ${why}`);
+      this.fail(id, 'stuck', locate(event), `${this.nameOf(node)} ${what}: ${why}`);
     } else if (event.kind === 'appDropped') {
       const what = `waits forever for ${event.command}${inParentheses(event.source)}`;
       const why = `ioredis reconnected at ${formatTime(time, this.scenario.tickMicros)} without resending or rejecting it; set its commandTimeout`;
-      this.fail(id, 'dropped', locate(event), `${nodeName(node)} ${what}: ${why}`);
+      this.fail(id, 'dropped', locate(event), `${this.nameOf(node)} ${what}: ${why}`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
       const { code, isFailure, error, source } = event;
@@ -131,7 +141,7 @@ export class AppsPass implements EventSink {
       if (!isFailure) return;
       const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
-      const description = `${nodeName(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
+      const description = `${this.nameOf(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
       // One handler often prints every error and exits, so the printed error identifies the failure.
       const printed = this.lastErrors.get(node);
       const site = error === '' && printed?.time === time ? printed.site : locate(event);
@@ -168,7 +178,9 @@ export class AppsPass implements EventSink {
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
     }
     const untested =
-      this.activity.total('assertions') === 0 ? this.judgeWithoutAssertions() : undefined;
+      !hasPrograms(this.scenario) && this.activity.total('assertions') === 0
+        ? this.judgeWithoutAssertions()
+        : undefined;
     if (untested !== undefined) return untested;
     const instant = [...this.sections].flatMap(([name, { source, open, ticks }]) =>
       open === 0 && ticks === 0
@@ -222,7 +234,7 @@ export class AppsPass implements EventSink {
     if (this.sources.has(source)) this.sources.set(source, true);
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
-      const what = `${nodeName(node)} violated ${assertion}(${name}) at ${formatTime(time, this.scenario.tickMicros)}`;
+      const what = `${this.nameOf(node)} violated ${formatAssertion(event)} at ${formatTime(time, this.scenario.tickMicros)}`;
       const description = `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`;
       // The other assertions name a resource, such as the lock of one key, which varies by seed.
       this.fail(id, assertion, assertion === 'always' ? name : locate(event), description);
@@ -241,8 +253,8 @@ function locate({ source, callers = [] }: Pick<AppAsserted, 'source' | 'callers'
   return siteOf([source, ...callers]);
 }
 
-function describeUnfinished([node, { run, event, calls }]: [Address, Unfinished]): Problem {
-  const [site, what] = [siteOf([run]), `${nodeName(node)} did not finish`];
+function describeUnfinished([, { name, run, event, calls }]: [Address, Unfinished]): Problem {
+  const [site, what] = [siteOf([run]), `${name} did not finish`];
   if (event === 0) return { code: 'notStarted', site, description: `${what}: it never started` };
   const last = calls.map(
     ({ command, key, source, isAnswered }) =>

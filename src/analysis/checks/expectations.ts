@@ -53,7 +53,7 @@ export class Expectations {
   /** Like `finish`, with the problems behind each verdict. */
   evaluate(run: RunRecord, now = this.scenario.durationTicks): EvaluatedCheck[] {
     return this.all.map(({ expectation, isToFail, evaluate }) => {
-      const raw = evaluate(run, now);
+      const raw = evaluate(run, Math.min(now, run.counts.ticks ?? now));
       const verdict = finalizeVerdict(raw, this.scenario.tickMicros);
       const opposite = verdict.verdict === 'pass' ? 'fail' : 'pass';
       const isOpen = !isToFail || verdict.verdict === 'unknown';

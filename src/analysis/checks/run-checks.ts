@@ -31,7 +31,7 @@ export class RunChecks {
     const { store, nodes } = scenario.cluster;
     const membershipChecks = nodes > PAIRS_NODES_MAX ? [] : MEMBERSHIP_CHECKS;
     const all = store === undefined ? membershipChecks : [...membershipChecks, REPLICATED];
-    const checks = ownerOf(scenario.cluster) === undefined ? all : [];
+    const checks = nodes > 0 && ownerOf(scenario.cluster) === undefined ? all : [];
     const registry = new SinkRegistry(scenario.cluster);
     this.common = checks.map((expectation) => createEvaluator(expectation, scenario, registry));
     this.own = new Expectations(scenario);
@@ -48,7 +48,7 @@ export class RunChecks {
   } {
     const { durationTicks, tickMicros } = this.scenario;
     const verdicts = this.common.map((evaluate) =>
-      finalizeDefaultVerdict(evaluate(run, durationTicks), tickMicros),
+      finalizeDefaultVerdict(evaluate(run, run.counts.ticks ?? durationTicks), tickMicros),
     );
     return { verdicts, expected: this.own.finish(run) };
   }

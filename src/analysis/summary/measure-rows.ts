@@ -98,8 +98,8 @@ function antiEntropyRows({ load }: Measures): Row[] {
 }
 
 function loadRows({ load }: Measures, tickMicros: number | undefined): Row[] {
-  if (load.kinds.length === 0) return [];
   const { messages, bytes } = load.perNodeSecond;
+  if (messages === 0) return [];
   const time = tickMicros === undefined ? 'tick' : 'second';
   return [
     ['load', `${messages.toFixed(2)} messages, ${bytes.toFixed(0)} bytes per node per ${time}`],

@@ -5,7 +5,8 @@ import { WIDTH, wrapLine } from '../wrap-line';
 import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
 import { DROP_REASONS, type DropReason } from '../../host/base/events';
-import type { Scenario } from '../../scenario/model/scenario';
+import { appMachines, type Scenario } from '../../scenario/model/scenario';
+import { isServer } from '../../scenario/parts/apps';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../membership/protocols';
@@ -13,7 +14,9 @@ import { pluralize } from '../../common/pluralize';
 import { ownerOf } from '../../scenario/model/cluster-plugins';
 
 /** Returns a title such as `read: 10 nodes, membership and store`. */
-export function formatTitle({ name, cluster }: Scenario): string {
+export function formatTitle(scenario: Scenario): string {
+  const { name, cluster } = scenario;
+  if (cluster.nodes === 0) return `${name}: ${describePrograms(scenario)}`;
   const { membership, store, customStore } = cluster;
   const protocol =
     customProtocolOf(membership) === undefined
@@ -23,6 +26,13 @@ export function formatTitle({ name, cluster }: Scenario): string {
   const withStore = ownerOf(cluster) === undefined ? `${protocol} and ${storeName}` : storeName;
   const parts = store === undefined ? protocol : withStore;
   return `${name}: ${pluralize(cluster.nodes, 'node')}, ${parts}`;
+}
+
+/** Returns a phrase such as `3 servers, 1 client`. */
+export function describePrograms(scenario: Scenario): string {
+  const apps = appMachines(scenario).map(({ app }) => app);
+  const clients = apps.filter(({ client }) => client === true).length;
+  return `${pluralize(apps.filter(isServer).length, 'server')}, ${pluralize(clients, 'client')}`;
 }
 
 /** Returns one aligned `name value` line per statistic. */
@@ -37,8 +47,10 @@ export function summaryLines(
   const { scenario, seed, counts, fingerprint } = run;
   const { cluster, durationTicks } = scenario;
   const rows: [string, string][] = [
-    ['nodes', `${cluster.nodes}${describeStarts(scenario)}`],
-    ['virtual time', formatDuration(durationTicks, scenario.tickMicros)],
+    cluster.nodes === 0
+      ? ['programs', describePrograms(scenario)]
+      : ['nodes', `${cluster.nodes}${describeStarts(scenario)}`],
+    ['virtual time', formatDuration(counts.ticks ?? durationTicks, scenario.tickMicros)],
     ['messages', describeMessages(run)],
     ...commandRows(run),
     ...Object.entries(counts.faultsSkipped ?? {}).map(([name, count]): [string, string] => [

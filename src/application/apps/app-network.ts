@@ -8,6 +8,7 @@ import { DATAGRAM, SEGMENT } from '../../plugins/running/socket-fields';
 import { ipOf } from '../../runtime/machine/addresses';
 import { Lan, type LanDriver } from '../../runtime/machine/lan';
 import { type LanContext, SimulatedLan } from '../simulated-lan';
+import type { AppMachine } from '../../scenario/parts/apps';
 
 const MESSAGES = {
   [SEGMENT_KIND]: { number: 177, fields: SEGMENT, [IS_REQUEST]: true },
@@ -20,14 +21,18 @@ export function withSocketMessages(messages: Catalog): Catalog {
   return messages.withPlugin(catalogOf(Object.fromEntries(missing)));
 }
 
-export function appLanOf(context: LanContext, machines: readonly Address[]): Lan {
-  const addresses = new Map(
-    machines.flatMap((each) => [nodeName(each), ipOf(each)].map((name) => [name, each] as const)),
-  );
+export function appLanOf(context: LanContext, apps: readonly AppMachine[]): Lan {
+  const machines = apps.map(({ address }) => address);
+  const addresses = new Map<string, Address>();
+  // A single copy also answers to `NAME-1`, so that a list of peers works for any number of copies.
+  for (const { address, app } of apps)
+    if (app.name !== undefined && app.copies === 1) addresses.set(`${app.name}-1`, address);
+  for (const { address, name } of apps)
+    for (const each of [name, nodeName(address), ipOf(address)]) addresses.set(each, address);
   const create = (driver: LanDriver) =>
     new Lan({
-      addressOf: (name) => addresses.get(name),
-      nameOf: nodeName,
+      addressOf: (name) => addresses.get(name.toLowerCase()),
+      nameOf: (address) => apps[machines.indexOf(address)]?.name ?? nodeName(address),
       exists: (address) => machines.includes(address),
       all: () => machines,
       isLocalhostShared: context.scenario.network.localhost === 'shared',

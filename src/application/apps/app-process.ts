@@ -8,12 +8,19 @@ import type { SocketEvents } from '../../runtime/machine/system-calls';
 import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
 import { formatSite, type ProcessEnd, type SourceSite } from '../../runtime/process-types';
 import type { CallDescription, Services } from '../../runtime/services';
-import { type Address, clientNumber, nodeName } from '../../host/base/address';
+import { type Address, clientNumber } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
-import type { Host, Reactor, TimerId, TimerKind } from '../../host/host';
+import type { DiskToken, Host, Reactor, TimerId, TimerKind } from '../../host/host';
 import { programOf } from '../../scenario/builder/programs';
 import { type RecordedAppEvent, SIGTERM_EXIT_CODE } from '../../scenario/model/app-events';
-import { type AppMachine, type AppOptions, expandVariables } from '../../scenario/parts/apps';
+import {
+  type AppMachine,
+  type AppOptions,
+  expandVariables,
+  isProgram,
+  isServer,
+  restartDelayOf,
+} from '../../scenario/parts/apps';
 import { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
 import { type ActionTimer, runOn } from '../production/action-timer';
@@ -23,18 +30,23 @@ import type { Call, Hit, Interrupts } from '../faults/interrupts';
 import type { ClusterAddresses } from './cluster-addresses';
 import type { Segment } from '../production/tcp';
 import type { Datagram } from '../../host/base/segment';
+import { programDisk } from '../../plugins/running/program-disk';
+import type { FaultWindow } from '../faults/fault-window';
+import { ProgramMachine } from './program-machine';
 import { Files } from '../../simulation/file-system';
 import { isBeforeCall } from '../../scenario/model/interrupts';
 
 const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
-/** The disk of an app has only its working directory. */
+/** The disk of an app that is neither a server nor a client has only its working directory. */
 const NO_PROJECT = { known: { '/': 'app/', '/app/': '' }, read: undefined };
 
 /** What the processes of a run share. */
 export interface ProcessContext {
   readonly kernel: Kernel;
-  readonly cluster: ClusterAddresses;
+  /** Undefined if the scenario has no built-in nodes. */
+  readonly cluster: ClusterAddresses | undefined;
+  readonly window: FaultWindow;
   readonly lan: Lan;
   readonly interrupts: Interrupts;
   readonly assertions: Assertions;
@@ -45,6 +57,12 @@ export interface ProcessContext {
 
 export class AppProcess implements Reactor, AppMachine, SocketOwner {
   readonly address: Address;
+  readonly app: AppOptions;
+  readonly index: number;
+  readonly name: string;
+  /** How the process ended by itself, if it did: with its work done, or with a failure. */
+  ending: 'finished' | 'failed' | undefined;
+  private readonly diskSteps = new Map<DiskToken, () => void>();
   private readonly sources = new WeakMap<Call, string>();
   readonly libraryCalls = new Map<number, Call>();
   /** The delay before the next boot, if this one crashes or fails. */
@@ -67,13 +85,21 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
 
   constructor(
     private readonly host: Host,
-    readonly app: AppOptions,
+    { app, index, name }: AppMachine,
     private readonly context: ProcessContext,
   ) {
     this.address = host.self;
-    this.restartAfter = app.restartAfter;
-    this.machine = new Machine(this.hardware(), context.lan);
+    [this.app, this.index, this.name] = [app, index, name];
+    this.restartAfter = restartDelayOf(app);
+    this.machine = isProgram(app)
+      ? new ProgramMachine(this.hardware(), context.lan, this.record.bind(this))
+      : new Machine(this.hardware(), context.lan);
     this.process = createProcess(programOf(app), this.processHost());
+  }
+
+  /** The number of ports that a server or a client has begun to listen on. */
+  get ports(): number {
+    return this.machine instanceof ProgramMachine ? this.machine.ports : 0;
   }
 
   start(): void {
@@ -106,8 +132,10 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     (kind as ActionTimer).fire();
   }
 
-  onDisk(): void {
-    return;
+  onDisk(token: DiskToken): void {
+    const step = this.diskSteps.get(token)!;
+    this.diskSteps.delete(token);
+    this.turn(step);
   }
 
   onCommand(): void {
@@ -216,11 +244,14 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   private hardware(): Hardware {
-    const { host } = this;
-    const disk = { files: new Files(), isReadOnly: true };
+    const { host, app, context } = this;
+    const disk = isProgram(app)
+      ? programDisk(host, context.kernel.machineOf(host.self).disk, 'app', this.diskSteps)
+      : { files: new Files(), isReadOnly: true };
+    const project = isProgram(app) ? programOf(app).project : NO_PROJECT;
     return {
-      ...{ self: host.self, boot: host.boot, random: host.random, project: NO_PROJECT },
-      isClientOnly: true,
+      ...{ self: host.self, boot: host.boot, random: host.random, project },
+      isClientOnly: !isServer(app),
       wallMs: () => host.wallNow(),
       send: host.send.bind(host),
       setTimer: (delayMs, callback) => host.cancel.bind(host, this.later(callback, delayMs)),
@@ -230,12 +261,12 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   private processHost(): ProcessHost {
-    const { host, app, context } = this;
-    const name = nodeName(host.self);
+    const { host, app, name, context } = this;
     const random = context.kernel.random.stream(`app ${name}, boot ${host.boot}`);
     const variables: Readonly<Record<string, string>> = {
       NAME: name,
-      ...context.cluster.variables(),
+      INDEX: String(this.index),
+      ...context.cluster?.variables(),
     };
     const expand = (text: string) => expandVariables(text, (variable) => variables[variable]!);
     const { args = [], env = {} } = app;
@@ -277,6 +308,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
         this.record({ kind: 'appAsserted', assertion, name, ...outcome, ...sourceFields(site) });
       },
+      faults: this.changeFaults.bind(this),
       called: (request, description, site) => {
         const call = this.onCall(description, site);
         this.libraryCalls.set(request, call);
@@ -293,8 +325,28 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     };
   }
 
+  private changeFaults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void) {
+    const { window } = this.context;
+    const event = { kind: 'appFaults', phase, source: formatSite(site) } as const;
+    if (this.app.client !== true)
+      this.unsupported('withFaults needs an app with `client: true`', site);
+    if (phase === 'entered') {
+      if (window.has(this.address))
+        this.unsupported(
+          'withFaults is already running; put concurrent work inside one call',
+          site,
+        );
+      this.record(event);
+    }
+    window[phase === 'entered' ? 'enter' : 'leave'](this.address, () => {
+      if (this.isOver) return;
+      if (phase === 'left') this.record(event);
+      this.later(done);
+    });
+  }
+
   private connect(name: string, port: number, events: SocketEvents): AppSocket | undefined {
-    const endpoint = this.context.cluster.connect(this.address, name, port, (bytes) => {
+    const endpoint = this.context.cluster?.connect(this.address, name, port, (bytes) => {
       socket.onServed(bytes);
     });
     if (endpoint === undefined) return undefined;
@@ -313,6 +365,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     this.whenRunning(() => {
       if (isClean && !this.isReplaced) this.restartAfter = undefined;
       this.machine.exit();
+      this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;
       this.record({ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) });
       this.context.kernel.exit(this.address);
     });

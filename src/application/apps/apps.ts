@@ -4,8 +4,14 @@ import { APPS_EPOCH_MS } from '../../runtime/process-types';
 import { type Address, allNodes } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { Host, Reactor } from '../../host/host';
-import { appMachines, clientMachines, type Scenario } from '../../scenario/model/scenario';
-import type { AppOptions } from '../../scenario/parts/apps';
+import {
+  appMachines,
+  clientMachines,
+  hasClient,
+  hostNamesOf,
+  type Scenario,
+} from '../../scenario/model/scenario';
+import { type AppMachine, isServer, mustFinish } from '../../scenario/parts/apps';
 import type { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
@@ -13,42 +19,54 @@ import { AppProcess, type ProcessContext } from './app-process';
 import { Assertions } from './assertions';
 import { ClusterAddresses } from './cluster-addresses';
 import type { Interrupts } from '../faults/interrupts';
+import { FaultWindow } from '../faults/fault-window';
 import { appLanOf } from './app-network';
 import type { Lan } from '../../runtime/machine/lan';
 
 const READY_POLL_TICKS = 10;
+/** How long clients wait for a server to listen: at first, when it may never, and after faults. */
+const PATIENCE_TICKS = { boot: 10_000, recovery: 60_000 };
 
 export class Apps {
-  private readonly options: ReadonlyMap<Address, AppOptions>;
+  readonly window: FaultWindow;
+  readonly machines: readonly Address[];
+  private readonly placed: readonly AppMachine[];
   private readonly context: ProcessContext;
+  /** The machines that must finish, and have not. */
+  private readonly unfinished: Set<Address>;
   /** The latest boot on each machine. */
   private readonly processes = new Map<Address, AppProcess>();
+  /** The most ports that an earlier boot on each machine has listened on. */
+  private readonly ports = new Map<Address, number>();
 
   constructor(
     private readonly kernel: Kernel,
-    private readonly deployment: Deployment,
+    private readonly deployment: Deployment | undefined,
     private readonly scenario: Scenario,
     interrupts: Interrupts,
   ) {
     const { nodes } = scenario.cluster;
-    this.options = new Map(appMachines(scenario).map(({ address, app }) => [address, app]));
+    this.placed = appMachines(scenario);
+    this.machines = this.placed.map(({ address }) => address);
+    this.unfinished = new Set(this.machines.filter((_, i) => mustFinish(this.placed[i]!.app)));
     interrupts.processOf = (machine) => this.processes.get(machine);
+    this.window = new FaultWindow(kernel, this.recover.bind(this));
     this.context = {
       kernel,
-      cluster: new ClusterAddresses(kernel, deployment, nodes),
-      lan: appLanOf({ kernel, scenario, interrupts, send: kernel.send.bind(kernel) }, [
-        ...this.options.keys(),
-      ]),
+      cluster: deployment && new ClusterAddresses(kernel, deployment, nodes),
+      lan: appLanOf({ kernel, scenario, interrupts, send: kernel.send.bind(kernel) }, this.placed),
       interrupts,
-      assertions: new Assertions(),
+      window: this.window,
+      assertions: new Assertions(hostNamesOf(scenario)),
       calls: 0,
     };
     for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])
-      kernel.machineOf(machine).clock.step(APPS_EPOCH_MS);
+      kernel.machineOf(machine).clock.startAt(APPS_EPOCH_MS);
     kernel.subscribe({ kinds: ['clientCrashed', 'appExited'], on: this.onEnded.bind(this) });
-    for (const [address, { at }] of this.options)
-      if (at !== undefined) this.startAt(at, address, undefined);
-    kernel.at(READY_POLL_TICKS, 'application', this.startIfReady);
+    for (const { address, app } of this.placed)
+      if (app.at !== undefined) this.startAt(app.at, address, undefined);
+    if (deployment === undefined) this.startAll();
+    else this.when(this.isClusterReady.bind(this), this.startAll.bind(this));
     kernel.at(scenario.durationTicks - 1, 'application', () => {
       for (const process of this.processes.values()) process.recordWaits();
     });
@@ -56,9 +74,9 @@ export class Apps {
 
   /** Returns the next boot of a machine's program, or undefined if the machine runs no app. */
   createReactor(host: Host): Reactor | undefined {
-    const app = this.options.get(host.self);
-    if (app === undefined) return undefined;
-    const process = new AppProcess(host, app, this.context);
+    const machine = this.placed.find(({ address }) => address === host.self);
+    if (machine === undefined) return undefined;
+    const process = new AppProcess(host, machine, this.context);
     this.processes.set(host.self, process);
     return process;
   }
@@ -77,34 +95,99 @@ export class Apps {
     this.processes.get(machine)!.leave();
   }
 
+  /** Keeps a server from restarting by itself after the crash that a step is about to cause. */
+  leaveRestartToStep(machine: Address): void {
+    const process = this.processes.get(machine);
+    if (process !== undefined && isServer(process.app)) process.restartAfter = undefined;
+  }
+
+  upServers(): Address[] {
+    return this.servers().flatMap(({ address }) => (this.kernel.isUp(address) ? address : []));
+  }
+
   /** Blames a timeout on the program that was running, if any. */
   timeoutError(timeout: string): UnsupportedError | undefined {
     return this.context.running?.timeoutError(timeout);
   }
 
-  private readonly startIfReady = (): void => {
+  /** Returns the latest boot of each server that has started and has not finished its work. */
+  private servers(): AppProcess[] {
+    return [...this.processes.values()].filter(
+      ({ app, ending }) => isServer(app) && ending !== 'finished',
+    );
+  }
+
+  private isClusterReady(): boolean {
     const { kernel, deployment } = this;
+    if (deployment === undefined) return true;
     const servers = kernel.upNodes().map((node) => deployment.server(node).reactor!);
     const needsAtomic = this.scenario.cluster.store!.atomic === true;
-    const isReady =
+    return (
       servers.length > 0 &&
       servers.every(
         ({ isServing, main }) => isServing && (!needsAtomic || main.node.queries!.isAtomic()),
-      );
-    if (!isReady) kernel.at(kernel.now + READY_POLL_TICKS, 'application', this.startIfReady);
-    else
-      for (const [address, { at }] of this.options)
-        if (at === undefined) this.startAt(kernel.now, address, undefined);
-  };
+      )
+    );
+  }
 
-  private onEnded({ node, time }: EventView): void {
-    const process = this.processes.get(node);
+  private startAll(): void {
+    const { kernel } = this;
+    const start = (areClients: boolean) => {
+      for (const { address, app } of this.placed)
+        if (app.at === undefined && (app.client === true) === areClients)
+          this.startAt(kernel.now, address, undefined);
+    };
+    start(false);
+    if (!hasClient(this.scenario)) return;
+    const lastTick = kernel.now + PATIENCE_TICKS.boot;
+    const hasBooted = ({ address, ports, ending }: AppProcess) =>
+      (ports > 0 && kernel.isUp(address)) || ending === 'failed';
+    this.when(
+      () => kernel.now >= lastTick || this.servers().every(hasBooted),
+      start.bind(this, true),
+    );
+  }
+
+  /** Starts the servers that are down, and calls `done` once they listen as they did before. */
+  private recover(done: () => void): void {
+    const { kernel } = this;
+    this.context.lan.closeHalfOpen();
+    const lastTick = kernel.now + PATIENCE_TICKS.recovery;
+    const isReady = ({ address, ports, isTerminating }: AppProcess) =>
+      kernel.isUp(address) && !isTerminating && ports >= (this.ports.get(address) ?? 0);
+    // A busy server's disk may never be idle, so only the operations of this moment count.
+    const diskTick = Math.max(0, ...this.machines.map((machine) => kernel.diskIdleTick(machine)));
+    const hasRecovered = () => {
+      // A server that is shutting down goes down only later. One that failed keeps its delay.
+      for (const { address, ending } of this.servers())
+        if (!kernel.isUp(address) && ending !== 'failed') kernel.start(address);
+      return kernel.now >= lastTick || (this.isClusterReady() && this.servers().every(isReady));
+    };
+    this.when(() => hasRecovered() && kernel.now > diskTick, done);
+  }
+
+  /** Polls a condition, starting one interval from now. */
+  private when(holds: () => boolean, action: () => void): void {
+    this.kernel.at(this.kernel.now + READY_POLL_TICKS, 'application', () => {
+      if (holds()) action();
+      else this.when(holds, action);
+    });
+  }
+
+  private onEnded({ node, time, kind }: EventView): void {
+    const { kernel, processes, window } = this;
+    const process = processes.get(node);
     if (process === undefined) return;
     process.kill();
     this.context.running = undefined;
     this.context.assertions.onEnded(node);
+    this.ports.set(node, Math.max(process.ports, this.ports.get(node) ?? 0));
+    if (window.has(node)) window.leave(node, () => undefined);
     if (process.restartAfter !== undefined)
       this.startAt(time + process.restartAfter, node, process);
+    if (kind !== 'appExited' || !hasClient(this.scenario)) return;
+    this.unfinished.delete(node);
+    kernel.isOver = this.unfinished.size === 0;
   }
 
   /** Starts the boot that follows `previous`, unless a fault step has done so by then. */

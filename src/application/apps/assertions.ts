@@ -1,7 +1,7 @@
 /** Evaluates the assertions of `ringsim/check`, which span all processes of a run. */
 
 import type { Assertion } from '../../runtime/services';
-import { type Address, nodeName } from '../../host/base/address';
+import type { Address } from '../../host/base/address';
 import type { AppAsserted } from '../../scenario/model/app-events';
 
 type Outcome = Pick<AppAsserted, 'holds' | 'detail' | 'conflict'>;
@@ -19,6 +19,8 @@ export class Assertions {
   /** The calls of `exclusively` that are in progress. */
   private sections: (Earlier & { readonly name: string })[] = [];
 
+  constructor(private readonly nameOf: (machine: Address) => string) {}
+
   /** @param event the ID of the event that will record the assertion */
   evaluate(asserted: Assertion, machine: Address, event: number): Outcome {
     const { name } = asserted;
@@ -26,6 +28,8 @@ export class Assertions {
       case 'always':
       case 'sometimes':
         return { ...HOLDS, holds: asserted.holds };
+      case 'linearizable':
+        return { holds: asserted.holds, detail: asserted.detail, conflict: 0 };
       case 'increasing': {
         const { value } = asserted;
         const highest = this.highest.get(name);
@@ -33,14 +37,14 @@ export class Assertions {
           this.highest.set(name, { machine, event, value });
           return { ...HOLDS, detail: String(value) };
         }
-        const detail = `${String(value)} is not above ${String(highest.value)}, from ${nodeName(highest.machine)}`;
+        const detail = `${String(value)} is not above ${String(highest.value)}, from ${this.nameOf(highest.machine)}`;
         return { holds: false, detail, conflict: highest.event };
       }
       case 'exclusively': {
         const inside = this.sections.find((section) => section.name === name);
         this.sections.push({ name, machine, event });
         if (inside === undefined) return HOLDS;
-        const detail = `${nodeName(inside.machine)} is still inside`;
+        const detail = `${this.nameOf(inside.machine)} is still inside`;
         return { holds: false, detail, conflict: inside.event };
       }
       case 'release': {

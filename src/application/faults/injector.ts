@@ -12,9 +12,10 @@ import type { Kernel } from '../../simulation/kernel';
 import { type FieldRange, isFraction, withNumbers } from '../../scenario/parts/field-ranges';
 import { type IdleReason, type IdleStep, idleReasonOf } from './idle-steps';
 import type { Deployment } from '../production/deployment';
-import type { Apps } from '../apps/apps';
+import type { FaultWindow } from './fault-window';
 import { BurstRunner } from '../workload/burst-runner';
 import { applyIncident } from './incidents';
+import { countedFrom, endingOf } from './window-steps';
 import { LinkChanges } from './link-changes';
 import { endOf, Pauses } from './pauses';
 import {
@@ -35,6 +36,15 @@ import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
 import type { Interrupts } from './interrupts';
 
+/** What fault steps need of the code that starts and restarts `apps`. */
+interface Supervisor {
+  readonly window: FaultWindow;
+  readonly machines: readonly Address[];
+  terminate(machine: Address): void;
+  leaveRestartToStep(machine: Address): void;
+  upServers(): Address[];
+}
+
 export interface InjectorContext {
   readonly nodes: number;
   readonly introducers: readonly Address[];
@@ -44,7 +54,7 @@ export interface InjectorContext {
    * uses the production preset.
    */
   readonly deployment?: Deployment | undefined;
-  readonly apps?: Apps | undefined;
+  readonly apps?: Supervisor | undefined;
   readonly interrupts?: Interrupts | undefined;
   readonly actions?: ActionRunner | undefined;
   readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
@@ -138,7 +148,14 @@ export class FaultInjector {
   add(step: FaultStep, lane: FaultLane): void {
     this.idle.set(step, 'it never came to it');
     for (const target of targetsOf(step)) if ('nodeOf' in target) this.trackEvent(target.nodeOf);
-    this.queue(step, lane);
+    if (step.during === undefined) this.queue(step, lane);
+    else
+      this.cluster.apps!.window.whenOpened((origin) => {
+        const shifted = countedFrom(origin, step);
+        this.idle.delete(step);
+        this.idle.set(shifted, 'it never came to it');
+        this.queue(shifted, lane);
+      });
   }
 
   private trackEvent(kind: string): void {
@@ -217,6 +234,8 @@ export class FaultInjector {
 
   private apply(occurrence: Occurrence): void {
     const { id, at, step, drawn } = occurrence;
+    const window = step.during && this.cluster.apps!.window;
+    if (window?.isOpen === false) return;
     this.wasRuledOut = false;
     const action = this.execute(drawn, occurrence);
     this.updateIdleSteps(step, action);
@@ -225,6 +244,18 @@ export class FaultInjector {
     const { announce } = step;
     const details = announce === undefined ? {} : { announce };
     this.resolved.push({ id, at, ...action, ...details, rule: actionOf(drawn) });
+    window?.whenClosed(this.end.bind(this, id, { ...actionOf(drawn), ...action }));
+  }
+
+  /** Ends what is left of the fault of a step with `during: faults`. */
+  private end(id: string, action: Action): void {
+    const { kernel, pauses } = this;
+    if ('interrupt' in action) this.cluster.interrupts!.disarm(id);
+    const paused = [...kernel.upNodes(), ...this.cluster.apps!.machines].filter((node) =>
+      pauses.holds(node, id),
+    );
+    const step = endingOf(id, action, paused, kernel);
+    if (step !== undefined) this.apply({ id: step.id, at: step.at, step, drawn: step });
   }
 
   /**
@@ -319,6 +350,7 @@ export class FaultInjector {
     const { restartAfter, wipe, unsynced } = step;
     const up = this.nodesOf(step.crash, step.id).filter((node) => this.kernel.isUp(node));
     const nodes = this.allowed('crash', up, (node) => {
+      if (restartAfter !== undefined) this.cluster.apps?.leaveRestartToStep(node);
       this.crashNode(node, unsynced);
       this.announce(step);
     });
@@ -572,7 +604,7 @@ export class FaultInjector {
   private nodesOf(target: Target, id: string): Address[] {
     const { kernel, coordinators } = this;
     const { nodes, introducers } = this.cluster;
-    const up = kernel.upNodes();
+    const up = nodes === 0 ? this.cluster.apps!.upServers() : kernel.upNodes();
     return nodesOf(target, {
       nodes,
       introducers,

@@ -9,6 +9,7 @@ import { formatSite, type SourceSite } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
 import { callsOf, isBeforeCall, isDiskError, originOf } from '../../scenario/model/interrupts';
 import { Aborted } from '../../simulation/execution-context';
+import { type AppOptions, mustFinish } from '../../scenario/parts/apps';
 import type { Kernel } from '../../simulation/kernel';
 import type { AppInterrupted } from '../../scenario/model/app-events';
 
@@ -34,7 +35,7 @@ export interface Hit extends ArmedInterrupt {
 
 /** The running boot of an app. */
 export interface SupervisedProcess {
-  readonly app: { readonly mustFinish?: boolean };
+  readonly app: AppOptions;
   readonly isTerminating: boolean;
   /** The delay before the next boot, if this one crashes. */
   restartAfter: number | undefined;
@@ -76,6 +77,11 @@ export class Interrupts implements CallFaults {
     if (this.judge === undefined || this.isJudging) return;
     this.isJudging = true;
     this.kernel.subscribe({ kinds: HANDLERS, on: this.judgeAll.bind(this) });
+  }
+
+  /** Removes the step with this ID, if it is still waiting. */
+  disarm(id: string): void {
+    for (const waiting of this.waiting) if (waiting.id === id) this.waiting.delete(waiting);
   }
 
   /** Counts a Redis command against the waiting steps, and returns the first one that is due. */
@@ -200,7 +206,8 @@ export class Interrupts implements CallFaults {
     const process = this.processOf(machine);
     // A supervisor signals once. Many programs treat a second signal as an error.
     if (interrupt === 'terminate' && process?.isTerminating !== false) return false;
-    if (apps === undefined && nodes === undefined) return process?.app.mustFinish !== true;
+    if (apps === undefined && nodes === undefined)
+      return process === undefined || !mustFinish(process.app);
     return [apps, nodes].some((listed) => listed?.includes(machine));
   }
 }

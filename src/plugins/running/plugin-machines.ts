@@ -43,7 +43,7 @@ export function lanOf(
 }
 
 export function pluginMachines(program: CompiledProgram): PluginMachines {
-  const { project } = program.plugin!;
+  const { project } = program;
   const ignore = () => undefined;
   return {
     add: (host) => Object.assign(host, { machine: () => machineOf(host as never, project) }),

@@ -1,13 +1,11 @@
 /** Runs a custom protocol or store on one node: provides its host, and calls its handlers. */
 
 import type { Address } from '../../host/base/address';
-import { recordEvent } from '../../host/base/events';
 import type { Kinded, Message } from '../../host/base/message';
 import { isSegment, rejectionOf } from '../../host/base/segment';
 import type { DiskResult, DiskToken, Host, TimerKind } from '../../host/host';
 import { requireSynchronous } from '../../membership/checked-membership';
 import type { View } from '../../membership/core/membership';
-import { PROGRAM_FILE } from '../../simulation/disk';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedStoreEvent } from '../../node/custom-store-events';
 import { describe } from './field-types';
@@ -16,6 +14,7 @@ import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
 import { PluginView } from './plugin-view';
 import type { ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from './property-monitor';
+import { programDisk } from './program-disk';
 import { RecordLog } from './record-log';
 
 /** A protocol and a store can share a node, so each has its own timers and file. */
@@ -24,15 +23,6 @@ const TIMERS: Readonly<Record<AdaptedPlugin['kind'], TimerKind>> = {
   store: { name: 'store', layer: 'store' },
 };
 const FILES = { protocol: 'protocol-log', store: 'log' };
-
-/** The operations whose time the calls of `fs` take. */
-const DISK_OPERATIONS = {
-  read: { kind: 'readFile', file: PROGRAM_FILE },
-  write: { kind: 'truncate', file: PROGRAM_FILE, size: 0 },
-  sync: { kind: 'fsync', file: PROGRAM_FILE },
-} as const;
-/** An event has 100 bytes for a path. */
-const PATH_CHARACTERS_MAX = 33;
 
 function rejectAsync(): never {
   throw new TypeError('host.call and host.sleep need `async: true` in the definition');
@@ -174,22 +164,8 @@ export class PluginRuntime<Extra = unknown> {
 
   private programDisk(): ProgramDisk {
     const { host, monitor, plugin } = this;
-    const faults = monitor.run.diskOf!(host.self);
-    return {
-      faults,
-      files: faults.filesOf(plugin.kind),
-      choose: faults.choose,
-      wait: (operation, done) => {
-        // A schedule tells operations apart by their identity.
-        const token = host.disk.submit({ ...DISK_OPERATIONS[operation] });
-        (this.fileSteps ??= new Map()).set(token, done);
-      },
-      exit: (failed, path) => {
-        const [operation, file] = [DISK_OPERATIONS[failed].kind, path.slice(-PATH_CHARACTERS_MAX)];
-        recordEvent(host, { kind: 'diskFailed', operation, file });
-        return host.abort();
-      },
-    };
+    this.fileSteps ??= new Map();
+    return programDisk(host, monitor.run.diskOf!(host.self), plugin.kind, this.fileSteps);
   }
 
   private recordEvent(event: Kinded): void {

@@ -80,7 +80,7 @@ export function compileProgram(
     throw compilerErrors(error, path, '');
   }
   compilations.set(key, known);
-  const { known: contents = {}, read } = known.program.plugin?.project ?? {};
+  const { known: contents, read } = known.program.project;
   for (const file in contents) contents[file] = read!(file);
   return known.program;
 }
@@ -168,8 +168,9 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
+    project,
     ...(isPlugin && {
-      plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse, project },
+      plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse },
     }),
   };
 }

@@ -14,7 +14,7 @@ export const LOWERED = { 'async-await': false, 'exponent-operator': false };
 
 /** The source, under `src`, of the simulated version of each module of the package. */
 const SIMULATED_SOURCES: Readonly<Record<string, string>> = {
-  check: 'runtime/modules/check.ts',
+  check: 'check/simulated.ts',
   client: 'client/simulated/client.ts',
 };
 export const SIMULATED_MODULES = Object.keys(SIMULATED_SOURCES);

@@ -71,6 +71,7 @@ export class Lan {
   private readonly owners = new Map<string, Address>();
   /** The machines without power, and the segments that their peers keep sending to them. */
   private readonly unpowered = new Map<Address, [from: Address, segment: Segment][]>();
+  private readonly unannounced: (readonly [from: Address, to: Address, segment: Segment])[] = [];
 
   constructor(readonly options: LanOptions) {}
 
@@ -106,6 +107,7 @@ export class Lan {
     this.stacks.delete(address);
     if (!losesPower) for (const [to, segment] of closing) this.options.send(address, to, segment);
     else {
+      this.unannounced.push(...closing.map((each) => [address, ...each] as const));
       for (const [each, waiting] of this.unpowered)
         this.unpowered.set(
           each,
@@ -113,6 +115,11 @@ export class Lan {
         );
       this.unpowered.set(address, []);
     }
+  }
+
+  /** Closes the connections that power failures have left half open, so that no later call fails on one. */
+  closeHalfOpen(): void {
+    for (const sent of this.unannounced.splice(0)) this.options.send(...sent);
   }
 
   onStarted(address: Address): void {

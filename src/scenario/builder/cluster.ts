@@ -37,7 +37,8 @@ import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../part
 import { requirePreset } from '../validate/preset';
 import { requireSchedule } from '../validate/schedule';
 import { requireRing } from '../validate/ring';
-import { appMachines, clientMachines, type Scenario } from '../model/scenario';
+import { appMachines, clientMachines, hasPrograms, type Scenario } from '../model/scenario';
+import { isProgram } from '../parts/apps';
 import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
 import { requireStore } from '../validate/store';
 import type { CoordinatorRole } from '../parts/clients';
@@ -144,7 +145,7 @@ export function cluster(
   plugins: Plugins = NO_PLUGINS,
 ): Scenario {
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS, apps = [] } = options;
-  requireInteger('nodes', nodes, 1, NODES_MAX);
+  requireInteger('nodes', nodes, hasPrograms(options) ? 0 : 1, NODES_MAX);
   requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
   const store = storeOptions(
     options.store ?? plugins.store?.ownsNode,
@@ -156,7 +157,7 @@ export function cluster(
   // The default size limit is the course's, which real requests and sockets do not have.
   const exemptsRequests =
     options.network?.maxMessageBytes === undefined &&
-    pluginsIn({ membership, customStore }).some(({ isAsync }) => isAsync);
+    (hasPrograms(options) || pluginsIn({ membership, customStore }).some(({ isAsync }) => isAsync));
   const written: Scenario = {
     name,
     tickMicros: options.tickMicros,
@@ -253,16 +254,17 @@ function storeOptions(given: ClusterOptions['store'], replicas: number): StoreOp
  */
 export function validateScenario(scenario: Scenario): void {
   const { cluster: built, network, disk, workload, faults, durationTicks } = scenario;
-  requireInteger('nodes', built.nodes, 1, NODES_MAX);
+  requireInteger('nodes', built.nodes, hasPrograms(scenario) ? 0 : 1, NODES_MAX);
   requireInteger('durationTicks', durationTicks, 1, TICKS_MAX);
   requireInteger(fieldAt('starts', 'nodes'), built.starts.nodes, 1, NODES_MAX);
   requireInteger(fieldAt('starts', 'ticks'), built.starts.ticks, 1, TICKS_MAX);
-  requireMembership(
-    built.membership,
-    built.nodes,
-    2 * minDelayTicks(network.delay),
-    scenario.tickMicros,
-  );
+  if (built.nodes > 0)
+    requireMembership(
+      built.membership,
+      built.nodes,
+      2 * minDelayTicks(network.delay),
+      scenario.tickMicros,
+    );
   requireStart(built);
   requireSoleOwner(built);
   requireCustomStore(scenario);
@@ -288,6 +290,7 @@ export function validateScenario(scenario: Scenario): void {
     nodes: built.nodes,
     clients: clientMachines(scenario),
     apps: appMachines(scenario).map(({ address }) => address),
+    programs: appMachines(scenario).filter(({ app }) => isProgram(app)),
     durationTicks,
     membership: built.membership,
     customStore: built.customStore,

@@ -103,6 +103,13 @@ export const FILE_SYNTAX_KEYS: readonly TimedMark[] = [
 export type TimedOptions = ScenarioSpec &
   { [K in TimedMark]: Required<Pick<ScenarioSpec, K>> }[TimedMark];
 
+/** Options for a scenario whose `apps` have a server or a client, and which needs no nodes. */
+export interface ProgramOptions extends Partial<Omit<ScenarioSpec, 'faults'>> {
+  readonly apps: readonly AppSpec[];
+  /** Fault steps. They may name a program wherever a `StepSpec` names a node. */
+  readonly faults?: readonly (StepSpec | Readonly<Record<string, unknown>>)[];
+}
+
 /** Maps each tick-based option to its equivalent in scenario file syntax, for error messages. */
 export const FILE_SYNTAX_EQUIVALENTS: ReadonlyMap<string, string> = new Map([
   ['durationTicks', "duration: '60s'"],

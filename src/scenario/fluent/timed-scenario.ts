@@ -16,6 +16,8 @@ import { type ActionWith, FAULT_NAMES, type KindOf } from '../model/fault-traits
 import type { Path, Problem, Tree } from '../schema/core/tree';
 import { describeUnknownKey } from '../schema/core/zod-containers';
 import { treeOf } from '../formats/yaml/plain-tree';
+import { listsPrograms } from '../formats/yaml/programs';
+import { hasClient, type Scenario } from '../model/scenario';
 import { problemsOf } from '../schema/core/zod-problems';
 import { readTree, toInputErrors } from '../formats/yaml/read-tree';
 import { scenarioSchema } from '../schema/schema';
@@ -62,13 +64,16 @@ export function timedScenario(
 ): FluentScenario {
   const problems: Problem[] = [];
   const cluster: Record<string, Tree> = {};
-  const document: Record<string, Tree> = { duration: treeOf(DURATION, ['duration']), cluster };
+  const document: Record<string, Tree> = {};
   for (const [key, value] of Object.entries(options) as [string, unknown][]) {
     if (value === undefined) continue;
     if (CLUSTER_KEYS.includes(key)) cluster[key] = treeOf(value, ['cluster', key]);
     else if (TOP_LEVEL_KEYS.includes(key)) document[key] = treeOf(value, [key]);
     else problems.push({ path: [key], text: unknownOption(key) });
   }
+  if (Object.keys(cluster).length > 0 || !listsPrograms(document)) document['cluster'] = cluster;
+  if (!('apps' in options && Array.isArray(options.apps) && hasClient(options as Scenario)))
+    document['duration'] ??= treeOf(DURATION, ['duration']);
   return fluent(
     { document, seed: seed ?? '1', plugins, isSeedGiven: seed !== undefined },
     problems,

@@ -155,13 +155,16 @@ export interface AppLogged extends CallerFields {
 export function loggedBug({ text }: AppLogged): string | undefined {
   const [, name, message] =
     /\b((?:Type|Reference|Assertion)Error)(?: \[\w+\])?: (.*?)(?:\] .*|\])?$/m.exec(text) ?? [];
+  // `fetch` reports the failures of the network as TypeErrors.
+  if (/^(fetch failed|terminated)\b/.test(message ?? '')) return undefined;
   return name && `${name}: ${message!}`;
 }
 
 /** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
 export interface AppAsserted extends CallerFields {
   readonly kind: 'appAsserted';
-  readonly assertion: 'always' | 'sometimes' | 'increasing' | 'exclusively' | 'release';
+  readonly assertion:
+    'always' | 'sometimes' | 'increasing' | 'exclusively' | 'release' | 'linearizable';
   readonly name: string;
   readonly holds: boolean;
   /** The value passed to `increasing`, or why the assertion does not hold. */
@@ -172,7 +175,30 @@ export interface AppAsserted extends CallerFields {
   readonly source: string;
 }
 
+/** Returns a phrase such as `always(positive)`. */
+export function formatAssertion({ assertion, name }: AppAsserted): string {
+  return assertion === 'linearizable' ? assertion : `${assertion}(${name})`;
+}
+
+/** A server or a client began to listen on a TCP or UDP port. */
+export interface AppListening {
+  readonly kind: 'appListening';
+  /** The address that it listens on, such as `0.0.0.0`. */
+  readonly address: string;
+  readonly port: number;
+}
+
+/** A client entered `withFaults`, or is about to return from it because the faults have ended. */
+export interface AppFaults {
+  readonly kind: 'appFaults';
+  readonly phase: 'entered' | 'left';
+  /** The line of the call, as `file:line`; empty if unknown. */
+  readonly source: string;
+}
+
 export type RecordedAppEvent =
+  | AppListening
+  | AppFaults
   | AppStarted
   | AppExited
   | AppCalled
@@ -237,7 +263,14 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   appAsserted: {
     number: 193,
     fields: {
-      assertion: oneOf('always', 'sometimes', 'increasing', 'exclusively', 'release'),
+      assertion: oneOf(
+        'always',
+        'sometimes',
+        'increasing',
+        'exclusively',
+        'release',
+        'linearizable',
+      ),
       name: string,
       holds: flag,
       detail: string,
@@ -247,6 +280,8 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
     },
   },
   appDropped: { number: 194, fields: { command: string, source: unhashed } },
+  appListening: { number: 209, fields: { address: string, port: counter } },
+  appFaults: { number: 210, fields: { phase: oneOf('entered', 'left'), source: unhashed } },
   appWaiting: { number: 195, fields: { ms: counter, source: unhashed } },
 });
 

@@ -40,7 +40,16 @@ export type Action = Faults[keyof Faults];
 export type Interrupt = Faults['interrupt'];
 
 /** One step of a fault plan: a trigger, an action and an id. */
-export type FaultStep = Trigger & Action & StepName & StepRanges;
+export type FaultStep = Trigger & Action & StepName & StepRanges & StepWindow;
+
+/** Ties a fault step to a client's `withFaults`. */
+export interface StepWindow {
+  /**
+   * If set, the step's times count from the first call of `withFaults`. It runs only while such a
+   * call is in progress, and its fault ends before the call returns.
+   */
+  readonly during?: 'faults';
+}
 
 /** The id of a fault step, and the optional log lines that the step prints when it runs. */
 export interface StepName {
@@ -78,6 +87,7 @@ const NON_ACTION_FIELDS = [
   'id',
   'announce',
   'ranges',
+  'during',
   'rule',
   'at',
   'every',

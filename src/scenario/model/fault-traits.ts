@@ -57,7 +57,7 @@ const TRAITS = {
   addOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'ringChanges' },
   removeOwner: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'ringChanges' },
   forceRemove: { effect: 'ring', event: 'none', on: 'nodes', preset: false, risk: 'dataLoss' },
-  disk: { effect: 'device', event: 'changed', on: 'nodes', preset: false, risk: 'none' },
+  disk: { effect: 'device', event: 'changed', on: 'apps', preset: false, risk: 'none' },
   backup: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },
   restore: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'dataLoss' },
   clone: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'none' },

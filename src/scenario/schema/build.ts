@@ -9,7 +9,7 @@ import { cluster, type ClusterOptions } from '../builder/cluster';
 import { withProgram } from '../builder/programs';
 import { InputError } from '../../common/input-error';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
-import { type AppOptions, placeApps } from '../parts/apps';
+import { type AppOptions, isProgram, placeApps } from '../parts/apps';
 import { apps as appKeys } from './keys/apps';
 import { cluster as clusterKeys } from './keys/cluster';
 import { disk as diskKeys } from './keys/disk';
@@ -29,6 +29,9 @@ import type { Plugins } from '../builder/plugins';
 import { storeParameters } from './keys/store-parameters';
 import { pluginEventsOf } from '../model/cluster-plugins';
 
+/** Long enough for the five-minute timeouts of `fetch`. */
+const CLIENT_TIME_LIMIT = '10min';
+
 /**
  * Builds a `Scenario` from a parsed scenario file.
  * @param name the scenario's name if the file has none
@@ -41,14 +44,9 @@ export function buildScenario(
   values: ValueResolver,
   plugins: Plugins,
 ): Scenario | undefined {
-  const {
-    cluster: clusterSection,
-    disk = {},
-    network = {},
-    expect = [],
-    expectFailure = [],
-  } = document;
+  const { disk = {}, network = {}, expect = [], expectFailure = [] } = document;
   const { store } = plugins;
+  const clusterSection: Partial<ScenarioDocument['cluster']> = document.cluster ?? {};
   const {
     nodes: nodeCount,
     membership: selected,
@@ -57,8 +55,8 @@ export function buildScenario(
   } = clusterSection;
   if (store?.ownsNode === true) others.replication ??= {};
   const { ring, replication } = others;
-  const durationTicks = values.ticks(document.duration);
-  const nodes = values.count(nodeCount);
+  const durationTicks = durationOf(document, values);
+  const nodes = nodeCount === undefined ? 0 : values.count(nodeCount);
   const membership = buildMembership(selected, values, nodes, plugins);
   const nodesOnly: BuildContext = {
     values,
@@ -85,11 +83,13 @@ export function buildScenario(
   const clientOptions =
     workload === undefined || 'course' in workload ? undefined : workload.clients;
   const apps = appKeys.build(document.apps ?? [], nodesOnly, ['apps']) as readonly AppOptions[];
-  const machines = placeApps(apps, clientOptions?.count ?? 0).map(({ address }) => address);
+  const placed = placeApps(apps, clientOptions?.count ?? 0);
+  const machines = placed.map(({ address }) => address);
   const setting: BuildContext = {
     ...nodesOnly,
     clients: [...clientsOf(options.coordinator ?? 'node', clientOptions), ...machines],
     apps: machines,
+    programs: placed.filter(({ app }) => isProgram(app)),
     operations: scriptedOperationIds(workload),
   };
   const more: Partial<ClusterOptions> = {
@@ -112,6 +112,13 @@ export function buildScenario(
   if (document.addEventually !== false || listed.some(({ check }) => check === 'eventually'))
     return scenario;
   return { ...scenario, expect: scenario.expect.filter(({ check }) => check !== 'eventually') };
+}
+
+function durationOf({ duration, apps = [] }: ScenarioDocument, values: ValueResolver): number {
+  if (duration !== undefined) return values.ticks(duration);
+  if (!apps.some(({ client }) => client === true))
+    values.report(['duration'], 'is missing: only an app with `client: true` ends a run by itself');
+  return values.defaultTicks(['duration'], CLIENT_TIME_LIMIT);
 }
 
 function compileApp(

@@ -16,57 +16,62 @@ import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containe
 import type { AdaptedStore } from '../../plugins/running/attached-store';
 import type { Plugins } from '../builder/plugins';
 
-const schemaOf = (protocols: Protocols, store?: AdaptedStore) =>
-  map(
-    {
-      duration: duration('Length of the run.').schema,
-      cluster: clusterWith(protocols, store).schema,
-    },
-    {
-      name: text('Scenario name.', { default: 'the file name' }).schema,
-      seed: text('Random seed. `--seed` overrides it.', { default: '1' }).schema,
-      store: text('Module of a custom store, relative to this file. `--store` overrides it.')
-        .schema,
-      protocol: text(
-        'Module of a custom membership protocol, relative to this file. `--protocol` overrides it.',
-      ).schema,
-      tick: tickLength(
-        'Resolution of the simulated clock. With `course`, a tick has no length, as in `.conf` files, and all times must be given in ticks.',
-        { default: '1ms' },
-      ).schema,
-      network: network.schema,
-      disk: disk.schema,
-      workload: workload.schema,
-      apps: apps.schema,
-      faults: withDescription(
-        list(stepSchema),
-        'Fault steps, in any order. Each has one trigger and one action.',
-      ),
-      schedule: schedule.schema,
-      expect: withDescription(list(expectationSchema), 'Checks that must pass.'),
-      expectFailure: withDescription(
-        list(expectationSchema),
-        'Checks that must fail, for scenarios that demonstrate an anomaly.',
-      ),
-      addEventually: flag(
-        'Whether to add the check `eventually` if a plug-in has eventual properties.',
-        { implicitDefault: true },
-      ).schema,
-    },
-  );
+/** @param hasPrograms whether `duration` and `cluster` are optional */
+function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasPrograms: boolean) {
+  const main = {
+    duration: duration(
+      'Length of the run. Required unless `apps` has a client, which by default may take 10min.',
+    ).schema,
+    cluster: clusterWith(protocols, store).schema,
+  };
+  const others = {
+    name: text('Scenario name.', { default: 'the file name' }).schema,
+    seed: text('Random seed. `--seed` overrides it.', { default: '1' }).schema,
+    store: text('Module of a custom store, relative to this file. `--store` overrides it.').schema,
+    protocol: text(
+      'Module of a custom membership protocol, relative to this file. `--protocol` overrides it.',
+    ).schema,
+    tick: tickLength(
+      'Resolution of the simulated clock. With `course`, a tick has no length, as in `.conf` files, and all times must be given in ticks.',
+      { default: '1ms' },
+    ).schema,
+    network: network.schema,
+    disk: disk.schema,
+    workload: workload.schema,
+    apps: apps.schema,
+    faults: withDescription(
+      list(stepSchema),
+      'Fault steps, in any order. Each has one trigger and one action.',
+    ),
+    schedule: schedule.schema,
+    expect: withDescription(list(expectationSchema), 'Checks that must pass.'),
+    expectFailure: withDescription(
+      list(expectationSchema),
+      'Checks that must fail, for scenarios that demonstrate an anomaly.',
+    ),
+    addEventually: flag(
+      'Whether to add the check `eventually` if a plug-in has eventual properties.',
+      { implicitDefault: true },
+    ).schema,
+  };
+  const lenient = () => map({}, { ...main, ...others });
+  return hasPrograms ? lenient() : (map(main, others) as unknown as ReturnType<typeof lenient>);
+}
 
 /** The schema of scenario files that use only the built-in membership protocols. */
-export const scenarioSchema = schemaOf(PROTOCOLS);
+export const scenarioSchema = schemaOf(PROTOCOLS, undefined, true);
 
 /** Writing one reproducer reads dozens of scenarios with the same plug-ins. */
 // eslint-disable-next-line no-restricted-syntax -- A cache cannot affect a run.
 let latest = { parts: [] as unknown[], schema: scenarioSchema };
 
-export function scenarioSchemaWith({ protocols, store }: Plugins): typeof scenarioSchema {
-  if (protocols === PROTOCOLS && store === undefined) return scenarioSchema;
-  const parts = [protocols.size, ...protocols.values(), store];
+export function scenarioSchemaWith(
+  { protocols, store }: Plugins,
+  hasPrograms: boolean,
+): typeof scenarioSchema {
+  const parts = [protocols.size, ...protocols.values(), store, hasPrograms];
   if (parts.some((part, i) => part !== latest.parts[i]))
-    latest = { parts, schema: schemaOf(protocols, store) };
+    latest = { parts, schema: schemaOf(protocols, store, hasPrograms) };
   return latest.schema;
 }
 

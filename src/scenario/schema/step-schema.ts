@@ -28,6 +28,7 @@ export const stepSchema = map(
   {
     id: namingKeys.id.schema,
     ...TRIGGERS,
+    during: namingKeys.during.schema,
     ...schemasOf(windowKeys),
     ...schemasOf(whenKeys),
     ...ACTIONS,

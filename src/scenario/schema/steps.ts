@@ -29,6 +29,7 @@ export function buildFaults(
     values.name(path, id);
     return {
       id,
+      ...omitUndefined({ during: document.during }),
       ...buildTrigger(document, path, setting),
       ...buildAction(document, path, setting),
       ...omitUndefined({ announce: document.announce }),

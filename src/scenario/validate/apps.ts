@@ -1,20 +1,26 @@
 /** Validates `apps` and the fault steps that are aimed at their calls. */
 
-import { fieldAt } from '../../common/field-location';
+import { fieldAt, itemAt, withDetail } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
 import { CLIENTS_MAX } from '../../host/base/address';
-import { type Scenario, workloadClientsOf } from '../model/scenario';
-import { APP_VARIABLES, expandVariables } from '../parts/apps';
+import { appMachines, hasClient, type Scenario, workloadClientsOf } from '../model/scenario';
+import { APP_VARIABLES, expandVariables, isProgram } from '../parts/apps';
+import { pluginsIn } from '../model/cluster-plugins';
 import { requireInteger } from '../../common/validators';
 import { TICKS_MAX } from '../../common/quantities';
 import { requireInterrupt } from './interrupts';
 
+const HOST_NAME = /^[a-z][a-z\d-]*(\.[a-z\d-]+)*$/;
+const RESERVED_NAMES = /^([nc]\d+|localhost|cluster|random|introducers)$/;
+const CHECKS_WITHOUT_CLUSTER = ['appsPass', 'sometimes', 'assertion'];
+
 /** @throws InputError for the first invalid entry or step */
 export function requireApps(scenario: Scenario): void {
   const { apps = [], cluster, durationTicks, faults } = scenario;
-  if (apps.length > 0 && cluster.preset === undefined)
+  if (apps.length > 0 && cluster.nodes > 0 && cluster.preset === undefined)
     throw new InputError('apps', 'needs `preset: production` under `cluster`');
+  if (cluster.nodes === 0) requireNoCluster(scenario);
   let clients = workloadClientsOf(scenario)?.count ?? 0;
   for (const [index, { copies, at = 0, restartAfter = 1, args = [], env = {} }] of apps.entries()) {
     const place = (...keys: (string | number)[]) => fieldAt('apps', index, ...keys);
@@ -30,12 +36,49 @@ export function requireApps(scenario: Scenario): void {
     ];
     for (const [location, text] of texts) {
       expandVariables(text, (name) => {
+        if (cluster.nodes === 0 && (name === 'REDIS_URL' || name === 'ADDRESSES'))
+          throw new InputError(
+            location,
+            `$${name} needs a \`cluster\` with \`preset: production\``,
+          );
         if (APP_VARIABLES.some((known) => known === name)) return '';
         const hint = `${suggestName(name, APP_VARIABLES)} (write $$ for a dollar sign)`;
         throw new InputError(location, `unknown variable $${name}, ${hint}`);
       });
     }
   }
-  for (const [index, step] of faults.entries())
+  requirePrograms(scenario);
+  for (const [index, step] of faults.entries()) {
     if ('interrupt' in step) requireInterrupt(step, index, scenario);
+    if (step.during === undefined) continue;
+    const place = withDetail(itemAt('faults', step.id, index), 'during');
+    if (!hasClient(scenario)) throw new InputError(place, 'needs an app with `client: true`');
+    if ('lose' in step) throw new InputError(place, 'does not apply to `lose`');
+  }
+}
+
+function requireNoCluster({ tickMicros, cluster, expect, expectFailure }: Scenario): void {
+  if (tickMicros !== 1000) throw new InputError('apps', 'needs `tick: 1ms`');
+  if (pluginsIn(cluster).length > 0) throw new InputError('apps', 'a plug-in needs a `cluster`');
+  const other = [...expect, ...expectFailure].find(
+    ({ check }) => !CHECKS_WITHOUT_CLUSTER.includes(check),
+  );
+  if (other !== undefined) throw new InputError('expect', `${other.check} needs a \`cluster\``);
+}
+
+function requirePrograms(scenario: Scenario): void {
+  const taken = new Set<string>();
+  for (const { app, name } of appMachines(scenario).filter(({ app }) => isProgram(app))) {
+    const place = (key: string) => fieldAt('apps', scenario.apps!.indexOf(app), key);
+    if (!HOST_NAME.test(name))
+      throw new InputError(
+        place('name'),
+        'must be a host name in lower case, such as order-service',
+      );
+    if (RESERVED_NAMES.test(name)) throw new InputError(place('name'), `${name} is reserved`);
+    if (taken.has(name)) throw new InputError(place('name'), `two machines are named ${name}`);
+    taken.add(name);
+    if (app.client === true && app.restartAfter !== undefined)
+      throw new InputError(place('restartAfter'), 'does not apply to a client, which runs once');
+  }
 }

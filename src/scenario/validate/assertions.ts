@@ -1,6 +1,7 @@
 /** Basic assertions on scenario values, whether they come from code or from a file. */
 
 import { type Address, isClient, nodeName } from '../../host/base/address';
+import type { AppMachine } from '../parts/apps';
 import { type ErrorLocation, fieldAt, withDetail } from '../../common/field-location';
 import { formatChoices, InputError } from '../../common/input-error';
 import { type FieldsOf, requireInteger, type Validator } from '../../common/validators';
@@ -15,12 +16,14 @@ export interface Hosts {
   /** Number of nodes; their addresses start at 1. */
   readonly nodes: number;
   readonly clients: readonly Address[];
+  /** The machines of the servers and clients of `apps`. */
+  readonly programs?: readonly AppMachine[];
 }
 
 /** Returns an error message if no node or client has the address, or else undefined. */
 export function describeUnknownHost(
   address: Address,
-  { nodes, clients }: Hosts,
+  { nodes, clients, programs = [] }: Hosts,
 ): string | undefined {
   const exists = isClient(address)
     ? clients.includes(address)
@@ -28,6 +31,11 @@ export function describeUnknownHost(
   // Skip the check if the node count is NaN. The count is then invalid, which is reported
   // separately.
   if (exists || Number.isNaN(nodes)) return undefined;
+  if (nodes === 0) {
+    const names = programs.filter((each) => clients.includes(each.address)).map(({ name }) => name);
+    const fix = names.length === 0 ? 'this needs a `cluster`' : `expected ${formatChoices(names)}`;
+    return `cannot be ${nodeName(address)}: ${fix}`;
+  }
   const last = clients.at(-1);
   const known = `nodes are n1 to n${nodes}`;
   if (last === undefined && isClient(address))

@@ -8,9 +8,10 @@ import {
   withNumbers,
 } from '../parts/field-ranges';
 import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
+import { isServer } from '../parts/apps';
 import { hasEffect, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepOf } from '../model/step-ids';
-import { type Address, nodeName } from '../../host/base/address';
+import { type Address, isClient, nodeName } from '../../host/base/address';
 import { isMessageName } from '../../host/base/segment';
 import { RING_SIZE } from '../../hash-table/ring/placement/course-hash';
 import type { RingSettings } from '../../hash-table/ring/placement/ring-settings';
@@ -130,7 +131,11 @@ function requireTrigger(place: ErrorLocation, step: FaultStep, limits: Limits): 
   } else {
     const { kind, node, member, messages } = step.when;
     requireEvent(withDetail(place, 'when'), kind, limits);
-    requireHosts(withDetail(place, 'when'), [node ?? 1, member ?? 1], limits);
+    requireHosts(
+      withDetail(place, 'when'),
+      [node, member].filter((each) => each !== undefined),
+      limits,
+    );
     if (messages !== undefined && kind !== 'sent')
       throw new InputError(withDetail(place, 'when.messages'), 'applies only with `event: sent`');
     if (messages?.length === 0)
@@ -241,7 +246,15 @@ function requireFiles(
     // A power failure also differs from a crash in that it resets no connection.
     ([key, value]) => value !== undefined && !(key === 'unsynced' && usesTcp(limits)),
   );
-  if (customStore !== undefined || (hasPluginDisk(limits) && !hasWal(storage))) {
+  const named = targetsOf(step).flatMap((target) => ('nodes' in target ? target.nodes : []));
+  const programs = (limits.programs ?? []).map(({ address }) => address);
+  const diskless = named.find((each) => isClient(each) && !programs.includes(each));
+  if ('disk' in step && diskless !== undefined)
+    throw new InputError(place, `${nodeName(diskless)} has no disk; give its app a \`name\``);
+  if (limits.nodes === 0 || named.some((each) => programs.includes(each))) {
+    if ('rot' in step)
+      throw new InputError(withDetail(place, 'rot'), 'applies only to the built-in store');
+  } else if (customStore !== undefined || (hasPluginDisk(limits) && !hasWal(storage))) {
     if (asked?.[0] === 'rot')
       throw new InputError(withDetail(place, 'rot'), 'applies only to the built-in store');
     if (asked !== undefined && !hasPluginDisk(limits)) {
@@ -283,7 +296,9 @@ function requireGroups(place: ErrorLocation, groups: readonly Target[]): void {
 function requireTarget(place: ErrorLocation, target: Target, limits: Limits): void {
   const { nodes, ring } = limits;
   if ('nodes' in target) requireHosts(place, target.nodes, limits);
-  if ('random' in target) requireInteger(withDetail(place, 'random'), target.random, 1, nodes);
+  const servers = limits.programs?.filter(({ app }) => isServer(app)).length ?? 0;
+  if ('random' in target)
+    requireInteger(withDetail(place, 'random'), target.random, 1, nodes || servers);
   if ('replicas' in target)
     requireInteger(withDetail(place, 'replicas'), target.replicas, 1, nodes);
   if ('nodeOf' in target) requireEvent(withDetail(place, 'nodeOf'), target.nodeOf, limits);

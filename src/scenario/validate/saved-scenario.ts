@@ -75,7 +75,8 @@ const NAMED: Fields = { id: text, announce: optional(list(text)) };
 const ranges = optional(list(object<FieldRange>({ field: list(text), low: number, high: number })));
 const faultStep = dynamic((value, place) => {
   const trigger = selectByKey(TRIGGERS, value, place);
-  return object({ ...NAMED, ranges, ...trigger, ...selectByKey(faults, value, place) });
+  const during = optional(oneOf('faults'));
+  return object({ ...NAMED, ranges, during, ...trigger, ...selectByKey(faults, value, place) });
 });
 
 export const resolvedFault: Validator = dynamic((value, place) => {

@@ -10,7 +10,7 @@ import {
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import { type Scenario, startTick } from '../../scenario/model/scenario';
+import { hasClient, type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
 import { generateActions } from './actions';
 import { auditTickOf, generateAppFaults } from './app-faults';
@@ -195,12 +195,15 @@ function generateForApps(
   checks: Scenario['expect'] = checksOf(scenario),
 ): GeneratedScenario {
   const shape = 'recovery';
+  if (hasClient(scenario))
+    return { scenario: withFaults(scenario, [], checks), kinds: new Map(), deferred: [], shape };
   const aimed = generateAppFaults(scenario, random, prefixFor(scenario.faults), named);
   const tolerated = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
   const kinds = (tolerated.kinds ?? FAULT_KINDS).filter(
     (kind) => !STORE_TESTS.includes(kind) && (beyond || !UNFAIR_TO_APPS.includes(kind)),
   );
   const ofCluster =
+    scenario.cluster.nodes > 0 &&
     lastFaultTickOf(scenario) > BOOTSTRAP_TICKS &&
     (aimed.kinds.size === 0 || random.stream('search: cluster faults').below(3) === 0)
       ? faultsFor(scenario, scenario, random, { beyond, shape, tolerance: { ...tolerated, kinds } })

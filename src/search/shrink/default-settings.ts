@@ -1,7 +1,7 @@
 /** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
 
 import { InputErrors } from '../../common/input-error';
-import type { Scenario } from '../../scenario/model/scenario';
+import { hasClient, type Scenario } from '../../scenario/model/scenario';
 import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
@@ -73,7 +73,9 @@ function mayBeDefault(path: Path): boolean {
 function minimalInput(scenario: Scenario): object {
   const input = toFileObject(scenario);
   const wanted = canonicalJson(read(input, scenario));
-  const paths = pathsIn(input).filter(mayBeDefault);
+  const paths = pathsIn(input).filter(
+    (path) => mayBeDefault(path) || (path[0] === 'duration' && hasClient(scenario)),
+  );
   const search = minimize(paths);
   let asked = search.next();
   while (asked.done !== true) {

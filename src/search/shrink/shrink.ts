@@ -5,7 +5,8 @@
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import { allNodes, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
-import { type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
+import { mustFinish } from '../../scenario/parts/apps';
+import { hasPrograms, type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
 import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
@@ -100,7 +101,8 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   yield* oneEpisode(trials);
   yield* shorter(trials);
   const { run } = trials.result;
-  if (run !== undefined) yield* trials.attempt(() => materialize(run));
+  if (run !== undefined && !hasPrograms(run.scenario))
+    yield* trials.attempt(() => materialize(run));
   yield* cheaperRuns(trials);
   yield* fewerSteps(trials);
   yield* namedCalls(trials);
@@ -176,7 +178,7 @@ function* shorter(trials: Trials): ShrinkStep<void> {
   const whole = trials.smallest;
   const { durationTicks, tickMicros, apps = [] } = whole;
   // In a shorter run, such a program could fail for lack of time alone.
-  if (apps.some(({ mustFinish }) => mustFinish)) return;
+  if (apps.some(mustFinish)) return;
   const grain = tickMicros === undefined ? 10 : Math.max(1, Math.round(1_000_000 / tickMicros));
   const cutAt = (grains: number) => endingAt(whole, Math.min(grains * grain, durationTicks));
   let [tooShort, enough] = [0, Math.ceil(durationTicks / grain)];

@@ -19,7 +19,7 @@ const PARTS: readonly [
   Same<
     keyof words.ScenarioSpec,
     | Exclude<keyof ScenarioDocument, 'cluster' | 'seed' | 'store' | 'protocol'>
-    | keyof ScenarioDocument['cluster']
+    | keyof NonNullable<ScenarioDocument['cluster']>
   >,
   Same<Keys<words.StepSpec>, keyof StepDocument>,
   // The keys that identify scenario-file syntax must not be tick-based options.

@@ -65,7 +65,7 @@ test.each([
   ],
   [
     step({ at: 1, crash: { draw: 'one' }, restart: 1 }),
-    'it.faults[0].restart: unknown field, expected one of id, announce, ranges, at, crash, restartAfter, wipe, unsynced',
+    'it.faults[0].restart: unknown field, expected one of id, announce, ranges, during, at, crash, restartAfter, wipe, unsynced',
   ],
   [
     step({ at: 1, link: { delay: { distribution: 'x' } } }),

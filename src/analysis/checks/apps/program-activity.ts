@@ -1,10 +1,11 @@
 /** Tracks what each program did, because one program's assertion does not show that another ran. */
 
 import { pluralize } from '../../../common/pluralize';
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import { matchesGlob } from '../../../node/redis/commands/glob';
 import { ARGS_MAX, type RecordedAppEvent } from '../../../scenario/model/app-events';
 import { appMachines, type Scenario } from '../../../scenario/model/scenario';
+import { isProgram } from '../../../scenario/parts/apps';
 import { accessOf } from './call-access';
 
 /** Commands that access no data, such as the health check of an idle program. */
@@ -39,10 +40,11 @@ export class ProgramActivity {
   private readonly byMachine = new Map<Address, Activity>();
 
   constructor(scenario: Scenario) {
-    const machines = appMachines(scenario).map(({ address }) => address);
-    for (const { run, copies, mustFinish = false } of scenario.apps ?? []) {
+    const machines = appMachines(scenario);
+    for (const app of scenario.apps ?? []) {
+      const { run, copies, mustFinish = false } = app;
       const own = machines.splice(0, copies);
-      const range = [...new Set([own[0]!, own.at(-1)!])].map(nodeName).join(' to ');
+      const range = [...new Set([own[0]!.name, own.at(-1)!.name])].join(' to ');
       this.programs.push({
         label: `${run.slice(run.lastIndexOf('/') + 1)} (${range})`,
         isAudit: mustFinish,
@@ -52,7 +54,9 @@ export class ProgramActivity {
         keys: new Set(),
         patterns: new Set(),
       });
-      for (const machine of own) this.byMachine.set(machine, this.programs.at(-1)!);
+      for (const { address } of own) this.byMachine.set(address, this.programs.at(-1)!);
+      // Servers and clients need not use the built-in store.
+      if (isProgram(app)) this.programs.pop();
     }
   }
 

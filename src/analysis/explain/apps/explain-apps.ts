@@ -29,20 +29,29 @@ export function* explainAppEvent(
   const recorded = recorder.steps();
   const all = describeSteps(recorded, subject, plan);
   const conflict = subject.kind === 'appAsserted' && subject.conflict > 0 ? [subject.conflict] : [];
-  const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded));
-  const files = new Map(
-    appMachines(scenario).map(({ address, app }) => [nodeName(address), fileName(app.run)]),
+  const machines = appMachines(scenario);
+  const names = new Map<string, string>(
+    machines.map((each) => [nodeName(each.address), each.name]),
   );
+  const rename = (text: string) => text.replace(/\bc\d+\b/g, (name) => names.get(name) ?? name);
+  // The text of a fault step names machines, and quotes none of the programs' data.
+  const changes = recorded.flatMap(({ event }) => (event.kind === 'changed' ? event.id : []));
+  const named = (step: StoryStep): StoryStep => ({
+    ...step,
+    node: rename(step.node),
+    input: changes.includes(step.event) ? rename(step.input) : step.input,
+  });
+  const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded)).map(named);
+  const files = new Map(machines.map(({ name, app }) => [name, fileName(app.run)]));
+  const shown = { ...subject, node: rename(subject.node!) } as SimulationEvent;
   const programs = [...files]
     .flatMap(([name, file]) =>
       steps.some(({ node }) => node === name) ? `${name} runs ${file}` : [],
     )
     .join(', ');
   const located = (locate: (source: string) => string) =>
-    'source' in subject ? { ...subject, source: locate(subject.source) } : subject;
-  const stuck = recorder.isOver
-    ? undefined
-    : describeStuck(subject, files.get(subject.node!)!, plan);
+    'source' in shown ? { ...shown, source: locate(shown.source) } : shown;
+  const stuck = recorder.isOver ? undefined : describeStuck(shown, files.get(shown.node!)!, plan);
   const story = {
     headline:
       stuck ??
@@ -57,7 +66,7 @@ export function* explainAppEvent(
   };
   const faults = recorder.isTruncated
     ? 'The oldest calls and faults are omitted.'
-    : describeFaults(all, id, plan);
+    : describeFaults(all.map(named), id, plan);
   return [
     headline(stuck ? `${stuck}.` : formatHeadline(located(fileName), plan), faults),
     { role: 'steps', code: 'apps', story },

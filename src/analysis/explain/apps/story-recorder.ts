@@ -89,6 +89,7 @@ export class StoryRecorder implements EventSink {
       case 'clientStarted':
         return event.boot > 1;
       case 'appStarted':
+      case 'appListening':
       case 'appConnected':
         return false;
       case 'appDisconnected':

@@ -1,6 +1,7 @@
 /** Describes the events of users' programs in the terms of their code. */
 
 import type { AppCalledEvent, AppEvent, SimulationEvent } from '../../../history/event';
+import { formatAssertion } from '../../../scenario/model/app-events';
 import { durationOf, type TickLength } from '../times';
 import { CALLS_OF_FAULT } from '../../../scenario/model/interrupts';
 
@@ -42,6 +43,10 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       return `was left waiting forever for ${event.command}, which its client did not resend`;
     case 'appWaiting':
       return `had waited ${event.ms / 1000} s for a promise`;
+    case 'appListening':
+      return `listened on ${event.address}:${event.port}`;
+    case 'appFaults':
+      return `${event.phase} withFaults`;
     case 'appConnected':
       return `connected to ${event.to}`;
     case 'appDisconnected':
@@ -76,7 +81,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       const { assertion, holds, detail } = event;
       if (assertion === 'release') return `left exclusively(${event.name})`;
       const verb = holds ? (assertion === 'exclusively' ? 'entered' : 'passed') : 'violated';
-      const what = `${assertion}(${event.name})${detail === '' ? '' : `: ${detail}`}`;
+      const what = `${formatAssertion(event)}${detail === '' ? '' : `: ${detail}`}`;
       return `${assertion === 'sometimes' ? 'evaluated' : verb} ${what}`;
     }
   }

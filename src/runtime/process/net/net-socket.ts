@@ -128,7 +128,7 @@ export class Socket extends Duplex {
     if (this.#connection === undefined) {
       const advice = program.plugin
         ? 'use host.ipOf(node), a name such as n1, or localhost'
-        : 'pass $REDIS_URL to the program in env or args, and connect to that';
+        : "use a server's name, or pass $REDIS_URL to the program in env or args, and connect to that";
       refuse(`${name}:${port} is not an address in the simulation; ${advice}`);
     }
     const { localAddress: own } = this.#connection.addresses ?? {};

@@ -10,6 +10,7 @@ import { buildScenario } from '../../schema/build';
 import type { Problem, Tree } from '../../schema/core/tree';
 import { findRemainingProblems } from './error-recovery';
 import { withPreset } from './preset';
+import { listsPrograms, withHostNames } from './programs';
 import { toFileProblem } from './error-mapping';
 import { problemsOf } from '../../schema/core/zod-problems';
 import { type ScenarioDocument, scenarioSchemaWith } from '../../schema/schema';
@@ -61,8 +62,10 @@ export interface ScenarioTemplate {
  * @throws InputErrors listing every problem
  */
 export function readTree(written: TreeSource): ScenarioTemplate {
-  const source = { ...written, tree: withPreset(written.tree) };
-  const schema = scenarioSchemaWith(source.plugins);
+  const tree = withPreset(written.tree);
+  const hasPrograms = listsPrograms(tree);
+  const source = { ...written, tree: hasPrograms ? withHostNames(tree) : tree };
+  const schema = scenarioSchemaWith(source.plugins, hasPrograms);
   const read = schema.safeParse(source.tree);
   const issues = read.error?.issues ?? [];
   const problems = dropExplainedProblems([...source.problems, ...problemsOf(issues)]);

@@ -13,7 +13,8 @@ import { schedule as scheduleKeys } from '../../schema/keys/schedule';
 import type { Schedule } from '../../parts/schedule';
 import { workload as workloadKeys } from '../../schema/keys/workload';
 import { propertiesOf } from '../../model/cluster-plugins';
-import type { Scenario } from '../../model/scenario';
+import { hostNamesOf, type Scenario } from '../../model/scenario';
+import { writeAddress } from '../../schema/core/scalar-kinds';
 import { writeAction } from '../../schema/actions';
 import { writeExpectation } from '../../schema/expectations';
 import { omitUndefined } from '../../../common/omit-undefined';
@@ -38,23 +39,27 @@ export function toYaml(scenario: Scenario): string {
 export function toFileObject(scenario: Scenario): object {
   const { name, tickMicros, durationTicks, cluster: built } = scenario;
   const { network, disk, workload, faults } = scenario;
-  const ticks = (count: number) => formatDurationLiteral(count, tickMicros);
+  const inWords = (count: number) => formatDurationLiteral(count, tickMicros);
+  const ticks = Object.assign(inWords, { nameOf: hostNamesOf(scenario) });
   const written = clusterKeys.write(built, ticks) as { readonly replication?: object };
   const parameters = built.customStore?.parameters;
   return omitUndefined({
     name,
     tick: tickMicros === undefined ? 'course' : formatDurationLiteral(1, tickMicros),
     duration: ticks(durationTicks),
-    cluster: {
-      nodes: built.nodes,
-      membership: writeMembership(built.membership, ticks),
-      ...(parameters && {
-        parameters: storeParameters(storeBehind(built.customStore)).write(parameters, ticks),
-      }),
-      ...written,
-      // Write `none` explicitly, or the preset would enable repair that the scenario disables.
-      ...(built.preset && { replication: { ...NO_REPAIR, ...written.replication } }),
-    },
+    cluster:
+      built.nodes === 0
+        ? undefined
+        : {
+            nodes: built.nodes,
+            membership: writeMembership(built.membership, ticks),
+            ...(parameters && {
+              parameters: storeParameters(storeBehind(built.customStore)).write(parameters, ticks),
+            }),
+            ...written,
+            // Write `none` explicitly, or the preset would enable repair that the scenario disables.
+            ...(built.preset && { replication: { ...NO_REPAIR, ...written.replication } }),
+          },
     network: networkKeys.write(network, ticks),
     disk: diskKeys.write(disk, ticks),
     workload: workloadKeys.write(workload, ticks),
@@ -100,9 +105,15 @@ function scheduleOf(schedule: Schedule, ticks: Ticks): object {
 function stepOf(step: FaultStep, ticks: Ticks): object {
   const { ranges = [] } = step;
   const [least, most] = (['low', 'high'] as const).map((end) => {
-    const { id, announce } = step;
+    const { id, during, announce } = step;
     const one = withNumbers(step, ranges, (range) => range[end]);
-    return omitUndefined({ id, ...triggerOf(one, ticks), ...writeAction(one, ticks), announce });
+    return omitUndefined({
+      id,
+      during,
+      ...triggerOf(one, ticks),
+      ...writeAction(one, ticks),
+      announce,
+    });
   });
   return withRanges(least, most) as object;
 }
@@ -127,7 +138,7 @@ function triggerOf(step: FaultStep, ticks: Ticks): object {
   const { kind, node, member, key, messages } = step.when;
   const when = omitUndefined({
     event: kind,
-    node: node && nodeName(node),
+    node: node && writeAddress(node, ticks),
     member: member && nodeName(member),
     key,
     messages,

@@ -108,7 +108,7 @@ export function dictionary(description: string): ValueKind<Strings, Strings> {
   return {
     description,
     about: {},
-    form: { type: 'Readonly<Record<string, string>>', shape: 'table(text)' },
+    form: { type: 'Readonly<Record<string, string | number | boolean>>', shape: 'table(text)' },
     schema: withDescription(z.record(z.string(), text('A value.').schema, { error }), description),
     build: (found) => found,
     byDefault: () => undefined,

@@ -375,6 +375,16 @@ export function onOff(description: string, about: KeyOptions = {}): ValueKind<'o
   return { ...plain, write, form: { ...(form as ScalarForm), shape: 'flag' } };
 }
 
+function readAddress(found: Leaf): Located<Address> | undefined {
+  const [value, { path }] = [parseAddress(found()), found];
+  if (value !== undefined) return { path, value };
+  return found.mayNameHost && { path, value: NaN, hostName: found() };
+}
+
+export function writeAddress(address: Address, { nameOf = nodeName }: TickFormatter): string {
+  return nameOf(address);
+}
+
 /** The parsing and formatting rules that node and client addresses share. */
 const addressKind = {
   unit: 'node',
@@ -382,14 +392,11 @@ const addressKind = {
   range: 'n1 to the last node',
   json: {
     type: 'string',
-    pattern: '^([nc][0-9]+|[0-9]+:0|[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+:0)$',
+    pattern: '^([a-z][a-z0-9.-]*|[0-9]+:0|[0-9]+\\.[0-9]+\\.[0-9]+\\.[0-9]+:0)$',
   },
-  read: (found: Leaf): Located<Address> | undefined => {
-    const value = parseAddress(found());
-    return value === undefined ? undefined : { path: found.path, value };
-  },
+  read: readAddress,
   unknown: placeholderNode,
-  write: nodeName,
+  write: writeAddress,
   type: 'NodeSpec',
   shape: 'address',
 };
@@ -420,12 +427,13 @@ export function nodeOr<const W extends string>(
     allowed: `a node such as n3, or ${words.join(' or ')}`,
     json: { type: 'string' },
     read: (found) => {
-      const value = findWord(words, found()) ?? parseAddress(found());
-      return value === undefined ? undefined : { path: found.path, value };
+      const value = findWord(words, found());
+      return value === undefined ? readAddress(found) : { path: found.path, value };
     },
     unknown: placeholderNode,
     hint: (given) => nearestWord(given, words),
-    build: ({ value }) => value,
+    build: (found, { values, nodes }) =>
+      found.hostName === undefined ? found.value : values.node(found as Located<Address>, nodes),
     write: (value) => (typeof value === 'number' ? nodeName(value) : value),
     type: ['NodeSpec', ...words.map((each) => `'${each}'`)].join(' | '),
     shape: 'natural',

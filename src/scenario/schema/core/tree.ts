@@ -15,6 +15,8 @@ export interface Leaf {
    * scalar type accepts a placeholder.
    */
   readonly isStandIn?: true;
+  /** True if the file has programs, whose host names may stand wherever a node may. */
+  readonly mayNameHost?: true;
 }
 
 export function isLeaf(value: unknown): value is Leaf {

@@ -32,7 +32,11 @@ export interface KeyOptions {
 }
 
 /** Formats a number of ticks for a file, such as `15s`. */
-export type TickFormatter = (ticks: number) => string;
+export interface TickFormatter {
+  (ticks: number): string;
+  /** Returns the host name of a machine, if the scenario has programs. */
+  readonly nameOf?: (address: number) => string;
+}
 
 /**
  * The structure of a value: scalar, map or list. The code generator derives TypeScript types and

@@ -28,6 +28,8 @@ export interface Ranged<T> {
 export interface Located<T> {
   readonly path: Path;
   readonly value: T;
+  /** The name of a program's machine, which stands for an address that is not known yet. */
+  readonly hostName?: string;
 }
 
 /** Picks an integer or a real number from a range. */
@@ -229,7 +231,16 @@ export class ValueResolver {
   }
 
   /** Returns the address, and records an error if there is no such node or client. */
-  host({ path, value }: Located<Address>, hosts: Hosts): Address {
+  host({ path, value, hostName }: Located<Address>, hosts: Hosts): Address {
+    if (hostName !== undefined) {
+      const { programs = [], clients } = hosts;
+      const usable = programs.filter(({ address }) => clients.includes(address));
+      const names = usable.map(({ name }) => name);
+      const hint =
+        names.length === 0 ? ': expected a node such as n3' : this.hintOf(hostName, names);
+      if (!names.includes(hostName)) this.report(path, `cannot be ${quoteInput(hostName)}${hint}`);
+      return usable[names.indexOf(hostName)]?.address ?? NaN;
+    }
     const why = Number.isNaN(value) ? undefined : describeUnknownHost(value, hosts);
     if (why !== undefined) this.report(path, why);
     return value;

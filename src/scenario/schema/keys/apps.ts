@@ -8,13 +8,19 @@ export const app = map(
   'A program and the machines that run it.',
   { run: text('Path of a JavaScript or TypeScript program, relative to the scenario file.') },
   {
+    name: text(
+      'Makes the program a server with this host name, a disk and restarts. Copies are named `NAME-1`, `NAME-2` and so on.',
+    ),
+    client: flag(
+      'Makes the program a client, which starts once the servers listen and must finish. The run ends when all clients have.',
+    ),
     copies: count('Number of machines that run the program.', {
       min: 1,
       max: CLIENTS_MAX,
       default: 1,
     }),
     args: list(
-      "Command-line arguments. `$NAME` stands for the machine's name, `$REDIS_URL` for a load balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`. The form `${NAME}` also works.",
+      "Command-line arguments. `$NAME` stands for the machine's name, `$INDEX` for the number of the copy (from 1), `$REDIS_URL` for a load balancer in front of the nodes, `$ADDRESSES` for the nodes' addresses and `$$` for `$`. The form `${NAME}` also works.",
       text('An argument.'),
     ),
     env: dictionary('Environment variables, with the same substitutions as `args`.'),
@@ -24,7 +30,7 @@ export const app = map(
     restartAfter: duration(
       'Delay before a process that crashed, exited with a nonzero code or was terminated by `interrupt` starts again.',
       {
-        implicitDefault: 'never',
+        implicitDefault: '1s for a server, otherwise never',
       },
     ),
     allowedExitCodes: list(
@@ -41,6 +47,6 @@ export const app = map(
 );
 
 export const apps = list(
-  "Node.js programs to run. Each copy gets a client machine, numbered after the workload's clients: `c1`, `c2` and so on. Needs `preset: production`.",
+  "Node.js programs to run. Each copy gets a client machine, numbered after the workload's clients: `c1`, `c2` and so on. A `cluster` beside them needs `preset: production`.",
   app,
 );

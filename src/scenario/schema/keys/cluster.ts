@@ -59,7 +59,11 @@ const commonKeys = {
 export const CLUSTER_KEYS = ['nodes', 'membership', 'parameters', ...Object.keys(commonKeys)];
 
 /** The keys that do not depend on the available membership protocols. */
-export const cluster = map('Nodes and their settings (required).', {}, commonKeys);
+export const cluster = map(
+  'The built-in nodes and their settings. Required unless `apps` has a server or a client.',
+  {},
+  commonKeys,
+);
 
 /** Returns the complete `cluster` section, whose `membership` key accepts the given protocols. */
 export function clusterWith(protocols: Protocols, store?: AdaptedStore) {

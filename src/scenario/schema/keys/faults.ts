@@ -168,7 +168,7 @@ export const FAULTS = {
     { by },
   ),
   disk: nodeFault(
-    nodeTarget('Injects disk faults.'),
+    nodeTarget('Injects disk faults into nodes or servers.', ({ apps = [] }) => apps),
     {
       slow: duration('Extra latency of each disk operation. `0s` ends it.', {
         min: 0,
@@ -267,7 +267,7 @@ export const FAULTS = {
         { default: 'send' },
       ),
       apps: list('Match only calls from these machines.', host('A machine that runs an app.'), {
-        implicitDefault: 'all without `mustFinish`',
+        implicitDefault: 'all but clients and those with `mustFinish`',
       }),
       nodes: list('Match only calls from a plug-in on these nodes.', node('A node.'), {
         implicitDefault: 'all',

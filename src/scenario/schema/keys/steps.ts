@@ -1,6 +1,6 @@
 /** The keys of a fault step other than its action: its id and trigger options. */
 
-import { count, duration, moment, node, locatedText, text } from '../core/scalar-kinds';
+import { count, duration, moment, node, locatedText, text, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
 import { lines } from './operations';
 
@@ -10,6 +10,10 @@ export const namingKeys = {
   id: text("Unique id, which seeds the step's random choices.", {
     implicitDefault: 'action and trigger',
   }),
+  during: word(
+    "Ties the step to a client's `withFaults`. Its times count from the first call, and its fault ends before the call returns.",
+    ['faults'],
+  ),
   announce: lines,
 };
 

@@ -1,7 +1,7 @@
 /** The file syntax for selecting the nodes that a fault affects. */
 
 import * as z from 'zod';
-import { type Address, nodeName } from '../../../host/base/address';
+import type { Address } from '../../../host/base/address';
 import { RING_SIZE } from '../../../hash-table/ring/placement/course-hash';
 import { NODES_MAX, REPLICAS_MAX } from '../../parts/cluster-limits';
 import { REPLICA_RANKS, type Target } from '../../parts/target';
@@ -11,7 +11,7 @@ import { mapDefined } from '../../../common/omit-undefined';
 import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
 import type { Located, ValueResolver } from '../core/value-resolver';
 import type { KeyOptions, ValueKind } from '../core/value-kind';
-import { count, flag, node, nodeOr, text, word } from '../core/scalar-kinds';
+import { count, flag, node, nodeOr, text, word, writeAddress } from '../core/scalar-kinds';
 import { list as listOf } from '../core/container-kinds';
 
 const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
@@ -19,7 +19,10 @@ const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
 /** The mutually exclusive selector keys. */
 const SELECTORS = {
   nodes: withDescription(nodes, 'Selects specific nodes.'),
-  random: count('Selects this many live nodes at random.', { min: 1, max: NODES_MAX }).schema,
+  random: count('Selects this many live nodes at random, or servers if there is no `cluster`.', {
+    min: 1,
+    max: NODES_MAX,
+  }).schema,
   replica: word('Selects one live replica of the key given in `of`.', REPLICA_RANKS).schema,
   replicas: count('Selects this many random replicas of the key given in `of`.', {
     min: 1,
@@ -75,7 +78,8 @@ export function target(
     schema: withDescription(schema, description, about.implicitDefault),
     build: buildTarget,
     byDefault: () => undefined,
-    write: (built) => ('nodes' in built ? { nodes: built.nodes.map(nodeName) } : built),
+    write: (built, inWords) =>
+      'nodes' in built ? { nodes: built.nodes.map((each) => writeAddress(each, inWords)) } : built,
   };
 }
 
@@ -112,8 +116,8 @@ export function groups(description: string): ValueKind<readonly ParsedTarget[], 
 function listedNodes(document: ParsedTarget): readonly Located<Address>[] {
   if (Array.isArray(document)) return document;
   if (!('path' in document)) return mapDefined(document.nodes, listedNodes) ?? [];
-  const { path, value } = document;
-  return typeof value === 'number' ? [{ path, value }] : [];
+  const { value } = document;
+  return typeof value === 'number' ? [{ ...document, value }] : [];
 }
 
 function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path): Target {
@@ -128,7 +132,7 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   const key = keyOf(of, replica !== undefined || replicas !== undefined, values, path);
   requireStore(document, setting, path);
   if (document.nodes !== undefined) return { nodes: named };
-  if (random !== undefined) return { random: values.count(random, nodes) };
+  if (random !== undefined) return { random: values.count(random, nodes || undefined) };
   if (replica !== undefined) return { replica, of: key };
   if (replicas !== undefined) return { replicas: values.count(replicas, nodes), of: key };
   if (noReplicaOf !== undefined) return { noReplicaOf };
@@ -168,12 +172,13 @@ function rejectOverlap(
   groups: readonly (readonly Located<Address>[])[],
   { values }: BuildContext,
 ): void {
-  const taken = new Map<Address, { readonly group: number; readonly path: Path }>();
+  const taken = new Map<string, { readonly group: number; readonly path: Path }>();
   for (const [group, named] of groups.entries()) {
-    for (const { path, value } of named) {
-      const first = taken.get(value) ?? { group, path };
-      if (first.group !== group) values.report(path, `n${value} is in two groups`, first.path);
-      taken.set(value, first);
+    for (const { path, value, hostName } of named) {
+      const name = hostName ?? `n${value}`;
+      const first = taken.get(name) ?? { group, path };
+      if (first.group !== group) values.report(path, `${name} is in two groups`, first.path);
+      taken.set(name, first);
     }
   }
 }

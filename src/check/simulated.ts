@@ -1,9 +1,12 @@
 /** `ringsim/check` as simulated programs see it. */
 
-import type * as Check from '../../check';
-import type { SourceSite } from '../process-types';
-import type { Assertion } from '../services';
-import { link } from './link';
+import type * as Check from '.';
+import { APPS_EPOCH_MS, type SourceSite } from '../runtime/process-types';
+import type { Assertion } from '../runtime/services';
+import { link } from '../runtime/modules/link';
+import { createRecorder } from './recorder';
+
+export { eventually } from './eventually';
 
 export const always: typeof Check.always = (condition: unknown, name) => {
   report({ assertion: 'always', name, holds: isTrue('always', condition) });
@@ -28,6 +31,41 @@ export const exclusively: typeof Check.exclusively = async (name, work) => {
   } finally {
     report({ assertion: 'release', name }, site);
   }
+};
+
+export const withFaults: typeof Check.withFaults = async (work) => {
+  const site = link.site();
+  if (typeof work !== 'function') link.unsupported('withFaults(work) needs a function');
+  await changeFaults('entered', site);
+  try {
+    return await work();
+  } finally {
+    await changeFaults('left', site);
+  }
+};
+
+function changeFaults(phase: 'entered' | 'left', site: SourceSite | undefined): Promise<void> {
+  const release = link.keepAlive();
+  return new Promise((resolve) => {
+    const done = link.asTurn(() => {
+      release();
+      resolve();
+    });
+    link.callHost(() => {
+      link.services.faults(phase, site, done);
+    });
+  });
+}
+
+export const linearizable: typeof Check.linearizable = (model) => {
+  const site = link.site();
+  return createRecorder(
+    model,
+    () => Date.now() - APPS_EPOCH_MS,
+    ({ verdict, detail }) => {
+      report({ assertion: 'linearizable', name: '', holds: verdict !== 'fail', detail }, site);
+    },
+  );
 };
 
 /** Rejects the mistakes that would make an assertion hold every time. */

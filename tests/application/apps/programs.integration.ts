@@ -1,0 +1,156 @@
+/** Servers, clients, and the faults that a client allows. */
+
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { cluster } from '../../../src';
+import { runAsWritten } from '../../../src/application/run-scenario';
+import { replayScenario } from '../../../src/history/replay-scenario';
+import { toYaml } from '../../../src/scenario/formats/yaml/write';
+import { ENV, IOREDIS, outputOf, verdictOf } from '../../support/app-runs';
+import { client, runPrograms, server } from '../../support/programs';
+
+const WRITE_AND_READ = `await call('store', 'a');
+await withFaults(() => sleep(3000));
+console.log(JSON.stringify(await call('store')));`;
+
+test('copies have host names and indexes, and the run ends with the client', () => {
+  const source = `import http from 'node:http'; import os from 'node:os';
+setInterval(() => {}, 10);
+await new Promise((resolve) => setTimeout(resolve, 100 * process.argv[2]));
+http.createServer((_, response) => response.end(os.hostname() + ' ' + process.argv[2])).listen(80);`;
+  const run = runPrograms([
+    server(source, { copies: 2, args: ['$INDEX'] }),
+    client(`assert.equal(await call('store-2'), 'store-2 2'); console.log(await call('store-1'));`),
+  ]);
+  expect(outputOf(run)).toEqual(['store-1 1']);
+  expect(verdictOf(run)).toMatch(/^pass/);
+  expect(run.record().counts.ticks).toBeLessThan(300);
+});
+
+test("a server reads the project's files", () => {
+  const reader = server(`import fs from 'node:fs';
+console.log(fs.readFileSync(import.meta.dirname + '/config.txt', 'utf8'));`);
+  writeFileSync(join(dirname(reader.run), 'config.txt'), 'hello');
+  expect(outputOf(runPrograms([reader], { duration: '1s' }))).toEqual(['hello']);
+});
+
+test.each([
+  [{ crash: 'store' }, '"a"'],
+  [{ crash: 'random' }, '"a"'],
+  [{ crash: { nodes: 'store', unsynced: 'lost' } }, '""'],
+  [{ crash: { nodes: 'store', wipe: true, restartAfter: '1min' } }, '""'],
+  [{ leave: 'store' }, '"a"'],
+])('a server is up again after %j', (fault, value) => {
+  const faults = [{ at: '1s', during: 'faults', ...fault }];
+  const run = runPrograms([server(), client(WRITE_AND_READ)], { faults });
+  expect(run.events.where({ kind: 'appStarted', node: 'c1' })).toHaveLength(2);
+  expect(outputOf(run)).toEqual([value]);
+  expect(run.record().counts.ticks).toBeLessThan(3100);
+});
+
+test("a step's restartAfter overrides the server's", () => {
+  const faults = [{ at: '1s', crash: { nodes: 'store', restartAfter: '1500ms' } }];
+  const run = runPrograms([server(), client(WRITE_AND_READ)], { faults });
+  expect(run.events.where({ kind: 'appStarted', node: 'c1' }).map(({ time }) => time)).toEqual([
+    0, 2500,
+  ]);
+});
+
+test.each([
+  { partition: { groups: ['store', 'client'] } },
+  { link: { to: 'store', hold: true } },
+  { pause: 'store' },
+  { interrupt: { with: 'crash', call: 'write', apps: ['store'], restartAfter: '1min' } },
+  { pause: { nodes: 'store', for: '1min' } },
+  { disk: { nodes: 'store', full: true } },
+  { disk: { nodes: 'store', fails: ['write'] } },
+])('%j lasts exactly as long as withFaults, also in a replay', (fault) => {
+  const source = `await sleep(2000);
+const put = () => call('store', 'new').catch(() => 'failed');
+console.log(await put(), await withFaults(put), await put());`;
+  const faults = [
+    { at: '0s', during: 'faults', ...fault },
+    { at: '1s', during: 'faults', crash: 'store', id: 'late' },
+  ];
+  const run = runPrograms([server(), client(`${source} await sleep(2000);`)], { faults });
+  expect(outputOf(run)).toEqual(['new failed new']);
+  expect(run.idleSteps.map(({ id }) => id)).toContain('late');
+  const replay = runAsWritten(replayScenario(run.record()));
+  expect(replay.record().fingerprint).toBe(run.record().fingerprint);
+});
+
+test('an interrupt that has not hit is disarmed', () => {
+  const faults = [{ at: '0s', during: 'faults', interrupt: { with: 'crash', call: 'write' } }];
+  const source = `await withFaults(() => call('store')); console.log(await call('store', 'a'));`;
+  expect(outputOf(runPrograms([server(), client(source)], { faults }))).toEqual(['a']);
+});
+
+test('withFaults waits for a slow sync, and for the other clients', () => {
+  const source = `await call('store', 'a');
+await withFaults(() => process.argv[2] === '1' ? call('store/sync').catch(() => {}) : sleep(1000));
+console.log('left');`;
+  const faults = [{ at: '0s', during: 'faults', disk: { nodes: 'store', slowSync: '5s' } }];
+  const run = runPrograms([server(), client(source, { copies: 2, args: ['$INDEX'] })], { faults });
+  expect(outputOf(run)).toEqual(['synced undefined', 'left', 'left']);
+});
+
+test('a server can use the built-in store', () => {
+  const source = `${IOREDIS} import http from 'node:http';
+http.createServer(async (_, response) => response.end(String(await redis.incr('n')))).listen(80);`;
+  const apps = [server(source, { env: ENV }), client(`assert.equal(await call('store'), '1');`)];
+  const run = runPrograms(apps, { nodes: 3, preset: 'production' });
+  expect(verdictOf(run)).toMatch(/^pass/);
+  expect(run.record().counts.ticks).toBeLessThan(5000);
+});
+
+test.each([
+  ['setInterval(() => {}, 1000)', /^fail: client did not finish/],
+  ['await withFaults(() => { throw new Error("no") })', /^fail: client threw "Error: no"/],
+  ['await eventually(() => assert.equal(1, 2), "2s")', /^fail: .*1 == 2" at 2\.\d+ s \(app.mjs:5/],
+  ['await eventually(() => new Promise(() => {}), 50)', /^fail: .*did not finish within 50 ms/],
+  ['await eventually(() => false)', /^fail: .*it must throw to fail/],
+])('the client %s fails', (source, verdict) => {
+  expect(verdictOf(runPrograms([server(), client(source)], { duration: '5s' }))).toMatch(verdict);
+});
+
+test('linearizable finds a lost write, but allows one whose outcome is unknown', () => {
+  const run = (write: string) => {
+    const source = `const record = linearizable();
+await record({ key: 'k', value: 'a' }, () => ${write});
+await withFaults(() => sleep(100));
+await record({ key: 'k' }, async () => (await call('store')) || undefined);`;
+    const faults = [{ at: '0s', during: 'faults', crash: { nodes: 'store', unsynced: 'lost' } }];
+    return verdictOf(runPrograms([server(), client(source)], { faults }));
+  };
+  expect(run("call('store', 'a')")).toMatch(
+    /^fail: client violated linearizable .*app.mjs:5.*No order/,
+  );
+  expect(run("call('store', 'a').then(() => Promise.reject())")).toMatch(/^pass/);
+});
+
+test('a scenario is written with its names, and without a cluster', () => {
+  const faults = [{ at: '1s', during: 'faults', partition: { groups: ['store-2', 'client'] } }];
+  const yaml = toYaml(cluster({ apps: [server(undefined, { copies: 2 }), client('')], faults }));
+  expect(yaml).toMatch(/during: faults.*store-2.*client/s);
+  expect(yaml).not.toContain('cluster:');
+});
+
+test.each([
+  [{ faults: [{ at: '1s', crash: 'stor' }] }, {}, 'cannot be "stor", did you mean store?'],
+  [{ faults: [{ at: '1s', crash: 'n1' }] }, {}, 'cannot be n1: expected store or client'],
+  [{ expect: ['viewsAgree' as const] }, {}, 'viewsAgree needs a `cluster`'],
+  [{}, { env: ENV }, '$REDIS_URL needs a `cluster`'],
+  [{}, { name: 'client' }, 'two machines are named client'],
+  [{}, { name: 'n1' }, 'n1 is reserved'],
+  [{}, { name: 'My_Store' }, 'must be a host name'],
+])('%j with a server that has %j is rejected', (more, own, message) => {
+  expect(() => cluster({ ...more, apps: [server(undefined, own), client('')] })).toThrow(message);
+});
+
+test('`during` and withFaults need a client, and calls of withFaults cannot overlap', () => {
+  const faults = [{ at: '1s', during: 'faults', crash: 'store' }];
+  expect(() => cluster({ apps: [server()], faults })).toThrow('needs an app with `client: true`');
+  const nested = client('await withFaults(() => withFaults(() => {}))');
+  expect(() => runPrograms([nested])).toThrow('withFaults is already running');
+  expect(() => runPrograms([{ run: nested.run, name: 'a' }])).toThrow('withFaults needs an app');
+});
