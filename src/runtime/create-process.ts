@@ -9,6 +9,7 @@ import { findBuiltIns, SHARED } from './built-ins';
 import type { ProcessHost, VirtualProcess } from './process-host';
 import type { CompiledProgram } from './process-types';
 import type { Realm, Runtime } from './realm';
+import { SLOPPY_PROLOGUE } from './sloppy-mode';
 import { SharedObjects } from './shared-objects';
 
 /** These become parameters, which are much faster to read than the properties of a `with` object. */
@@ -101,7 +102,7 @@ function scriptOf(code: string, name: string): Script {
   script ??= new Function(
     '$hidden',
     '$global',
-    `with ($hidden) with ($global) return function (${name}, ${PARAMETERS.join()}) {"use strict"; ${code}\n}`,
+    `with ($hidden) with ($global) return function (${name}, ${PARAMETERS.join()}) {${code.startsWith(SLOPPY_PROLOGUE) ? '' : '"use strict";'} ${code}\n}`,
   ) as Script;
   // Keeps the map in order of last use.
   scripts.delete(code);

@@ -18,11 +18,12 @@ export function formatSite(site: SourceSite | undefined): string {
 /** The path of the file that takes the place of each module. */
 export type Replacements = Readonly<Record<string, string>>;
 
-export const REPLACE_ADVICE =
-  'To use a file of your own instead of a module, list it under `replace` in the app.';
-
-export const PLUGIN_REPLACE_ADVICE =
-  'To use a file of your own instead of a module, add `// @ringsim-replace MODULE ./FILE` to the plug-in.';
+export function replaceAdvice(module: string, isPlugin: boolean): string {
+  const how = isPlugin
+    ? `add \`// @ringsim-replace ${module} ./FILE\` to the plug-in`
+    : 'list it under `replace` in the app';
+  return `To use a file of your own instead of ${module}, ${how}.`;
+}
 
 /** Wall clocks start at this Unix time (2026-01-01) for apps, and for `Date` in plug-ins. */
 export const APPS_EPOCH_MS = 1_767_225_600_000;

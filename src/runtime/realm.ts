@@ -8,6 +8,10 @@ import type { SharedObjects } from './shared-objects';
 export const PROGRAM_URL = 'ringsim-program';
 /** Starts a comment in that code which names the package of the lines that follow. */
 export const PACKAGE_MARKER = '//!ringsim-package:';
+/** The symbol under which a boot's global object has the files that it can load by computed names. */
+export const NAMED_FILES = 'ringsim.files';
+/** What `require` may add to a path. */
+export const MODULE_SUFFIXES = ['', '.js', '.json', '.ts', '/index.js', '/index.json', '/index.ts'];
 
 /** What the runtime receives from outside, as the variable `$realm`. */
 export interface Realm {
@@ -31,7 +35,7 @@ export interface Realm {
   readonly SharedObjects: typeof SharedObjects;
   /** Watches `sharedObjects`. */
   readonly builtIns: SharedObjects;
-  /** Runs a function body in strict mode, with the process's globals and one more variable. */
+  /** Runs a function body with the process's globals and one more variable. See `SLOPPY_PROLOGUE`. */
   evaluate(code: string, name: string, value: unknown): unknown;
 }
 
@@ -75,7 +79,13 @@ export interface Probes {
   /** Gives a function that was renamed its original name, and returns it. */
   readonly named: (target: object, name: string) => object;
   readonly require: (name: string) => unknown;
-  readonly import: (name: string) => unknown;
+  readonly import: (name: string, file?: string) => unknown;
+  /** Returns the `require` of a file, for computed names. */
+  readonly requireFrom: (file: string) => (name: string) => unknown;
+  /** Returns a function that loads one of the files that a partly computed path can name. */
+  readonly glob: (files: Record<string, () => unknown>) => (name: string) => unknown;
+  /** Gives the process the variables that sloppy code assigns without declaring them. */
+  readonly declareGlobals: (names: readonly string[]) => void;
   /** These replace a `require` or `import()` of a computed path whose directory does not exist. */
   readonly absent: Record<'require' | 'import', (name: string) => unknown>;
   /** Without `esModuleInterop`, TypeScript can call the namespace of a module that is a function. */

@@ -3,11 +3,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { resolve } from 'node:path';
+import { TYPESCRIPT } from '../../runtime/compiler/external-imports';
 import type { Loader } from '../definition/plugin-module';
 import { importGraphOf, PACKAGE_FILE } from './compile-module';
 import { type ModuleSyntax, syntaxOf } from './module-syntax';
-
-export const TYPESCRIPT = /\.[cm]?tsx?$/i;
 
 export interface LoaderChoice {
   /** If so, Node.js must not execute the module, whose imports may write files or open sockets. */

@@ -12,9 +12,10 @@ import { asyncDefinition } from './async-module';
 import { evaluateModule, type ModuleFactory, type ModuleObject } from './compiled-module';
 import { isAsync } from '../definition/async-definition';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../definition/plugin-module';
+import { TYPESCRIPT } from '../../runtime/compiler/external-imports';
 import { forbidInRuns } from '../../simulation/leak-guard';
 import { compileAsyncPlugin } from './async-plugin';
-import { chooseLoader, TYPESCRIPT } from './choose-loader';
+import { chooseLoader } from './choose-loader';
 import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from '../../common/system-error';
 

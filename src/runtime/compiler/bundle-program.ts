@@ -1,32 +1,44 @@
 /** Resolves a program's imports, and bundles it as one ES module. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { builtinModules, createRequire, isBuiltin } from 'node:module';
+import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
-import { PLUGIN_REPLACE_ADVICE } from '../process-types';
+import { replaceAdvice } from '../process-types';
 import { buildInMemory } from './esbuild';
+import { TYPESCRIPT } from './external-imports';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
+import { isSloppy } from './sloppy-modules';
+import { hasDeclarations } from './typescript';
+
+/** With this suffix, the entry file's path names a module that runs first, if `texts` has one. */
+export const PRELUDE = '?prelude';
 
 /** esbuild bundles every file that a computed path could name, and fails if there is no directory. */
 const ABSENT_DIRECTORY = /^Could not resolve (require|import)\(/;
 
-/** @param replacements the absolute path of the file that replaces each module */
+/**
+ * @param replacements the absolute path of the file that replaces each module
+ * @param given what to read in place of some files
+ */
 export function bundleProgram(
   entry: string,
   base: string,
   replacements: Record<string, string>,
   isPlugin: boolean,
+  given: Record<string, string> = {},
 ) {
-  const build = (missing: string[], texts = {}) =>
+  const build = (missing: string[], texts = given) =>
     buildInMemory(
       {
-        ...bundleOptions(entry, base, isPlugin),
-        alias: aliasesFor(replacements),
+        ...bundleOptions(entry, base, isPlugin, entry + PRELUDE in given),
+        alias: Object.fromEntries(
+          SIMULATED_MODULES.map((name) => [`ringsim/${name}`, simulatedModulePath(name)]),
+        ),
         external: ['ringsim:process', '*.node', ...(isPlugin ? ['ringsim'] : []), ...missing],
       },
-      texts,
+      { texts, modules: withBothSpellings(replacements) },
     );
   try {
     return build([]);
@@ -36,22 +48,21 @@ export function bundleProgram(
     const absent = errors.filter(({ text }) => ABSENT_DIRECTORY.test(text));
     const fatal = errors.filter((each) => !absent.includes(each) && !missingAtRunTime(each)[0]);
     if (errors.length > 0 && fatal.length === 0)
-      return build(errors.flatMap(missingAtRunTime), withFailingImports(absent));
+      return build(errors.flatMap(missingAtRunTime), withFailingImports(absent, given));
     errors.splice(0, Infinity, ...fatal);
     for (const each of errors) {
-      if (
-        /^Could not resolve "[^.]/.test(each.text) ||
-        each.location?.file.includes('node_modules')
-      )
-        each.text += isPlugin
-          ? `. ${PLUGIN_REPLACE_ADVICE}`
-          : '; to use a file of your own instead of a module, list it under `replace`';
+      const [, name] =
+        /^Could not resolve "([^./][^"]*)"/.exec(each.text) ??
+        /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(each.location?.file ?? '') ??
+        [];
+      if (name !== undefined && !/^ringsim\b/.test(name))
+        each.text += `. ${replaceAdvice(name, isPlugin)}`;
     }
     throw error;
   }
 }
 
-/** Returns the module that a `require` or `import()` cannot find, if that is the error. */
+/** Returns the module that an error is about, if only running the code shows whether it matters. */
 function missingAtRunTime({ text, location }: Message): string[] {
   if (location === null) return [];
   const before = Buffer.from(location.lineText).toString('utf8', 0, location.column);
@@ -61,13 +72,14 @@ function missingAtRunTime({ text, location }: Message): string[] {
   if (other !== undefined && isComputed) return [resolve(other)];
   const name = /^Could not resolve "([^"]+)"$/.exec(text)?.[1];
   if (name === undefined) return [];
-  if (/\b(from|import)\s*$/.test(before)) return [];
+  const mayBeTypes = TYPESCRIPT.test(location.file) && hasDeclarations(name, location.file);
+  if ((mayBeTypes ? /\bimport\s*$/ : /\b(from|import)\s*$/).test(before)) return [];
   return [name.startsWith('.') ? resolve(dirname(location.file), name) : name];
 }
 
 /** Returns the text of each file that has such errors, with calls that fail at run time instead. */
-function withFailingImports(errors: readonly Message[]): Record<string, string> {
-  const texts: Record<string, string> = {};
+function withFailingImports(errors: readonly Message[], given: Record<string, string>) {
+  const texts = { ...given };
   // Errors are in order of position, and an edit moves only what follows it.
   for (const { location } of errors.toReversed()) {
     const file = resolve(location!.file);
@@ -86,18 +98,13 @@ function withFailingImports(errors: readonly Message[]): Record<string, string> 
   return texts;
 }
 
-function aliasesFor(replacements: Record<string, string>): Record<string, string> {
-  const aliases: Record<string, string> = {};
-  // An alias also applies to subpaths, but `fs` and `fs/promises` are different modules.
-  const subpaths = builtinModules.filter((name) => name.includes('/'));
-  const unchanged = subpaths.map((name) => [name, name] as const);
-  for (const [specifier, target] of [...unchanged, ...Object.entries(replacements)]) {
+function withBothSpellings(replacements: Record<string, string>): Record<string, string> {
+  const modules = { ...replacements };
+  for (const [specifier, target] of Object.entries(replacements)) {
     const name = specifier.replace(/^node:/, '');
-    aliases[specifier] = target;
-    if (isBuiltin(name)) aliases[name] = aliases[`node:${name}`] = target;
+    if (isBuiltin(name)) modules[name] = modules[`node:${name}`] = target;
   }
-  for (const name of SIMULATED_MODULES) aliases[`ringsim/${name}`] = simulatedModulePath(name);
-  return aliases;
+  return modules;
 }
 
 /** Returns the names of the packages that any of the files could import. */
@@ -112,18 +119,40 @@ export function installedPackages(files: readonly string[]): string[] {
   return [...directories].flatMap(namesIn);
 }
 
-function bundleOptions(entry: string, base: string, isPlugin: boolean): BuildOptions {
+function isCommonJs(source: string): boolean {
+  // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
+  const { parse } = require('acorn') as typeof import('acorn');
+  try {
+    return Boolean(parse(source, { ecmaVersion: 'latest', sourceType: 'commonjs' }));
+  } catch {
+    return false;
+  }
+}
+
+function bundleOptions(
+  entry: string,
+  base: string,
+  isPlugin: boolean,
+  hasPrelude: boolean,
+): BuildOptions {
+  const source = readFileSync(entry, 'utf8');
   const file = JSON.stringify(`./${basename(entry)}`);
   // Importing CommonJS would define a getter for each member, on every boot.
-  const exported = /\bexport\b/.test(readFileSync(entry, 'utf8'))
+  const exported = /\bexport\b/.test(source)
     ? `import * as all from ${file}; $sim.exported(all)`
     : `$sim.exported(require(${file}))`;
-  const start = isPlugin ? exported : `import ${file}`;
+  // The bundler would take an imported file that exports nothing for an ES module, which is strict.
+  const start = isPlugin
+    ? exported
+    : isSloppy(entry, source) && isCommonJs(source)
+      ? `require(${file})`
+      : `import ${file}`;
+  const prelude = hasPrelude ? `import ${JSON.stringify(`./${basename(entry)}${PRELUDE}`)};` : '';
   return {
     // Importing the entry file keeps its exports out of the bundle. The bundler renames any
     // variable that has the name of a global in use, which reserves names for the instrumentation.
     stdin: {
-      contents: `${start}; () => [${RESERVED_NAMES}]`,
+      contents: `${prelude}${start}; () => [${RESERVED_NAMES}]`,
       resolveDir: dirname(entry),
     },
     absWorkingDir: process.cwd(),

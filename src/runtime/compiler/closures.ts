@@ -5,6 +5,7 @@
 
 import type { AnyNode } from 'acorn';
 import { changesUnseen, targetsOf } from '../changed-objects';
+import { SLOPPY_THIS } from '../sloppy-mode';
 import type { Editor } from './editor';
 
 /** The names that some code mentions, each with whether the code assigns to it. */
@@ -97,7 +98,7 @@ export class Closures {
     let calls = '';
     for (const [name, isAssigned] of captures) {
       if (declared.has(name))
-        calls += `(() => ${name}${isAssigned ? `, ($at) => ${name} = $at` : ''})`;
+        calls += `(() => ${name === 'this' ? SLOPPY_THIS : name}${isAssigned ? `, ($at) => ${name} = $at` : ''})`;
       else if (outer) note(outer.captures, name, isAssigned);
     }
     for (const [name, isAssigned] of uses)

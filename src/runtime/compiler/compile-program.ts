@@ -10,15 +10,20 @@ import {
   type Replacements,
   type SourceSite,
 } from '../process-types';
-import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
+import { NAMED_FILES, PACKAGE_MARKER, PROGRAM_URL } from '../realm';
+import { SLOPPY_PROLOGUE } from '../sloppy-mode';
 import { InputError } from '../../common/input-error';
 import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
-import { bundleProgram, installedPackages } from './bundle-program';
+import { bundleProgram, installedPackages, PRELUDE } from './bundle-program';
 import { cached, sha256 } from './disk-cache';
+import { TYPESCRIPT } from './external-imports';
 import { instrument, type Origin } from './instrument';
+import { accepted, COMPUTED_LOAD, namedIn } from './named-files';
 import { projectFiles } from './project-files';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
+import { isSloppy } from './sloppy-modules';
+import { compilesToCommonJs, nearest, withDecoratorMetadata } from './typescript';
 
 /** Matches `fetch` unless it is a method, a key or a string. The bundler renames local ones. */
 const GLOBAL_FETCH = /\b(globalThis|global|self)\.fetch\b|(?<![\w$.'"])fetch\b(?!:|\([^()]*\) \{)/;
@@ -41,6 +46,7 @@ interface SourceMap {
 
 interface Compilation {
   readonly program: CompiledProgram;
+  readonly inputs: readonly string[];
   readonly version: string;
 }
 
@@ -72,10 +78,13 @@ export function compileProgram(
   let known = compilations.get(key);
   try {
     // Only the bundler knows what resolution depends on: links, `exports`, tsconfig.json and more.
-    const built = bundleProgram(entry, base, replacements, isPlugin);
-    const version = versionOf(built);
-    if (known?.version !== version)
-      known = { version, program: compile(built, entry, base, replacements, isPlugin) };
+    const bundle = (texts = {}) => bundleProgram(entry, base, replacements, isPlugin, texts);
+    const first = bundle();
+    if (known?.version !== versionOf(first, known?.inputs ?? [])) {
+      const { built, inputs } = completed(first, bundle, entry, base, isPlugin);
+      const program = compile(built, entry, base, replacements, isPlugin);
+      known = { program, inputs, version: versionOf(first, inputs) };
+    }
   } catch (error) {
     throw compilerErrors(error, path, '');
   }
@@ -97,11 +106,66 @@ function findEntry(path: string, baseDirectory: string): string {
 }
 
 /** The bundle lacks comments and types, which reports quote and the digest covers. */
-function versionOf({ outputFiles, metafile }: Built): string {
-  const stats = Object.keys(metafile.inputs).map((file) =>
-    statSync(file, { throwIfNoEntry: false }),
-  );
+function versionOf({ outputFiles }: Built, inputs: readonly string[]): string {
+  const stats = inputs.map((file) => statSync(file, { throwIfNoEntry: false }));
   return sha256(outputFiles[1]!.text + stats.map((stat) => [stat?.mtimeMs, stat?.size]).join());
+}
+
+function filesOf({ inputs }: Metafile): string[] {
+  return Object.keys(inputs)
+    .map((input) => resolve(input))
+    .filter((file) => existsSync(file));
+}
+
+/** Adds what the bundler cannot find by itself: files with computed names, and decorator metadata. */
+function completed(
+  first: Built,
+  bundle: (texts: object) => Built,
+  entry: string,
+  base: string,
+  isPlugin: boolean,
+) {
+  const isUsers = (file: string) => packageOf(file, entry) === '' && !isOwn(file);
+  const lines = first.outputFiles[1]!.text.split('\n');
+  const loaders = bundledFiles(lines, first.metafile).flatMap((file, i) =>
+    file && COMPUTED_LOAD.test(lines[i]!) ? file : [],
+  );
+  const sources = loaders.length > 0 ? filesOf(first.metafile).filter(isUsers) : [];
+  const named = new Set(
+    sources.flatMap((file) =>
+      file.endsWith('.json') ? [] : namedIn(file, base, loaders.some(isUsers)),
+    ),
+  );
+  const prelude = (files: string[]) => {
+    const table = files.map(
+      (file) =>
+        `${JSON.stringify(displayPath(base, file))}: () => require(${JSON.stringify(file)})`,
+    );
+    const text = `globalThis[Symbol.for('${NAMED_FILES}')] = { ${table.join()} }`;
+    return files.length > 0 ? { [entry + PRELUDE]: text } : {};
+  };
+  let built = first;
+  const canRun = (files: string[]) => {
+    try {
+      const { metafile } = bundle(prelude(files));
+      const misplaced = isPlugin ? ['ringsim/check', 'ringsim/client'] : ['ringsim'];
+      return misplaced.every((name) => importersOf(name, metafile).length === 0);
+    } catch {
+      return false;
+    }
+  };
+  const texts = prelude(
+    accepted(
+      [...named].filter((file) => file !== entry && !file.endsWith(sep)),
+      canRun,
+    ),
+  );
+  if (entry + PRELUDE in texts) built = bundle(texts);
+  const typed = filesOf(built.metafile).filter((file) => TYPESCRIPT.test(file) && isUsers(file));
+  const emitted = withDecoratorMetadata(typed, built.outputFiles[1]!.text);
+  if (Object.keys(emitted).length > 0) built = bundle({ ...texts, ...emitted });
+  const settings = ['tsconfig.json', 'package.json'].flatMap((name) => nearest(name, entry) ?? []);
+  return { built, inputs: [...filesOf(built.metafile), ...named, ...settings] };
 }
 
 function compile(
@@ -132,10 +196,18 @@ function compile(
     owners[i] === owners[i - 1] ? `${line}\n` : marker(packageOf(owners[i]!, entry)),
   );
   const libraries = isPlugin ? librariesIn(metafile, entry) : [];
+  const files = filesOf(metafile);
+  const dialects: Bundle['dialects'] = {};
+  for (const file of files.filter((each) => !isOwn(each)))
+    dialects[file] = compilesToCommonJs(file)
+      ? 'commonjs'
+      : isSloppy(file, readFileSync(file, 'utf8'))
+        ? 'sloppy'
+        : undefined;
   const { code, sites, assertions, libraryBytes } = cached(lower, {
     text: marked.join('') + marker(''),
     sources: userSources(map, entry, base, isPlugin),
-    ...{ map, owners, entry, base, checking, libraries, isPlugin },
+    ...{ map, owners, entry, base, checking, libraries, dialects, isPlugin },
   });
   const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
     imports.map(({ path }) => path),
@@ -144,9 +216,6 @@ function compile(
   const importsTcp =
     imported.some((name) => /^(node:)?(net|http)$/.test(name)) || GLOBAL_FETCH.test(bundle);
   const missing = imported.filter((name) => !isBuiltin(name));
-  const files = Object.keys(metafile.inputs)
-    .map((input) => resolve(input))
-    .filter((file) => existsSync(file));
   const installed = installedPackages(files.filter((file) => !isOwn(file)));
   const externals = JSON.stringify({ builtIn: builtinModules, missing, installed });
   const digests = files.filter((file) => !isOwn(file)).map((file) => sha256(readFileSync(file)));
@@ -159,7 +228,7 @@ function compile(
   return {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
-    code: `Object.assign($sim.externals, ${externals});${code}
+    code: `${SLOPPY_PROLOGUE}Object.assign($sim.externals, ${externals});${code}
 var { __async, __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
 return $main; //# sourceURL=${PROGRAM_URL}`,
     isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
@@ -185,6 +254,7 @@ interface Bundle {
   readonly base: string;
   readonly checking: readonly string[];
   readonly libraries: readonly string[];
+  readonly dialects: Record<string, Origin['dialect']>;
   readonly isPlugin: boolean;
 }
 
@@ -269,6 +339,7 @@ function locator(bundle: Bundle, sites: SourceSite[]) {
       isEntry: owner === entry && !isPlugin,
       packageName: packageOf(owner, entry),
       isLibrary: libraries.includes(owner),
+      dialect: bundle.dialects[owner],
       hasChecks: checking.includes(owner),
     });
     const [, source = -1, row = 0, offset] = traceSegment(trace, line - 1, column) ?? [];

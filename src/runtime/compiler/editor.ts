@@ -7,5 +7,7 @@ export interface Editor {
   /** Returns the edit, whose text can still be changed. */
   insert(position: number, text: string): { text: string };
   replace(range: { start: number; end: number }, text: string): void;
+  /** Starts or ends a range of text that goes after the bundle. */
+  moveOut(position: number): void;
   wrap(start: number, end: number, open: string, close: string): () => void;
 }

@@ -14,21 +14,31 @@ export function loadEsbuild(): typeof import('esbuild') {
 
 export type Built = BuildResult<{ write: false; metafile: true }>;
 
-const BUILD_WITH_TEXTS = `const { path, options, texts } = JSON.parse(require('fs').readFileSync(0));
-  const load = ({ path }) => texts[path] && { contents: texts[path], loader: 'default' };
-  const plugins = [{ name: 'texts', setup: (build) => build.onLoad({ filter: /./ }, load) }];
-  require(path).build({ ...options, plugins }).catch((error) => error).then(({ errors, metafile, outputFiles }) =>
+/** What needs a plug-in of esbuild. Both tables have absolute paths. */
+export interface Overrides {
+  /** What to read in place of some files. */
+  readonly texts: Readonly<Record<string, string>>;
+  /** The file for each exact name. That file's own import of the name gets the original. */
+  readonly modules: Readonly<Record<string, string>>;
+}
+
+const BUILD_WITH_OVERRIDES = `const { path, options, texts, modules } = JSON.parse(require('fs').readFileSync(0));
+  const load = ({ path, suffix }) => texts[path + suffix] && { contents: texts[path + suffix], loader: 'default' };
+  const replace = ({ path, importer }) =>
+    Object.hasOwn(modules, path) && modules[path] !== importer ? { path: modules[path] } : undefined;
+  const setup = (build) => {
+    if (Object.keys(texts).length > 0) build.onLoad({ filter: /./ }, load);
+    if (Object.keys(modules).length > 0) build.onResolve({ filter: /^[^.]/ }, replace);
+  };
+  require(path).build({ ...options, plugins: [{ name: 'ringsim', setup }] }).catch((error) => error).then(({ errors, metafile, outputFiles }) =>
     console.log(JSON.stringify({ errors, metafile, outputFiles: outputFiles?.map(({ text }) => ({ text })) })));`;
 
-/**
- * Builds in memory. Only an asynchronous build can replace a file's text, so that runs in a child.
- * @param texts what to read in place of some files, by absolute path
- */
-export function buildInMemory(given: BuildOptions, texts: Record<string, string>): Built {
+/** Builds in memory. Only an asynchronous build can have overrides, so that runs in a child. */
+export function buildInMemory(given: BuildOptions, { texts, modules }: Overrides): Built {
   const options = { ...given, write: false, metafile: true } as const;
-  if (Object.keys(texts).length === 0) return loadEsbuild().buildSync(options);
-  const input = JSON.stringify({ path: require.resolve('esbuild'), options, texts });
-  const output = execFileSync(process.execPath, ['-e', BUILD_WITH_TEXTS], {
+  if (Object.keys({ ...texts, ...modules }).length === 0) return loadEsbuild().buildSync(options);
+  const input = JSON.stringify({ path: require.resolve('esbuild'), options, texts, modules });
+  const output = execFileSync(process.execPath, ['-e', BUILD_WITH_OVERRIDES], {
     input,
     maxBuffer: Infinity,
   });

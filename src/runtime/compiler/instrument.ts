@@ -9,7 +9,6 @@ import type {
   BlockStatement,
   CallExpression,
   Function as FunctionNode,
-  ImportDeclaration,
   NewExpression,
   Program,
 } from 'acorn';
@@ -17,8 +16,10 @@ import { changedObjects } from '../changed-objects';
 import { rewriteAsync } from './async-syntax';
 import { Closures } from './closures';
 import type { Editor } from './editor';
-import { FunctionNames, namingOf } from './function-names';
+import { ExternalImports } from './external-imports';
+import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
 import { awaits, childrenOf, ModuleScope } from './module-variables';
+import { SloppyModules } from './sloppy-modules';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
@@ -29,6 +30,8 @@ export interface Origin {
   readonly packageName: string;
   /** Whether a plug-in's boots may reuse the file: it is in a package, or a package imports it. */
   readonly isLibrary: boolean;
+  /** Whether it is JavaScript without `'use strict'`, or TypeScript that becomes CommonJS. */
+  readonly dialect: 'sloppy' | 'commonjs' | undefined;
   /** Whether the file imports `ringsim/check`. */
   readonly hasChecks: boolean;
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
@@ -40,11 +43,11 @@ export interface Origin {
 type Locate = (line: number, column: number) => Origin | undefined;
 
 /** What the bundler must replace `require.main` with. */
-export const REQUIRE_MAIN = '$requireMain';
+export const REQUIRE_MAIN = '$sim.require.main';
 
 /** The variables that inserted code refers to, which the program must not declare. */
-export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $load, $loop, $main, $sim, $step,
-  Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
+export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $global, $load, $loop, $main, $outer,
+  $sim, $step, Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
 
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
 const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
@@ -72,9 +75,10 @@ const CLIENT_PROBES = new Map<string, readonly [file: RegExp, probe: string]>([
 
 /**
  * The globals that are used most become local variables, which are faster to read. Outside strict
- * mode, esbuild would rename the functions that are declared in a block.
+ * mode, esbuild would rename the functions that are declared in a block. The directive has no other
+ * effect, because it does not start the final script.
  */
-const PROLOGUE = `'use strict'; const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, $frame = 0, ${REQUIRE_MAIN} = require.main;
+const PROLOGUE = `'use strict'; const { at: $at, step: $step, changing: $changing, require } = $sim, $caller = -1, $frame = 0;
 const { Promise, Buffer } = globalThis;`;
 
 /**
@@ -90,20 +94,28 @@ export function instrument(
   const { parse } = require('acorn') as typeof import('acorn');
   const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
   const libraries = libraryStatements(program, locate);
-  const rewriter = new Rewriter(code, locate, isPlugin, new Set(libraries));
+  const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
   rewriter.visit(program);
   const { hasTopLevelAwait, assertions } = rewriter;
-  const [runs, imports] = [rewriter.result(), rewriter.imports.join('\n')];
+  const { runs, moved } = rewriter.result();
+  const imports = Array.from(
+    rewriter.imports.statements.values(),
+    (list) => `var ${list.join()};`,
+  ).join('\n');
   const main = (head: string, body: string) =>
-    `${hasTopLevelAwait ? 'async ' : ''}function $main() {\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
+    `${hasTopLevelAwait ? 'async ' : ''}function $main() {'use strict';\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
   const libraryBytes = libraries.reduce((sum, { start, end }) => sum + end - start, 0);
   if (libraryBytes === 0)
-    return { script: `${PROLOGUE}\n${main(imports, runs.join(''))}`, assertions, libraryBytes };
+    return {
+      script: `${PROLOGUE}\n${main(imports, runs.join(''))}${moved}`,
+      assertions,
+      libraryBytes,
+    };
   // The user's code is nested in the scope of the libraries, so that it can run again without them.
   const own = runs.map((run, i) => (i % 2 === 0 ? '$load();' : run)).join('');
   const loads = runs.map((run, i) => (i % 2 === 0 ? run : '\nyield;')).join('');
-  const generator = `function* ($load) { yield ${main('', own)};\n${imports}\n${loads}\n}`;
-  const script = `${PROLOGUE}\nfunction $main() { const { Proxy } = $sim.libraries; return $sim.libraries.run(${generator}) }`;
+  const generator = `function* ($load) {'use strict'; yield ${main('', own)};\n${imports}\n${loads}\n}`;
+  const script = `${PROLOGUE}\nvar { Proxy } = $sim.libraries; function $main() { return $sim.libraries.run(${generator}) }${moved}`;
   return { script, assertions, libraryBytes };
 }
 
@@ -116,37 +128,52 @@ function libraryStatements({ body }: Program, locate: Locate): AnyNode[] {
 }
 
 class Rewriter implements Editor {
-  readonly imports: string[] = [];
+  readonly imports = new ExternalImports(this);
   readonly assertions: number[] = [];
   hasTopLevelAwait = false;
   private readonly functions: FunctionNode[] = [];
   /** In a plug-in, the scope of the bundle and that of the current CommonJS module. */
   private readonly scopes: ModuleScope[] = [];
-  private readonly moduleBodies = new Set<unknown>();
+  /** The function of each module that is evaluated on demand, and whether that is CommonJS. */
+  private readonly moduleBodies = new Map<unknown, boolean>();
+  private readonly sloppy: SloppyModules;
   private readonly names = new FunctionNames(this);
   private readonly closures = new Closures(this);
   private isInLibrary = false;
   private readonly changed = new Set<AnyNode>();
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
-  private readonly edits: { start: number; end: number; text: string; endsRun?: true }[] = [];
+  private readonly edits: { start: number; end: number; text: string; ends?: 'run' | 'part' }[] =
+    [];
 
   constructor(
     private readonly code: string,
+    { body }: Program,
     private readonly locate: Locate,
     private readonly isPlugin: boolean,
     private readonly libraries: ReadonlySet<AnyNode>,
-  ) {}
+  ) {
+    this.sloppy = new SloppyModules(this, new ModuleScope(0, body).declared.add(NAME_HELPER));
+    for (const each of body) {
+      if (each.type !== 'ImportDeclaration') continue;
+      const { file = '', dialect } = this.originOf(each) ?? {};
+      this.imports.add(each, file, dialect === 'commonjs');
+    }
+  }
 
-  /** Returns the runs of top-level code, which belong to libraries and to the user in turn. */
-  result(): string[] {
+  /**
+   * Returns the runs of top-level code, which belong to libraries and to the user in turn, and the
+   * text that was moved out of them.
+   */
+  result(): { runs: string[]; moved: string } {
     const runs: string[] = [];
-    let [text, position] = ['', 0];
+    let [text, other, position] = ['', '', 0];
     for (const edit of this.edits.sort((a, b) => a.start - b.start || a.end - b.end)) {
       text += this.code.slice(position, edit.start) + edit.text;
       position = edit.end;
-      if (edit.endsRun) text = (runs.push(text), '');
+      if (edit.ends === 'run') text = (runs.push(text), '');
+      if (edit.ends === 'part') [text, other] = [other, text];
     }
-    return [...runs, text + this.code.slice(position)];
+    return { runs: [...runs, text + this.code.slice(position)], moved: other };
   }
 
   visit(node: AnyNode, parent?: AnyNode): void {
@@ -160,6 +187,9 @@ class Rewriter implements Editor {
     if (exposes && node.type === 'Program') this.splitRuns(node.body);
     const editsBefore = this.edits.length;
     const isFunction = node.type.includes('Function');
+    const leaveModule = this.moduleBodies.has(node) ? this.enterModule(node) : undefined;
+    this.sloppy.rewrite(node, parent);
+    this.imports.rewrite(node, parent);
     if (parent !== undefined) this.markStatement(node, parent);
     for (const object of changedObjects(node)) this.changed.add(object);
     const isExecutor =
@@ -173,8 +203,10 @@ class Rewriter implements Editor {
     closers.unshift(...this.names.rewrite(node, parent));
     const close = namingOf(node) ? undefined : this.rewrite(node, parent);
     // The children of a node that was replaced are gone.
-    if (this.edits.slice(editsBefore).some(({ end, start }) => start < end && end === node.end))
-      return;
+    const isReplaced = this.edits
+      .slice(editsBefore)
+      .some(({ end, start }) => start < end && end === node.end);
+    if (isReplaced && !isExecutor) return;
     if (isFunction) this.functions.push(node as FunctionNode);
     const isModule =
       this.isPlugin &&
@@ -191,6 +223,18 @@ class Rewriter implements Editor {
     close?.();
     for (const each of closers) each();
     if (isExecutor) this.insert(node.end, ')');
+    leaveModule?.();
+  }
+
+  private enterModule(node: AnyNode): (() => void) | undefined {
+    const module = node as AnyNode & FunctionNode;
+    const { file, dialect, packageName } = this.originOf(node)!;
+    if (this.moduleBodies.get(node) && dialect === 'sloppy')
+      return this.sloppy.enter(module, packageName);
+    // An ES module that is loaded late sees what has been patched until then.
+    const imports = this.imports.statements.get(file);
+    if (imports) this.insert(module.body.start + 1, `${imports.join()};`);
+    return undefined;
   }
 
   private splitRuns(statements: readonly AnyNode[]): void {
@@ -198,7 +242,7 @@ class Rewriter implements Editor {
     for (const each of statements) {
       if (this.libraries.has(each) === isLibrary) continue;
       isLibrary = !isLibrary;
-      this.edits.push({ start: each.start, end: each.start, text: '', endsRun: true });
+      this.edits.push({ start: each.start, end: each.start, text: '', ends: 'run' });
     }
   }
 
@@ -226,7 +270,8 @@ class Rewriter implements Editor {
       case 'NewExpression': {
         if (node.callee.type === 'Identifier' && this.isModuleWrapper(node.callee.name, node)) {
           const { start, end } = node.arguments[0]!;
-          this.moduleBodies.add(childrenOf(node.arguments[0]!).flatMap(childrenOf)[0]);
+          const [body] = childrenOf(node.arguments[0]!).flatMap(childrenOf);
+          this.moduleBodies.set(body, node.callee.name === '__commonJS');
           const { file, isEntry, packageName } = this.originOf(node)!;
           const module = JSON.stringify({ file, isEntry, isPackage: packageName !== '' });
           const lazy = this.isInLibrary ? '$sim.libraries.lazy(() => ' : '';
@@ -237,6 +282,7 @@ class Rewriter implements Editor {
             closeLazy();
           };
         }
+        this.rewriteComputedLoad(node);
         if (this.isTypeScriptImport(node))
           return this.wrap(node.start, node.end, '$sim.callable(', ')');
         if (this.isDirectEval(node)) {
@@ -331,6 +377,8 @@ class Rewriter implements Editor {
 
   private rewriteFunction(node: AnyNode & FunctionNode, parent: AnyNode | undefined) {
     const { body, params } = node;
+    // Nothing calls the entry file, even if the bundler has made it a function.
+    if (this.moduleBodies.has(node) && this.originOf(node)?.isEntry) return undefined;
     const site = this.siteOf(body);
     if (site !== undefined) {
       // A library that calls the user back continues to work for its original caller.
@@ -404,19 +452,30 @@ class Rewriter implements Editor {
     return this.functions.length === 0 && hasBody && /^__(commonJS|esm)$/.test(callee);
   }
 
+  /** A computed name may be relative to the file, and may lack its extension. */
+  private rewriteComputedLoad({ callee, arguments: [name] }: CallExpression | NewExpression): void {
+    if (callee.type !== 'Identifier' || name?.type === 'Literal') return;
+    if (callee.name === '__glob') this.replace(callee, '$sim.glob');
+    if (callee.name === '__require')
+      this.replace(
+        callee,
+        `$sim.requireFrom(${JSON.stringify(this.originOf(callee)?.file ?? '')})`,
+      );
+  }
+
   private rewriteModuleSyntax(node: AnyNode): void {
     if (node.type === 'ImportDeclaration') {
-      this.imports.push(...declarationsOf(node));
       this.replace(node, '');
     } else if (node.type === 'ImportExpression') {
-      const text = '((name) => Promise.resolve(name).then($sim.import))';
+      const file = JSON.stringify(this.originOf(node)?.file ?? '');
+      const text = `((name) => Promise.resolve(name).then((found) => $sim.import(found, ${file})))`;
       this.edits.push({ start: node.start, end: node.start + 'import'.length, text });
     } else if (node.type === 'MetaProperty' && node.meta.name === 'import') {
       const { file = '', isEntry = false } = this.originOf(node) ?? {};
       this.replace(node, `$sim.importMeta(${JSON.stringify(file)}, ${String(isEntry)})`);
     } else if (node.type === 'BinaryExpression' && /^[!=]==?$/.test(node.operator)) {
-      // `require.main === module`
-      const names = [node.left, node.right].map((side) => ('name' in side ? side.name : ''));
+      // `require.main === module`, which TypeScript may have beside `import`.
+      const names = [node.left, node.right].map(({ start, end }) => this.code.slice(start, end));
       if (!names.includes(REQUIRE_MAIN) || !names.some((name) => /^module\d*$/.test(name))) return;
       this.replace(node, String(this.originOf(node)?.isEntry === node.operator.startsWith('=')));
     }
@@ -434,6 +493,10 @@ class Rewriter implements Editor {
     const edit = { start: position, end: position, text };
     this.edits.push(edit);
     return edit;
+  }
+
+  moveOut(position: number): void {
+    this.edits.push({ start: position, end: position, text: '', ends: 'part' });
   }
 
   replace({ start, end }: { start: number; end: number }, text: string): void {
@@ -456,15 +519,4 @@ function isAssertion({ callee, arguments: args }: CallExpression | NewExpression
   const name = target.type === 'MemberExpression' ? target.property : target;
   if (name.type !== 'Identifier' || !ASSERTION.test(name.name) || args.length !== 2) return false;
   return args[0]!.type !== 'Literal' || args[0].value !== false;
-}
-
-function declarationsOf({ source, specifiers }: ImportDeclaration): string[] {
-  const namespace = `$sim.import(${JSON.stringify(source.value)})`;
-  return specifiers.map((specifier) => {
-    const declaration = `var ${specifier.local.name} = ${namespace}`;
-    if (specifier.type === 'ImportNamespaceSpecifier') return `${declaration};`;
-    if (specifier.type === 'ImportDefaultSpecifier') return `${declaration}.default;`;
-    const { imported } = specifier;
-    return `${declaration}[${JSON.stringify('name' in imported ? imported.name : imported.value)}];`;
-  });
 }

@@ -1,6 +1,6 @@
 /** Makes the user's functions report which module variables they use. See `VariableWatch`. */
 
-import type { AnyNode } from 'acorn';
+import type { AnyNode, Identifier } from 'acorn';
 import { NAME_HELPER } from './function-names';
 
 export function childrenOf(node: AnyNode): AnyNode[] {
@@ -18,6 +18,17 @@ export function awaits(node: AnyNode): boolean {
   return !node.type.includes('Function') && childrenOf(node).some(awaits);
 }
 
+/** Whether a node names a variable, and not a property or a label. */
+export function isReference(node: AnyNode, parent: AnyNode | undefined): node is Identifier {
+  if (node.type !== 'Identifier' || parent === undefined || 'label' in parent) return false;
+  const { computed, key, property } = parent as {
+    computed?: boolean;
+    key?: AnyNode;
+    property?: AnyNode;
+  };
+  return computed === true || (key !== node && property !== node);
+}
+
 /** Leaves out nested functions. */
 function namesIn(node: AnyNode): string[] {
   if (node.type === 'Identifier') return [node.name];
@@ -26,7 +37,7 @@ function namesIn(node: AnyNode): string[] {
 
 /** The bundler renames any local variable that would shadow one of a module. */
 export class ModuleScope {
-  private readonly declared: Set<string>;
+  readonly declared: Set<string>;
   private readonly used = new Set<string>();
 
   constructor(

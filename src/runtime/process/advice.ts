@@ -1,6 +1,6 @@
 /** Names the package behind a refusal. Stack traces differ between engines, so programs see none. */
 
-import { PLUGIN_REPLACE_ADVICE, REPLACE_ADVICE } from '../process-types';
+import { replaceAdvice } from '../process-types';
 import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { program } from './current-realm';
 
@@ -10,19 +10,38 @@ import { program } from './current-realm';
  */
 export const latest = { package: '', calls: 0 };
 
-/** Captures the stack. The result, which is much slower, adds the cause and the fix to a problem. */
-export function captureAdvice(isRunaway = false): (problem: string) => string {
+const NODE_API = require('./node-api.json') as object;
+
+/** A package or a module that cannot work without a whole feature, whichever call fails first. */
+const NEEDS: readonly (readonly [RegExp, string])[] = [
+  [/^(@grpc\/grpc-js|grpc)$/, 'gRPC needs HTTP/2, which the simulation does not have.'],
+  [/^(child_process|cluster)$/, 'The simulation has no child processes.'],
+  [/^worker_threads$/, 'The simulation has no threads.'],
+];
+
+/**
+ * Captures the stack. The result, which is much slower, adds the cause and any fix to a problem.
+ * @param isMissingApi whether a replacement of the calling package or the module would avoid it
+ */
+export function captureAdvice(isMissingApi = false): (problem: string) => string {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
   const [trace, last] = [new Error(), latest.package];
   Error.stackTraceLimit = limit;
   return (problem) => {
-    const packages = packagesIn(String(trace.stack)).join(', called by ');
-    const cause = packages
-      ? ` The call came from the package ${packages}.`
-      : last && ` The last package to run was ${last}.`;
-    if (isRunaway && cause === '') return problem;
-    return `${problem.replace(/\.$/, '')}.${cause} ${program.plugin ? PLUGIN_REPLACE_ADVICE : REPLACE_ADVICE}`;
+    const packages = packagesIn(String(trace.stack));
+    const cause =
+      packages.length > 0
+        ? `The call came from the package ${packages.join(', called by ')}.`
+        : last && `The last package to run was ${last}.`;
+    const [owner = ''] = /^[\w/]+(?=\.)/.exec(problem) ?? [];
+    // These are also globals, which a replacement does not affect.
+    const isModule = owner in NODE_API && !(owner in globalThis);
+    const suspects = isMissingApi ? [...packages, ...(isModule ? [owner] : [])] : [];
+    const feature = NEEDS.find(([name]) => suspects.some((each) => name.test(each)))?.[1];
+    const fix = suspects[0] && replaceAdvice(suspects[0], program.plugin !== undefined);
+    const added = [cause, feature, fix].filter(Boolean);
+    return added.length > 0 ? [`${problem.replace(/\.$/, '')}.`, ...added].join(' ') : problem;
   };
 }
 

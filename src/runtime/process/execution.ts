@@ -78,13 +78,13 @@ export function unsupported(message: string): never {
 /** Stops the run, and names the package that caused the problem. */
 export function refuse(problem: string): never {
   if (execution.stop !== undefined) stop(execution.stop);
-  unsupported(captureAdvice()(problem));
+  unsupported(captureAdvice(true)(problem));
 }
 
 /** Stops a program that would otherwise use time or memory without bound. */
 export function stopRunaway(problem: string): never {
   if (execution.stop !== undefined) stop(execution.stop);
-  const message = captureAdvice(true)(problem);
+  const message = captureAdvice()(problem);
   stop({ kind: 'unsupported', message, site: currentSite(), isRunaway: true });
 }
 

@@ -1,7 +1,7 @@
 /** The closed list of built-in modules. Each is evaluated when the program first imports it. */
 
 import type { ProcessLink } from '../process-host';
-import type { Probes } from '../realm';
+import { MODULE_SUFFIXES, NAMED_FILES, type Probes } from '../realm';
 import { share } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
 import { bufferFunctions } from './utilities/buffer';
@@ -93,7 +93,7 @@ const PARTIAL: Record<string, () => object> = {
     return (require('./http/http') as typeof import('./http/http')).http;
   },
   https: () => (require('./http/https') as typeof import('./http/https')).https,
-  module: () => ({ createRequire: () => requireModule }),
+  module: () => ({ createRequire: requireFrom }),
   net: () => (require('./net/net') as typeof import('./net/net')).net,
   os: () => os,
   path: () => require('path-browserify') as object,
@@ -136,9 +136,32 @@ function isBuiltIn(name: string): boolean {
 export function requireModule(name: string): unknown {
   if (isBuiltIn(name)) return requireBuiltIn(name.replace(/^node:/, ''));
   resolveModule(name);
-  refuseFeature(
-    `the module ${name} was not compiled into the program; import it by a literal name`,
-  );
+  const fix = IS_PATH.test(name)
+    ? 'write its path or its directory in your code, as a string that starts with ./'
+    : 'load it with `require` or `import` and a literal name';
+  refuseFeature(`the module ${name} was not compiled into the program; ${fix}`);
+}
+
+type Files = Record<string, (name?: string) => unknown>;
+const IS_PATH = /^([./]|file:)/;
+
+export function findModule(files: Files, path: string): Files[string] | undefined {
+  const paths = [...MODULE_SUFFIXES.map((suffix) => path + suffix), path.replace(/js$/, 'ts')];
+  return paths.map((each) => (Object.hasOwn(files, each) ? files[each] : undefined)).find(Boolean);
+}
+
+/** @param parent the path or URL that relative names start from */
+function namedFile(name: string, parent: unknown): Files[string] | undefined {
+  const files = Reflect.get(globalThis, Symbol.for(NAMED_FILES)) as Files | undefined;
+  if (files === undefined || !IS_PATH.test(name)) return undefined;
+  const { pathname } = new URL(name, new URL(String(parent), 'file:///'));
+  const entries = Object.entries(files).map(([file, load]) => [virtualPath(file), load] as const);
+  return findModule(Object.fromEntries(entries), decodeURIComponent(pathname).replace(/\/$/, ''));
+}
+
+export function requireFrom(parent: unknown): typeof requireModule {
+  const load = (name: string) => (namedFile(name, parent) ?? requireModule)(name);
+  return Object.assign(load, requireModule);
 }
 
 function resolveModule(name: string, code = 'MODULE_NOT_FOUND'): string {
@@ -166,8 +189,12 @@ export function moduleFields(file: string): object {
   return { id, filename, path, paths: [], children: [], require: requireModule };
 }
 
-/** Returns the namespace that `import` gives for a built-in module. */
-export function importModule(specifier: string): unknown {
+/** Returns the namespace that `import` gives for a module that the bundler could not follow. */
+export function importModule(given: string | URL, file = ''): unknown {
+  const specifier = String(given);
+  const load = namedFile(specifier, virtualPath(file));
+  const exports = load && (Object(load()) as { __esModule?: boolean });
+  if (exports) return exports.__esModule ? exports : namespaceOf(exports);
   if (!isBuiltIn(specifier)) resolveModule(specifier, 'ERR_MODULE_NOT_FOUND');
   return namespaceOf(requireModule(specifier) as object);
 }

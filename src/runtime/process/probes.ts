@@ -8,12 +8,14 @@ import { localeCompare } from './language/collation';
 import { commandCreated, commandEncoded } from './redis/command-sites';
 import { commandSent } from './redis/dropped-commands';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
-import { beginEval } from './language/function';
+import { beginEval, declareGlobals } from './language/function';
 import {
   externals,
+  findModule,
   importModule,
   moduleFields,
   namespaceOf,
+  requireFrom,
   requireModule,
   throwNotFound,
 } from './modules';
@@ -70,6 +72,9 @@ export const probes: Probes = {
   named: (target, value) => Object.defineProperty(target, 'name', { value }),
   require: requireModule,
   import: importModule,
+  requireFrom: (file) => requireFrom(virtualPath(file)),
+  glob: (files) => (name) => (findModule(files, name) ?? throwNotFound(name))(),
+  declareGlobals,
   absent: {
     require: throwNotFound,
     import: (name) => Promise.resolve().then(() => throwNotFound(name, 'ERR_MODULE_NOT_FOUND')),
@@ -86,6 +91,7 @@ export const probes: Probes = {
       const outer = loading.isPackage;
       loading.isPackage = isPackage;
       Object.assign(module, moduleFields(file), { parent: isEntry ? null : requireModule.main });
+      if (isEntry) requireModule.main = module;
       try {
         return Object.values(definition)[0]!(exports, module);
       } catch (error) {

@@ -25,7 +25,7 @@ export function stopIfFailedProbe(error: unknown): void {
 export function refuseFeature(problem: string): never {
   if (!loading.isPackage) refuse(problem);
   const error = new Error(problem);
-  failedProbes.set(error, captureAdvice()(problem));
+  failedProbes.set(error, captureAdvice(true)(problem));
   throw error;
 }
 

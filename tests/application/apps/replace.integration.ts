@@ -22,6 +22,41 @@ test('a replacement applies inside packages, with either spelling, and not to bu
     expect(() => compile({ [name]: 'stub.ts' })).toThrow('is not a package or a built-in module');
 });
 
+test('a replacement leaves the subpaths of a package alone, and can wrap the original', () => {
+  const directory = writeFiles({
+    'main.js': `console.log(require('pkg'), require('pkg/part.js'), require('node:path').join('a', 'b'));`,
+    'node_modules/pkg/index.js': `module.exports = 'index';`,
+    'node_modules/pkg/part.js': `module.exports = 'part';`,
+    'pkg.js': `module.exports = require('pkg').toUpperCase();`,
+    'path.js': `exports.join = (...parts) => require('path').join('root', ...parts);`,
+  });
+  const program = compileProgram('main.js', directory, { pkg: 'pkg.js', path: 'path.js' });
+  expect(new TestMachine(program).run().output).toEqual(['INDEX part root/a/b']);
+});
+
+test.each([
+  [
+    `require('child_process').spawn('ls')`,
+    /no child processes\. .* instead of child_process, list/,
+  ],
+  [`new WebSocket('ws://service.invalid')`, /in the simulation$/],
+  [`for (;;);`, /`await`$/],
+  [
+    `const grpc = require('@grpc/grpc-js');
+     new grpc.Client('service.invalid:50051', grpc.credentials.createInsecure()).waitForReady(Infinity, () => {});
+     setTimeout(() => {}, 1000);`,
+    /HTTP\/2/,
+  ],
+])('the advice fits the stop: %s', (source, message) => {
+  const { end } = new TestMachine(
+    compileProgram('main.js', writeFiles({ 'main.js': source })),
+  ).run();
+  expect(end).toMatchObject({
+    kind: 'unsupported',
+    message: expect.stringMatching(message) as unknown,
+  });
+});
+
 test('each app has its own replacements, which saved runs and shrunk scenarios keep', () => {
   const { here } = temp;
   mkdirSync(here.at('test'));

@@ -6,7 +6,7 @@ test('the library stops a runaway regular expression, and restores the built-in 
   const program = app(`JSON.a = 1;\nrequire('slow')('a'.repeat(60) + 'b');`, { at: '0s' });
   install(program, 'slow', 'module.exports = (text) => /^(a+)+$/.test(text);');
   expect(() => runApps([program])).toThrow(
-    /app.mjs:2: the program timed out.* was slow\. .*`replace`/,
+    /app.mjs:2: the program timed out.* was slow\.(?!.*`replace`)/,
   );
   expect(JSON).not.toHaveProperty('a');
   expect(() => Date.now()).not.toThrow();

@@ -72,8 +72,8 @@ test('a program cannot import the simulator', () => {
 });
 
 test.each([
-  ['await redis.hset("h", "f", 1)', /HSET .* package ioredis, called by queue\. .*`replace`/],
-  ['for (;;) await null', /endless chain.* package .*queue\. .*`replace`/],
+  ['await redis.hset("h", "f", 1)', /HSET .* package ioredis, called by queue\.$/],
+  ['for (;;) await null', /endless chain.* package .*queue\.$/],
 ])('the refusal of %s names its package', (code, message) => {
   const program = app(`${IOREDIS}import { add } from 'queue'; await add(redis);`);
   install(program, 'queue', `exports.add = async (redis) => { await null; ${code} };`);

@@ -82,10 +82,13 @@ describe.each(['exports.use =', 'export const use ='])('a package with %s', (dec
   test.each([
     `try { require('https').get('https://service.invalid') } catch {}`,
     `Atomics.load()`,
-    `for (;;);`,
     `Object.freeze(JSON)`,
   ])('stops the run with %s', (code) => {
     expect(load(code)).toMatchObject({ output: [], end: refusal(/package inner\b.*`replace`/) });
+  });
+
+  test('is named for an endless loop, for which there is no advice', () => {
+    expect(load('for (;;);')).toMatchObject({ end: refusal(/package inner\b[^.]*\.$/) });
   });
 });
 

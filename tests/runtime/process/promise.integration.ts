@@ -20,8 +20,7 @@ const HARNESS = `
     },
     beforeEach: (hook) => scope.before.push(hook),
     afterEach: (hook) => scope.after.push(hook),
-    // Two cases need functions in sloppy mode, but programs always run in strict mode.
-    specify: (name, body) => scope.name.includes('sloppy mode') || tests.push({ scope, name, body }),
+    specify: (name, body) => tests.push({ scope, name, body }),
   });
   process.on('unhandledRejection', () => {});
   setImmediate(async () => {
@@ -52,6 +51,6 @@ test('the virtual Promise passes the Promises/A+ suite', () => {
   const imports = names.map((name) => `require('./${name}');`);
   const suite = Object.fromEntries(names.map((name) => [name, read(name)]));
   expect(outputOf({ 'main.cjs': HARNESS + imports.join(''), 'sinon.js': sinon, ...suite })).toEqual(
-    ['870 passed'],
+    ['872 passed'],
   );
 });

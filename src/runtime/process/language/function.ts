@@ -2,6 +2,7 @@
 
 import type { AnyNode } from 'acorn';
 import { changedObjects } from '../../changed-objects';
+import { implicitGlobals, SLOPPY_PROLOGUE, SLOPPY_THIS } from '../../sloppy-mode';
 import { changing } from '../built-in-changes';
 import { realm } from '../current-realm';
 import { refuseFeature } from '../unsupported';
@@ -15,13 +16,12 @@ export const generatedCode = { withVariables: 0 };
 export function VirtualFunction(...parts: unknown[]): unknown {
   const body = String(parts.length === 0 ? '' : parts.pop());
   const code = `return function anonymous(${parts.join()}\n) {\n${body}\n}`;
-  const generated = realm.evaluate(prepare(code, 'new Function()'), '$changing', changing) as (
-    ...args: unknown[]
-  ) => unknown;
-  // `Function('return this')()` is a common way to find the global object.
-  return new Proxy(generated, {
-    apply: (target, self: unknown, args: unknown[]) => target.apply(self ?? globalThis, args),
-  });
+  return realm.evaluate(SLOPPY_PROLOGUE + prepare(code, 'new Function()'), '$changing', changing);
+}
+
+export function declareGlobals(names: readonly string[]): void {
+  for (const name of names)
+    if (!(name in globalThis)) Reflect.set(changing(globalThis, name), name, undefined);
 }
 
 /**
@@ -38,7 +38,7 @@ export function beginEval(code: unknown): () => unknown {
   };
 }
 
-/** Passes each object that the code changes through `$changing`, as the compiler does. */
+/** Rewrites `this` and the objects that the code changes, as the compiler does. */
 function prepare(code: string, origin: string): string {
   if (ASYNCHRONOUS.test(code))
     refuseFeature(
@@ -49,13 +49,20 @@ function prepare(code: string, origin: string): string {
   const characters = code.split('');
   const visit = (node: unknown) => {
     if (typeof node !== 'object' || node === null) return;
+    Object.values(node).forEach(visit);
+    const { type, start: at } = node as AnyNode;
+    if (type === 'ThisExpression') characters.fill('', at, at + 'this'.length)[at] = SLOPPY_THIS;
+    // A parenthesis would continue the previous line.
+    if (type === 'ExpressionStatement' && code.startsWith('this', at))
+      characters[at] = `0, ${characters[at]!}`;
     for (const { start, end } of changedObjects(node as AnyNode)) {
       characters[start] = ` $changing((${characters[start]!}`;
       characters[end - 1] = `${characters[end - 1]!}))`;
     }
-    Object.values(node).forEach(visit);
   };
-  visit(parse(code, { ecmaVersion: 'latest', allowReturnOutsideFunction: true }));
+  const program = parse(code, { ecmaVersion: 'latest', allowReturnOutsideFunction: true });
+  visit(program);
+  declareGlobals(implicitGlobals(program));
   return characters.join('');
 }
 

@@ -1,0 +1,157 @@
+import { join } from 'node:path';
+import { loadScenario, runScenario } from '../../../src/index';
+import { compile, expectSameAsNode, outputOf, run, writeFiles } from '../process/test-machine';
+
+const MODE = '(function () { return this === undefined ? "strict" : this === globalThis; })()';
+
+describe('CommonJS without "use strict"', () => {
+  const SLOPPY = `counter = 1; [first, { second }] = [2, { second: 3 }]; for (key in { a: 1 });
+    { let local; local = 1; } local = 4;
+    Object.freeze(exports).ignored = 1; 'text'.size = 1;
+    if (counter) { function inBlock() { return inBlock.name; } }
+    function aliased(a) { arguments[0] = 5; return [a, arguments.callee.name, typeof this]; }
+    function strict() { 'use strict'; try { undeclared = 1; } catch (error) { return [this, error.name]; } }
+    async function later() { 'use strict'; await 0; return ${MODE}; }
+    console.log(++globalThis.counter, counter, first, second, key, globalThis.local, ${MODE});
+    console.log(inBlock(), aliased.call(7, 0).join(), strict().join(), (function () { return (() => this.counter)(); })());
+    later().then(console.log);`;
+
+  test.each<Record<string, string>>([
+    { 'main.js': SLOPPY },
+    { 'main.js': SLOPPY, 'tsconfig.json': '{ "compilerOptions": { "strict": true } }' },
+    { 'main.mjs': `import 'old'; console.log(${MODE});`, 'node_modules/old/index.js': SLOPPY },
+    {
+      'main.js': `exports.early = 1; console.log(require('./cycle'), require('./strict'));`,
+      'cycle.js': `module.exports = require('./main').early;`,
+      'strict.js': `/* A license. */\n// A comment.\n"use strict"; module.exports = ${MODE};`,
+    },
+    {
+      'main.js': `console.log(Function('o', 'with (o) made = a\\nthis.more = 2; return this === globalThis')({ a: 1 }), made, more);
+        console.log(Function('"use strict"; return this')(), eval('${MODE}'));`,
+    },
+  ])('runs as in Node.js: %#', (files) => {
+    expectSameAsNode(files);
+    for (const name of ['counter', 'first', 'local', 'made', 'more'])
+      expect(name in globalThis).toBe(false);
+  });
+
+  test("keeps a plug-in's undeclared variables on their node", () => {
+    const directory = writeFiles({
+      'p.yaml': 'protocol: p.js\nduration: 1s\ncluster: { nodes: 2 }',
+      'p.js': `const note = require('old');
+        module.exports = require('ringsim').protocol({ name: 'p', events: { noted: {} }, create(host) {
+          note(host.self);
+          setTimeout(() => host.record({ kind: 'noted', seen: note(0) }), 10);
+          return {};
+        } });`,
+      'node_modules/old/index.js': `seen = 0; module.exports = function (n) { seen = seen + n; return this.seen; };`,
+    });
+    const { events } = runScenario(loadScenario(join(directory, 'p.yaml')));
+    for (const seen of [1, 2])
+      expect(events.where({ event: 'noted', node: `n${seen}`, seen })).toHaveLength(1);
+  });
+});
+
+test('the entry file is the main module, and may use top-level await', () => {
+  expectSameAsNode({
+    'main.js': `const { main } = require; exports.id = 1;
+      console.log(require.main === module, main === module, require('./other'));`,
+    'other.js': `module.exports = [require.main === module, require.main.exports.id].join();`,
+  });
+  expect(run({ 'main.js': '\nnull.x;' }).end?.site).toEqual({
+    file: 'main.js',
+    line: 2,
+    callers: [],
+  });
+  const awaiting = `const { setTimeout: sleep } = require('timers/promises');
+    if (require.main === module) console.log(await sleep(1, 'awaited'));`;
+  for (const entry of ['main.js', 'main.ts'])
+    expect(outputOf({ [entry]: awaiting })).toEqual(['awaited']);
+});
+
+test('TypeScript can pass on types from declaration files', () => {
+  const types = {
+    'job.d.ts': 'export interface Job {}',
+    'node_modules/@types/ids/package.json': '{}',
+  };
+  const index = `export { Job } from './job.js'; import { Id } from 'ids'; export { Id }; export const n = 1;`;
+  const main = `import { n, Job } from './index'; const job: Job = n; console.log(job);`;
+  expect(outputOf({ 'main.ts': main, 'index.ts': index, ...types })).toEqual(['1']);
+  const used = run({ 'main.ts': `import { Job } from './job'; Job();`, ...types });
+  expect(used.end).toMatchObject({
+    message: expect.stringContaining('Cannot find module') as unknown,
+  });
+  expect(() => compile({ 'main.ts': `export { Job } from './job';` })).toThrow('Could not resolve');
+});
+
+describe('a patched built-in module', () => {
+  const patch = `require('os').hostname = () => 'patched';`;
+
+  test('is seen by TypeScript that becomes CommonJS', () => {
+    const main = `import { hostname } from 'os'; import './patch';
+      console.log(hostname(), { hostname }.hostname());`;
+    expect(outputOf({ 'main.ts': main, 'patch.js': patch })).toEqual(['patched patched']);
+  });
+
+  test('is seen by an ES module only if that is loaded later', () => {
+    const late = `import { hostname } from 'os'; console.log(hostname());`;
+    expectSameAsNode({ 'main.js': `${patch} import('./late.mjs');`, 'late.mjs': late });
+    const wrapper = `import os, { type } from 'os'; os.type = () => type() + '!'; console.log(os.type());`;
+    expect(outputOf({ 'main.mjs': wrapper })).toEqual(['Linux!']);
+    expect(outputOf({ 'main.ts': wrapper, 'package.json': '{ "type": "module" }' })).toEqual([
+      'Linux!',
+    ]);
+  });
+});
+
+test('decorators get the metadata of tsc, and errors keep their lines', () => {
+  const { output, end } = run({
+    'main.ts': `import './reflect'; import { Database, Level, Options } from './parts';
+      const Service = (_: unknown) => {};
+      @Service
+      class Api { constructor(db: Database, level: Level, options: Options) {} }
+      throw new Error(Api.name);`,
+    'parts.ts': `export enum Level { Low } export interface Options {}
+      const Service = (_: unknown) => {};
+      @Service export class Database { constructor(url: string) {} }`,
+    'reflect.js': `Reflect.metadata = (key, types) => () => console.log(key, types.map((type) => type.name).join());`,
+    'tsconfig.json':
+      '{ "extends": "./base.json", "compilerOptions": { "noEmit": true, "sourceMap": true } }',
+    'base.json':
+      '{ "compilerOptions": { "module": "commonjs", "experimentalDecorators": true, "emitDecoratorMetadata": true } }',
+  });
+  expect(output).toEqual(['design:paramtypes String', 'design:paramtypes Database,Number,Object']);
+  expect(end).toMatchObject({ message: 'Error: Api', site: { file: 'main.ts', line: 5 } });
+});
+
+describe('a computed name', () => {
+  test('finds the files that the code names, next to one that cannot be compiled', () => {
+    expectSameAsNode({
+      'main.js': `const { join } = require('path'), folder = join(__dirname, 'lib', 'handlers');
+        for (const name of ['put.js', 'get', 'nested']) console.log(require(join(folder, name)).name);
+        console.log(require(join(folder, 'put')) === require('./lib/handlers/put'), require('./lib/load')('./data.json'));
+        console.log(require('./parts/' + ['one'][0]), require('loader')(folder + '/get.js').name);
+        import(require('url').pathToFileURL(join(folder, 'late.mjs'))).then(({ name }) => console.log(name));`,
+      'lib/handlers/put.js': `exports.name = 'put';`,
+      'lib/handlers/get.js': `exports.name = 'get';`,
+      'lib/handlers/nested/index.js': `exports.name = 'nested';`,
+      'lib/handlers/late.mjs': `export const name = 'late';`,
+      'lib/handlers/broken.js': 'const = 1;',
+      'lib/load.js': `const known = ['data.json']; module.exports = (name) => require(name);`,
+      'lib/data.json': '7',
+      'parts/one.js': 'module.exports = 1;',
+      'node_modules/loader/index.js': 'module.exports = (path) => require(path);',
+    });
+  });
+
+  test('stops the run for any other file, with advice that works', () => {
+    const files = {
+      'main.js': `console.log(require(atob('${btoa('./hidden/one')}')));`,
+      'hidden/one.js': 'module.exports = 1;',
+    };
+    expect(run(files).end).toMatchObject({
+      message: expect.stringContaining('a string that starts with ./') as unknown,
+    });
+    expect(outputOf({ ...files, 'main.js': `${files['main.js']} // './hidden'` })).toEqual(['1']);
+  });
+});
