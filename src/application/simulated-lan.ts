@@ -56,13 +56,14 @@ export class SimulatedLan implements EventSink {
       inOneSecond: (callback) => {
         kernel.at(kernel.now + Math.ceil(1_000_000 / tickMicros), 'faults', callback);
       },
-      send: (from, to, segment, delayTicks = 0) => {
-        if (delayTicks > 0) this.currentCause = kernel.log.cause;
-        this.sendAfter(delayTicks, [
-          from,
-          to,
-          segment.kind === kind ? segment : { ...segment, kind: kind! },
-        ]);
+      send: (from, to, own, defer) => {
+        const segment = own.kind === kind ? own : { ...own, kind: kind! };
+        const send = this.sendAfter.bind(this, 0, [from, to, segment]);
+        if (defer === undefined) send();
+        else {
+          this.causes.set(segment, kernel.log.cause);
+          defer(send);
+        }
       },
     });
     if (kind !== undefined) kernel.subscribe(this);

@@ -29,6 +29,8 @@ export interface ProcessHost {
   readonly machine: SystemCalls;
   /** Returns the kind of message that carries a datagram, if the program names them. */
   kindOfDatagram?(bytes: Buffer): string | undefined;
+  /** Sees each timer that the program starts. Only a search's first run sets it. */
+  readonly onTimer?: ((delayMs: number) => void) | undefined;
   /** Announces an HTTP request. Returns undefined unless a report is being written. */
   onRequest?: (host: string, label: string, site?: SourceSite) => EndCall | undefined;
   /** Whether a socket is connecting, closing or waiting for a reply. */

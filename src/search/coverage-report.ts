@@ -1,6 +1,6 @@
 /** Describes what a search with generated faults did and did not test. */
 
-import type { Coverage, KindCount } from './coverage';
+import type { CallCount, Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { APP_KINDS } from './generate/app-faults';
 import { GENERATED_KINDS } from './generate/fault-schedule';
@@ -10,8 +10,11 @@ import { pluralize } from '../common/pluralize';
 /** The kinds that apply to a cluster's nodes. */
 const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset' && name !== 'split-read');
 
-export function coverageLines({ faults, events, skipped = [], explored }: Coverage): string[] {
-  if (events.length === 0) return [];
+/** The most untried faults that a report names. `--json` has them all. */
+const UNTRIED_MAX = 5;
+
+export function coverageLines({ faults, events, skipped = [], explored, calls }: Coverage): string[] {
+  if (events.length === 0 || calls !== undefined) return [];
   const unreached = (counts: readonly KindCount[]) =>
     counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
   const possible = namesOf(faults);
@@ -41,13 +44,14 @@ export function injectedKinds({ faults, events }: Coverage): FaultKindName[] | u
 /** Returns the names by which users select some generated faults. */
 function namesOf(faults: readonly KindCount[]): FaultKindName[] {
   const needed = faults.flatMap(
-    ({ kind }) => GENERATED_KINDS[kind]?.needs ?? APP_KINDS[kind]?.name ?? [],
+    ({ kind }) => GENERATED_KINDS[kind]?.needs ?? APP_KINDS[kind]?.name ?? kind,
   );
   return FAULT_KINDS.filter((name) => needed.includes(name));
 }
 
 /** Names the kinds that took effect, separately for `apps` and the cluster. */
-export function describeInjected({ faults, events }: Coverage): string {
+export function describeInjected({ faults, events, calls }: Coverage): string {
+  if (calls !== undefined) return describeForPrograms(faults, calls);
   const hasApps = events.some(({ kind }) => kind === 'appCalled');
   const injected = faults.filter(({ runs }) => runs > 0);
   if (injected.length === 0) {
@@ -60,6 +64,27 @@ export function describeInjected({ faults, events }: Coverage): string {
   if (!hasApps) return `Faults: ${inCluster}.`;
   const inApps = listKinds(namesOf(injected.filter(({ kind }) => kind in APP_KINDS)));
   return `Faults in apps: ${inApps}. Faults in the cluster: ${inCluster}.`;
+}
+
+function describeForPrograms(faults: readonly KindCount[], calls: readonly CallCount[]): string {
+  const injected = namesOf(faults.filter(({ runs }) => runs > 0));
+  if (injected.length === 0) {
+    const fix = faults.length === 0 ? 'the programs must use the network or files inside withFaults' : 'run more seeds';
+    return `The search is undecided, because it injected no fault; ${fix}.`;
+  }
+  const [hit, missed] = [calls.filter(({ runs }) => runs > 0), calls.filter(({ runs }) => runs === 0)];
+  const linesOf = (some: readonly CallCount[]) => new Set(some.map(({ line }) => line)).size;
+  const untried = [
+    ...namesOf(faults).filter((name) => !injected.includes(name)),
+    ...missed.slice(0, UNTRIED_MAX).map(({ kind, line }) => `${kind} at ${line}`),
+    ...(missed.length > UNTRIED_MAX ? [`and ${missed.length - UNTRIED_MAX} more`] : []),
+  ];
+  return [
+    `Faults: ${injected.join(', ')}.`,
+    `Tried ${hit.length} of ${calls.length} faults at system calls, on ${linesOf(hit)} of ${pluralize(linesOf(calls), 'line')}.`,
+    ...(untried.length > 0 ? [`Not tried: ${untried.join(', ')}.`] : []),
+    ...(missed.length > 0 ? [`Seeds 1 to ${calls.length} aim at each.`] : []),
+  ].join(' ');
 }
 
 /** Lists some kinds or, if that is shorter, the others. */

@@ -8,7 +8,7 @@ import { membershipEvents } from '../membership/core/membership-events';
 import { ringEvents } from '../hash-table/ring/consensus/ring-events';
 import { storageEvents } from '../hash-table/storage/storage-events';
 import { storeEvents } from '../hash-table/messages/store-events';
-import type { Scenario } from '../scenario/model/scenario';
+import { hasPrograms, type Scenario } from '../scenario/model/scenario';
 import { ownerOf } from '../scenario/model/cluster-plugins';
 import type { Explored } from './order/explored';
 
@@ -18,10 +18,17 @@ export interface KindCount {
   readonly runs: number;
 }
 
+/** A fault at a line of a program, such as `crash after write` at `orders.js:20`. */
+export interface CallCount extends KindCount {
+  readonly line: string;
+}
+
 /** Lists every kind that applies to the scenario, including those that never occurred. */
 export interface Coverage {
   readonly faults: readonly KindCount[];
   readonly events: readonly KindCount[];
+  /** Undefined unless the scenario has programs. Their `faults` have the names that users select. */
+  readonly calls?: readonly CallCount[];
   /** The assumptions that ruled out a fault; undefined if none did. */
   readonly skipped?: readonly KindCount[];
   /** Undefined if the search ran no schedules. */
@@ -36,7 +43,8 @@ export class EventCoverage implements EventSink {
   private readonly seen = new Set<string>();
 
   /** Watches the events of the components that the scenario's cluster runs, or of its `apps`. */
-  constructor({ cluster, apps }: Scenario) {
+  constructor(scenario: Scenario) {
+    const { cluster, apps } = scenario;
     const { store, customStore, storage, ring, preset, start } = cluster;
     const catalogs = [
       membershipEvents,
@@ -52,7 +60,8 @@ export class EventCoverage implements EventSink {
     const ignored: EventName[] = ['migrating', 'workPending'];
     if (start !== 'converged') ignored.push('knewAll');
     if (storage?.kind !== 'lsm') ignored.push('tableDamaged');
-    this.kinds = apps ? APP_EVENTS : kinds.filter((kind) => !ignored.includes(kind));
+    const ofApps: EventName[] = hasPrograms(scenario) ? ['appStarted'] : APP_EVENTS;
+    this.kinds = apps ? ofApps : kinds.filter((kind) => !ignored.includes(kind));
   }
 
   on({ kind }: EventView): void {

@@ -67,6 +67,7 @@ export class GeneratedRun {
   /** The event listeners to attach to the simulation. */
   readonly sinks: readonly EventSink[];
   private readonly kinds: GeneratedScenario['kinds'];
+  private readonly cases: GeneratedScenario['cases'];
   private readonly deferred: GeneratedScenario['deferred'];
   private readonly evaluator: RunEvaluator;
   private readonly events: EventCoverage;
@@ -87,6 +88,7 @@ export class GeneratedRun {
     ({
       scenario: this.scenario,
       kinds: this.kinds,
+      cases: this.cases,
       deferred: this.deferred,
       shape: this.shape,
     } = generate(written, seed, options));
@@ -145,12 +147,12 @@ export class GeneratedRun {
 
   coverage(application: Application): Coverage {
     const idle = new Set(application.idleSteps().map(({ id }) => id));
-    const faults = [...this.kinds].map(([kind, ids]) => {
-      return { kind, runs: Number(ids.some((id) => !idle.has(id))) };
-    });
+    const runsOf = (ids: readonly string[]) => Number(ids.some((id) => !idle.has(id)));
+    const faults = [...this.kinds].map(([kind, ids]) => ({ kind, runs: runsOf(ids) }));
+    const calls = this.cases && [...this.cases].map(([{ title, line }, ids]) => ({ kind: title, line, runs: runsOf(ids) }));
     const { faultsSkipped } = application.run().counts;
     const skipped = Object.keys(faultsSkipped ?? {}).map((kind) => ({ kind, runs: 1 }));
-    return { faults, events: this.events.counts(), ...(faultsSkipped && { skipped }) };
+    return { faults, events: this.events.counts(), ...(calls && { calls }), ...(faultsSkipped && { skipped }) };
   }
 
   private *addDeferredFaults(application: Application): Generator<number, void, void> {

@@ -31,7 +31,7 @@ export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[
   const returns = (crash: object) => sets(crash, 'restart', 'restartAfter') || has('start');
   const isNeeded: Partial<Record<FaultKindName, boolean>> = {
     loss: has('loss', 'lose', 'capacity') || losesAtEnd(scenario, seed),
-    delay: schedule !== undefined || has('delay', 'hold', 'bandwidth') || injects('delay'),
+    delay: schedule !== undefined || has('delay', 'hold', 'bandwidth') || injects('delay', 'hold'),
     duplicate: has('duplicate'),
     reorder: has('reorder') || scenario.disk.reorder === true,
     partition: has('partition', 'cut'),

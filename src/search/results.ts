@@ -10,7 +10,7 @@ import { nodeName } from '../host/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import { type Bounds, mergeBounds, NO_BOUNDS } from './bounds';
 import { type Caveat, caveatsOf } from './caveats';
-import type { Coverage, KindCount } from './coverage';
+import type { CallCount, Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
 import { mergeReads, type PropertyReads } from './property-reads';
@@ -211,6 +211,7 @@ export class ResultAccumulator {
   private readonly faults = new Map<string, KindCount>();
   private readonly skipped = new Map<string, KindCount>();
   private readonly events = new Map<string, KindCount>();
+  private calls: Map<string, CallCount> | undefined;
   private explored: Explored | undefined;
   private reads: PropertyReads[] = [];
   private bounds = NO_BOUNDS;
@@ -252,6 +253,8 @@ export class ResultAccumulator {
     addRuns(this.caveats, caveats, caveatKey);
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.skipped, coverage.skipped ?? [], ({ kind }) => kind);
+    if (coverage.calls)
+      addRuns((this.calls ??= new Map<string, CallCount>()), coverage.calls, ({ kind, line }) => `${kind} ${line}`);
     if (coverage.explored)
       this.explored = mergeExplored(this.explored ?? NOTHING_EXPLORED, coverage.explored);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
@@ -273,6 +276,7 @@ export class ResultAccumulator {
       coverage: {
         faults: [...this.faults.values()],
         events: [...this.events.values()],
+        ...(this.calls && { calls: [...this.calls.values()] }),
         ...(this.explored && { explored: this.explored }),
         ...(this.skipped.size > 0 && { skipped: [...this.skipped.values()] }),
       },

@@ -17,7 +17,7 @@ import {
 import type { Oversized } from '../simulation/network/emulnet';
 import type { Bounds } from './bounds';
 import { type Caveat, CAVEAT_KINDS } from './caveats';
-import type { Coverage, KindCount } from './coverage';
+import type { CallCount, Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSIONS } from './generate/generator-version';
 import type { Explored } from './order/explored';
 import type { ConstantRead, PropertyReads } from './property-reads';
@@ -133,6 +133,7 @@ const validateSearchFile = object<SearchFile>({
     coverage: object<Coverage>({
       faults: kinds,
       events: kinds,
+      calls: optional(list(object<CallCount>({ kind: text, line: text, runs: count }))),
       skipped: optional(kinds),
       explored: optional(
         object<Explored>({

@@ -107,7 +107,7 @@ describe('a disk fault', () => {
   const WORK = `fs.writeFileSync('f', 'old'); const fd = fs.openSync('f', 'a+'); await host.sleep(20);`;
 
   test.each([
-    ['full: true', `fs.writeSync(fd, 'new')`, 'ENOSPC: no space left on device, write'],
+    ['full: true', `fs.writeFileSync(fd, 'new')`, 'ENOSPC: no space left on device, write'],
     ['fails: [write]', `fs.renameSync('f', 'g')`, "EIO: i/o error, rename 'f' -> 'g'"],
     ['fails: [read]', `await fs.promises.readFile('f')`, 'EIO: i/o error, read'],
     ['fails: [sync]', 'fs.fsyncSync(fd)', 'EIO: i/o error, fsync'],

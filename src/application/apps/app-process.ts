@@ -51,6 +51,7 @@ export interface ProcessContext {
   readonly interrupts: Interrupts;
   readonly assertions: Assertions;
   calls: number;
+  onTimer?: (machine: Address, delayMs: number) => void;
   /** The process whose turn is in progress. */
   running?: AppProcess | undefined;
 }
@@ -279,6 +280,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       wallMs: () => host.wallNow(),
       monotonicMs: () => host.monotonicNow(),
       random: () => random.between(0, 1),
+      onTimer: context.onTimer?.bind(undefined, host.self),
       wakeAfter: (delayMs) => {
         if (this.timer !== undefined) host.cancel(this.timer);
         this.timer = this.later(() => {

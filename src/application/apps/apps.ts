@@ -85,6 +85,11 @@ export class Apps {
     return this.context.lan;
   }
 
+  /** Reports each timer of the processes that start from now on. */
+  onTimer(observer: NonNullable<ProcessContext['onTimer']>): void {
+    this.context.onTimer = observer;
+  }
+
   /** Whether an `interrupt` has stopped a process in the middle of reading its replies. */
   isHeld(machine: Address): boolean {
     return this.processes.get(machine)?.isHeld === true;

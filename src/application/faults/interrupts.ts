@@ -3,7 +3,7 @@
 import { type Address, isClient } from '../../host/base/address';
 import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { nodeFault } from '../../plugins/running/property-monitor';
-import type { CallFault, CallFaults } from '../../runtime/machine/lan';
+import type { CallFault, CallFaults, Defer } from '../../runtime/machine/lan';
 import type { SystemCall } from '../../runtime/machine/system-calls';
 import { formatSite, type SourceSite } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
@@ -52,6 +52,13 @@ interface Waiting extends ArmedInterrupt {
   isAllowed?: (() => boolean) | undefined;
 }
 
+/** Data that a step keeps in the network. A held `request` waits for its retry. */
+interface Deferred {
+  readonly id: string;
+  readonly request: string | undefined;
+  readonly deliveries: (() => void)[];
+}
+
 /** The events with which a handler begins. */
 const HANDLERS = ['started', 'delivered', 'timer', 'stored', 'command', 'acted'] as const;
 
@@ -59,6 +66,7 @@ export class Interrupts implements CallFaults {
   /** Apps set this. */
   processOf: (machine: Address) => SupervisedProcess | undefined = () => undefined;
   private readonly waiting = new Set<Waiting>();
+  private readonly deferred = new Set<Deferred>();
   private isJudging = false;
 
   /** @param judge evaluates the assumptions now, and returns a function that applies the result */
@@ -68,7 +76,7 @@ export class Interrupts implements CallFaults {
   ) {}
 
   get isArmed(): boolean {
-    return this.waiting.size > 0;
+    return this.waiting.size + this.deferred.size > 0;
   }
 
   arm(armed: ArmedInterrupt): void {
@@ -79,9 +87,10 @@ export class Interrupts implements CallFaults {
     this.kernel.subscribe({ kinds: HANDLERS, on: this.judgeAll.bind(this) });
   }
 
-  /** Removes the step with this ID, if it is still waiting. */
+  /** Removes the step with this ID if it is still waiting, and delivers what it has delayed. */
   disarm(id: string): void {
     for (const waiting of this.waiting) if (waiting.id === id) this.waiting.delete(waiting);
+    for (const deferred of this.deferred) if (deferred.id === id) this.release(deferred);
   }
 
   /** Counts a Redis command against the waiting steps, and returns the first one that is due. */
@@ -101,12 +110,14 @@ export class Interrupts implements CallFaults {
 
   atCall(call: SystemCall, before: 'call' | 'return'): CallFault | undefined {
     const { host, name, site, target, label } = call;
+    if (name === 'send' && before === 'call')
+      for (const each of this.deferred) if (each.request !== undefined && each.request === requestOf(call)) this.release(each);
     const hit = this.take(host, before === 'call', originOf(call), (step) => {
       const { key = target, line } = step;
       const isAtLine = line === undefined || [site, ...(site?.callers ?? [])].some(isAt(line));
       // Only TCP has connections to reset, and reads to split.
       const isPossible =
-        !['reset', 'split-read', 'delay'].includes(step.interrupt) || 'connection' in call;
+        !['reset', 'split-read', 'delay', 'hold'].includes(step.interrupt) || 'connection' in call;
       return (
         callsOf(step).includes(name) && (key === target || key === label) && isAtLine && isPossible
       );
@@ -121,13 +132,13 @@ export class Interrupts implements CallFaults {
       fault: step.unsynced === undefined ? step.interrupt : 'power-failure',
     };
     this.kernel.record(host, event);
-    return this.apply(hit, host, ticks);
+    return this.apply(hit, call, ticks);
   }
 
   /** Returns the part of a fault that the machine performs. */
-  private apply({ step, pause }: Waiting, host: Address, ticks: number): CallFault | undefined {
+  private apply({ id, step, pause }: Waiting, call: SystemCall, ticks: number): CallFault | undefined {
     const { kernel } = this;
-    const { interrupt: kind } = step;
+    const [{ interrupt: kind }, { host }] = [step, call];
     const process = this.processOf(host);
     if (kind === 'clock') kernel.machineOf(host).clock.step(ticks);
     else if (kind === 'terminate') process!.replace();
@@ -136,13 +147,29 @@ export class Interrupts implements CallFaults {
       this.afterTicks(0, host, () => {
         if (kernel.isUp(host)) pause(host);
       });
+    else if (kind === 'delay' || kind === 'hold')
+      return { kind, defer: this.deferrerOf(id, ticks, kind === 'hold' ? requestOf(call) : undefined), crash: undefined };
     else {
       // The exit of a program that nothing restarts is its result, and not a crash.
       const isRestarted = process === undefined || process.restartAfter !== undefined;
       const mayCrash = kind === 'crash' || ((kind === 'reset' || isDiskError(step)) && isRestarted);
-      return { kind, ticks, crash: mayCrash ? this.crash.bind(this, host, step) : undefined };
+      return { kind, crash: mayCrash ? this.crash.bind(this, host, step) : undefined };
     }
     return undefined;
+  }
+
+  private deferrerOf(id: string, ticks: number, request: string | undefined): Defer {
+    const deferred: Deferred = { id, request, deliveries: [] };
+    this.deferred.add(deferred);
+    this.kernel.at(this.kernel.now + ticks, 'faults', this.release.bind(this, deferred));
+    return (deliver) => {
+      if (this.deferred.has(deferred)) deferred.deliveries.push(deliver);
+      else deliver();
+    };
+  }
+
+  private release(deferred: Deferred): void {
+    if (this.deferred.delete(deferred)) for (const deliver of deferred.deliveries) deliver();
   }
 
   private crash(host: Address, { restartAfter, unsynced }: Interrupt): never {
@@ -210,6 +237,11 @@ export class Interrupts implements CallFaults {
       return process === undefined || !mustFinish(process.app);
     return [apps, nodes].some((listed) => listed?.includes(machine));
   }
+}
+
+/** A retry has the same sender, receiver and content, although its headers may differ. */
+function requestOf({ host, target, label, summary, data }: SystemCall): string {
+  return [host, target, label, label === undefined ? data : summary].join(' ');
 }
 
 /** A line may omit the leading directories of its file. */

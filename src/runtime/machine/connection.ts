@@ -5,7 +5,7 @@ import { isOrdered, SEGMENT_KIND, type Segment } from '../../host/base/segment';
 import { byteStringOf, bytesOf } from '../../node/redis/protocol/byte-string';
 import { ipOf } from './addresses';
 import type { CallDetails, Calls } from './calls';
-import type { CallFault, Lan } from './lan';
+import type { CallFault, Defer, Lan } from './lan';
 import type { Accept, HostSocket, SocketEvents, SystemCall, WriteLabel } from './system-calls';
 
 const SEGMENT_BYTES_MAX = 0xffff;
@@ -25,14 +25,14 @@ const TIMEOUT_SECONDS = { connect: 127, data: 924 };
 type Failure = Parameters<SocketEvents['failed']>[0];
 type Content = Pick<Segment, 'type'> & Partial<Pick<Segment, 'data' | 'label' | 'summary'>>;
 /** A fault can delay a write on its way. */
-type Outgoing = Content & { readonly delayTicks?: number };
+type Outgoing = Content & { readonly defer?: Defer | undefined };
 
 /** The TCP stack that holds a connection. */
 export interface Owner {
   readonly calls: Calls;
   readonly lan: Lan;
   readonly connections: Map<string, Connection>;
-  transmit(to: Address, segment: Segment, delayTicks?: number): void;
+  transmit(to: Address, segment: Segment, defer?: Defer): void;
 }
 
 /** It outlives its socket until the peer has closed too. */
@@ -94,8 +94,9 @@ export class Connection implements HostSocket {
   connect(events: SocketEvents): void {
     this.events = events;
     this.site = this.owner.calls.caller.site();
-    this.owner.calls.make('connect', this.describe, (fault) => {
-      this.send({ type: 'connect' }, fault?.ticks);
+    const describe = () => ({ ...this.describe(), isRequest: true });
+    this.owner.calls.make('connect', describe, (fault) => {
+      this.send({ type: 'connect' }, fault?.defer);
     });
   }
 
@@ -118,16 +119,18 @@ export class Connection implements HostSocket {
     const label = given?.name.slice(0, LABEL_LENGTH_MAX);
     const summary = given?.summary?.slice(0, LABEL_LENGTH_MAX);
     if (!this.isServer) this.site = site;
+    const isRequest = !this.isServer;
+    const describe = () => ({ ...this.describe(), site, label, summary, data, isRequest });
     const send = (fault?: CallFault) => {
       if (this.isReset) return;
       this.bytesWritten += data.length;
       this.bytesUnread += data.length;
       const previous = given === undefined && !fault ? this.outbox.pop() : undefined;
-      const content = { type: 'data', label, summary, delayTicks: fault?.ticks ?? 0 } as const;
+      const content = { type: 'data', label, summary, defer: fault?.defer } as const;
       this.enqueue({ ...content, ...previous, data: (previous?.data ?? '') + data });
     };
     if (!this.isReset)
-      calls.make('send', () => ({ ...this.describe(), site, label, data }), send, this.abort);
+      calls.make('send', describe, send, this.abort);
     if (this.isReset) this.events?.failed(this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET', 'write');
   }
 
@@ -340,8 +343,8 @@ export class Connection implements HostSocket {
     return { target, connection: this.id, site: this.site };
   };
 
-  private send(content: Content, delayTicks?: number): void {
-    this.owner.transmit(this.peer, this.segmentOf(content), delayTicks);
+  private send(content: Content, defer?: Defer): void {
+    this.owner.transmit(this.peer, this.segmentOf(content), defer);
   }
 
   private segmentOf(content: Content): Segment {
@@ -356,15 +359,15 @@ export class Connection implements HostSocket {
   }
 
   readonly flush = (): void => {
-    for (const { data = '', delayTicks, ...content } of this.outbox.splice(0)) {
+    for (const { data = '', defer, ...content } of this.outbox.splice(0)) {
       let start = 0;
       for (; data.length - start > SEGMENT_BYTES_MAX; start += SEGMENT_BYTES_MAX)
         this.send(
           { ...content, type: 'data', data: data.slice(start, start + SEGMENT_BYTES_MAX) },
-          delayTicks,
+          defer,
         );
       if (data !== '' || content.type !== 'data')
-        this.send({ ...content, data: data.slice(start) }, delayTicks);
+        this.send({ ...content, data: data.slice(start) }, defer);
     }
   };
 

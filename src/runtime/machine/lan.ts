@@ -5,12 +5,13 @@ import { rejectionOf, type Segment } from '../../host/base/segment';
 import type { SystemCall } from './system-calls';
 import { formatSite } from '../process-types';
 
+/** Keeps a segment in the network, and later calls `deliver` outside any process. */
+export type Defer = (deliver: () => void) => void;
+
 /** What an `interrupt` step does to a system call. */
 export interface CallFault {
-  readonly kind:
-    'crash' | 'reset' | 'delay' | 'split-read' | 'disk-error' | 'full-disk' | 'short-write';
-  /** The length of a delay. */
-  readonly ticks: number;
+  readonly kind: 'crash' | 'reset' | 'delay' | 'hold' | 'split-read' | 'disk-error' | 'full-disk' | 'short-write';
+  readonly defer?: Defer | undefined;
   /** Crashes the process: at once for a `crash`, and otherwise if it exits because of the error. */
   readonly crash: (() => never) | undefined;
 }
@@ -27,7 +28,7 @@ export interface LanDriver {
   /** Decides the ephemeral ports. */
   readonly seed: number;
   /** Sends a segment on behalf of a machine, whether or not a process runs on it. */
-  send(from: Address, to: Address, segment: Segment, delayTicks?: number): void;
+  send(from: Address, to: Address, segment: Segment, defer?: Defer): void;
   /** The explorer has no faults at calls, no pauses and no long waits. */
   readonly faults?: CallFaults | undefined;
   isPaused?(address: Address): boolean;

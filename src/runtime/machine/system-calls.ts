@@ -64,6 +64,10 @@ export interface SystemCall {
   readonly data?: string | Uint8Array;
   /** Identifies a TCP connection in its run. */
   readonly connection?: string;
+  /** Whether it is a `connect`, or a `send` of the end that has connected. */
+  readonly isRequest?: boolean;
+  /** Tells requests with one label apart: a short form of the body. */
+  readonly summary?: string | undefined;
 }
 
 export interface CommandOrigin {

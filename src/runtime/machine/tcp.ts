@@ -5,7 +5,7 @@ import { rejectionOf, type Segment } from '../../host/base/segment';
 import { LOCAL_ONLY, LOOPBACK } from './addresses';
 import type { Calls } from './calls';
 import { Connection, type Owner } from './connection';
-import type { Lan, Stack } from './lan';
+import type { Defer, Lan, Stack } from './lan';
 import type { Accept, HostListener, HostSocket, SocketEvents, SystemCall } from './system-calls';
 import type { EphemeralPorts } from './ports';
 
@@ -65,13 +65,21 @@ export class Tcp implements Stack, Owner {
   }
 
   /** What a machine sends to itself stays off the network, so it needs no time and no step. */
-  transmit(to: Address, segment: Segment | undefined, delayTicks = 0): void {
+  transmit(to: Address, segment: Segment | undefined, defer?: Defer): void {
     const { hardware, caller } = this.calls;
     if (segment === undefined) return;
-    if (to === hardware.self) caller.soon(this.receive.bind(this, to, segment));
-    else if (!this.lan.options.exists(to)) return;
-    else if (delayTicks > 0) this.lan.options.send(hardware.self, to, segment, delayTicks);
-    else hardware.send(to, segment);
+    if (to !== hardware.self) {
+      if (!this.lan.options.exists(to)) return;
+      if (defer === undefined) hardware.send(to, segment);
+      else this.lan.options.send(hardware.self, to, segment, defer);
+      return;
+    }
+    const receive = this.receive.bind(this, to, segment);
+    if (defer === undefined) caller.soon(receive);
+    else
+      defer(() => {
+        if (this.lan.stacks.get(to) === this) hardware.setTimer(0, caller.turn.bind(caller, receive));
+      });
   }
 
   /** Sends what the process has written to other machines, because the process is about to end. */

@@ -59,6 +59,7 @@ class Timeout {
     private readonly repeats: boolean,
   ) {
     requireCallback(callback);
+    host.onTimer?.(delayMs);
     this.#schedule();
   }
 

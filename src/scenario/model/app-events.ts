@@ -123,7 +123,7 @@ export interface AppDisconnected {
 
 const INTERRUPTS = [
   ...(['crash', 'pause', 'reset', 'clock', 'terminate', 'power-failure'] as const),
-  ...(['delay', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
+  ...(['delay', 'hold', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
 ];
 
 /**

@@ -8,6 +8,7 @@ import type { Interrupt } from './fault-plan';
 export const CALLS_OF_FAULT: Partial<Record<Interrupt['interrupt'], readonly CallName[]>> = {
   reset: ['send', 'receive'],
   delay: ['connect', 'send'],
+  hold: ['send'],
   'split-read': ['receive'],
   'disk-error': ['read', 'write', 'fsync', 'truncate', 'rename', 'unlink'],
   'full-disk': ['write'],

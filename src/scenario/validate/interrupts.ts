@@ -17,7 +17,7 @@ export function requireInterrupt(
   requireHosts(place, step, scenario);
   const { interrupt: fault } = step;
   const options = [
-    ['for', step.for, fault === 'pause' || fault === 'delay', 'pause` or `with: delay'],
+    ['for', step.for, ['pause', 'delay', 'hold'].includes(fault), 'pause`, `delay` or `hold'],
     ['step', step.stepTicks, fault === 'clock', 'clock'],
   ] as const;
   for (const [key, value, isNeeded, faults] of options) {

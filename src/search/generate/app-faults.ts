@@ -65,7 +65,7 @@ export const APP_KINDS: Readonly<Record<string, AppFaultKind>> = {
 };
 
 /** Without a handler, SIGTERM is only another crash. */
-function mayHandleSigterm(app: AppOptions): boolean {
+export function mayHandleSigterm(app: AppOptions): boolean {
   return programOf(app).code.includes('SIGTERM');
 }
 

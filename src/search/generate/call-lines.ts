@@ -18,10 +18,10 @@ export interface CallLine {
 /** Bounds the work for each seed. */
 const ORIGINS_MAX = 1000;
 
-/** The sites of a plug-in have absolute paths, which a reproducer must not depend on. */
+/** A reproducer must not depend on where it is saved, or on the absolute paths of a plug-in. */
 function linesOf({ site }: SystemCall): string[] {
   const sites = site === undefined ? [] : [site, ...(site.callers ?? [])];
-  return sites.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]/, ''));
+  return sites.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]|^(\.\.\/)+/, ''));
 }
 
 export class CallLines {

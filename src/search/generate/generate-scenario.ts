@@ -10,7 +10,7 @@ import {
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import { hasClient, type Scenario, startTick } from '../../scenario/model/scenario';
+import { hasPrograms, type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
 import { generateActions } from './actions';
 import { auditTickOf, generateAppFaults } from './app-faults';
@@ -37,6 +37,7 @@ import {
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
 import { noticeTicksOf, ownerOf, pluginsIn } from '../../scenario/model/cluster-plugins';
+import { generateProgramFaults, type ProgramFaults } from './program-faults';
 
 export interface GenerateOptions {
   /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */
@@ -52,6 +53,8 @@ export interface GenerateOptions {
 export interface GeneratedScenario {
   readonly scenario: Scenario;
   readonly kinds: GeneratedFaults['kinds'];
+  /** Undefined unless the scenario has programs. */
+  readonly cases?: ProgramFaults['cases'];
   readonly deferred: GeneratedFaults['deferred'];
   readonly shape: RunShape;
 }
@@ -86,6 +89,12 @@ export function generate(
 ): GeneratedScenario {
   const random = new RandomRoot(seed);
   const scenario = withFileOrder(written, random);
+  if (hasPrograms(scenario)) {
+    const prefix = prefixFor(scenario.faults);
+    const { steps, kinds, cases } = generateProgramFaults(written, seed, random, prefix, named);
+    const generated = withFaults(scenario, steps, checks ?? checksOf(scenario));
+    return { scenario: generated, kinds, cases, deferred: [], shape: 'recovery' };
+  }
   if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named, checks);
   if (isFixed) return generateFaultsOnly(scenario, random, beyond, named, checks);
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
@@ -128,7 +137,7 @@ export function generate(
 
 /** Node.js runs concurrent `fs` calls on several threads, so no code may rely on their order. */
 function withFileOrder(scenario: Scenario, random: RandomRoot): Scenario {
-  const usesFiles = pluginsIn(scenario.cluster).some(({ fileUse }) => fileUse !== 'none');
+  const usesFiles = hasPrograms(scenario) || pluginsIn(scenario.cluster).some(({ fileUse }) => fileUse !== 'none');
   if (!usesFiles || random.stream('search: file order').below(2) === 0) return scenario;
   return { ...scenario, disk: { reorder: true, ...scenario.disk } };
 }
@@ -195,15 +204,12 @@ function generateForApps(
   checks: Scenario['expect'] = checksOf(scenario),
 ): GeneratedScenario {
   const shape = 'recovery';
-  if (hasClient(scenario))
-    return { scenario: withFaults(scenario, [], checks), kinds: new Map(), deferred: [], shape };
   const aimed = generateAppFaults(scenario, random, prefixFor(scenario.faults), named);
   const tolerated = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
   const kinds = (tolerated.kinds ?? FAULT_KINDS).filter(
     (kind) => !STORE_TESTS.includes(kind) && (beyond || !UNFAIR_TO_APPS.includes(kind)),
   );
   const ofCluster =
-    scenario.cluster.nodes > 0 &&
     lastFaultTickOf(scenario) > BOOTSTRAP_TICKS &&
     (aimed.kinds.size === 0 || random.stream('search: cluster faults').below(3) === 0)
       ? faultsFor(scenario, scenario, random, { beyond, shape, tolerance: { ...tolerated, kinds } })

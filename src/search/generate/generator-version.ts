@@ -4,7 +4,7 @@
  */
 
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
-import type { Scenario } from '../../scenario/model/scenario';
+import { hasPrograms, type Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
 /** Libraries change the explorer's budget, and system calls add faults. */
@@ -12,9 +12,9 @@ const VERSIONS = { libraries: 11, systemCalls: 12 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 
-export function generatorVersionOf({ cluster }: Scenario): number {
-  const plugins = pluginsIn(cluster);
-  if (plugins.some(({ makesSystemCalls }) => makesSystemCalls)) return VERSIONS.systemCalls;
+export function generatorVersionOf(scenario: Scenario): number {
+  const plugins = pluginsIn(scenario.cluster);
+  if (hasPrograms(scenario) || plugins.some(({ makesSystemCalls }) => makesSystemCalls)) return VERSIONS.systemCalls;
   return plugins.some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries
     : GENERATOR_VERSION;

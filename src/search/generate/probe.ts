@@ -8,6 +8,7 @@ import { ReactorError } from '../../simulation/execution-context';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole, withLeakGuard } from '../../simulation/leak-guard';
 import { type CallLine, CallLines } from './call-lines';
+import type { Application } from '../../application/application';
 
 /** A fault must be able to outlast a timeout, and the retry that follows it. */
 const TIMEOUTS = 2;
@@ -54,14 +55,18 @@ function probe(written: Scenario): Probe {
   application.monitors!.all[0]!.onTimerSet = (ticks) => {
     if (ticks < scenario.durationTicks) longest = Math.max(longest, ticks);
   };
+  runProbe(application);
+  return { longestTimerTicks: longest, lines: calls.list() };
+}
+
+export function runProbe(application: Application): void {
   try {
     withLeakGuard(() => {
       silenceConsole();
       application.advance();
     });
   } catch (error) {
-    // The search reports the protocol's errors, each with a seed that reproduces it.
+    // The search reports the code's errors, each with a seed that reproduces it.
     if (!(error instanceof ReactorError || error instanceof HangError)) throw error;
   }
-  return { longestTimerTicks: longest, lines: calls.list() };
 }

@@ -6,5 +6,6 @@ const WRITTEN = scenarioOf('duration: 16s\ncluster: { nodes: 5, preset: producti
 test('some runs have only an early purge, because other faults would block it', () => {
   const { kinds } = generate(WRITTEN, '62');
   const enabled = [...kinds].flatMap(([name, ids]) => (ids.length > 0 ? name : []));
-  expect(enabled).toEqual(['early purge']);
+  // The power failure is the blackout that follows all other faults.
+  expect(enabled).toEqual(['early purge', 'power failure']);
 });

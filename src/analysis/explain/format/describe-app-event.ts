@@ -61,6 +61,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
         clock: `had its clock stepped by ${length}`,
         'power-failure': 'lost power',
         delay: `had a delay of ${length} in`,
+        hold: 'had the network hold, until its retry, its',
         'split-read': 'read only a part in',
         'disk-error': 'got EIO from',
         'full-disk': 'got ENOSPC from',

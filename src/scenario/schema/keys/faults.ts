@@ -33,7 +33,7 @@ import { CALL_NAMES } from '../../../runtime/machine/system-calls';
 const DRIFT_PPM_MAX = 900_000;
 const INTERRUPTS = [
   ...(['crash', 'pause', 'reset', 'clock', 'terminate'] as const),
-  ...(['delay', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
+  ...(['delay', 'hold', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
 ];
 const BURST_MAX = 100_000;
 
@@ -257,7 +257,7 @@ export const FAULTS = {
     'Injects a fault at the next matching Redis command of an app or, with `call`, system call of an app or an async plug-in.',
     'with',
     word(
-      'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`). The others need `call`: they `delay` what it sends, split what it reads, or make a file call fail with EIO (`disk-error`), with ENOSPC (`full-disk`) or after half of its bytes.',
+      'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`). The others need `call`: they `delay` what it sends, `hold` a request until its retry is sent, split what it reads, or make a file call fail with EIO (`disk-error`), with ENOSPC (`full-disk`) or after half of its bytes.',
       INTERRUPTS,
     ),
     {
@@ -291,7 +291,7 @@ export const FAULTS = {
         implicitDefault: 'unlimited',
         field: 'withinTicks',
       }),
-      for: duration('Duration of a `pause` or a `delay`.'),
+      for: duration('Duration of a `pause` or a `delay`, or the longest `hold`.'),
       restartAfter: duration(
         'Delay before the process starts again after a `crash`, or after it exits because of the error.',
         {

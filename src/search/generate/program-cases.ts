@@ -1,0 +1,107 @@
+/** Lists each fault that applies at each line of some programs. */
+
+import type { FaultKindName } from '../../common/fault-kinds';
+import { omitUndefined } from '../../common/omit-undefined';
+import type { Address } from '../../host/base/address';
+import type { CallName } from '../../runtime/machine/system-calls';
+import type { Interrupt } from '../../scenario/model/fault-plan';
+import { appMachines, type Scenario } from '../../scenario/model/scenario';
+import { mustFinish } from '../../scenario/parts/apps';
+import type { CallLine } from './call-lines';
+import type { ProgramProbe } from './program-probe';
+
+/** One fault at one line. */
+export interface Case {
+  readonly name: FaultKindName;
+  /** Such as `crash after write`. */
+  readonly title: string;
+  readonly line: string;
+  readonly step: Interrupt;
+  /** The number of calls that the line makes on each machine, in a run without faults. */
+  readonly counts: ReadonlyMap<Address, number>;
+}
+
+type Fault = Pick<Interrupt, 'interrupt' | 'before' | 'unsynced'>;
+
+interface Row {
+  readonly name: FaultKindName;
+  readonly title: string;
+  readonly fault: Fault;
+  readonly calls: readonly CallName[];
+  readonly needs?: 'request' | 'server' | 'disk';
+}
+
+const row = (name: FaultKindName, title: string, fault: Fault, calls: CallName[], needs?: Row['needs']): Row =>
+  ({ name, title, fault, calls, ...(needs && { needs }) });
+const at = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'call' });
+const after = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'return' });
+
+/**
+ * The faults that find the most bugs come first. A crash before a call is the same as one after the
+ * previous call that had an effect, except that `open` may empty a file just before its `write`.
+ */
+const ROWS: readonly Row[] = [
+  row('delay', 'delayed', at('delay'), ['send']),
+  row('delay', 'held until its retry:', at('hold'), ['send'], 'request'),
+  row('power-failure', 'power failure after', { ...after('crash'), unsynced: 'torn' }, ['write'], 'disk'),
+  row('restart', 'crash after', after('crash'), ['rename', 'send', 'write', 'truncate', 'unlink'], 'server'),
+  row('restart', 'crash before', at('crash'), ['write'], 'server'),
+  row('power-failure', 'power failure after', { ...after('crash'), unsynced: 'lost' }, ['send', 'rename'], 'disk'),
+  row('reset', 'reset before', at('reset'), ['send', 'receive']),
+  row('split-read', 'split', at('split-read'), ['receive']),
+  row('full-disk', 'short', at('short-write'), ['write'], 'disk'),
+  row('disk-error', 'EIO from', at('disk-error'), ['write', 'fsync', 'rename', 'read', 'truncate', 'unlink'], 'server'),
+];
+
+/** The timeouts from this length on are usually those of idle connections, and not of requests. */
+const IDLE_TIMEOUT_TICKS = 4000;
+const DEFAULT_TIMEOUT_TICKS = 1000;
+/** A held request waits for this many timeouts, because its retry may follow a backoff. */
+const HOLD_TIMEOUTS = 4;
+
+/** Returns a time that outlasts the timeouts of the programs' requests. */
+export function lateTicksOf({ timeouts }: ProgramProbe): number {
+  const timeout = timeouts.findLast((each) => each < IDLE_TIMEOUT_TICKS) ?? timeouts[0];
+  return Math.ceil(1.25 * (timeout ?? DEFAULT_TIMEOUT_TICKS));
+}
+
+/** Returns the machines that write files. */
+export function writersOf({ lines }: ProgramProbe): Address[] {
+  return [...new Set(lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : [])))];
+}
+
+export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
+  // A client gets only network faults.
+  const servers = appMachines(scenario).flatMap(({ address, app }) => (mustFinish(app) ? [] : address));
+  const [writers, lateTicks] = [writersOf(probe), lateTicksOf(probe)];
+  const applies = ({ needs, fault }: Row, { example }: CallLine) => {
+    const isPossible = 'connection' in example || fault.interrupt === 'crash' || !['send', 'receive'].includes(example.name);
+    const isServer = servers.includes(example.host);
+    const met = { request: example.isRequest === true, server: isServer, disk: isServer && writers.includes(example.host) };
+    return isPossible && (needs === undefined || met[needs]);
+  };
+  const ofCalls = ROWS.flatMap((each) =>
+    each.calls.flatMap((call) =>
+      probe.lines
+        .filter((line) => line.name === call && applies(each, line))
+        .map(({ line, counts }): Case => {
+          const { name, title, fault } = each;
+          const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[fault.interrupt as string];
+          const step = { ...fault, call, ...omitUndefined({ line, for: ticks }) };
+          return { name, title: `${title} ${call}`, line: line ?? 'a package', step, counts };
+        }),
+    ),
+  );
+  const ofCommands = probe.commands.flatMap(({ command, line, host, skip }) =>
+    (servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap((interrupt) =>
+      (['send', 'reply'] as const).map((before): Case => ({
+        name: interrupt === 'crash' ? 'restart' : 'reset',
+        title: `${interrupt} ${before === 'send' ? 'before' : 'after'} ${command}`,
+        line,
+        step: { interrupt, before, command, distinct: true, skip },
+        counts: new Map([[host, 1]]),
+      })),
+    ),
+  );
+  return [...ofCommands, ...ofCalls];
+}
