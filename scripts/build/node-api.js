@@ -2,7 +2,8 @@
 // node --no-warnings scripts/build/node-api.js > src/runtime/process/node-api.json
 
 const { builtinModules } = require('node:module');
-const { Writable } = require('node:stream');
+const EventEmitter = require('node:events');
+const { Duplex, Readable, Stream, Transform, Writable } = require('node:stream');
 const { runInNewContext } = require('node:vm');
 
 /** Data that describes the machine or the process that runs this script. */
@@ -21,11 +22,18 @@ const isPlain = (value) =>
       Object.values(value).every(isPlain)
     : typeof value !== 'symbol';
 
+/** These have all of their members, so their subclasses need not repeat them. */
+const BASES = [Object, Error, Uint8Array, EventEmitter, Stream, Readable, Writable, Duplex, Transform];
+
+/** Returns an object and the prototypes that it inherits members from. */
+function chainOf(object) {
+  const next = typeof object === 'function' ? null : Object.getPrototypeOf(object);
+  const isLast = next === null || BASES.some(({ prototype }) => prototype === next);
+  return isLast ? [object] : [object, ...chainOf(next)];
+}
+
 function publicKeys(object) {
-  const keys = new Set(Object.getOwnPropertyNames(object));
-  // A class has a description of its prototype, and a subclass inherits what its base class gets.
-  const isInstance = typeof object !== 'function' && !Object.hasOwn(object, 'constructor');
-  if (isInstance) for (const key in object) keys.add(key);
+  const keys = new Set(chainOf(object).flatMap(Object.getOwnPropertyNames));
   const ofFunctions = typeof object === 'function' ? Function.prototype : { constructor: null };
   return [...keys].filter(
     (key) =>
@@ -38,7 +46,7 @@ function describe(path, object, keys = publicKeys(object)) {
   const [members, accessors, constants, parts] = [[], [], {}, {}];
   const isPrototype = path.endsWith('.prototype');
   for (const key of keys) {
-    if (isPrototype && Object.getOwnPropertyDescriptor(object, key).get) {
+    if (isPrototype && object.__lookupGetter__(key)) {
       accessors.push(key);
       continue;
     }

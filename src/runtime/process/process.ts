@@ -7,7 +7,7 @@ import { host, program } from './current-realm';
 import { exit, processEvents, raise } from './event-loop';
 import { nextTick } from './jobs';
 import { monotonicMs, timerFunctions } from './timers';
-import { rejectApi, unsupportedApi } from './unsupported';
+import { rejectApi, withStandIns } from './unsupported';
 
 const VERSION = '20.19.0';
 
@@ -59,7 +59,7 @@ export const virtualProcess = Object.assign(processEvents, {
   version: `v${VERSION}`,
   versions: { node: VERSION },
   release: { name: 'node' },
-  stdin: unsupportedApi('process.stdin'),
+  stdin: withStandIns('process.stdin', { fd: 0, isTTY: undefined }),
   stdout,
   stderr,
   exit,

@@ -45,6 +45,25 @@ compareWithNode(PRELUDE, {
       Promise.all([1, 2].map((id) => storage.run(id, () => new Promise((resolve) => {
         http.get(url, { agent }, (response) => response.resume().on('end', () => resolve(log(id, storage.getStore()))));
       })))));`,
+  'callbacks of sockets and files have the store of the call that started them': `
+    const storage = new AsyncLocalStorage(), fs = require('node:fs');
+    const within = (store, start) => new Promise((resolve) => storage.run(store, start, () => resolve(log(storage.getStore()))));
+    await within('file', (done) => fs.writeFile('a', 'text', done));
+    const server = net.createServer((socket) => socket.end(storage.getStore()));
+    await storage.run('server', serving, server, (_, port) =>
+      within('client', (done) => net.connect(port, '127.0.0.1').on('data', (text) => log(String(text))).on('end', done)));
+    const socket = storage.run('creator', require('node:dgram').createSocket, 'udp4');
+    await within('udp', (done) => socket.on('message', done).bind(0, '127.0.0.1', () => storage.run('sender', () => socket.send('a', socket.address().port))));
+    socket.close();`,
+  'a file can keep its owner': `
+    const fs = require('node:fs');
+    fs.writeFileSync('a', '');
+    const { uid, gid } = fs.statSync('a'), handle = await fs.promises.open('a');
+    log(uid === process.getuid(), fs.chownSync('a', uid, gid), await handle.chown(-1, gid), await handle.close());
+    await attempt(() => fs.chownSync('b', uid, gid));`,
+  'allowHalfOpen can be set on a server that exists': `
+    const server = net.createServer((socket) => socket.resume().on('end', () => setTimeout(() => socket.end('late'), 20)));
+    return serving(Object.assign(server, { allowHalfOpen: true }), (_, port) => consumers.text(net.connect(port, '127.0.0.1').end('a')));`,
   'constructors without new, and factories with it': `
     function Server(handler) { http.Server.call(this, handler); }
     function Agent() { http.Agent.call(this, { maxSockets: 3 }); }

@@ -269,6 +269,17 @@ function* change(
   fileCall(call, 'setattr', path, attributes);
 }
 
+/** Every file belongs to the user of the process, so only a call that keeps it so is simulated. */
+function requireSameOwner(syscall: string, ids: unknown[]): Partial<FileAttributes> {
+  if (!ids.every((id) => id === 0 || id === -1)) rejectApi(`fs.${syscall} to another owner`);
+  return {};
+}
+
+function* chown(syscall: string, path: unknown, ...ids: unknown[]): Steps<void> {
+  yield* existing(syscall, path);
+  yield* change(syscall, path, requireSameOwner(syscall, ids));
+}
+
 /** A call that is not simulated can still find that its file is missing. */
 const onlyMissing = (name: string) =>
   function* (path: unknown): Steps {
@@ -289,6 +300,9 @@ export const ON_DESCRIPTORS = {
   },
   *fchmod(fd: number, mode: unknown): Steps<void> {
     fileCall(yield* opened('write', 'fchmod', fd), 'setattr', fd, { mode: modeOf(mode) });
+  },
+  *fchown(fd: number, ...ids: unknown[]): Steps<void> {
+    fileCall(yield* opened('write', 'fchown', fd), 'setattr', fd, requireSameOwner('fchown', ids));
   },
   *futimes(fd: number, ...times: unknown[]): Steps<void> {
     fileCall(yield* opened('write', 'futime', fd), 'setattr', fd, timesOf(times));
@@ -319,8 +333,10 @@ export const ON_PATHS = {
   },
   chmod: (path: unknown, mode: unknown) => change('chmod', path, { mode: modeOf(mode) }),
   utimes: (path: unknown, ...times: unknown[]) => change('utime', path, timesOf(times)),
-  ...{ chown: onlyMissing('chown'), cp: onlyMissing('cp') },
-  ...{ link: onlyMissing('link'), opendir: onlyMissing('opendir') },
+  lutimes: (path: unknown, ...times: unknown[]) => change('lutime', path, timesOf(times)),
+  chown: chown.bind(undefined, 'chown'),
+  lchown: chown.bind(undefined, 'lchown'),
+  ...{ cp: onlyMissing('cp'), link: onlyMissing('link'), opendir: onlyMissing('opendir') },
   *symlink(target: unknown): Steps {
     const [, call] = yield* begin('write', 'symlink', target);
     // This changes nothing, but fails on a read-only disk.

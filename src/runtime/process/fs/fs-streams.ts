@@ -34,7 +34,7 @@ function attach(
   const { fd = null, start, autoClose = true } = options;
   if (start !== undefined) integerOf(start, 'start');
   stream.fd = typeof fd === 'object' ? (fd?.fd ?? null) : fd;
-  if (fd === null) Object.assign(stream, { path: pathOf(path) });
+  Object.assign(stream, { autoClose }, fd === null && { path: pathOf(path) });
   const close = (done: Done) => {
     if (fd !== null && typeof fd === 'object') fd.close().then(done.bind(undefined, null), done);
     else calls.close(stream.fd, done);

@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
+import { bindContext } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { requireCallback } from '../jobs';
@@ -51,7 +52,7 @@ function runLater(steps: Steps, done: Done): void {
     };
     keepAlive(steps, true);
     systemCall((machine) => {
-      machine.awaitDisk(step.value, turn.bind(undefined, resume, site));
+      machine.awaitDisk(step.value, turn.bind(undefined, bindContext(resume), site));
     });
   };
   const first = steps.next();
@@ -144,7 +145,7 @@ export const fsPromises: Record<string, (...args: never[]) => unknown> = {
   appendFile: writeAll.bind(undefined, 'appendFile'),
 };
 
-for (const method of 'read write writev readFile writeFile appendFile stat sync datasync truncate chmod utimes'.split(
+for (const method of 'read write writev readFile writeFile appendFile stat sync datasync truncate chmod chown utimes'.split(
   ' ',
 )) {
   const name = `f${method}` in CALLS ? `f${method}` : method;
@@ -155,7 +156,7 @@ for (const method of 'read write writev readFile writeFile appendFile stat sync 
     return Promise.reject(Object.assign(new Error('file closed'), fields));
   });
 }
-for (const method of ['chown', 'readv', 'readLines', 'readableWebStream'])
+for (const method of ['readv', 'readLines', 'readableWebStream'])
   Reflect.set(FileHandle.prototype, method, unsupportedApi(`filehandle.${method}`));
 
 function existsSync(path: unknown): boolean {

@@ -52,6 +52,9 @@ export abstract class OutgoingMessage extends Writable {
   socket: Socket | null = null;
   shouldKeepAlive = true;
   chunkedEncoding = false;
+  useChunkedEncodingByDefault = true;
+  strictContentLength = false;
+  sendDate = false;
   finished = false;
   /** Middleware reads these two, and calls `_implicitHeader`. */
   _header: string | null = null;
@@ -144,7 +147,7 @@ export abstract class OutgoingMessage extends Writable {
   protected _storeHead(line: string, label: string, defaults: Pairs, framesBody: boolean): void {
     rejectOptions('http', this, ['strictContentLength']);
     const added = defaults.filter(([name]) => !this.hasHeader(name));
-    if (framesBody && !this.hasHeader('content-length') && !this.hasHeader('transfer-encoding')) {
+    if (framesBody && this.useChunkedEncodingByDefault && !this.hasHeader('content-length') && !this.hasHeader('transfer-encoding')) {
       this.chunkedEncoding = this._contentLength === null;
       if (this.chunkedEncoding) added.push(['Transfer-Encoding', 'chunked']);
       else added.push(['Content-Length', String(this._contentLength)]);

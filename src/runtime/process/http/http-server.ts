@@ -37,13 +37,14 @@ export const labelOf = (method: string, url: string) => `${method} ${url.split('
 export class ServerResponse extends OutgoingMessage {
   statusCode = 200;
   statusMessage: string | undefined;
-  sendDate = true;
+  override sendDate = true;
   _keepAliveTimeout = 0;
   /** A router may change the request's URL. */
   readonly #request: string;
 
   constructor(readonly req: IncomingMessage) {
     super();
+    this.useChunkedEncodingByDefault = req.httpVersion !== '1.0';
     this._hasBody = req.method !== 'HEAD';
     this.#request = labelOf(req.method!, req.url);
   }
@@ -62,14 +63,13 @@ export class ServerResponse extends OutgoingMessage {
     validateHeaderValue('statusMessage', this.statusMessage);
     this._setAll(typeof reason === 'string' ? headers : (headers ?? reason));
     if (code < 200 || code === 204 || code === 304) this._hasBody = false;
-    const canChunk = this.req.httpVersion !== '1.0';
-    if (!canChunk && !this.hasHeader('content-length')) this.shouldKeepAlive = false;
+    if (!this.useChunkedEncodingByDefault && !this.hasHeader('content-length')) this.shouldKeepAlive = false;
     const defaults: Pairs = this.sendDate ? [['Date', utcNow()]] : [];
     defaults.push(['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']);
     if (this.shouldKeepAlive && this._keepAliveTimeout > 0 && !this.hasHeader('connection'))
       defaults.push(['Keep-Alive', `timeout=${Math.floor(this._keepAliveTimeout / 1000)}`]);
     const line = `HTTP/1.1 ${code} ${this.statusMessage}`;
-    this._storeHead(line, `${code} ${this.#request}`, defaults, this._hasBody && canChunk);
+    this._storeHead(line, `${code} ${this.#request}`, defaults, this._hasBody);
     return this;
   }
 

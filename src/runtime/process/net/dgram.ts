@@ -5,6 +5,7 @@ import { EventEmitter } from 'events';
 import { UNNAMED_DATAGRAM } from '../../../host/base/segment';
 import { MULTICAST } from '../../machine/addresses';
 import type { DatagramSocket, Endpoint, Receive } from '../../machine/system-calls';
+import { bindContext } from '../context';
 import { host } from '../current-realm';
 import { keepAlive, turn } from '../event-loop';
 import { callHost, execution } from '../execution';
@@ -12,7 +13,7 @@ import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { systemCall } from '../system-call';
 import { timerFunctions } from '../timers';
-import { rejectOptions, unsupportedApi } from '../unsupported';
+import { rejectApi, rejectOptions } from '../unsupported';
 import { lookup } from './dns';
 
 type Callback = (...args: unknown[]) => void;
@@ -20,6 +21,7 @@ type Callback = (...args: unknown[]) => void;
 interface Options {
   readonly type?: unknown;
   readonly lookup?: typeof lookup;
+  readonly reuseAddr?: boolean;
   readonly signal?: AbortSignal;
   readonly recvBufferSize?: number;
   readonly sendBufferSize?: number;
@@ -59,6 +61,8 @@ const alreadyConnected = () => failure('ERR_SOCKET_DGRAM_IS_CONNECTED', 'Already
 class Socket extends EventEmitter {
   readonly type: unknown;
   readonly #lookup: typeof lookup;
+  readonly #deliver = bindContext(this.#receive.bind(this));
+  readonly #reusesAddress: boolean | undefined;
   #local: Peer | undefined;
   #bound: DatagramSocket | undefined;
   #hasRef = true;
@@ -81,6 +85,8 @@ class Socket extends EventEmitter {
         TypeError,
       );
     Object.assign(this.#settings, { recv: recv ?? BUFFER_BYTES, send: send ?? BUFFER_BYTES });
+    this.#reusesAddress = options.reuseAddr;
+    rejectOptions('dgram', options, ['ipv6Only']);
     if (typeof listener === 'function') this.on('message', listener as Callback);
     if (signal?.aborted) this.close();
     signal?.addEventListener('abort', () => this.#isClosed || this.close());
@@ -107,12 +113,11 @@ class Socket extends EventEmitter {
     this.#resolve(given?.address || (this.type === 'udp4' ? '0.0.0.0' : '::'), fail, (address) => {
       const port = Number(given?.port) & 0xffff;
       const receive = (...datagram: Parameters<Receive>) => {
-        turn(() => {
-          this.#receive(...datagram);
-        }, -1);
+        turn(this.#deliver.bind(undefined, ...datagram), -1);
       };
       this.#bound = systemCall((machine) => machine.bind(address, port, receive));
       if (this.#bound === undefined) {
+        if (this.#reusesAddress) rejectApi('sharing a UDP port with reuseAddr');
         fail(systemError('bind', 'EADDRINUSE', { address, port }));
         return;
       }
@@ -296,10 +301,21 @@ class Socket extends EventEmitter {
     return ttl;
   }
 
-  setRecvBufferSize = (size: number) => void this.#bufferSize('recv', size);
-  setSendBufferSize = (size: number) => void this.#bufferSize('send', size);
-  getRecvBufferSize = () => this.#bufferSize('recv', 0);
-  getSendBufferSize = () => this.#bufferSize('send', 0);
+  setRecvBufferSize(size: number): void {
+    this.#bufferSize('recv', size);
+  }
+
+  setSendBufferSize(size: number): void {
+    this.#bufferSize('send', size);
+  }
+
+  getRecvBufferSize(): number {
+    return this.#bufferSize('recv', 0);
+  }
+
+  getSendBufferSize(): number {
+    return this.#bufferSize('send', 0);
+  }
 
   /** A size of 0 only reads. A buffer never fills, because code takes no time. */
   #bufferSize(buffer: 'recv' | 'send', size: number): number {
@@ -338,8 +354,6 @@ const withFamily = ({ address, port }: Peer) => ({
 
 Object.assign(Socket.prototype, {
   ...{ getSendQueueSize: () => 0, getSendQueueCount: () => 0 },
-  addSourceSpecificMembership: unsupportedApi('dgram.Socket.addSourceSpecificMembership'),
-  dropSourceSpecificMembership: unsupportedApi('dgram.Socket.dropSourceSpecificMembership'),
 });
 
 export const dgram = {

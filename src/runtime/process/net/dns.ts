@@ -2,11 +2,14 @@
 
 import { nextTick } from '../jobs';
 import { systemCall } from '../system-call';
+import { rejectApi } from '../unsupported';
 
-type Options = { readonly all?: boolean } | number | null | undefined;
+type Options = { readonly all?: boolean; readonly family?: unknown } | number | null | undefined;
 
 /** Any other name is its own address, so that connecting to an unknown one stops the run. */
-function entryOf(name: string) {
+function entryOf(name: string, options?: Options) {
+  const family = typeof options === 'object' ? options?.family : options;
+  if ((family === 6 || family === 'IPv6') && !name.includes(':')) rejectApi('dns.lookup for IPv6');
   const address =
     name === 'localhost' ? '127.0.0.1' : (systemCall((machine) => machine.resolve(name)) ?? name);
   return { address, family: /^[\da-f]*:[\da-f]*:/i.test(address) ? 6 : 4 };
@@ -15,14 +18,14 @@ function entryOf(name: string) {
 const wantsAll = (options: Options) => typeof options === 'object' && options?.all === true;
 
 export function lookup(name: string, ...args: unknown[]): void {
-  const entry = entryOf(name);
+  const entry = entryOf(name, args[0] as Options);
   const result = wantsAll(args[0] as Options) ? [[entry]] : [entry.address, entry.family];
   nextTick(args.at(-1) as () => void, null, ...result);
 }
 
 export const dnsPromises = {
   lookup: (name: string, options?: Options) =>
-    Promise.resolve(wantsAll(options) ? [entryOf(name)] : entryOf(name)),
+    Promise.resolve(wantsAll(options) ? [entryOf(name, options)] : entryOf(name, options)),
 };
 
 Object.assign(lookup, { [Symbol.for('nodejs.util.promisify.custom')]: dnsPromises.lookup });

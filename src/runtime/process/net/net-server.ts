@@ -2,6 +2,7 @@
 
 import { EventEmitter } from 'events';
 import type { HostListener, HostSocket, SocketEvents } from '../../machine/system-calls';
+import { active, type Context, runInContext } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { nextTick } from '../jobs';
@@ -21,6 +22,7 @@ interface Options {
 
 export class Server extends EventEmitter {
   maxConnections: number | undefined;
+  allowHalfOpen: boolean;
   readonly #options: Options;
   #listener: HostListener | undefined;
   #address = '';
@@ -31,6 +33,7 @@ export class Server extends EventEmitter {
     super();
     if (typeof options === 'function') [options, listener] = [{}, options];
     this.#options = options ?? {};
+    this.allowHalfOpen = this.#options.allowHalfOpen ?? false;
     if (listener) this.on('connection', listener);
   }
 
@@ -48,7 +51,7 @@ export class Server extends EventEmitter {
     const { host: name = '0.0.0.0', port: given, signal } = targetOf(args);
     const port = portOf(given ?? 0);
     const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
-    const accept = this.#accept.bind(this, execution.site);
+    const accept = this.#accept.bind(this, execution.site, active.context);
     this.#listener = systemCall((machine) => machine.listen(address, port, accept));
     this.#setRef(this.#hasRef);
     signal?.addEventListener('abort', () => this.close());
@@ -62,8 +65,8 @@ export class Server extends EventEmitter {
     return this;
   }
 
-  #accept(site: number, connection: HostSocket): SocketEvents {
-    const socket = new Socket(this.#options);
+  #accept(site: number, context: Context, connection: HostSocket): SocketEvents {
+    const socket = new Socket({ ...this.#options, allowHalfOpen: this.allowHalfOpen });
     const events = adopt(socket, connection, site);
     turn(() => {
       if (this.#connections >= (this.maxConnections ?? Infinity)) {
@@ -74,7 +77,7 @@ export class Server extends EventEmitter {
       this.#connections++;
       socket.server = this;
       if (this.#options.pauseOnConnect) socket.pause();
-      this.emit('connection', socket);
+      runInContext(context, () => this.emit('connection', socket));
     }, site);
     return events;
   }

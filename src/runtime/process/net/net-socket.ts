@@ -9,6 +9,7 @@ import type {
   WriteLabel,
 } from '../../machine/system-calls';
 import { takeCommandOrigins } from '../redis/command-sites';
+import { active, runInContext } from '../context';
 import { program } from '../current-realm';
 import { keepAlive, turn } from '../event-loop';
 import { callHost, execution, refuse } from '../execution';
@@ -53,6 +54,7 @@ export class Socket extends Duplex {
   timeout: number | undefined;
   localAddress: string | undefined;
   localPort: number | undefined;
+  localFamily: string | undefined;
   remoteAddress: string | undefined;
   remotePort: number | undefined;
   remoteFamily: string | undefined;
@@ -146,19 +148,20 @@ export class Socket extends Duplex {
   #onConnected(target?: Peer): void {
     const { addresses = { remoteAddress: target!.address, remotePort: target!.port } } =
       this.#connection!;
-    Object.assign(this, addresses, { connecting: false, remoteFamily: 'IPv4' });
+    Object.assign(this, addresses, { connecting: false, localFamily: 'IPv4', remoteFamily: 'IPv4' });
     this.#isConnected = true;
     this.#connection!.setKeepAlive?.(this.#keepAliveMs);
   }
 
   #events(site: number, target?: Peer): SocketEvents {
+    const { context } = active;
     const deliver = (callback: () => void) => {
       const connection = this.#connection;
       if (this.destroyed) return;
       turn(() => {
         if (this.#connection !== connection) return;
         this.#idleTimer?.refresh();
-        callback();
+        runInContext(context, callback);
       }, site);
     };
     return {

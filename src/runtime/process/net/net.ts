@@ -13,6 +13,11 @@ const isIP = (text: string) => (isIPv4(text) ? 4 : isIPv6(text) ? 6 : 0);
 
 export const net = {
   Socket,
+  // A name has only one address, so there is no family to select.
+  getDefaultAutoSelectFamily: () => true,
+  getDefaultAutoSelectFamilyAttemptTimeout: () => 250,
+  setDefaultAutoSelectFamily: () => undefined,
+  setDefaultAutoSelectFamilyAttemptTimeout: () => undefined,
   connect,
   createConnection: connect,
   isIP,

@@ -24,6 +24,8 @@ class LineReader extends EventEmitter {
   readonly input: Readable;
   readonly output: Writable | undefined;
   readonly terminal = false;
+  /** Only a terminal has a line that is being edited. */
+  readonly line = '';
   paused = false;
   closed = false;
   #prompt: string;

@@ -2,12 +2,23 @@
 
 import { host } from '../current-realm';
 import { DIRECTORY, virtualProcess } from '../process';
+import { systemCall } from '../system-call';
 import { monotonicMs } from '../timers';
+import { rejectApi } from '../unsupported';
 
 const MIB = 0x10_0000;
 const MEMORY = { total: 8192 * MIB, free: 4096 * MIB, rss: 64 * MIB };
 /** The disk checks no permissions. */
 const USER_ID = 0;
+const UMASK = 0o022;
+
+function networkInterfaces(): object {
+  const own = systemCall((machine) => machine.resolve(host.hostname));
+  const entry = (address: string, internal: boolean) => [
+    { address, netmask: '255.0.0.0', family: 'IPv4', mac: '00:00:00:00:00:00', internal, cidr: `${address}/8` },
+  ];
+  return { lo: entry('127.0.0.1', true), ...(own && { eth0: entry(own, false) }) };
+}
 
 export const os = {
   arch: () => virtualProcess.arch,
@@ -22,7 +33,7 @@ export const os = {
   hostname: () => host.hostname,
   loadavg: () => [0, 0, 0],
   machine: () => 'x86_64',
-  networkInterfaces: () => ({}),
+  networkInterfaces,
   platform: () => virtualProcess.platform,
   release: () => '6.1.0',
   tmpdir: () => '/tmp',
@@ -51,6 +62,7 @@ export const processResources = {
   memoryUsage: Object.assign(memoryUsage, { rss: () => MEMORY.rss }),
   availableMemory: os.freemem,
   constrainedMemory: () => 0,
+  umask: (mask?: unknown) => (mask === undefined ? UMASK : rejectApi('a change of process.umask')),
   // Code takes no time.
   cpuUsage: () => ({ user: 0, system: 0 }),
   allowedNodeEnvironmentFlags: new Set(),

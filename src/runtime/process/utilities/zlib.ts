@@ -5,7 +5,7 @@ import { Transform, type TransformCallback } from 'stream';
 import { partialApi } from '../complete-api';
 import { nextTick } from '../jobs';
 import { failure } from '../node-errors';
-import { rejectApi, rejectOptions, withOptional } from '../unsupported';
+import { rejectOptions, withOptional } from '../unsupported';
 import { bytesOf } from './buffer';
 
 type Pako = typeof import('pako');
@@ -96,10 +96,6 @@ class Zlib extends Transform {
     this.#flushes.set(marker, typeof args[0] === 'number' ? (args[0] as Flush) : Z_FULL_FLUSH);
     if (!this.writableEnded) this.write(marker, done);
     else if (done) nextTick(done);
-  }
-
-  params(): never {
-    rejectApi('the method params of a zlib stream');
   }
 
   reset(): void {

@@ -1,0 +1,202 @@
+/**
+ * Walks the API of the Node.js that runs this suite, and looks for each part of it in the simulator.
+ * It does not read `node-api.json`, so it also fails if that file is out of date.
+ */
+
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import ts from 'typescript';
+import { writeFiles } from '../process/test-machine';
+import { compareWithNode } from './compare-with-node';
+
+/** Runs on both sides. Objects that no export leads to come from `instances`. */
+const COMMON = `
+  const load = (name) => (name === 'global' ? globalThis : process.getBuiltinModule('node:' + name));
+  const [crypto, dgram, events, fs, http, net, readline, stream, timers, util, zlib] =
+    'crypto dgram events fs http net readline stream timers/promises util zlib'.split(' ').map(load);
+  const ignore = () => {};
+  async function instances(use) {
+    fs.writeFileSync('file', 'text');
+    const server = http.createServer().listen(0, '127.0.0.1');
+    await events.once(server, 'listening');
+    const client = http.get({ host: '127.0.0.1', port: server.address().port });
+    const [request, response] = await events.once(server, 'request');
+    response.write('a');
+    const [reply] = await events.once(client, 'response');
+    const all = { server, client, request, response, reply, socket: request.socket, agent: client.agent,
+      timeout: setTimeout(ignore), immediate: setImmediate(ignore), stats: fs.statSync('file'),
+      entry: fs.readdirSync('.', { withFileTypes: true })[0], handle: await fs.promises.open('file'),
+      input: fs.createReadStream('file').resume(), output: fs.createWriteStream('file').end(), udp: dgram.createSocket('udp4'),
+      gzip: zlib.createGzip(), hash: crypto.createHash('md5'), key: crypto.createSecretKey('key'),
+      lines: readline.createInterface(stream.Readable.from([])), performance, crypto: globalThis.crypto };
+    try { return use(all); }
+    finally { reply.on('error', ignore); server.close().closeAllConnections(); all.udp.close(); await all.handle.close(); }
+  }
+  const signal = new AbortController().signal, emitter = new events();
+  const WITH_OPTIONS = {
+    'events.once': (options) => events.once(emitter, 'a', options),
+    'events.on': (options) => events.on(emitter, 'a', options),
+    'timers.setTimeout': (options) => timers.setTimeout(1, 1, options),
+    'new Event': (options) => new Event('a', options),
+    addEventListener: (options) => signal.addEventListener('a', ignore, options),
+    structuredClone: (options) => structuredClone(1, options),
+    'crypto.createHash': (options) => crypto.createHash('md5', options),
+    'crypto.createHmac': (options) => crypto.createHmac('md5', 'key', options),
+    'zlib.gzipSync': (options) => zlib.gzipSync('a', options),
+    'querystring.parse': (options) => load('querystring').parse('a', '&', '=', options),
+    'readline.createInterface': (options) => readline.createInterface(Object.assign(options, { input: stream.Readable.from([]) })),
+    'dns.lookup': (options) => load('dns').promises.lookup('127.0.0.1', options),
+    'net.createServer': (options) => net.createServer(options),
+    'new net.Socket': (options) => new net.Socket(options),
+    'dgram.createSocket': (options) => dgram.createSocket(Object.assign(options, { type: 'udp4' })).close(),
+    'new Request': (options) => new Request('http://a', options),
+    'new Response': (options) => new Response('', options),
+    'fs.writeFile': (options) => fs.promises.writeFile('file', 'a', options),
+    'fs.appendFileSync': (options) => fs.appendFileSync('file', 'a', options),
+    'fs.readFile': (options) => fs.promises.readFile('file', options),
+    'fs.statSync': (options) => fs.statSync('file', options),
+    'fs.mkdirSync': (options) => fs.mkdirSync('directory', options),
+    'fs.readdirSync': (options) => fs.readdirSync('.', options),
+    'fs.createReadStream': (options) => events.once(fs.createReadStream('file', options).resume(), 'close'),
+    'fs.createWriteStream': (options) => events.once(fs.createWriteStream('file', options).end('a'), 'close'),
+  };
+  /** Returns the options that a function reads. A copy of the options would hide its reads. */
+  async function optionsRead(name) {
+    const read = new Set();
+    let isCopied = false;
+    const options = new Proxy({}, { get: (all, key) => (read.add(key), all[key]), ownKeys: (all) => ((isCopied = true), Reflect.ownKeys(all)) });
+    const result = WITH_OPTIONS[name](options);
+    if (name !== 'events.once') await result;
+    return { isCopied, read: [...read].filter((key) => typeof key === 'string') };
+  }`;
+
+const LIST = `${COMMON}
+  const isPublic = (key) => !/^(_|(constructor|length|name|prototype|caller|arguments|super_|withoutStackTrace)$)/.test(key);
+  const namesOf = (object) => Object.getOwnPropertyNames(object).filter(isPublic);
+  const members = [];
+  function walk(path, object, depth) {
+    for (const key of namesOf(object)) {
+      const isGetter = path.at(-1) === 'prototype' && Object.getOwnPropertyDescriptor(object, key).get;
+      const value = isGetter ? null : object[key];
+      if (value === undefined) continue;
+      const isClass = typeof value === 'function' && value.name === key && /^[A-Z]/.test(key);
+      members.push({ path: [...path, key], type: isGetter ? undefined : typeof value, isClass,
+        isCallable: isClass && path[0] !== 'global' && /^function \\w+\\((?!\\) { \\[native)/.test(value) });
+      if (typeof value !== 'function' || depth === 0) continue;
+      walk([...path, key], value, 0);
+      if (isClass && value.prototype) walk([...path, key, 'prototype'], value.prototype, 0);
+    }
+  }
+  // Loading domain or repl changes other modules.
+  for (const name of ['global', ...load('module').builtinModules])
+    if (!/^(_|domain$|repl$)/.test(name)) walk([name], load(name), 1);
+  const inherited = (object) => (object && object !== Object.prototype ? [...namesOf(object), ...inherited(Object.getPrototypeOf(object))] : []);
+  (async () => {
+    const fields = await instances((all) => Object.entries(all).flatMap(([name, object]) =>
+      [...new Set(inherited(object))].filter((key) => ![undefined, null].includes(object[key])).map((key) => [name, key])));
+    const options = [];
+    for (const name in WITH_OPTIONS) options.push([name, (await optionsRead(name)).read]);
+    process.stdout.write(JSON.stringify({ members, fields, options }), () => process.exit());
+  })();`;
+
+interface Api {
+  members: { path: string[] }[];
+  fields: [instance: string, key: string][];
+  options: [call: string, names: string[]][];
+}
+
+const cwd = writeFiles({ 'list.js': LIST });
+const real = JSON.parse(
+  execFileSync(process.execPath, ['--no-warnings', 'list.js'], { cwd, encoding: 'utf8', maxBuffer: 2 ** 24 }),
+) as Api;
+
+/** A member is public if the type declarations of Node.js have it. */
+const declarations = dirname(require.resolve('@types/node/package.json'));
+const [declared, declaredOptions] = [new Set<string>(), new Set<string>()];
+function collectMembers(node: ts.Node): void {
+  if (ts.isClassDeclaration(node) || ts.isInterfaceDeclaration(node)) {
+    const isOptions = /Opts|Options|Args|Init/.test(node.name!.text);
+    for (const { name } of node.members)
+      if (name && ts.isIdentifier(name)) (isOptions ? declaredOptions : declared).add(name.text);
+  } else node.forEachChild(collectMembers);
+}
+for (const file of readdirSync(declarations, { recursive: true, encoding: 'utf8' })) {
+  if (!file.endsWith('.d.ts') || /inspector|http2|test|tls|tty|repl|v8/.test(file)) continue;
+  const text = readFileSync(join(declarations, file), 'utf8');
+  collectMembers(ts.createSourceFile(file, text, ts.ScriptTarget.Latest));
+}
+
+/** Options that cannot change a result in the simulation, by the reason for that. */
+const WITHOUT_EFFECT = {
+  'Node.js only checks them': 'passive objectMode readableObjectMode writableObjectMode',
+  'they are for terminals': 'completer history historySize tabSize removeHistoryDuplicates escapeCodeTimeout',
+  'a name has one address': 'hints verbatim order',
+};
+
+/** A process has no stack traces, threads or loader, and `--no-warnings` adds the last of these. */
+const ABSENT = /^(global\.(Error\.prepareStackTrace|SharedArrayBuffer\..*grow)|process\.(moduleLoadList|mainModule|noProcessWarnings))/;
+
+/** These are declared only for other classes. */
+const UNDOCUMENTED = /^(server\.highWaterMark|(in|out)put\.(flags|mode|flush)|input\.end)$/;
+
+const api = {
+  members: real.members.filter(({ path }) => !ABSENT.test(path.join('.'))),
+  fields: real.fields.filter((each) => declared.has(each[1]) && !UNDOCUMENTED.test(each.join('.'))),
+  options: real.options.map(([call, names]) => [
+    call,
+    names.filter((name) => (declaredOptions.has(name) || declared.has(name)) && !Object.values(WITHOUT_EFFECT).join(' ').split(' ').includes(name)),
+  ]),
+};
+
+test('the walk reaches the whole API', () => {
+  expect(api.members.length).toBeGreaterThan(3000);
+  expect(api.fields.length).toBeGreaterThan(500);
+  expect(api.options.flatMap(([, names]) => names).length).toBeGreaterThan(50);
+});
+
+// Each case returns the gaps that it finds, and Node.js has none.
+compareWithNode(
+  `${COMMON}
+  const API = ${JSON.stringify(api)};
+  const isStandIn = (value) => typeof value?.noSuchMember === 'function';
+  /** The members that have an owner which works. */
+  const reachable = () => API.members.flatMap((member) => {
+    let owner = load(member.path[0]);
+    for (const key of member.path.slice(1, -1)) owner = isStandIn(owner) ? owner : owner?.[key];
+    return isStandIn(owner) ? [] : { ...member, name: member.path.join('.'), key: member.path.at(-1), owner };
+  });`,
+  {
+    'every member of a module, a global or a class works or has a stand-in': `
+      return reachable().filter(({ owner, key, type }) => !(key in Object(owner)) ||
+        (type && typeof owner[key] !== type && !isStandIn(owner[key]))).map(({ name }) => name);`,
+    'classes have their names': `
+      return reachable().filter(({ isClass, owner, key }) => isClass && !isStandIn(owner[key]) && owner[key].name !== key).map(({ name }) => name);`,
+    'a constructor that is a function can initialize an object of a subclass': `
+      const ARGUMENTS = { 'crypto.Hash': ['md5'], 'crypto.Hmac': ['md5', 'key'], 'dgram.Socket': ['udp4'], 'fs.ReadStream': ['file'],
+        'fs.WriteStream': ['file'], 'http.ServerResponse': [{ method: 'GET', url: '/' }], 'readline.Interface': [stream.Readable.from([])],
+        'http.ClientRequest': [{ createConnection: () => new stream.PassThrough() }] };
+      fs.writeFileSync('file', '');
+      const gaps = [];
+      for (const { name, owner, key, isCallable, path } of reachable()) {
+        // Each of these needs something real, or is not meant to be called by a program.
+        if (!isCallable || isStandIn(owner[key]) || path.length > 2 || /^(assert|buffer|child|cluster|console|crypto.(?!H)|fs.Stats|tls|tty|http2|https.Server|zlib.Brotli)/.test(name)) continue;
+        const self = Object.create(owner[key].prototype);
+        try { owner[key].apply(self, ARGUMENTS[name] ?? []); } catch (error) { gaps.push(name + ': ' + error.message); }
+        self.on?.('error', ignore);
+        if (name === 'dgram.Socket') self.close();
+      }
+      await timers.setTimeout(20);
+      return gaps;`,
+    'objects have the documented members of the real ones': `
+      return instances((all) => API.fields.filter(([name, key]) => !(key in all[name])).map((each) => each.join('.')));`,
+    'functions read the options that the real ones read': `
+      const gaps = [];
+      for (const [name, expected] of API.options) {
+        const { read, isCopied } = await optionsRead(name);
+        if (!isCopied) gaps.push(...expected.filter((key) => !read.includes(key)).map((key) => name + ': ' + key));
+      }
+      // Node.js only checks this one.
+      return gaps.filter((gap) => gap !== 'fs.readdirSync: signal');`,
+  },
+);
