@@ -23,7 +23,17 @@ const isPlain = (value) =>
     : typeof value !== 'symbol';
 
 /** These have all of their members, so their subclasses need not repeat them. */
-const BASES = [Object, Error, Uint8Array, EventEmitter, Stream, Readable, Writable, Duplex, Transform];
+const BASES = [
+  Object,
+  Error,
+  Uint8Array,
+  EventEmitter,
+  Stream,
+  Readable,
+  Writable,
+  Duplex,
+  Transform,
+];
 
 /** Returns an object and the prototypes that it inherits members from. */
 function chainOf(object) {
@@ -34,6 +44,9 @@ function chainOf(object) {
 
 function publicKeys(object) {
   const keys = new Set(chainOf(object).flatMap(Object.getOwnPropertyNames));
+  // A module such as `cluster` is itself an emitter.
+  if (object instanceof EventEmitter && !Object.hasOwn(object, 'constructor'))
+    for (const key in object) keys.add(key);
   const ofFunctions = typeof object === 'function' ? Function.prototype : { constructor: null };
   return [...keys].filter(
     (key) =>

@@ -158,7 +158,7 @@ test.each([
   [`fs.watch('.')`, 'fs.watch is not available'],
   [`await fs.promises.symlink('a', 'b')`, 'fs.symlink is not available'],
   [`(await fs.promises.open('.')).readLines()`, 'filehandle.readLines is not available'],
-  [`fs.statSync('.', { bigint: true })`, 'the option bigint of fs is not available'],
+  [`fs.chownSync('.', 1, 1)`, 'fs.chown to another owner is not available'],
   [`fs.ftruncateSync(fs.openSync('f', 'w'), 2 ** 30)`, 'f would exceed 256 MiB'],
 ])('%s stops the run', (call, message) => {
   expect(() => runScenario(load(`try { ${call}; } catch {}`))).toThrow(message);

@@ -12,7 +12,7 @@ import { dnsPromises, lookup } from './net/dns';
 import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
 import { callHost, siteWithCallers, execution, unsupported } from './execution';
-import { performance, virtualPath, virtualProcess } from './process';
+import { virtualPath, virtualProcess } from './process';
 import { timerPromises } from './utilities/timer-promises';
 import { timerFunctions } from './timers';
 import { refuseFeature, unsupportedApi } from './unsupported';
@@ -53,6 +53,9 @@ const files = () => require('./fs/fs') as typeof import('./fs/fs');
 const streams = () => require('./streams/stream') as typeof import('./streams/stream');
 const readline = () =>
   (require('./streams/readline') as typeof import('./streams/readline')).readline();
+const small = () =>
+  require('./utilities/small-modules') as typeof import('./utilities/small-modules');
+const path = () => withModule(require('path-browserify') as object, 'win32', 'path/win32');
 const util = () => require('./utilities/util-module') as typeof import('./utilities/util-module');
 
 /** Gives a module a member that is another module, which is evaluated on first use. */
@@ -65,6 +68,7 @@ function withModule(api: object, key: string, name: string): object {
 const COMPLETE: Record<string, () => unknown> = {
   assert: () => lazyAssert(assert),
   'assert/strict': () => lazyAssert(() => assert().strict),
+  'path/posix': () => requireBuiltIn('path'),
   console: () => virtualConsole,
   process: () => virtualProcess,
   'stream/promises': () => streams().stream['promises'],
@@ -77,6 +81,7 @@ const COMPLETE: Record<string, () => unknown> = {
 const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ ...(require('./utilities/async-hooks') as object) }),
   buffer: () => ({ ...(require('buffer') as object), atob, btoa, ...bufferFunctions }),
+  cluster: () => small().cluster,
   crypto: () => (require('./utilities/crypto') as typeof import('./utilities/crypto')).nodeCrypto,
   dgram: () => (require('./net/dgram') as typeof import('./net/dgram')).dgram,
   diagnostics_channel: () =>
@@ -96,9 +101,9 @@ const PARTIAL: Record<string, () => object> = {
   module: () => ({ createRequire: requireFrom }),
   net: () => (require('./net/net') as typeof import('./net/net')).net,
   os: () => os,
-  path: () => require('path-browserify') as object,
-  'path/posix': () => require('path-browserify') as object,
-  perf_hooks: () => ({ performance }),
+  path,
+  'path/win32': () => small().win32,
+  perf_hooks: () => small().perfHooks,
   querystring: () =>
     (require('./utilities/querystring') as typeof import('./utilities/querystring')).querystring,
   readline: () => withModule(readline(), 'promises', 'readline/promises'),
@@ -112,6 +117,7 @@ const PARTIAL: Record<string, () => object> = {
   url: () => (require('./utilities/url') as typeof import('./utilities/url')).url,
   util: () => withModule(util().util, 'types', 'util/types'),
   'util/types': () => util().types(),
+  v8: () => small().v8,
 };
 
 export const loaded = new Map<string, unknown>();

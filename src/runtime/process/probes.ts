@@ -4,7 +4,7 @@ import type { Probes } from '../realm';
 import { latest } from './advice';
 import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './language/async-iteration';
 import { changing } from './built-in-changes';
-import { localeCompare } from './language/collation';
+import { changeCase, localeCompare } from './language/collation';
 import { commandCreated, commandEncoded } from './redis/command-sites';
 import { commandSent } from './redis/dropped-commands';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
@@ -55,6 +55,8 @@ export const probes: Probes = {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
     if (method === 'localeCompare' && typeof owner === 'string')
       return { localeCompare: localeCompare.bind(undefined, owner) };
+    if (/^toLocale(Lower|Upper)Case$/.test(method) && typeof owner === 'string')
+      return { [method]: changeCase.bind(undefined, owner, method) };
     const isBuiltIn =
       ['string', 'number', 'bigint'].includes(typeof owner) ||
       Array.isArray(owner) ||

@@ -16,7 +16,17 @@ export const DIRECTORY = WORKING_DIRECTORY;
 const startMs = host.monotonicMs();
 const now = () => monotonicMs() - startMs;
 
-export const performance = { now, timeOrigin: host.wallMs() };
+export const performance = {
+  now,
+  timeOrigin: host.wallMs(),
+  // Code takes no time.
+  eventLoopUtilization: (since = { idle: 0 }) => ({
+    idle: now() - since.idle,
+    active: 0,
+    utilization: 0,
+  }),
+  markResourceTiming: () => undefined,
+};
 
 function nanoseconds(): bigint {
   return BigInt(Math.round(monotonicMs() * 1000)) * 1000n;

@@ -11,6 +11,14 @@ const PROGRAM = `${IOREDIS}import assert from 'node:assert';
   import { createHash } from 'node:crypto';
   import { hostname } from 'node:os';
   import { format } from 'node:util';
+  import { AsyncLocalStorage } from 'node:async_hooks';
+  import { text as textOf } from 'node:stream/consumers';
+  const wasm = await WebAssembly.instantiate(Buffer.from('0061736d010000000105016000017f03020100070501016600000a0601040041070b', 'hex'));
+  const storage = new AsyncLocalStorage();
+  const streamed = await storage.run('store', () => textOf(new ReadableStream({ type: 'bytes', pull(controller) {
+    controller.enqueue(new TextEncoder().encode(storage.getStore()));
+    controller.close();
+  } }).pipeThrough(new TextDecoderStream())));
   const coin = () => Math.random() - 0.5;
   for (let round = 0; ; round++) {
     const date = structuredClone(new Date());
@@ -22,6 +30,7 @@ const PROGRAM = `${IOREDIS}import assert from 'node:assert';
       Array.from({ length: 20 }, Math.random).flatMap((x) => [Math.log(x), Math.log2(x), Math.log10(x), Math.exp(x), 3 ** x]).join(),
       String(coin), 1.1 ** round, Math.random(), crypto.randomUUID(), performance.now(), process.hrtime(),
       new Error('message').stack, new URL(process.env.REDIS_URL).port, import.meta.url,
+      wasm.instance.exports.f(), streamed, Buffer.of(0xe2, 0x82, 0x41).toString(), process.memoryUsage(),
       process.version, hostname(), typeof self, typeof window, Object.keys(globalThis),
     );
     await redis.set(createHash('sha1').update(text).digest('hex'), text);

@@ -74,14 +74,15 @@ const COMMON = `
 const LIST = `${COMMON}
   const isPublic = (key) => !/^(_|(constructor|length|name|prototype|caller|arguments|super_|withoutStackTrace)$)/.test(key);
   const namesOf = (object) => Object.getOwnPropertyNames(object).filter(isPublic);
+  const inherited = (object) => (object && object !== Object.prototype ? [...namesOf(object), ...inherited(Object.getPrototypeOf(object))] : []);
   const members = [];
   function walk(path, object, depth) {
-    for (const key of namesOf(object)) {
+    for (const key of path.length === 1 && object instanceof events ? inherited(object) : namesOf(object)) {
       const isGetter = path.at(-1) === 'prototype' && Object.getOwnPropertyDescriptor(object, key).get;
       const value = isGetter ? null : object[key];
       if (value === undefined) continue;
       const isClass = typeof value === 'function' && value.name === key && /^[A-Z]/.test(key);
-      members.push({ path: [...path, key], type: isGetter ? undefined : typeof value, isClass,
+      members.push({ path: [...path, key], type: isGetter || value === null ? undefined : typeof value, isClass,
         isCallable: isClass && path[0] !== 'global' && /^function \\w+\\((?!\\) { \\[native)/.test(value) });
       if (typeof value !== 'function' || depth === 0) continue;
       walk([...path, key], value, 0);
@@ -91,7 +92,6 @@ const LIST = `${COMMON}
   // Loading domain or repl changes other modules.
   for (const name of ['global', ...load('module').builtinModules])
     if (!/^(_|domain$|repl$)/.test(name)) walk([name], load(name), 1);
-  const inherited = (object) => (object && object !== Object.prototype ? [...namesOf(object), ...inherited(Object.getPrototypeOf(object))] : []);
   (async () => {
     const fields = await instances((all) => Object.entries(all).flatMap(([name, object]) =>
       [...new Set(inherited(object))].filter((key) => ![undefined, null].includes(object[key])).map((key) => [name, key])));
@@ -108,7 +108,11 @@ interface Api {
 
 const cwd = writeFiles({ 'list.js': LIST });
 const real = JSON.parse(
-  execFileSync(process.execPath, ['--no-warnings', 'list.js'], { cwd, encoding: 'utf8', maxBuffer: 2 ** 24 }),
+  execFileSync(process.execPath, ['--no-warnings', 'list.js'], {
+    cwd,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 24,
+  }),
 ) as Api;
 
 /** A member is public if the type declarations of Node.js have it. */
@@ -130,12 +134,14 @@ for (const file of readdirSync(declarations, { recursive: true, encoding: 'utf8'
 /** Options that cannot change a result in the simulation, by the reason for that. */
 const WITHOUT_EFFECT = {
   'Node.js only checks them': 'passive objectMode readableObjectMode writableObjectMode',
-  'they are for terminals': 'completer history historySize tabSize removeHistoryDuplicates escapeCodeTimeout',
+  'they are for terminals':
+    'completer history historySize tabSize removeHistoryDuplicates escapeCodeTimeout',
   'a name has one address': 'hints verbatim order',
 };
 
 /** A process has no stack traces, threads or loader, and `--no-warnings` adds the last of these. */
-const ABSENT = /^(global\.(Error\.prepareStackTrace|SharedArrayBuffer\..*grow)|process\.(moduleLoadList|mainModule|noProcessWarnings))/;
+const ABSENT =
+  /^(global\.(Error\.prepareStackTrace|SharedArrayBuffer\..*grow)|process\.(moduleLoadList|mainModule|noProcessWarnings))/;
 
 /** These are declared only for other classes. */
 const UNDOCUMENTED = /^(server\.highWaterMark|(in|out)put\.(flags|mode|flush)|input\.end)$/;
@@ -145,7 +151,11 @@ const api = {
   fields: real.fields.filter((each) => declared.has(each[1]) && !UNDOCUMENTED.test(each.join('.'))),
   options: real.options.map(([call, names]) => [
     call,
-    names.filter((name) => (declaredOptions.has(name) || declared.has(name)) && !Object.values(WITHOUT_EFFECT).join(' ').split(' ').includes(name)),
+    names.filter(
+      (name) =>
+        (declaredOptions.has(name) || declared.has(name)) &&
+        !Object.values(WITHOUT_EFFECT).join(' ').split(' ').includes(name),
+    ),
   ]),
 };
 
@@ -169,7 +179,7 @@ compareWithNode(
   {
     'every member of a module, a global or a class works or has a stand-in': `
       return reachable().filter(({ owner, key, type }) => !(key in Object(owner)) ||
-        (type && typeof owner[key] !== type && !isStandIn(owner[key]))).map(({ name }) => name);`,
+        (type && (typeof owner[key] !== type || owner[key] === null) && !isStandIn(owner[key]))).map(({ name }) => name);`,
     'classes have their names': `
       return reachable().filter(({ isClass, owner, key }) => isClass && !isStandIn(owner[key]) && owner[key].name !== key).map(({ name }) => name);`,
     'a constructor that is a function can initialize an object of a subclass': `

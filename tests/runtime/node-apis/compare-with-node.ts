@@ -2,12 +2,19 @@
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { loadScenario, runScenario } from '../../../src';
 import { writeFiles } from '../process/test-machine';
 
 /** The body of an async function, by the name of the case. */
 export type Cases = Readonly<Record<string, string>>;
+
+/** Returns a string literal for a package that `make test-integration` has installed. */
+export function packagePath(name: string): string {
+  // Jest's own resolver does not find a package that is only an ES module.
+  return JSON.stringify(createRequire(join(__dirname, '../packages/package.json')).resolve(name));
+}
 
 const REAL_CASE_MS_MAX = 10_000;
 

@@ -1,10 +1,8 @@
 /** Unmodified HTTP packages. `make test-integration` installs them in tests/runtime/packages. */
 
-import { join } from 'node:path';
-import { compareWithNode } from './compare-with-node';
+import { compareWithNode, packagePath } from './compare-with-node';
 
-const load = (name: string) =>
-  `require(${JSON.stringify(require.resolve(name, { paths: [join(__dirname, '../packages')] }))})`;
+const load = (name: string) => `require(${packagePath(name)})`;
 
 const PRELUDE = `const { once } = require('node:events'), http = require('node:http'), zlib = require('node:zlib');
   async function serving(handler, use) {

@@ -60,7 +60,15 @@ compareWithNode(PRELUDE, {
     fs.writeFileSync('a', '');
     const { uid, gid } = fs.statSync('a'), handle = await fs.promises.open('a');
     log(uid === process.getuid(), fs.chownSync('a', uid, gid), await handle.chown(-1, gid), await handle.close());
+    const big = fs.statSync('a', { bigint: true });
+    log(big.size, big.mtimeNs / 1000000n === big.mtimeMs, big.isFile());
     await attempt(() => fs.chownSync('b', uid, gid));`,
+  opendir: `
+    const fs = require('node:fs');
+    fs.mkdirSync('a/b', { recursive: true });
+    for await (const entry of await fs.promises.opendir('a')) log(entry.name, entry.isDirectory(), 'I'.toLocaleLowerCase('en'));
+    const directory = fs.opendirSync('a');
+    log(directory.readSync().name, directory.readSync(), directory.closeSync(), await codeOf(() => fs.opendirSync('c')));`,
   'allowHalfOpen can be set on a server that exists': `
     const server = net.createServer((socket) => socket.resume().on('end', () => setTimeout(() => socket.end('late'), 20)));
     return serving(Object.assign(server, { allowHalfOpen: true }), (_, port) => consumers.text(net.connect(port, '127.0.0.1').end('a')));`,
@@ -124,6 +132,9 @@ compareWithNode(PRELUDE, {
     log(util.parseArgs({ args: ['--all', '--all', 'x'], options, allowPositionals: true }), await codeOf(() => util.parseArgs({ args: ['--other'] })));
     log([{}, new Proxy({}, {})].map(util.types.isProxy), util.types.isPromise({ then() {}, catch() {} }), util.isArray([]));
     log(util.stripVTControlCharacters('\\x1b[1;31ma\\x1b[0m'), escape(util.toUSVString('\\ud800😀')), require('node:url').pathToFileURL('/a#b%').href);`,
+  'the roots of Windows': `
+    const { win32 } = require('node:path');
+    for (const path of ['a/b.c', '/a', 'C:a', 'c:\\\\a\\\\b', '//host/share/a']) log(win32.isAbsolute(path), win32.parse(path));`,
   structuredClone: `
     const buffer = new ArrayBuffer(4), copy = structuredClone([new Uint8Array(buffer), new DataView(buffer, 2), /a/g, Object(1n)], { transfer: [buffer] });
     copy[0][2] = 7;

@@ -1,7 +1,6 @@
 /** Validates the arguments of `fs`, with the error codes of Node.js. */
 
 import { Buffer } from 'buffer';
-import { refuse } from '../execution';
 import { failure } from '../node-errors';
 import { O, O_DSYNC } from '../../machine/system-calls';
 
@@ -42,8 +41,7 @@ export const modeOf = (mode: unknown): number =>
 
 export function optionsOf(given: unknown): Options {
   const options = (typeof given === 'string' ? { encoding: given } : (given ?? {})) as Options;
-  const { encoding, bigint } = options;
-  if (bigint) refuse('the option bigint of fs is not available in the simulation');
+  const { encoding } = options;
   if (encoding && encoding !== 'buffer' && !Buffer.isEncoding(encoding))
     invalid('VALUE', 'encoding', 'a valid encoding');
   return options;

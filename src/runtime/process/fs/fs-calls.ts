@@ -48,6 +48,30 @@ for (const type of ['SymbolicLink', 'BlockDevice', 'CharacterDevice', 'FIFO', 'S
 
 export class Dirent extends Typed {}
 
+/** A directory is read whole when it is opened. */
+export class Dir {
+  readonly #entries: unknown[];
+
+  constructor(
+    readonly path: string,
+    entries: unknown[],
+  ) {
+    this.#entries = entries.reverse();
+  }
+
+  readSync(): unknown {
+    return this.#entries.pop() ?? null;
+  }
+
+  closeSync(): void {
+    this.#entries.length = 0;
+  }
+
+  async *[Symbol.asyncIterator](): AsyncGenerator {
+    while (this.#entries.length > 0) yield await this.readSync();
+  }
+}
+
 export class Stats extends Typed {
   constructor({ isDirectory, size, ino, mode, atimeMs, mtimeMs, birthtimeMs }: FileStatus) {
     super(isDirectory);
@@ -63,6 +87,17 @@ export class Stats extends Typed {
     for (const [name, ms] of Object.entries(times))
       Object.assign(this, { [`${name}Ms`]: ms, [name]: new Date(ms) });
   }
+}
+
+function statsOf(status: FileStatus, { bigint }: Options): Stats {
+  const stats = new Stats(status);
+  for (const [name, value] of bigint ? Object.entries(stats) : []) {
+    if (typeof value !== 'number') continue;
+    Reflect.set(stats, name, BigInt(Math.floor(value)));
+    if (name.endsWith('Ms'))
+      Reflect.set(stats, name.replace('Ms', 'Ns'), BigInt(Math.floor(value * 1000)) * 1000n);
+  }
+  return stats;
 }
 
 /** Checks the path of a call, and waits for the disk. */
@@ -228,9 +263,9 @@ function* rm(path: unknown, { force, recursive }: Options = {}): Steps<void> {
   }
 }
 
-function* readdir(given: unknown, givenOptions?: unknown): Steps<unknown[]> {
+function* readdir(given: unknown, givenOptions?: unknown, syscall = 'scandir'): Steps<unknown[]> {
   const options = optionsOf(givenOptions);
-  const [path, call] = yield* begin('read', 'scandir', given);
+  const [path, call] = yield* begin('read', syscall, given);
   const [prefixes, found]: [string[], unknown[]] = [[''], []];
   for (const prefix of prefixes) {
     const parentPath = prefix ? `${path.replace(/\/$/, '')}/${prefix.slice(0, -1)}` : path;
@@ -247,7 +282,7 @@ function* readdir(given: unknown, givenOptions?: unknown): Steps<unknown[]> {
 function* stat(syscall: string, path: unknown, given?: unknown): Steps {
   const { throwIfNoEntry = true } = optionsOf(given);
   try {
-    return new Stats(yield* existing(syscall, path));
+    return statsOf(yield* existing(syscall, path), optionsOf(given));
   } catch (error) {
     if (throwIfNoEntry || !/^ENO(ENT|TDIR)$/.test((error as { code: string }).code)) throw error;
     return undefined;
@@ -295,8 +330,7 @@ export const ON_DESCRIPTORS = {
   writev: (fd: number, buffers: unknown[], position?: unknown) =>
     write(fd, Buffer.concat(buffers.map((each) => bytesOf(each))), { position }),
   *fstat(fd: number, options?: unknown): Steps {
-    optionsOf(options);
-    return new Stats(fileCall(yield* opened('read', 'fstat', fd), 'stat', fd));
+    return statsOf(fileCall(yield* opened('read', 'fstat', fd), 'stat', fd), optionsOf(options));
   },
   *fchmod(fd: number, mode: unknown): Steps<void> {
     fileCall(yield* opened('write', 'fchmod', fd), 'setattr', fd, { mode: modeOf(mode) });
@@ -336,7 +370,13 @@ export const ON_PATHS = {
   lutimes: (path: unknown, ...times: unknown[]) => change('lutime', path, timesOf(times)),
   chown: chown.bind(undefined, 'chown'),
   lchown: chown.bind(undefined, 'lchown'),
-  ...{ cp: onlyMissing('cp'), link: onlyMissing('link'), opendir: onlyMissing('opendir') },
+  ...{ cp: onlyMissing('cp'), link: onlyMissing('link') },
+  *opendir(path: unknown, options?: unknown): Steps {
+    return new Dir(
+      pathOf(path),
+      yield* readdir(path, { ...optionsOf(options), withFileTypes: true }, 'opendir'),
+    );
+  },
   *symlink(target: unknown): Steps {
     const [, call] = yield* begin('write', 'symlink', target);
     // This changes nothing, but fails on a read-only disk.

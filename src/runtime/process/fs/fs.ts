@@ -10,7 +10,7 @@ import { systemCall } from '../system-call';
 import { timerFunctions } from '../timers';
 import { unsupportedApi } from '../unsupported';
 import { bytesOf, optionsOf } from './fs-arguments';
-import { Dirent, ON_DESCRIPTORS, ON_PATHS, Stats, type Steps } from './fs-calls';
+import { Dir, Dirent, ON_DESCRIPTORS, ON_PATHS, Stats, type Steps } from './fs-calls';
 import { fileStreams } from './fs-streams';
 
 type Done = (error: unknown, ...results: unknown[]) => void;
@@ -173,7 +173,7 @@ function exists(path: unknown, done: (exists: boolean) => void): void {
   promiseForm('access', path).then(done.bind(undefined, true), done.bind(undefined, false));
 }
 
-export const fs: Record<string, unknown> = { Dirent, Stats, existsSync, exists };
+export const fs: Record<string, unknown> = { Dir, Dirent, Stats, existsSync, exists };
 Reflect.set(exists, PROMISIFIED, (path: unknown) => new Promise(exists.bind(undefined, path)));
 for (const [name, call] of Object.entries(CALLS)) {
   const forms = {

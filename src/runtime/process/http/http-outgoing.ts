@@ -147,7 +147,12 @@ export abstract class OutgoingMessage extends Writable {
   protected _storeHead(line: string, label: string, defaults: Pairs, framesBody: boolean): void {
     rejectOptions('http', this, ['strictContentLength']);
     const added = defaults.filter(([name]) => !this.hasHeader(name));
-    if (framesBody && this.useChunkedEncodingByDefault && !this.hasHeader('content-length') && !this.hasHeader('transfer-encoding')) {
+    if (
+      framesBody &&
+      this.useChunkedEncodingByDefault &&
+      !this.hasHeader('content-length') &&
+      !this.hasHeader('transfer-encoding')
+    ) {
       this.chunkedEncoding = this._contentLength === null;
       if (this.chunkedEncoding) added.push(['Transfer-Encoding', 'chunked']);
       else added.push(['Content-Length', String(this._contentLength)]);

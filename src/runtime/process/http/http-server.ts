@@ -63,7 +63,8 @@ export class ServerResponse extends OutgoingMessage {
     validateHeaderValue('statusMessage', this.statusMessage);
     this._setAll(typeof reason === 'string' ? headers : (headers ?? reason));
     if (code < 200 || code === 204 || code === 304) this._hasBody = false;
-    if (!this.useChunkedEncodingByDefault && !this.hasHeader('content-length')) this.shouldKeepAlive = false;
+    if (!this.useChunkedEncodingByDefault && !this.hasHeader('content-length'))
+      this.shouldKeepAlive = false;
     const defaults: Pairs = this.sendDate ? [['Date', utcNow()]] : [];
     defaults.push(['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']);
     if (this.shouldKeepAlive && this._keepAliveTimeout > 0 && !this.hasHeader('connection'))

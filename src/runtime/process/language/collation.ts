@@ -1,6 +1,6 @@
-/** `localeCompare` for ASCII text, in the order of English on any machine. */
+/** `localeCompare` for ASCII text, and changes of case, as in English on any machine. */
 
-import { refuseFeature } from '../unsupported';
+import { refuseFeature, rejectApi } from '../unsupported';
 
 /** Unicode's default order. Letters that differ only in case have the same rank. */
 const ORDER = '\t\n\v\f\r _-,;:!?.\'"()[]{}@*/\\&#%`^+<=>|~$0123456789abcdefghijklmnopqrstuvwxyz';
@@ -31,4 +31,10 @@ function sortKey(text: string, isNumeric: boolean, heedsCase: boolean): string {
   );
   const cases = text.replace(/[^a-z]/gi, '').replace(/./g, (letter) => (letter < 'a' ? '1' : '0'));
   return `${ranks}\0${heedsCase ? cases : ''}`;
+}
+
+/** English has no rules of its own for letter case. */
+export function changeCase(text: string, method: string, locale: unknown = 'en'): string {
+  if (!/^en\b/.test(String(locale))) rejectApi(`${method} with the locale ${String(locale)}`);
+  return method === 'toLocaleLowerCase' ? text.toLowerCase() : text.toUpperCase();
 }

@@ -148,7 +148,11 @@ export class Socket extends Duplex {
   #onConnected(target?: Peer): void {
     const { addresses = { remoteAddress: target!.address, remotePort: target!.port } } =
       this.#connection!;
-    Object.assign(this, addresses, { connecting: false, localFamily: 'IPv4', remoteFamily: 'IPv4' });
+    Object.assign(this, addresses, {
+      connecting: false,
+      localFamily: 'IPv4',
+      remoteFamily: 'IPv4',
+    });
     this.#isConnected = true;
     this.#connection!.setKeepAlive?.(this.#keepAliveMs);
   }

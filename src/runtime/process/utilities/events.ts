@@ -141,6 +141,7 @@ export const events = Object.assign(
   {
     ...{ on, once, addAbortListener },
     ...{ errorMonitor, captureRejectionSymbol, captureRejections: false },
+    kMaxEventTargetListeners: Symbol('events.maxEventTargetListeners'),
     getEventListeners: (source: Source, name: string) =>
       'on' in source ? source.listeners(name) : listenersOf(source, name),
     // The limit only causes warnings, so an `EventTarget` has none.

@@ -3,7 +3,7 @@
 import { host } from '../current-realm';
 import { DIRECTORY, virtualProcess } from '../process';
 import { systemCall } from '../system-call';
-import { monotonicMs } from '../timers';
+import { monotonicMs, timers } from '../timers';
 import { rejectApi } from '../unsupported';
 
 const MIB = 0x10_0000;
@@ -15,7 +15,14 @@ const UMASK = 0o022;
 function networkInterfaces(): object {
   const own = systemCall((machine) => machine.resolve(host.hostname));
   const entry = (address: string, internal: boolean) => [
-    { address, netmask: '255.0.0.0', family: 'IPv4', mac: '00:00:00:00:00:00', internal, cidr: `${address}/8` },
+    {
+      address,
+      netmask: '255.0.0.0',
+      family: 'IPv4',
+      mac: '00:00:00:00:00:00',
+      internal,
+      cidr: `${address}/8`,
+    },
   ];
   return { lo: entry('127.0.0.1', true), ...(own && { eth0: entry(own, false) }) };
 }
@@ -66,6 +73,7 @@ export const processResources = {
   // Code takes no time.
   cpuUsage: () => ({ user: 0, system: 0 }),
   allowedNodeEnvironmentFlags: new Set(),
+  getActiveResourcesInfo: () => Array.from(timers.queue.referenced, () => 'Timeout'),
   hasUncaughtExceptionCaptureCallback: () => false,
   setSourceMapsEnabled: () => undefined,
 };

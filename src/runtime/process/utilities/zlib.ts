@@ -36,6 +36,7 @@ const FORMATS = {
 
 class Zlib extends Transform {
   bytesWritten = 0;
+  _handle = {};
   readonly #stream = new (pako().ZStream)();
   readonly #compresses: boolean;
   /** Whether more members may follow the first, as in a gzip file. */
@@ -56,7 +57,8 @@ class Zlib extends Transform {
     else pako().zlibDeflateInit2(this.#stream, level, Z_DEFLATED, bits, memLevel, strategy as 0);
   }
 
-  _convert(input: Uint8Array, flush = this.#options.finishFlush ?? Z_FINISH): Buffer {
+  /** minizlib, which tar uses, calls this and replaces the `close` of `_handle`. */
+  _processChunk(input: Uint8Array, flush = this.#options.finishFlush ?? Z_FINISH): Buffer {
     const stream = Object.assign(this.#stream, { input, next_in: 0, avail_in: input.length });
     const chunks = [];
     let status: number;
@@ -83,11 +85,11 @@ class Zlib extends Transform {
 
   override _transform(chunk: Buffer, _encoding: string, done: TransformCallback): void {
     const flush = this.#flushes.get(chunk) ?? this.#options.flush ?? Z_NO_FLUSH;
-    deliver(() => this._convert(chunk, flush), done);
+    deliver(() => this._processChunk(chunk, flush), done);
   }
 
   override _flush(done: TransformCallback): void {
-    deliver(() => this._convert(Buffer.alloc(0)), done);
+    deliver(() => this._processChunk(Buffer.alloc(0)), done);
   }
 
   flush(...args: unknown[]): void {
@@ -127,7 +129,7 @@ for (const format of Object.keys(FORMATS) as (keyof typeof FORMATS)[]) {
     }
   }
   const convert = (data: unknown, options?: Options) => {
-    const output = new Format(options)._convert(bytesOf(data, 'buffer'));
+    const output = new Format(options)._processChunk(bytesOf(data, 'buffer'));
     const limit = options?.maxOutputLength ?? Infinity;
     if (output.length <= limit) return output;
     const message = `Cannot create a Buffer larger than ${limit} bytes`;
