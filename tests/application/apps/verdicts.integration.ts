@@ -190,7 +190,9 @@ test.each([
   ['Reflect.set({}, "leak", 1, Math.abs)', 'Math.abs'],
   ['new Proxy(JSON, {}).__proto__ = { leak: 1 }', 'JSON'],
 ])('%s is undone and stops the run', (code, name) => {
-  expect(() => runApps([program(code)], SHORT)).toThrow(`changed ${name} indirectly`);
+  expect(() => runApps([program(code)], SHORT)).toThrow(
+    `${name}: a program or one of its packages changed this object indirectly`,
+  );
   expect('leak' in JSON || 0 in JSON || 'leak' in Math.abs).toBe(false);
   expect(WeakSet.prototype).toHaveProperty('delete');
 });
