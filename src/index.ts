@@ -284,6 +284,7 @@ export type {
   AppLoggedEvent,
   AppAssertedEvent,
   AppListeningEvent,
+  AppAnsweredEvent,
   AppFaultsEvent,
   SuspicionEvent,
   SyncedEvent,

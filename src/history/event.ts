@@ -721,11 +721,15 @@ export interface AppAssertedEvent extends NodeEvent, App.AppAsserted {}
 /** A server or a client began to listen on a port. */
 export interface AppListeningEvent extends NodeEvent, App.AppListening {}
 
+/** A server or a client got an answer from an address. */
+export interface AppAnsweredEvent extends NodeEvent, App.AppAnswered {}
+
 /** A client entered or left `withFaults`. */
 export interface AppFaultsEvent extends NodeEvent, App.AppFaults {}
 
 export type AppEvent =
   | AppListeningEvent
+  | AppAnsweredEvent
   | AppFaultsEvent
   | AppStartedEvent
   | AppExitedEvent

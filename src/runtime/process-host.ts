@@ -33,6 +33,8 @@ export interface ProcessHost {
   readonly onTimer?: ((delayMs: number) => void) | undefined;
   /** Announces an HTTP request. Returns undefined unless a report is being written. */
   onRequest?: (host: string, label: string, site?: SourceSite) => EndCall | undefined;
+  /** Reports that the user's own code has called `assert`. Only servers and clients have it. */
+  onAssert?: ((site: SourceSite | undefined) => void) | undefined;
   /** Whether a socket is connecting, closing or waiting for a reply. */
   expectsInput(): boolean;
   /** Receives console output, usually one line with its line feed. */

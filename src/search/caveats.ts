@@ -14,6 +14,7 @@ export const CAVEAT_KINDS = [
   'waiting',
   'noChecks',
   'noSteps',
+  'noWithFaults',
   'noOrderRuns',
   'unconfirmed',
   'untestedSyncs',

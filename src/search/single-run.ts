@@ -6,7 +6,7 @@
 import type { Application, ApplicationOptions } from '../application/application';
 import { RunEvaluator } from '../application/run-evaluator';
 import type { EventSink } from '../host/base/events';
-import type { Scenario } from '../scenario/model/scenario';
+import { hasClient, type Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';
@@ -117,12 +117,15 @@ export function* runOnce(
     ];
     const idle = application.idleSteps().flatMap(({ id }) => (steps.includes(id) ? id : []));
     const isIdle = mode === 'none' && idle.length > 0 && idle.length === steps.length;
+    const allowsNoFaults =
+      mode !== 'none' && hasClient(scenario) && !application.apps!.window.hasOpened;
     const caveats = [
       ...result.caveats!,
       ...caveatsOf('unevaluated', run.dropped ?? []),
       ...caveatsOf('idleStep', idle),
       ...networkCaveats(application.lans),
       ...(isIdle ? caveatsOf('noSteps') : []),
+      ...(allowsNoFaults ? caveatsOf('noWithFaults') : []),
     ];
     const { kernel } = application;
     const oversized = [...kernel.net.oversized.values()];

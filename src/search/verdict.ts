@@ -59,6 +59,8 @@ export function verdictOf(
   const gaps = [
     unreached.length > 0 && !hasFailed && 'part of the test was never reached',
     always('noChecks') && 'it evaluated no check; list some under expect',
+    always('noWithFaults') &&
+      'the client never allowed faults; run its work inside withFaults from ringsim/check',
     always('noSteps') && 'none of its fault steps had an effect',
   ].filter((gap) => gap !== false);
   const isUndecided = unknown > 0 || isVacuous || gaps.length > 0;
@@ -95,7 +97,10 @@ export function verdictOf(
     warnings:
       failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(found.reads ?? [])],
     problems: problems.filter((problem) => problem !== false),
-    faults: isVacuous || injected?.length ? [describeInjected(coverage)] : [],
+    faults:
+      (isVacuous && !always('noWithFaults')) || injected?.length
+        ? [describeInjected(coverage)]
+        : [],
   };
 }
 

@@ -3,6 +3,7 @@
 import { formatSite } from '../../runtime/process-types';
 import { siteOf } from '../../common/failure-site';
 import {
+  NOTHING_TO_CHECK,
   nothingToCheck,
   pass,
   type RawVerdict,
@@ -30,6 +31,7 @@ import {
 import { mustFinish } from '../../scenario/parts/apps';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
+import { SystemActivity } from './apps/system-activity';
 import { formatTime } from '../../common/time-format';
 
 const CHECK = 'appsPass';
@@ -59,6 +61,9 @@ export class AppsPass implements EventSink {
     'appWaiting',
     'appServed',
     'appDisconnected',
+    'appListening',
+    'appAnswered',
+    'appFaults',
     'asked',
     'invoked',
   ] as const;
@@ -67,12 +72,15 @@ export class AppsPass implements EventSink {
   private readonly nameOf: (machine: Address) => string;
   private readonly evidence: number[] = [];
   /** When and where each process last wrote to stderr. */
-  private readonly lastErrors = new Map<Address, { time: number; site: string }>();
+  private readonly lastErrors = new Map<Address, { time: number; site: string; text: string }>();
   private readonly activity: ProgramActivity;
+  /** Undefined unless the scenario has servers or a client. */
+  private readonly system: SystemActivity | undefined;
   private readonly differences = new RedisDifferences();
   /** Describes the first long wait at each line. */
   private readonly waits = new Map<string, string>();
   private hasSucceeded = false;
+  private hasServerFailed = false;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
   private errorReply: string | undefined;
   private errorOutput: string | undefined;
@@ -86,6 +94,7 @@ export class AppsPass implements EventSink {
 
   constructor(private readonly scenario: Scenario) {
     this.activity = new ProgramActivity(scenario);
+    this.system = hasPrograms(scenario) ? new SystemActivity(scenario) : undefined;
     this.nameOf = hostNamesOf(scenario);
     for (const { address, app, name } of appMachines(scenario))
       if (mustFinish(app))
@@ -105,6 +114,7 @@ export class AppsPass implements EventSink {
       return;
     }
     this.activity.on(node, event);
+    this.system?.on(node, event);
     if (this.failures.size === 0) this.differences.on(node, event);
     if (event.kind === 'appServed' || event.kind === 'appDisconnected') return;
     const waiting = this.unfinished.get(node);
@@ -120,7 +130,7 @@ export class AppsPass implements EventSink {
     } else if (event.kind === 'appLogged') {
       if (event.stream === 'stderr') {
         this.errorOutput = event.text.split('\n')[0];
-        this.lastErrors.set(node, { time, site: locate(event) });
+        this.lastErrors.set(node, { time, site: locate(event), text: this.errorOutput! });
       }
       const bug = loggedBug(event);
       if (bug === undefined) return;
@@ -139,12 +149,16 @@ export class AppsPass implements EventSink {
       const { code, isFailure, error, source } = event;
       if (isFailure || code !== SIGTERM_EXIT_CODE) this.unfinished.delete(node);
       if (!isFailure) return;
-      const what = error === '' ? `exited with code ${code}` : `threw ${JSON.stringify(error)}`;
+      // One handler often prints every error and exits, so the printed error identifies the failure.
+      const last = this.lastErrors.get(node);
+      const printed = error === '' && last?.time === time ? last : undefined;
+      this.hasServerFailed ||= waiting === undefined;
+      const logged = printed && this.system ? `logged ${JSON.stringify(printed.text)} and ` : '';
+      const what =
+        error === '' ? `${logged}exited with code ${code}` : `threw ${JSON.stringify(error)}`;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
       const description = `${this.nameOf(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
-      // One handler often prints every error and exits, so the printed error identifies the failure.
-      const printed = this.lastErrors.get(node);
-      const site = error === '' && printed?.time === time ? printed.site : locate(event);
+      const site = printed?.site ?? locate(event);
       this.fail(id, error === '' ? `exit ${code}` : errorClassOf(event), site, description);
     }
   }
@@ -171,14 +185,19 @@ export class AppsPass implements EventSink {
       const problems = [...this.failures.values(), ...waiting.map(describeUnfinished)];
       const evidence = [...this.evidence, ...waiting.flatMap(([, { event }]) => event || [])];
       const failed = reportProblems(CHECK, 'fail', problems, evidence);
-      return { ...failed, reason: failed.reason + this.differences.describe() };
+      // A client that fails for lack of a reply says only "fetch failed".
+      const cause = this.hasServerFailed ? undefined : this.system?.whyRejected();
+      const note = cause === undefined ? '' : `; ${cause}`;
+      return { ...failed, reason: failed.reason + note + this.differences.describe() };
     }
     if (this.unfinished.size > 0) {
       const problems = [...this.unfinished].map(describeUnfinished);
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
     }
+    const empty = this.system?.whyEmpty();
+    if (empty !== undefined) return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, empty);
     const untested =
-      !hasPrograms(this.scenario) && this.activity.total('assertions') === 0
+      this.system === undefined && this.activity.total('assertions') === 0
         ? this.judgeWithoutAssertions()
         : undefined;
     if (untested !== undefined) return untested;
@@ -201,7 +220,8 @@ export class AppsPass implements EventSink {
       );
     const missed = [...this.reached].flatMap(([name, hasHeld]) => (hasHeld ? [] : name));
     const note = missed.length === 0 ? '' : `; never held: sometimes ${missed.join(', ')}`;
-    return pass(CHECK, this.activity.describe() + note);
+    const activities = [this.system?.describe(), this.activity.describe()].filter(Boolean);
+    return pass(CHECK, activities.join('; ') + note);
   }
 
   /** Returns the verdict of a run that reached no assertion, if it tested nothing. */

@@ -7,7 +7,7 @@ import { Machine } from '../../runtime/machine/machine';
 import type { SocketEvents } from '../../runtime/machine/system-calls';
 import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
 import { formatSite, type ProcessEnd, type SourceSite } from '../../runtime/process-types';
-import type { CallDescription, Services } from '../../runtime/services';
+import type { Assertion, CallDescription, Services } from '../../runtime/services';
 import { type Address, clientNumber } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
 import type { DiskToken, Host, Reactor, TimerId, TimerKind } from '../../host/host';
@@ -63,6 +63,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   readonly name: string;
   /** How the process ended by itself, if it did: with its work done, or with a failure. */
   ending: 'finished' | 'failed' | undefined;
+  /** The lines whose calls of `assert` or `expect` have been recorded. */
+  private readonly assertLines = new Set<string>();
   private readonly diskSteps = new Map<DiskToken, () => void>();
   private readonly sources = new WeakMap<Call, string>();
   readonly libraryCalls = new Map<number, Call>();
@@ -288,6 +290,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         }, delayMs);
       },
       machine: this.machine,
+      onAssert: isProgram(app)
+        ? this.assert.bind(this, { assertion: 'assert', name: '' })
+        : undefined,
       expectsInput: () =>
         this.machine.hasSockets || [...this.sockets].some((socket) => socket.expectsInput()),
       print: (stream, text, site) => {
@@ -303,13 +308,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   private services(): Services {
-    const { kernel, assertions } = this.context;
     return {
-      assert: (asserted, site) => {
-        const { assertion, name } = asserted;
-        const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
-        this.record({ kind: 'appAsserted', assertion, name, ...outcome, ...sourceFields(site) });
-      },
+      assert: this.assert.bind(this),
       faults: this.changeFaults.bind(this),
       called: (request, description, site) => {
         const call = this.onCall(description, site);
@@ -325,6 +325,17 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         this.libraryCalls.delete(request);
       },
     };
+  }
+
+  private assert(asserted: Assertion, site: SourceSite | undefined): void {
+    const { kernel, assertions } = this.context;
+    const { assertion, name } = asserted;
+    if (assertion === 'assert') {
+      if (this.assertLines.has(formatSite(site))) return;
+      this.assertLines.add(formatSite(site));
+    }
+    const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
+    this.record({ kind: 'appAsserted', assertion, name, ...outcome, ...sourceFields(site) });
   }
 
   private changeFaults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void) {

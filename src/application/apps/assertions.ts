@@ -28,6 +28,8 @@ export class Assertions {
       case 'always':
       case 'sometimes':
         return { ...HOLDS, holds: asserted.holds };
+      case 'assert':
+        return HOLDS;
       case 'linearizable':
         return { holds: asserted.holds, detail: asserted.detail, conflict: 0 };
       case 'increasing': {

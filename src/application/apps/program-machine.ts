@@ -3,12 +3,16 @@
 import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
-import type { Accept, Receive } from '../../runtime/machine/system-calls';
-import type { RecordedAppEvent } from '../../scenario/model/app-events';
+import type { Accept, Receive, SocketEvents } from '../../runtime/machine/system-calls';
+import type { AppAnswered, RecordedAppEvent } from '../../scenario/model/app-events';
+
+const STATUS_LINE = /^HTTP\/1\.\d (\d{3})/;
+const STATUS_LINE_BYTES = 12;
 
 export class ProgramMachine extends Machine {
   /** The number of ports that the process has begun to listen on. */
   ports = 0;
+  private readonly answers = new Set<string>();
 
   constructor(
     hardware: Hardware,
@@ -18,6 +22,26 @@ export class ProgramMachine extends Machine {
     super(hardware, lan);
   }
 
+  override connect(host: string, port: number, events: SocketEvents) {
+    /** Whether the first reply looked like HTTP, whose later reads may be only parts of a body. */
+    let isHttp: boolean | undefined;
+    return super.connect(host, port, {
+      ...events,
+      data: (bytes) => {
+        const start = String.fromCharCode(...bytes.subarray(0, STATUS_LINE_BYTES));
+        const status = Number(STATUS_LINE.exec(start)?.[1]);
+        isHttp ??= 'HTTP/1.'.startsWith(start.slice(0, 7));
+        if (!isHttp || status < 400) this.onAnswered(host, port, 'replied');
+        else if (status >= 400) this.onAnswered(host, port, 'httpError', status);
+        events.data(bytes);
+      },
+      failed: (code, syscall) => {
+        if (code === 'ECONNREFUSED') this.onAnswered(host, port, 'refused');
+        events.failed(code, syscall);
+      },
+    });
+  }
+
   override listen(address: string, port: number, accept: Accept) {
     const listener = super.listen(address, port, accept);
     if (listener !== undefined) this.onListening(address, listener.port);
@@ -25,10 +49,20 @@ export class ProgramMachine extends Machine {
   }
 
   override bind(address: string, port: number, receive: Receive) {
-    const socket = super.bind(address, port, receive);
+    const socket = super.bind(address, port, (data, sender, group) => {
+      this.onAnswered(sender.address, sender.port, 'replied');
+      receive(data, sender, group);
+    });
     // A socket that only sends takes a free port.
     if (socket !== undefined && port !== 0) this.onListening(address, port);
     return socket;
+  }
+
+  private onAnswered(host: string, port: number, answer: AppAnswered['answer'], status = 0): void {
+    const key = `${host} ${port} ${answer} ${status}`;
+    if (this.answers.has(key)) return;
+    this.answers.add(key);
+    this.record({ kind: 'appAnswered', host, port, answer, status });
   }
 
   private onListening(address: string, port: number): void {

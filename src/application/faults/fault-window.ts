@@ -29,6 +29,10 @@ export class FaultWindow {
     this.onClosed.push(end);
   }
 
+  get hasOpened(): boolean {
+    return this.origin !== undefined;
+  }
+
   has(client: Address): boolean {
     return this.inside.has(client);
   }

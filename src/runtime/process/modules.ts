@@ -2,6 +2,7 @@
 
 import type { ProcessLink } from '../process-host';
 import { MODULE_SUFFIXES, NAMED_FILES, type Probes } from '../realm';
+import { latest } from './advice';
 import { share } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
 import { bufferFunctions } from './utilities/buffer';
@@ -11,7 +12,7 @@ import { host, program } from './current-realm';
 import { dnsPromises, lookup } from './net/dns';
 import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
-import { callHost, siteWithCallers, execution, unsupported } from './execution';
+import { callHost, currentSite, siteWithCallers, execution, unsupported } from './execution';
 import { virtualPath, virtualProcess } from './process';
 import { timerPromises } from './utilities/timer-promises';
 import { timerFunctions } from './timers';
@@ -41,10 +42,25 @@ const link: ProcessLink = {
 
 /** Many libraries import `assert` and never call it, and it is slow to evaluate. */
 function lazyAssert(load: () => AnyFunction): unknown {
+  const members = new Map<unknown, unknown>();
   return new Proxy(() => undefined, {
-    apply: (_, __, args: unknown[]) => load()(...args),
+    apply(_, __, args: unknown[]) {
+      if (latest.package === '') callHost(() => host.onAssert?.(currentSite()));
+      return load()(...args);
+    },
     has: (_, key) => key in load(),
-    get: (_, key) => (key === '__esModule' ? undefined : (Reflect.get(load(), key) as unknown)),
+    get(_, key) {
+      if (key === '__esModule') return undefined;
+      const member: unknown = Reflect.get(load(), key);
+      const isAssertion = Object.hasOwn(load(), key) && /^[a-z]/.test(String(key));
+      if (!host.onAssert || typeof member !== 'function' || !isAssertion) return member;
+      if (!members.has(member))
+        members.set(
+          member,
+          lazyAssert(() => member as AnyFunction),
+        );
+      return members.get(member);
+    },
   });
 }
 

@@ -160,14 +160,17 @@ export function loggedBug({ text }: AppLogged): string | undefined {
   return name && `${name}: ${message!}`;
 }
 
-/** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
+/**
+ * A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`.
+ * `assert` marks the first call of `assert` or `expect` on a line, which throws if it fails.
+ */
 export interface AppAsserted extends CallerFields {
   readonly kind: 'appAsserted';
   readonly assertion:
-    'always' | 'sometimes' | 'increasing' | 'exclusively' | 'release' | 'linearizable';
+    'always' | 'sometimes' | 'increasing' | 'exclusively' | 'release' | 'linearizable' | 'assert';
   readonly name: string;
   readonly holds: boolean;
-  /** The value passed to `increasing`, or why the assertion does not hold. */
+  /** The value passed to `increasing`, why the assertion does not hold, or why `linearizable` is undecided. */
   readonly detail: string;
   /** The ID of the earlier `appAsserted` event that this one conflicts with, or 0. */
   readonly conflict: number;
@@ -177,7 +180,9 @@ export interface AppAsserted extends CallerFields {
 
 /** Returns a phrase such as `always(positive)`. */
 export function formatAssertion({ assertion, name }: AppAsserted): string {
-  return assertion === 'linearizable' ? assertion : `${assertion}(${name})`;
+  return assertion === 'linearizable' || assertion === 'assert'
+    ? assertion
+    : `${assertion}(${name})`;
 }
 
 /** A server or a client began to listen on a TCP or UDP port. */
@@ -186,6 +191,18 @@ export interface AppListening {
   /** The address that it listens on, such as `0.0.0.0`. */
   readonly address: string;
   readonly port: number;
+}
+
+/** A server or a client got an answer from an address. A boot records each kind of answer once. */
+export interface AppAnswered {
+  readonly kind: 'appAnswered';
+  /** The host name that the process connected to, or the IP address of a datagram's sender. */
+  readonly host: string;
+  readonly port: number;
+  /** `replied` covers any data that is not an HTTP response with a status of 400 or more. */
+  readonly answer: 'replied' | 'refused' | 'httpError';
+  /** The status of an `httpError`; otherwise 0. */
+  readonly status: number;
 }
 
 /** A client entered `withFaults`, or is about to return from it because the faults have ended. */
@@ -198,6 +215,7 @@ export interface AppFaults {
 
 export type RecordedAppEvent =
   | AppListening
+  | AppAnswered
   | AppFaults
   | AppStarted
   | AppExited
@@ -270,6 +288,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
         'exclusively',
         'release',
         'linearizable',
+        'assert',
       ),
       name: string,
       holds: flag,
@@ -281,6 +300,15 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   },
   appDropped: { number: 194, fields: { command: string, source: unhashed } },
   appListening: { number: 209, fields: { address: string, port: counter } },
+  appAnswered: {
+    number: 211,
+    fields: {
+      host: string,
+      port: counter,
+      answer: oneOf('replied', 'refused', 'httpError'),
+      status: counter,
+    },
+  },
   appFaults: { number: 210, fields: { phase: oneOf('entered', 'left'), source: unhashed } },
   appWaiting: { number: 195, fields: { ms: counter, source: unhashed } },
 });

@@ -90,11 +90,13 @@ export class StoryRecorder implements EventSink {
         return event.boot > 1;
       case 'appStarted':
       case 'appListening':
+      case 'appAnswered':
       case 'appConnected':
         return false;
       case 'appDisconnected':
         return event.reason !== 'closed';
       case 'appAsserted':
+        if (event.assertion === 'assert') return false;
         return event.assertion !== 'sometimes' && !(event.assertion === 'always' && event.holds);
       default:
         return true;

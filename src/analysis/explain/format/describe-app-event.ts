@@ -45,6 +45,11 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       return `had waited ${event.ms / 1000} s for a promise`;
     case 'appListening':
       return `listened on ${event.address}:${event.port}`;
+    case 'appAnswered': {
+      const { host, port, answer, status } = event;
+      const what = { replied: 'a reply', refused: 'a refusal', httpError: `HTTP ${status}` };
+      return `got ${what[answer]} from ${host}:${port}`;
+    }
     case 'appFaults':
       return `${event.phase} withFaults`;
     case 'appConnected':
@@ -83,7 +88,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       if (assertion === 'release') return `left exclusively(${event.name})`;
       const verb = holds ? (assertion === 'exclusively' ? 'entered' : 'passed') : 'violated';
       const what = `${formatAssertion(event)}${detail === '' ? '' : `: ${detail}`}`;
-      return `${assertion === 'sometimes' ? 'evaluated' : verb} ${what}`;
+      return `${assertion === 'sometimes' || assertion === 'assert' ? 'evaluated' : verb} ${what}`;
     }
   }
 }

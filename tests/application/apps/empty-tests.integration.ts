@@ -1,0 +1,101 @@
+/** A test of programs that checks nothing must not pass, and a crash needs no assertion. */
+
+import { TempDirectory } from '../../support/cli-program';
+import { install, verdictOf } from '../../support/app-runs';
+import { client, runPrograms, server, STORE } from '../../support/programs';
+import { runCli } from '../../support/run-cli';
+
+const TOLERANT = `await withFaults(() => call('store').catch(() => {})); assert.ok(true);`;
+const answering = (status: number) =>
+  STORE.replace('response.end(', `response.writeHead(${status}).end(`);
+
+test.each([
+  [STORE, /^pass: no program failed, and 1 assertion held$/],
+  [
+    STORE.replace('(80)', '(81)'),
+    /^unknown: .*store:80 refused the connection; it listens on port 81$/,
+  ],
+  [STORE.replace('(80)', "(80, '127.0.0.1')"), /^unknown: store listens only on 127.0.0.1:80,/],
+  ['setInterval(() => {}, 1000)', /^unknown: store never listened/],
+  [answering(500), /^unknown: no request succeeded: store:80 answered with HTTP 500$/],
+  [answering(404), /^unknown: .*HTTP 404$/],
+  [STORE.replace('response.end(', 'void ('), /^unknown: .*none got a reply$/],
+])('server %# gives %s', (source, verdict) => {
+  expect(verdictOf(runPrograms([server(source), client(TOLERANT)]))).toMatch(verdict);
+});
+
+test.each([
+  [`await call('store');`, /^unknown: no assertion ran/],
+  [`await eventually(() => call('store'));`, /^unknown: no assertion ran/],
+  [`import check from 'checker'; check(await call('store'));`, /^unknown: no assertion ran/],
+  [`import check from 'checker'; await call('store'); assert(check(1));`, /^pass/],
+  [`import { equal } from 'node:assert/strict'; equal(await call('store'), '');`, /^pass/],
+  [
+    `await call('store'); await linearizable()({}, () => call('store:81'));`,
+    /^unknown: linearizable .*no recorded call completed; .*fetch failed/,
+  ],
+  [
+    `await call('store:81');`,
+    /^fail: client threw .*fetch failed.*store:81 refused the connection/,
+  ],
+])('the client %s gives %s', (source, verdict) => {
+  const tester = client(source);
+  install(tester, 'checker', `module.exports = () => require('assert').ok(true) ?? true;`);
+  expect(verdictOf(runPrograms([server(), tester]))).toMatch(verdict);
+});
+
+test('steps that wait for withFaults leave the run undecided without it', () => {
+  const faults = [{ at: '0s', during: 'faults', crash: 'store' }];
+  const run = runPrograms([server(), client(`assert.equal(await call('store'), '');`)], { faults });
+  expect(verdictOf(run)).toMatch(/^unknown: no client called withFaults/);
+});
+
+test('an exit fails the run, unless an injected error has caused it', () => {
+  const source = STORE.replace(
+    "writeFileSync('value', body);",
+    "try { writeFileSync('value', JSON.parse(body)); } catch (e) { console.error(e.message); process.exit(1); }",
+  );
+  const run = (body: string, faults: Record<string, unknown>[] = []) => {
+    const tester = `await withFaults(() => call('store', '${body}').catch(() => {})); assert.equal(await call('store'), '');`;
+    return verdictOf(runPrograms([server(source), client(tester)], { faults }));
+  };
+  expect(run('{')).toMatch(/^fail: store logged ".*JSON.*" and exited with code 1/);
+  const interrupt = { with: 'full-disk', call: 'write' };
+  expect(run('"a"', [{ at: '0s', during: 'faults', interrupt }])).toMatch(/^pass/);
+});
+
+describe('a search', () => {
+  const here = new TempDirectory();
+  afterAll(() => {
+    here.remove();
+  });
+  const search = async (source: string, tester: string, ...flags: string[]) => {
+    const apps = [server(source, { copies: 2 }), client(tester)];
+    here.write('system.yaml', JSON.stringify({ apps }));
+    const { code, stdout } = await runCli(here, 'search', 'system.yaml', '--jobs', '1', ...flags);
+    return { code, text: stdout.replace(/\s+/g, ' ') };
+  };
+
+  test('with faults is undecided if the client never allows them', async () => {
+    const tester = `assert.equal(await call('store-1'), '');`;
+    expect(await search(STORE, tester, '--seeds', '2')).toMatchObject({ code: 0 });
+    const { code, text } = await search(STORE, tester, '--seeds', '2', '--faults');
+    expect(code).toBe(3);
+    expect(text).toContain('the client never allowed faults');
+  });
+
+  test('lists each distinct crash once, with its count, whichever copy has it', async () => {
+    const source = `${STORE}
+setTimeout(() => {
+  if (Math.random() < 0.5) throw new RangeError('a' + Math.random());
+  null.b;
+}, 100 * Math.random());`;
+    const { code, text } = await search(source, 'await sleep(200)', '--seeds', '12', '--no-shrink');
+    const counts = Array.from(text.matchAll(/appsPass, in (\d+) of 12 runs/g), ([, n]) =>
+      Number(n),
+    );
+    expect(code).toBe(1);
+    expect(counts).toHaveLength(2);
+    expect(counts[0]! + counts[1]!).toBe(12);
+  });
+});
