@@ -83,7 +83,7 @@ function describeForPrograms(faults: readonly KindCount[], calls: readonly CallC
     `Faults: ${injected.join(', ')}.`,
     `Tried ${hit.length} of ${calls.length} faults at system calls, on ${linesOf(hit)} of ${pluralize(linesOf(calls), 'line')}.`,
     ...(untried.length > 0 ? [`Not tried: ${untried.join(', ')}.`] : []),
-    ...(missed.length > 0 ? [`Seeds 1 to ${calls.length} aim at each.`] : []),
+    ...(missed.length > 0 ? [`Seeds 1 to ${Math.max(...calls.map(({ seed }) => seed))} aim at each.`] : []),
   ].join(' ');
 }
 

@@ -21,6 +21,8 @@ export interface KindCount {
 /** A fault at a line of a program, such as `crash after write` at `orders.js:20`. */
 export interface CallCount extends KindCount {
   readonly line: string;
+  /** The seed that aims at it. Later seeds may hit it too. */
+  readonly seed: number;
 }
 
 /** Lists every kind that applies to the scenario, including those that never occurred. */

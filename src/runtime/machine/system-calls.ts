@@ -98,8 +98,8 @@ export interface HostSocket {
   readonly isFull?: boolean;
   /**
    * Called only after `connected`. A write can hold several commands or part of one.
-   * @param origins the origin of each command that starts in `bytes`; the last entry, which always
-   *   exists, also applies to any further commands
+   * @param origins the origin of each command that starts in `bytes`; the last entry, which exists
+   *   for the built-in store, also applies to any further commands
    */
   write(bytes: Uint8Array, origins: readonly CommandOrigin[], label?: WriteLabel): void;
   /** Sends FIN. The process still reads replies, and waits for `ended` or `failed`. */

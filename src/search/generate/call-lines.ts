@@ -12,7 +12,17 @@ export interface CallLine {
   readonly line: string | undefined;
   /** The number of calls on each machine that made any. */
   readonly counts: ReadonlyMap<Address, number>;
+  /** The number of calls that the line usually makes at once, as in a broadcast. */
+  readonly fanOut: number;
   readonly example: SystemCall;
+}
+
+interface Origin {
+  readonly example: SystemCall;
+  readonly counts: Map<Address, number>;
+  calls: number;
+  /** Each is a machine and a tick. */
+  readonly moments: Set<string>;
 }
 
 /** Bounds the work for each seed. */
@@ -25,18 +35,21 @@ function linesOf({ site }: SystemCall): string[] {
 }
 
 export class CallLines {
-  private readonly origins = new Map<string, { example: SystemCall; counts: Map<Address, number> }>();
+  private readonly origins = new Map<string, Origin>();
 
   /** @param groupOf names the program of a machine, since programs can share a file */
   constructor(private readonly groupOf: (machine: Address) => unknown = () => '') {}
 
-  readonly add = (call: SystemCall): void => {
+  add(call: SystemCall, tick: number): void {
     const key = `${String(this.groupOf(call.host))} ${originOf(call)}`;
     if (!this.origins.has(key) && this.origins.size < ORIGINS_MAX)
-      this.origins.set(key, { example: call, counts: new Map() });
-    const counts = this.origins.get(key)?.counts;
-    counts?.set(call.host, (counts.get(call.host) ?? 0) + 1);
-  };
+      this.origins.set(key, { example: call, counts: new Map(), calls: 0, moments: new Set() });
+    const origin = this.origins.get(key);
+    if (origin === undefined) return;
+    origin.calls++;
+    origin.counts.set(call.host, (origin.counts.get(call.host) ?? 0) + 1);
+    origin.moments.add(`${call.host} ${tick}`);
+  }
 
   /** Names each origin by the line that it shares with the fewest others, such as a helper's caller. */
   list(): CallLine[] {
@@ -47,11 +60,12 @@ export class CallLines {
       for (const key of new Set(linesOf(example).map((line) => keyOf(example, line))))
         uses.set(key, (uses.get(key) ?? 0) + 1);
     const lines = new Map<string, CallLine>();
-    for (const { example, counts } of all) {
+    for (const { example, counts, calls, moments } of all) {
       const usesOf = (line: string) => uses.get(keyOf(example, line))!;
       const [line] = linesOf(example).sort((a, b) => usesOf(a) - usesOf(b));
       const key = keyOf(example, line);
-      if (!lines.has(key)) lines.set(key, { name: example.name, line, counts, example });
+      const fanOut = Math.ceil(calls / moments.size - 0.25);
+      if (!lines.has(key)) lines.set(key, { name: example.name, line, counts, fanOut, example });
     }
     return [...lines.values()];
   }

@@ -19,6 +19,8 @@ export interface Case {
   readonly step: Interrupt;
   /** The number of calls that the line makes on each machine, in a run without faults. */
   readonly counts: ReadonlyMap<Address, number>;
+  /** If the fault hits all but one call of a broadcast, the number of calls in that. */
+  readonly fanOut?: number;
 }
 
 type Fault = Pick<Interrupt, 'interrupt' | 'before' | 'unsynced'>;
@@ -28,7 +30,7 @@ interface Row {
   readonly title: string;
   readonly fault: Fault;
   readonly calls: readonly CallName[];
-  readonly needs?: 'request' | 'server' | 'disk';
+  readonly needs?: 'broadcast' | 'request' | 'server' | 'disk';
 }
 
 const row = (name: FaultKindName, title: string, fault: Fault, calls: CallName[], needs?: Row['needs']): Row =>
@@ -41,8 +43,9 @@ const after = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'r
  * previous call that had an effect, except that `open` may empty a file just before its `write`.
  */
 const ROWS: readonly Row[] = [
+  row('delay', 'all but one delayed', at('delay'), ['send'], 'broadcast'),
   row('delay', 'delayed', at('delay'), ['send']),
-  row('delay', 'held until its retry:', at('hold'), ['send'], 'request'),
+  row('delay', 'held', at('hold'), ['send'], 'request'),
   row('power-failure', 'power failure after', { ...after('crash'), unsynced: 'torn' }, ['write'], 'disk'),
   row('restart', 'crash after', after('crash'), ['rename', 'send', 'write', 'truncate', 'unlink'], 'server'),
   row('restart', 'crash before', at('crash'), ['write'], 'server'),
@@ -74,21 +77,21 @@ export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
   // A client gets only network faults.
   const servers = appMachines(scenario).flatMap(({ address, app }) => (mustFinish(app) ? [] : address));
   const [writers, lateTicks] = [writersOf(probe), lateTicksOf(probe)];
-  const applies = ({ needs, fault }: Row, { example }: CallLine) => {
+  const applies = ({ needs, fault }: Row, { example, fanOut }: CallLine) => {
     const isPossible = 'connection' in example || fault.interrupt === 'crash' || !['send', 'receive'].includes(example.name);
     const isServer = servers.includes(example.host);
-    const met = { request: example.isRequest === true, server: isServer, disk: isServer && writers.includes(example.host) };
+    const met = { broadcast: example.isRequest === true && fanOut > 2, request: example.isRequest === true, server: isServer, disk: isServer && writers.includes(example.host) };
     return isPossible && (needs === undefined || met[needs]);
   };
   const ofCalls = ROWS.flatMap((each) =>
     each.calls.flatMap((call) =>
       probe.lines
         .filter((line) => line.name === call && applies(each, line))
-        .map(({ line, counts }): Case => {
+        .map(({ line, counts, fanOut }): Case => {
           const { name, title, fault } = each;
           const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[fault.interrupt as string];
           const step = { ...fault, call, ...omitUndefined({ line, for: ticks }) };
-          return { name, title: `${title} ${call}`, line: line ?? 'a package', step, counts };
+          return { name, title: `${title} ${call}`, line: line ?? 'a package', step, counts, ...(each.needs === 'broadcast' && { fanOut }) };
         }),
     ),
   );

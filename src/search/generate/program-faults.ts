@@ -1,5 +1,5 @@
 /**
- * Generates the faults of programs. The first seeds each try one fault at one line. Later ones
+ * Generates the faults of programs. The first seeds try each fault at each line once. Later ones
  * repeat and combine such faults, and add faults that fall at a time.
  */
 
@@ -17,13 +17,23 @@ import { logUniform, oneOf, someOf } from './random-choice';
 
 export interface ProgramFaults {
   readonly steps: readonly FaultStep[];
-  /** The IDs of the steps of each kind that applies, and of each case. */
+  /** The IDs of the steps of each kind that applies, and of each case with the seed that aims at it. */
   readonly kinds: ReadonlyMap<string, readonly string[]>;
-  readonly cases: ReadonlyMap<Case, readonly string[]>;
+  readonly cases: ReadonlyMap<Case, { readonly seed: number; readonly ids: readonly string[] }>;
 }
 
 /** The most cases and timed kinds in one run, and the most times that each occurs. */
 const PER_RUN = { cases: 3, kinds: 2, repeats: 7 };
+const BROADCASTS = 8;
+
+/** Cases share a run only if runs are costly, because one fault can mask another. */
+const SYSTEMATIC = { events: 30_000, seedsMin: 16, casesPerRun: 5 };
+
+/** Returns the number of seeds that it takes to aim at each case once. */
+function systematicSeeds({ length }: readonly Case[], { events }: ProgramProbe): number {
+  const least = Math.max(SYSTEMATIC.seedsMin, length / SYSTEMATIC.casesPerRun);
+  return Math.min(length, Math.ceil(Math.max(least, SYSTEMATIC.events / events)));
+}
 
 export function generateProgramFaults(
   scenario: Scenario,
@@ -41,15 +51,21 @@ export function generateProgramFaults(
   const timed = TIMED_KINDS.filter((kind) => isActive && isNamed(kind) && targets[kind.on].length > 0);
   const plan = new Plan(scenario, probe, prefix, cases, timed);
   const draw = random.stream('search: programs');
-  const single = /^[1-9]\d*$/.test(seed) ? cases[Number(seed) - 1] : undefined;
-  if (single !== undefined) {
-    plan.addSingle(draw, single);
+  const number = /^[1-9]\d*$/.test(seed) ? Number(seed) : Infinity;
+  const systematic = systematicSeeds(cases, probe);
+  if (number <= systematic) {
+    const own = cases.filter((each) => plan.cases.get(each)!.seed === number);
+    for (const [i, each] of own.entries()) plan.addOnce(draw, each, i, own.length);
     return plan;
   }
   const hasCases = timed.length === 0 || draw.below(4) > 0;
   for (const each of someOf(draw, cases, hasCases ? draw.integer(1, PER_RUN.cases) : 0))
     plan.addRepeated(draw, each);
-  for (const kind of someOf(draw, timed, draw.integer(hasCases ? 0 : 1, PER_RUN.kinds))) {
+  for (const each of cases)
+    if (each.fanOut !== undefined && draw.below(4) === 0) plan.addRepeated(draw, each);
+  // Every other seed takes the timed kinds in turn, so that a short search misses none.
+  const turn = timed.length === 0 ? undefined : timed[((number - systematic - 1) / 2) % timed.length];
+  for (const kind of turn ? [turn] : someOf(draw, timed, draw.integer(hasCases ? 0 : 1, PER_RUN.kinds))) {
     for (let left = logUniform(draw, 1, PER_RUN.repeats); left > 0; left--) {
       const [at, ticks] = [draw.below(probe.ticks), plan.lengthOf(draw)];
       const [action, end] = kind.actions(draw, ticks, targets[kind.on], targets);
@@ -86,18 +102,31 @@ class Plan implements ProgramFaults {
     timed: readonly { readonly name: FaultKindName }[],
   ) {
     this.kinds = new Map([...cases, ...timed].map(({ name }) => [name, [] as string[]]));
-    this.cases = new Map(cases.map((each) => [each, [] as string[]]));
+    const seeds = systematicSeeds(cases, probe);
+    this.cases = new Map(cases.map((each, i) => [each, { seed: 1 + (i % seeds), ids: [] as string[] }]));
   }
 
-  /** Hits one of the line's earlier calls, which the run of any seed is likely to make too. */
-  addSingle(draw: Stream, single: Case): void {
-    const total = [...single.counts.values()].reduce((sum, count) => sum + count);
-    const { skip = draw.below(Math.ceil(total / 3)) } = single.step;
-    this.addCase(single, 0, { skip, apps: [...single.counts.keys()] });
+  /**
+   * The cases of a run take turns. They avoid the last calls of their lines, which the run may not
+   * make, because of its seed and its earlier faults.
+   */
+  addOnce(draw: Stream, each: Case, turn: number, turns: number): void {
+    if (each.fanOut !== undefined) {
+      this.addBroadcasts(draw, each, each.fanOut);
+      return;
+    }
+    const calls = [...each.counts.values()].reduce((sum, count) => sum + count) * 0.7;
+    const { skip = Math.floor((calls * (turn + draw.between(0, 0.5))) / turns) } = each.step;
+    const restart = each.step.interrupt === 'crash' && { restartAfter: Math.ceil(this.probe.ticks / (8 * turns)) };
+    this.addCase(each, 0, { skip, apps: [...each.counts.keys()], ...restart });
   }
 
   /** Some faults hit consecutive calls, such as a request's retries or its copies for a quorum. */
   addRepeated(draw: Stream, each: Case): void {
+    if (each.fanOut !== undefined) {
+      this.addBroadcasts(draw, each, each.fanOut);
+      return;
+    }
     const hosts = [...each.counts.keys()];
     const burst = each.step.interrupt === 'crash' || each.step.distinct ? 1 : draw.integer(1, 3);
     for (let left = logUniform(draw, 1, PER_RUN.repeats); left > 0; left--) {
@@ -128,8 +157,18 @@ class Plan implements ProgramFaults {
     return id;
   }
 
+  /** One partial broadcast rarely shows, because the next one repairs it. So this hits several. */
+  private addBroadcasts(draw: Stream, each: Case, fanOut: number): void {
+    const apps = [...each.counts.keys()];
+    for (let n = 0; n < BROADCASTS; n++) {
+      const [at, skip] = [draw.below(this.probe.ticks), draw.below(2)];
+      const aim = { apps, skip, for: draw.integer(1, 3) * each.step.for! };
+      for (let i = 1; i < fanOut; i++) this.addCase(each, at, aim);
+    }
+  }
+
   private addCase(each: Case, at: number, aim: Partial<Case['step']>): void {
     const limit = hasClient(this.scenario) ? {} : { withinTicks: this.probe.ticks - at };
-    this.cases.get(each)!.push(this.add(each.name, at, { ...each.step, ...aim, ...limit }));
+    this.cases.get(each)!.ids.push(this.add(each.name, at, { ...each.step, ...aim, ...limit }));
   }
 }

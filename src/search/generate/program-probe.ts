@@ -25,6 +25,8 @@ export interface ProgramProbe {
   readonly ticks: number;
   /** The lengths of the timers that the programs start with their requests, shortest first. */
   readonly timeouts: readonly number[];
+  /** The number of events, which measures the cost of a run. */
+  readonly events: number;
 }
 
 /** The seeds of a search share one scenario, and therefore one probe. */
@@ -60,7 +62,7 @@ function probe(scenario: Scenario): ProgramProbe {
   const application = createApplication(scenario, PROBE_SEED, [{ kinds: ['appFaults', 'appCalled'], on }]);
   application.apps!.lan.observer = (call) => {
     if (!isOpen()) return;
-    calls.add(call);
+    calls.add(call, application.now);
     timeouts.onCall(call, application.now);
   };
   application.apps!.onTimer((host, ms) => {
@@ -68,7 +70,7 @@ function probe(scenario: Scenario): ProgramProbe {
   });
   runProbe(application);
   const ticks = Math.max(1, Math.min(last, application.now) - first);
-  return { lines: calls.list(), commands: [...commands.values()], ticks, timeouts: timeouts.list() };
+  return { lines: calls.list(), commands: [...commands.values()], ticks, timeouts: timeouts.list(), events: application.kernel.log.count };
 }
 
 /** A timer counts as a timeout if it starts in the tick of a request, and its length recurs. */

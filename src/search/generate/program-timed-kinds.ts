@@ -31,6 +31,15 @@ const JITTER_TICKS_MAX = 63;
 
 export const TIMED_KINDS: readonly TimedKind[] = [
   {
+    name: 'power-failure',
+    on: 'servers',
+    actions(draw, ticks, servers) {
+      // Replicas hide a missing sync unless they lose power together.
+      const crash = draw.below(2) === 0 ? { nodes: servers } : someNodes(draw, servers);
+      return [{ crash, unsynced: oneOf(draw, UNSYNCED), restartAfter: logUniform(draw, 1, ticks) }];
+    },
+  },
+  {
     name: 'partition',
     on: 'servers',
     actions(draw, ticks, servers, { hosts, nodes }) {
@@ -64,15 +73,6 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     actions: (draw, _, servers) => [{ interrupt: 'terminate', call: 'any', before: 'return', apps: [oneOf(draw, servers)] }],
   },
   { name: 'restart', on: 'nodes', actions: (draw, ticks, nodes) => [{ crash: oneNode(draw, nodes), restartAfter: ticks }] },
-  {
-    name: 'power-failure',
-    on: 'servers',
-    actions(draw, ticks, servers) {
-      // Replicas hide a missing sync unless they lose power together.
-      const crash = draw.below(2) === 0 ? { nodes: servers } : someNodes(draw, servers);
-      return [{ crash, unsynced: oneOf(draw, UNSYNCED), restartAfter: logUniform(draw, 1, ticks) }];
-    },
-  },
   {
     name: 'slow-disk',
     on: 'writers',

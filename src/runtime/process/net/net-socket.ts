@@ -216,7 +216,7 @@ export class Socket extends Duplex {
   #describeWrite(): Write {
     const label = this.#label;
     this.#label = undefined;
-    return [takeCommandOrigins(), label, execution.site];
+    return [takeCommandOrigins(this.#connection?.addresses === undefined), label, execution.site];
   }
 
   override _write(chunk: Buffer, _encoding: string, done: Done): void {

@@ -29,7 +29,10 @@ export function commandEncoded(command: unknown): void {
   encoded.push(originOfCommand(command));
 }
 
-/** Returns the origins of the commands that were encoded since the last write. */
-export function takeCommandOrigins(): CommandOrigin[] {
-  return encoded.length === 0 ? [here()] : encoded.splice(0);
+/**
+ * Returns the origins of the commands that were encoded since the last write.
+ * @param mayBeRefused whether the write goes to the built-in store, which needs an origin
+ */
+export function takeCommandOrigins(mayBeRefused: boolean): CommandOrigin[] {
+  return encoded.length === 0 && mayBeRefused ? [here()] : encoded.splice(0);
 }

@@ -1,0 +1,80 @@
+import { tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+
+const a = tempDirectoryPerTest();
+
+/** Counts the requests with a new ID. Each flaw switches on one mistake. */
+const COUNTER = `const fs = require('fs'), { FLAW } = process.env;
+const ids = fs.existsSync('ids') ? JSON.parse(fs.readFileSync('ids', 'utf8')) : [];
+function save() {
+  fs.writeFileSync('new', JSON.stringify(ids), { flush: true });
+  fs.renameSync('new', 'ids');
+  fs.fsyncSync(fs.openSync('.', 'r'));
+}
+require('http').createServer(async ({ method, url }, response) => {
+  if (method === 'GET') return response.end(JSON.stringify(ids));
+  const wasNew = !ids.includes(url);
+  await new Promise((resolve) => setTimeout(resolve, 5));
+  if (FLAW === 'repeats' || (FLAW === 'races' ? wasNew : !ids.includes(url))) ids.push(url);
+  if (FLAW !== 'repliesFirst') save();
+  response.end();
+  if (FLAW === 'repliesFirst') save();
+}).listen(80);`;
+
+const CLIENT = `const assert = require('assert'), { withFaults } = require('ringsim/check');
+const add = (id) => fetch('http://counter/' + id, { method: 'POST', signal: AbortSignal.timeout(2000) })
+  .catch(() => new Promise((resolve) => setTimeout(resolve, 100)).then(() => add(id)));
+withFaults(async () => { for (const id of 'abc') await add(id); })
+  .then(() => fetch('http://counter/')).then((reply) => reply.json())
+  .then((ids) => assert.deepEqual(ids, ['/a', '/b', '/c']));`;
+
+async function search(flaw: string, ...args: string[]) {
+  a.here.write('counter.js', COUNTER);
+  a.here.write('client.js', CLIENT);
+  a.here.write(
+    'x.yaml',
+    `apps: [{ name: counter, run: counter.js, env: { FLAW: ${flaw} } }, { run: client.js, client: true }]`,
+  );
+  return runCli(a.here, 'search', 'x.yaml', '--faults', '--no-shrink', '--jobs=1', ...args);
+}
+
+interface Report {
+  coverage: { calls: { kind: string; line: string; seed: number; runs: number }[] };
+}
+
+const callsOf = async (...args: string[]) =>
+  (JSON.parse((await search('none', '--json', ...args)).stdout) as Report).coverage.calls;
+
+test.each([
+  ['repeats', 'delay', 2],
+  ['races', 'delay', 3],
+  ['repliesFirst', 'restart', 8],
+])('the first seeds find a server that %s, with %s', async (flaw, kind, seeds) => {
+  const { code, stdout } = await search(flaw, `--fault-kinds=${kind}`, `--seeds=${seeds}`);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('AssertionError')]);
+});
+
+test('the first seeds try every fault at every line, and a correct server passes the later ones', async () => {
+  const seeds = Math.max(...(await callsOf('--seeds=1')).map(({ seed }) => seed));
+  const calls = await callsOf(`--seeds=${seeds}`);
+  expect(calls.filter(({ runs }) => runs === 0)).toEqual([]);
+  const names = calls.map(({ kind, line }) => `${kind} at ${line}`);
+  expect(names).toEqual(expect.arrayContaining(['crash after rename at counter.js:5', 'held send at client.js:2']));
+  expect(names.filter((name) => /(crash|power).*client/.test(name))).toEqual([]);
+  const { code, stdout } = await search('none', `--seeds=${seeds + 1}..${seeds + 24}`);
+  expect([code, stdout]).toEqual([0, expect.stringContaining('partition')]);
+});
+
+test('a pass counts what it tried, and names what it did not', async () => {
+  const { code, stdout } = await search('none', '--seeds=2');
+  expect(code).toBe(0);
+  expect(stdout).toMatch(/Tried 2 of \d+ faults at system calls, on 2 of \d+ lines/);
+  expect(stdout).toMatch(/Not tried: .*held send at client\.js:2/);
+  expect(stdout).not.toMatch(/membership|ruled out|appCalled/);
+});
+
+test('shards merge into the result of one search', async () => {
+  for (const shard of ['1', '2']) await search('none', '--seeds=6', `--shard=${shard}/2`, `--out=s${shard}`);
+  const merged = await runCli(a.here, 'search', '--merge', 's1', 's2', '--json');
+  expect((JSON.parse(merged.stdout) as Report).coverage.calls).toEqual(await callsOf('--seeds=6'));
+});
