@@ -13,19 +13,32 @@ const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset' && name !== 
 /** The most untried faults that a report names. `--json` has them all. */
 const UNTRIED_MAX = 5;
 
-export function coverageLines({ faults, events, skipped = [], explored, calls }: Coverage): string[] {
+export function coverageLines({
+  faults,
+  events,
+  skipped = [],
+  explored,
+  calls,
+}: Coverage): string[] {
   if (events.length === 0 || calls !== undefined) return [];
   const unreached = (counts: readonly KindCount[]) =>
     counts.filter(({ runs }) => runs === 0).map(({ kind }) => kind);
   const possible = namesOf(faults);
-  const excluded = CLUSTER_KINDS.filter((name) => !possible.includes(name));
+  // A plug-in that owns its nodes has no built-in event, so the built-in cluster's terms mean nothing.
+  const isOwned = events.every(({ kind }) => kind === 'started');
+  const relevant = CLUSTER_KINDS.filter(
+    (name) => !isOwned || (name !== 'membership' && name !== 'load'),
+  );
+  const excluded = relevant.filter((name) => !possible.includes(name));
+  const injected = namesOf(faults.filter(({ runs }) => runs > 0));
+  const idle = isOwned ? possible.filter((name) => !injected.includes(name)) : unreached(faults);
   // With `apps`, the last line of the report covers the faults in the cluster.
   const inApps = faults.filter(({ kind }) => kind in APP_KINDS);
   const hasApps = inApps.length > 0;
   const where = explored ? ' in a timed run' : '';
   const lists = {
     'Faults ruled out by the scenario, `tolerates` or --fault-kinds': hasApps ? [] : excluded,
-    [`Faults that never took effect${where}`]: unreached(hasApps ? inApps : faults),
+    [`Faults that never took effect${where}`]: hasApps ? unreached(inApps) : idle,
     'Assumptions that ruled out faults': skipped.map(
       ({ kind, runs }) => `${kind} (${pluralize(runs, 'run')})`,
     ),
@@ -69,10 +82,16 @@ export function describeInjected({ faults, events, calls }: Coverage): string {
 function describeForPrograms(faults: readonly KindCount[], calls: readonly CallCount[]): string {
   const injected = namesOf(faults.filter(({ runs }) => runs > 0));
   if (injected.length === 0) {
-    const fix = faults.length === 0 ? 'the programs must use the network or files inside withFaults' : 'run more seeds';
+    const fix =
+      faults.length === 0
+        ? 'the programs must use the network or files inside withFaults'
+        : 'run more seeds';
     return `The search is undecided, because it injected no fault; ${fix}.`;
   }
-  const [hit, missed] = [calls.filter(({ runs }) => runs > 0), calls.filter(({ runs }) => runs === 0)];
+  const [hit, missed] = [
+    calls.filter(({ runs }) => runs > 0),
+    calls.filter(({ runs }) => runs === 0),
+  ];
   const linesOf = (some: readonly CallCount[]) => new Set(some.map(({ line }) => line)).size;
   const untried = [
     ...namesOf(faults).filter((name) => !injected.includes(name)),
@@ -83,7 +102,9 @@ function describeForPrograms(faults: readonly KindCount[], calls: readonly CallC
     `Faults: ${injected.join(', ')}.`,
     `Tried ${hit.length} of ${calls.length} faults at system calls, on ${linesOf(hit)} of ${pluralize(linesOf(calls), 'line')}.`,
     ...(untried.length > 0 ? [`Not tried: ${untried.join(', ')}.`] : []),
-    ...(missed.length > 0 ? [`Seeds 1 to ${Math.max(...calls.map(({ seed }) => seed))} aim at each.`] : []),
+    ...(missed.length > 0
+      ? [`Seeds 1 to ${Math.max(...calls.map(({ seed }) => seed))} aim at each.`]
+      : []),
   ].join(' ');
 }
 

@@ -149,10 +149,22 @@ export class GeneratedRun {
     const idle = new Set(application.idleSteps().map(({ id }) => id));
     const runsOf = (ids: readonly string[]) => Number(ids.some((id) => !idle.has(id)));
     const faults = [...this.kinds].map(([kind, ids]) => ({ kind, runs: runsOf(ids) }));
-    const calls = this.cases && [...this.cases].map(([{ title, line }, { seed, ids }]) => ({ kind: title, line, seed, runs: runsOf(ids) }));
+    const calls =
+      this.cases &&
+      [...this.cases].map(([{ title, line }, { seed, ids }]) => ({
+        kind: title,
+        line,
+        seed,
+        runs: runsOf(ids),
+      }));
     const { faultsSkipped } = application.run().counts;
     const skipped = Object.keys(faultsSkipped ?? {}).map((kind) => ({ kind, runs: 1 }));
-    return { faults, events: this.events.counts(), ...(calls && { calls }), ...(faultsSkipped && { skipped }) };
+    return {
+      faults,
+      events: this.events.counts(),
+      ...(calls && { calls }),
+      ...(faultsSkipped && { skipped }),
+    };
   }
 
   private *addDeferredFaults(application: Application): Generator<number, void, void> {

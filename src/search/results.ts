@@ -254,7 +254,11 @@ export class ResultAccumulator {
     addRuns(this.faults, coverage.faults, ({ kind }) => kind);
     addRuns(this.skipped, coverage.skipped ?? [], ({ kind }) => kind);
     if (coverage.calls)
-      addRuns((this.calls ??= new Map<string, CallCount>()), coverage.calls, ({ kind, line }) => `${kind} ${line}`);
+      addRuns(
+        (this.calls ??= new Map<string, CallCount>()),
+        coverage.calls,
+        ({ kind, line }) => `${kind} ${line}`,
+      );
     if (coverage.explored)
       this.explored = mergeExplored(this.explored ?? NOTHING_EXPLORED, coverage.explored);
     addRuns(this.events, coverage.events, ({ kind }) => kind);

@@ -133,7 +133,9 @@ const validateSearchFile = object<SearchFile>({
     coverage: object<Coverage>({
       faults: kinds,
       events: kinds,
-      calls: optional(list(object<CallCount>({ kind: text, line: text, seed: count, runs: count }))),
+      calls: optional(
+        list(object<CallCount>({ kind: text, line: text, seed: count, runs: count })),
+      ),
       skipped: optional(kinds),
       explored: optional(
         object<Explored>({

@@ -125,6 +125,14 @@ test.each([
   expect(notesOf(load(body, `${disk}\n${faults}`))).toEqual([expected]);
 });
 
+test('a report names the setting that would have kept a synced file', async () => {
+  const body = `if (host.boot === 1) fs.writeFileSync('/tmp/a', 'a', { flush: true }); state.has = text('/tmp/a');`;
+  const faults = 'faults: [{ at: 9ms, crash: { nodes: n1, unsynced: lost, restartAfter: 9ms } }]';
+  load(body, faults, `invariants: { kept: (nodes) => nodes.get('n1')?.has !== null }`);
+  const { stdout } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('fileSystem: ext4');
+});
+
 test('concurrent file calls finish in every order with disk.reorder', () => {
   const body = `const order = [];
     if (host.self === 1) setTimeout(() => Promise.all([1, 2, 3].map((n) => fs.promises.stat('/tmp').then(() => order.push(n)))).then(() => note(order)), 1);`;
@@ -149,14 +157,23 @@ describe('the kernel', () => {
   test.each([
     ['a connect', '', '1ms', 'n1 127 s ETIMEDOUT'],
     ['a write', WRITE, '50ms', 'n1 924 s ETIMEDOUT'],
-    ['a write with keep-alive', `socket.setKeepAlive(true, 1000); ${WRITE}`, '50ms', 'n1 924 s ETIMEDOUT'],
+    [
+      'a write with keep-alive',
+      `socket.setKeepAlive(true, 1000); ${WRITE}`,
+      '50ms',
+      'n1 924 s ETIMEDOUT',
+    ],
   ])('gives up on %s when Linux does', (_, client, at, expected) => {
-    expect(notesOf(load(PEERS(client), `duration: 1000s\nfaults: [${cut(at)}]`))).toEqual([expected]);
+    expect(notesOf(load(PEERS(client), `duration: 1000s\nfaults: [${cut(at)}]`))).toEqual([
+      expected,
+    ]);
   });
 
   test('does not give up on a paused peer', () => {
     const yaml = 'duration: 1000s\nfaults: [{ at: 10ms, pause: { nodes: n2, for: 990s } }]';
-    expect(notesOf(load(PEERS(`socket.setKeepAlive(true, 60000); ${WRITE}`), yaml))).toEqual(['n2 x']);
+    expect(notesOf(load(PEERS(`socket.setKeepAlive(true, 60000); ${WRITE}`), yaml))).toEqual([
+      'n2 x',
+    ]);
   });
 
   test.each([
@@ -197,7 +214,11 @@ describe('a search', () => {
   test('can leave out split reads, and says if a failure needs one', async () => {
     const body = `if (host.self === 1) net.createServer((socket) => socket.on('error', () => {}).on('data', (data) => (state.isPart ||= data.length % 4 > 0))).listen(7);
       else setInterval(() => net.connect(7, 'n1').on('error', () => {}).end('abcd'), 100);`;
-    load(body, '', `tolerates: ['pause'], invariants: { whole: (nodes) => !nodes.get('n1')?.isPart }`);
+    load(
+      body,
+      '',
+      `tolerates: ['pause'], invariants: { whole: (nodes) => !nodes.get('n1')?.isPart }`,
+    );
     expect((await search('--seeds=2')).text).toContain('Faults needed: split-read.');
     expect((await search('--seeds=4', '--fault-kinds=pause')).code).toBe(0);
   });
@@ -215,8 +236,35 @@ describe('a search', () => {
     expect((await search('--seeds=2')).text).not.toMatch(/no connections|Linux/);
   });
 
-  test('names code that Linux would treat worse', async () => {
-    load(LOCAL(`'n' + (3 - host.self)`), '', PASSES);
-    expect((await search('--seeds=2')).text).toContain('mine.js:7 listens on 127.0.0.1');
+  test('counts a blackout, and names only the faults that a plug-in can select', async () => {
+    const assumptions = `assumptions: { sparesOne: ({ node }) => node !== 'n1' }`;
+    load(
+      `fs.writeFileSync('a', '');`,
+      '',
+      `tolerates: ['power-failure', 'loss'], ${assumptions}, invariants: { holds: () => true }`,
+    );
+    const { code, text } = await search('--seeds=4');
+    expect([code, text]).toEqual([0, expect.stringContaining('never took effect: loss ')]);
+    expect(text).not.toMatch(/membership|store event/);
+  });
+
+  test.each([
+    [LOCAL(`'n' + (3 - host.self)`), 'mine.js:7 listens on 127.0.0.1'],
+    [
+      `const socket = require('dgram').createSocket('udp4'); socket.connect(7, 'n' + (3 - host.self), () => socket.send('x'));`,
+      'mine.js:6 sends on a connected UDP socket',
+    ],
+    [
+      `const fd = fs.openSync('a', 'w'); fs.writeSync(fd, 'ab'); fs.writeSync(fd, 'c', 0);`,
+      'mine.js:6 overwrites a file',
+    ],
+    [`fs.writeFileSync('a', Buffer.alloc(5e6));`, 'mine.js:6 leaves more than 4 MiB unsynced'],
+    [
+      `fs.writeFileSync('a', '', { mode: 0o400 }); fs.openSync('a', 'w');`,
+      'mine.js:6 opens a file whose mode',
+    ],
+  ])('names code that Linux would treat worse: %#', async (body, expected) => {
+    load(body, '', PASSES);
+    expect((await search('--seeds=1')).text).toContain(expected);
   });
 });

@@ -59,7 +59,9 @@ test('the first seeds try every fault at every line, and a correct server passes
   const calls = await callsOf(`--seeds=${seeds}`);
   expect(calls.filter(({ runs }) => runs === 0)).toEqual([]);
   const names = calls.map(({ kind, line }) => `${kind} at ${line}`);
-  expect(names).toEqual(expect.arrayContaining(['crash after rename at counter.js:5', 'held send at client.js:2']));
+  expect(names).toEqual(
+    expect.arrayContaining(['crash after rename at counter.js:5', 'held send at client.js:2']),
+  );
   expect(names.filter((name) => /(crash|power).*client/.test(name))).toEqual([]);
   const { code, stdout } = await search('none', `--seeds=${seeds + 1}..${seeds + 24}`);
   expect([code, stdout]).toEqual([0, expect.stringContaining('partition')]);
@@ -74,7 +76,8 @@ test('a pass counts what it tried, and names what it did not', async () => {
 });
 
 test('shards merge into the result of one search', async () => {
-  for (const shard of ['1', '2']) await search('none', '--seeds=6', `--shard=${shard}/2`, `--out=s${shard}`);
+  for (const shard of ['1', '2'])
+    await search('none', '--seeds=6', `--shard=${shard}/2`, `--out=s${shard}`);
   const merged = await runCli(a.here, 'search', '--merge', 's1', 's2', '--json');
   expect((JSON.parse(merged.stdout) as Report).coverage.calls).toEqual(await callsOf('--seeds=6'));
 });

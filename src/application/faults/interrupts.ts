@@ -111,7 +111,8 @@ export class Interrupts implements CallFaults {
   atCall(call: SystemCall, before: 'call' | 'return'): CallFault | undefined {
     const { host, name, site, target, label } = call;
     if (name === 'send' && before === 'call')
-      for (const each of this.deferred) if (each.request !== undefined && each.request === requestOf(call)) this.release(each);
+      for (const each of this.deferred)
+        if (each.request !== undefined && each.request === requestOf(call)) this.release(each);
     const hit = this.take(host, before === 'call', originOf(call), (step) => {
       const { key = target, line } = step;
       const isAtLine = line === undefined || [site, ...(site?.callers ?? [])].some(isAt(line));
@@ -136,7 +137,11 @@ export class Interrupts implements CallFaults {
   }
 
   /** Returns the part of a fault that the machine performs. */
-  private apply({ id, step, pause }: Waiting, call: SystemCall, ticks: number): CallFault | undefined {
+  private apply(
+    { id, step, pause }: Waiting,
+    call: SystemCall,
+    ticks: number,
+  ): CallFault | undefined {
     const { kernel } = this;
     const [{ interrupt: kind }, { host }] = [step, call];
     const process = this.processOf(host);
@@ -148,7 +153,11 @@ export class Interrupts implements CallFaults {
         if (kernel.isUp(host)) pause(host);
       });
     else if (kind === 'delay' || kind === 'hold')
-      return { kind, defer: this.deferrerOf(id, ticks, kind === 'hold' ? requestOf(call) : undefined), crash: undefined };
+      return {
+        kind,
+        defer: this.deferrerOf(id, ticks, kind === 'hold' ? requestOf(call) : undefined),
+        crash: undefined,
+      };
     else {
       // The exit of a program that nothing restarts is its result, and not a crash.
       const isRestarted = process === undefined || process.restartAfter !== undefined;

@@ -129,8 +129,7 @@ export class Connection implements HostSocket {
       const content = { type: 'data', label, summary, defer: fault?.defer } as const;
       this.enqueue({ ...content, ...previous, data: (previous?.data ?? '') + data });
     };
-    if (!this.isReset)
-      calls.make('send', describe, send, this.abort);
+    if (!this.isReset) calls.make('send', describe, send, this.abort);
     if (this.isReset) this.events?.failed(this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET', 'write');
   }
 

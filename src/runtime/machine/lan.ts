@@ -10,7 +10,15 @@ export type Defer = (deliver: () => void) => void;
 
 /** What an `interrupt` step does to a system call. */
 export interface CallFault {
-  readonly kind: 'crash' | 'reset' | 'delay' | 'hold' | 'split-read' | 'disk-error' | 'full-disk' | 'short-write';
+  readonly kind:
+    | 'crash'
+    | 'reset'
+    | 'delay'
+    | 'hold'
+    | 'split-read'
+    | 'disk-error'
+    | 'full-disk'
+    | 'short-write';
   readonly defer?: Defer | undefined;
   /** Crashes the process: at once for a `crash`, and otherwise if it exits because of the error. */
   readonly crash: (() => never) | undefined;

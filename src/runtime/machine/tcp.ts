@@ -78,7 +78,8 @@ export class Tcp implements Stack, Owner {
     if (defer === undefined) caller.soon(receive);
     else
       defer(() => {
-        if (this.lan.stacks.get(to) === this) hardware.setTimer(0, caller.turn.bind(caller, receive));
+        if (this.lan.stacks.get(to) === this)
+          hardware.setTimer(0, caller.turn.bind(caller, receive));
       });
   }
 

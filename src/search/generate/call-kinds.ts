@@ -24,7 +24,10 @@ function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBo
   const chosen = lines.length > 0 ? oneOf(draw, lines) : undefined;
   const callers = targets.nodes.filter((node) => chosen?.counts.has(node));
   if (chosen === undefined || callers.length === 0) {
-    const skip = draw.integer(0, SKIPPED_MAX[interrupt in CALLS_OF_FAULT ? 'someCalls' : 'anyCall']);
+    const skip = draw.integer(
+      0,
+      SKIPPED_MAX[interrupt in CALLS_OF_FAULT ? 'someCalls' : 'anyCall'],
+    );
     return { call: 'any' as const, nodes: [oneOf(draw, targets.nodes)], distinct: true, skip };
   }
   const { name: call, line } = chosen;
@@ -33,7 +36,12 @@ function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBo
 }
 
 /** The step waits for as long as a crashed node can still be back in time. */
-function stepsOf(draw: Stream, { id, at, ticks }: Span, targets: FaultTargets, fault: Fault): FaultStep[] {
+function stepsOf(
+  draw: Stream,
+  { id, at, ticks }: Span,
+  targets: FaultTargets,
+  fault: Fault,
+): FaultStep[] {
   const { interrupt } = fault;
   // Recovery code runs only after another crash.
   const isAtBoot = interrupt === 'crash' && draw.below(4) === 0;
@@ -46,7 +54,12 @@ function stepsOf(draw: Stream, { id, at, ticks }: Span, targets: FaultTargets, f
     // A process may also exit because of an error.
     ...(interrupt !== 'split-read' && { restartAfter }),
   };
-  const restart = { id: `${id} follows a restart`, at, crash: { nodes: aim.nodes }, restartAfter: 1 };
+  const restart = {
+    id: `${id} follows a restart`,
+    at,
+    crash: { nodes: aim.nodes },
+    restartAfter: 1,
+  };
   return isAtBoot ? [restart, step] : [step];
 }
 

@@ -54,7 +54,8 @@ export class CallLines {
   /** Names each origin by the line that it shares with the fewest others, such as a helper's caller. */
   list(): CallLine[] {
     const all = [...this.origins.values()];
-    const keyOf = (call: SystemCall, line = '') => `${String(this.groupOf(call.host))} ${call.name} ${line}`;
+    const keyOf = (call: SystemCall, line = '') =>
+      `${String(this.groupOf(call.host))} ${call.name} ${line}`;
     const uses = new Map<string, number>();
     for (const { example } of all)
       for (const key of new Set(linesOf(example).map((line) => keyOf(example, line))))

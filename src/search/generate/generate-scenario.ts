@@ -137,7 +137,8 @@ export function generate(
 
 /** Node.js runs concurrent `fs` calls on several threads, so no code may rely on their order. */
 function withFileOrder(scenario: Scenario, random: RandomRoot): Scenario {
-  const usesFiles = hasPrograms(scenario) || pluginsIn(scenario.cluster).some(({ fileUse }) => fileUse !== 'none');
+  const usesFiles =
+    hasPrograms(scenario) || pluginsIn(scenario.cluster).some(({ fileUse }) => fileUse !== 'none');
   if (!usesFiles || random.stream('search: file order').below(2) === 0) return scenario;
   return { ...scenario, disk: { reorder: true, ...scenario.disk } };
 }

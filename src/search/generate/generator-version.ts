@@ -14,7 +14,8 @@ export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)
 
 export function generatorVersionOf(scenario: Scenario): number {
   const plugins = pluginsIn(scenario.cluster);
-  if (hasPrograms(scenario) || plugins.some(({ makesSystemCalls }) => makesSystemCalls)) return VERSIONS.systemCalls;
+  if (hasPrograms(scenario) || plugins.some(({ makesSystemCalls }) => makesSystemCalls))
+    return VERSIONS.systemCalls;
   return plugins.some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries
     : GENERATOR_VERSION;

@@ -51,7 +51,10 @@ function probe(written: Scenario): Probe {
   const application = createApplication(scenario, PROBE_SEED);
   let longest = 0;
   const calls = new CallLines();
-  for (const lan of application.lans) lan.observer = (call) => { calls.add(call, application.now); };
+  for (const lan of application.lans)
+    lan.observer = (call) => {
+      calls.add(call, application.now);
+    };
   application.monitors!.all[0]!.onTimerSet = (ticks) => {
     if (ticks < scenario.durationTicks) longest = Math.max(longest, ticks);
   };

@@ -33,8 +33,13 @@ interface Row {
   readonly needs?: 'broadcast' | 'request' | 'server' | 'disk';
 }
 
-const row = (name: FaultKindName, title: string, fault: Fault, calls: CallName[], needs?: Row['needs']): Row =>
-  ({ name, title, fault, calls, ...(needs && { needs }) });
+const row = (
+  name: FaultKindName,
+  title: string,
+  fault: Fault,
+  calls: CallName[],
+  needs?: Row['needs'],
+): Row => ({ name, title, fault, calls, ...(needs && { needs }) });
 const at = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'call' });
 const after = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'return' });
 
@@ -46,14 +51,38 @@ const ROWS: readonly Row[] = [
   row('delay', 'all but one delayed', at('delay'), ['send'], 'broadcast'),
   row('delay', 'delayed', at('delay'), ['send']),
   row('delay', 'held', at('hold'), ['send'], 'request'),
-  row('power-failure', 'power failure after', { ...after('crash'), unsynced: 'torn' }, ['write'], 'disk'),
-  row('restart', 'crash after', after('crash'), ['rename', 'send', 'write', 'truncate', 'unlink'], 'server'),
+  row(
+    'power-failure',
+    'power failure after',
+    { ...after('crash'), unsynced: 'torn' },
+    ['write'],
+    'disk',
+  ),
+  row(
+    'restart',
+    'crash after',
+    after('crash'),
+    ['rename', 'send', 'write', 'truncate', 'unlink'],
+    'server',
+  ),
   row('restart', 'crash before', at('crash'), ['write'], 'server'),
-  row('power-failure', 'power failure after', { ...after('crash'), unsynced: 'lost' }, ['send', 'rename'], 'disk'),
+  row(
+    'power-failure',
+    'power failure after',
+    { ...after('crash'), unsynced: 'lost' },
+    ['send', 'rename'],
+    'disk',
+  ),
   row('reset', 'reset before', at('reset'), ['send', 'receive']),
   row('split-read', 'split', at('split-read'), ['receive']),
   row('full-disk', 'short', at('short-write'), ['write'], 'disk'),
-  row('disk-error', 'EIO from', at('disk-error'), ['write', 'fsync', 'rename', 'read', 'truncate', 'unlink'], 'server'),
+  row(
+    'disk-error',
+    'EIO from',
+    at('disk-error'),
+    ['write', 'fsync', 'rename', 'read', 'truncate', 'unlink'],
+    'server',
+  ),
 ];
 
 /** The timeouts from this length on are usually those of idle connections, and not of requests. */
@@ -70,17 +99,29 @@ export function lateTicksOf({ timeouts }: ProgramProbe): number {
 
 /** Returns the machines that write files. */
 export function writersOf({ lines }: ProgramProbe): Address[] {
-  return [...new Set(lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : [])))];
+  return [
+    ...new Set(lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []))),
+  ];
 }
 
 export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
   // A client gets only network faults.
-  const servers = appMachines(scenario).flatMap(({ address, app }) => (mustFinish(app) ? [] : address));
+  const servers = appMachines(scenario).flatMap(({ address, app }) =>
+    mustFinish(app) ? [] : address,
+  );
   const [writers, lateTicks] = [writersOf(probe), lateTicksOf(probe)];
   const applies = ({ needs, fault }: Row, { example, fanOut }: CallLine) => {
-    const isPossible = 'connection' in example || fault.interrupt === 'crash' || !['send', 'receive'].includes(example.name);
+    const isPossible =
+      'connection' in example ||
+      fault.interrupt === 'crash' ||
+      !['send', 'receive'].includes(example.name);
     const isServer = servers.includes(example.host);
-    const met = { broadcast: example.isRequest === true && fanOut > 2, request: example.isRequest === true, server: isServer, disk: isServer && writers.includes(example.host) };
+    const met = {
+      broadcast: example.isRequest === true && fanOut > 2,
+      request: example.isRequest === true,
+      server: isServer,
+      disk: isServer && writers.includes(example.host),
+    };
     return isPossible && (needs === undefined || met[needs]);
   };
   const ofCalls = ROWS.flatMap((each) =>
@@ -89,21 +130,31 @@ export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
         .filter((line) => line.name === call && applies(each, line))
         .map(({ line, counts, fanOut }): Case => {
           const { name, title, fault } = each;
-          const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[fault.interrupt as string];
+          const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[
+            fault.interrupt as string
+          ];
           const step = { ...fault, call, ...omitUndefined({ line, for: ticks }) };
-          return { name, title: `${title} ${call}`, line: line ?? 'a package', step, counts, ...(each.needs === 'broadcast' && { fanOut }) };
+          return {
+            name,
+            title: `${title} ${call}`,
+            line: line ?? 'a package',
+            step,
+            counts,
+            ...(each.needs === 'broadcast' && { fanOut }),
+          };
         }),
     ),
   );
   const ofCommands = probe.commands.flatMap(({ command, line, host, skip }) =>
-    (servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap((interrupt) =>
-      (['send', 'reply'] as const).map((before): Case => ({
-        name: interrupt === 'crash' ? 'restart' : 'reset',
-        title: `${interrupt} ${before === 'send' ? 'before' : 'after'} ${command}`,
-        line,
-        step: { interrupt, before, command, distinct: true, skip },
-        counts: new Map([[host, 1]]),
-      })),
+    (servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap(
+      (interrupt) =>
+        (['send', 'reply'] as const).map((before): Case => ({
+          name: interrupt === 'crash' ? 'restart' : 'reset',
+          title: `${interrupt} ${before === 'send' ? 'before' : 'after'} ${command}`,
+          line,
+          step: { interrupt, before, command, distinct: true, skip },
+          counts: new Map([[host, 1]]),
+        })),
     ),
   );
   return [...ofCommands, ...ofCalls];

@@ -48,7 +48,9 @@ export function generateProgramFaults(
   const targets = targetsOf(scenario, probe);
   // Programs that make no call while faults are allowed cannot notice any.
   const isActive = probe.lines.length + probe.commands.length > 0;
-  const timed = TIMED_KINDS.filter((kind) => isActive && isNamed(kind) && targets[kind.on].length > 0);
+  const timed = TIMED_KINDS.filter(
+    (kind) => isActive && isNamed(kind) && targets[kind.on].length > 0,
+  );
   const plan = new Plan(scenario, probe, prefix, cases, timed);
   const draw = random.stream('search: programs');
   const number = /^[1-9]\d*$/.test(seed) ? Number(seed) : Infinity;
@@ -64,15 +66,19 @@ export function generateProgramFaults(
   for (const each of cases)
     if (each.fanOut !== undefined && draw.below(4) === 0) plan.addRepeated(draw, each);
   // Every other seed takes the timed kinds in turn, so that a short search misses none.
-  const turn = timed.length === 0 ? undefined : timed[((number - systematic - 1) / 2) % timed.length];
-  for (const kind of turn ? [turn] : someOf(draw, timed, draw.integer(hasCases ? 0 : 1, PER_RUN.kinds))) {
+  const turn =
+    timed.length === 0 ? undefined : timed[((number - systematic - 1) / 2) % timed.length];
+  for (const kind of turn
+    ? [turn]
+    : someOf(draw, timed, draw.integer(hasCases ? 0 : 1, PER_RUN.kinds))) {
     for (let left = logUniform(draw, 1, PER_RUN.repeats); left > 0; left--) {
       const [at, ticks] = [draw.below(probe.ticks), plan.lengthOf(draw)];
       const [action, end] = kind.actions(draw, ticks, targets[kind.on], targets);
       plan.add(kind.name, at, action, end && [at + ticks, end]);
     }
   }
-  if (plan.kinds.has('delay') && draw.below(2) === 0) plan.add('delay', 0, jitterOf(draw, probe.ticks));
+  if (plan.kinds.has('delay') && draw.below(2) === 0)
+    plan.add('delay', 0, jitterOf(draw, probe.ticks));
   return plan;
 }
 
@@ -103,7 +109,9 @@ class Plan implements ProgramFaults {
   ) {
     this.kinds = new Map([...cases, ...timed].map(({ name }) => [name, [] as string[]]));
     const seeds = systematicSeeds(cases, probe);
-    this.cases = new Map(cases.map((each, i) => [each, { seed: 1 + (i % seeds), ids: [] as string[] }]));
+    this.cases = new Map(
+      cases.map((each, i) => [each, { seed: 1 + (i % seeds), ids: [] as string[] }]),
+    );
   }
 
   /**
@@ -117,7 +125,9 @@ class Plan implements ProgramFaults {
     }
     const calls = [...each.counts.values()].reduce((sum, count) => sum + count) * 0.7;
     const { skip = Math.floor((calls * (turn + draw.between(0, 0.5))) / turns) } = each.step;
-    const restart = each.step.interrupt === 'crash' && { restartAfter: Math.ceil(this.probe.ticks / (8 * turns)) };
+    const restart = each.step.interrupt === 'crash' && {
+      restartAfter: Math.ceil(this.probe.ticks / (8 * turns)),
+    };
     this.addCase(each, 0, { skip, apps: [...each.counts.keys()], ...restart });
   }
 
@@ -152,7 +162,8 @@ class Plan implements ProgramFaults {
     const window = hasClient(this.scenario) ? ({ during: 'faults' } as const) : {};
     const lastTick = this.scenario.durationTicks - 1;
     this.steps.push({ id, at: Math.min(at, lastTick), ...action, ...window });
-    if (end) this.steps.push({ id: `${id} ends`, at: Math.min(end[0], lastTick), ...end[1], ...window });
+    if (end)
+      this.steps.push({ id: `${id} ends`, at: Math.min(end[0], lastTick), ...end[1], ...window });
     this.kinds.get(name)!.push(id);
     return id;
   }

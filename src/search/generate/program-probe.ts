@@ -47,19 +47,26 @@ function probe(scenario: Scenario): ProgramProbe {
   let [first, last] = hasClient(scenario)
     ? [Infinity, Infinity]
     : [0, Math.floor(0.75 * scenario.durationTicks)];
-  const isOpen = () => application.now >= first && application.now <= last;
+  let inside = Number(!hasClient(scenario));
+  const isOpen = () => inside > 0 && application.now <= last;
   const on = (event: EventView<'appFaults' | 'appCalled'>) => {
     const { node: host, time } = event;
-    if (event.kind === 'appFaults')
-      [first, last] = [Math.min(first, time), event.data.phase === 'left' ? time : Infinity];
-    else if (isOpen()) {
+    if (event.kind === 'appFaults') {
+      inside += event.data.phase === 'entered' ? 1 : -1;
+      if (hasClient(scenario))
+        [first, last] = [Math.min(first, time), inside > 0 ? Infinity : time];
+    } else if (isOpen()) {
       const { command, source: line } = event.data;
       const key = `${groupOf(host)} ${command} ${line}`;
-      const same = [...commands.values()].filter((each) => each.host === host && each.command === command);
+      const same = [...commands.values()].filter(
+        (each) => each.host === host && each.command === command,
+      );
       if (!commands.has(key)) commands.set(key, { command, line, host, skip: same.length });
     }
   };
-  const application = createApplication(scenario, PROBE_SEED, [{ kinds: ['appFaults', 'appCalled'], on }]);
+  const application = createApplication(scenario, PROBE_SEED, [
+    { kinds: ['appFaults', 'appCalled'], on },
+  ]);
   application.apps!.lan.observer = (call) => {
     if (!isOpen()) return;
     calls.add(call, application.now);
@@ -70,7 +77,13 @@ function probe(scenario: Scenario): ProgramProbe {
   });
   runProbe(application);
   const ticks = Math.max(1, Math.min(last, application.now) - first);
-  return { lines: calls.list(), commands: [...commands.values()], ticks, timeouts: timeouts.list(), events: application.kernel.log.count };
+  return {
+    lines: calls.list(),
+    commands: [...commands.values()],
+    ticks,
+    timeouts: timeouts.list(),
+    events: application.kernel.log.count,
+  };
 }
 
 /** A timer counts as a timeout if it starts in the tick of a request, and its length recurs. */

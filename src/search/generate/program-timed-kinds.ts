@@ -23,7 +23,12 @@ export interface TimedKind {
   /** The kind applies only if there are such machines. */
   readonly on: keyof ProgramTargets;
   /** Returns the fault, and the step that ends it unless it ends by itself. */
-  readonly actions: (draw: Stream, ticks: number, own: readonly Address[], all: ProgramTargets) => readonly [Action, Action?];
+  readonly actions: (
+    draw: Stream,
+    ticks: number,
+    own: readonly Address[],
+    all: ProgramTargets,
+  ) => readonly [Action, Action?];
 }
 
 const UNSYNCED = ['lost', 'torn'] as const;
@@ -52,16 +57,26 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     name: 'delay',
     on: 'hosts',
     actions(draw, ticks, hosts) {
-      const delay = { distribution: 'uniform', minTicks: 1, maxTicks: logUniform(draw, 2, ticks + 2) } as const;
+      const delay = {
+        distribution: 'uniform',
+        minTicks: 1,
+        maxTicks: logUniform(draw, 2, ticks + 2),
+      } as const;
       return [{ link: { delay }, ...links(draw, hosts), for: 2 * ticks }];
     },
   },
   {
     name: 'loss',
     on: 'hosts',
-    actions: (draw, ticks, hosts) => [{ link: { loss: oneOf(draw, [0.1, 0.3, 1]) }, ...links(draw, hosts), for: ticks }],
+    actions: (draw, ticks, hosts) => [
+      { link: { loss: oneOf(draw, [0.1, 0.3, 1]) }, ...links(draw, hosts), for: ticks },
+    ],
   },
-  { name: 'pause', on: 'servers', actions: (draw, ticks, servers) => [{ pause: oneNode(draw, servers), for: ticks }] },
+  {
+    name: 'pause',
+    on: 'servers',
+    actions: (draw, ticks, servers) => [{ pause: oneNode(draw, servers), for: ticks }],
+  },
   {
     name: 'restart',
     on: 'servers',
@@ -70,15 +85,24 @@ export const TIMED_KINDS: readonly TimedKind[] = [
   {
     name: 'restart',
     on: 'graceful',
-    actions: (draw, _, servers) => [{ interrupt: 'terminate', call: 'any', before: 'return', apps: [oneOf(draw, servers)] }],
+    actions: (draw, _, servers) => [
+      { interrupt: 'terminate', call: 'any', before: 'return', apps: [oneOf(draw, servers)] },
+    ],
   },
-  { name: 'restart', on: 'nodes', actions: (draw, ticks, nodes) => [{ crash: oneNode(draw, nodes), restartAfter: ticks }] },
+  {
+    name: 'restart',
+    on: 'nodes',
+    actions: (draw, ticks, nodes) => [{ crash: oneNode(draw, nodes), restartAfter: ticks }],
+  },
   {
     name: 'slow-disk',
     on: 'writers',
     actions(draw, ticks, writers) {
       const [disk, key] = [someNodes(draw, writers), oneOf(draw, ['slowTicks', 'slowSyncTicks'])];
-      return [{ disk, [key]: logUniform(draw, 1, ticks) }, { disk, [key]: 0 }];
+      return [
+        { disk, [key]: logUniform(draw, 1, ticks) },
+        { disk, [key]: 0 },
+      ];
     },
   },
   {
@@ -86,7 +110,10 @@ export const TIMED_KINDS: readonly TimedKind[] = [
     on: 'writers',
     actions(draw, _, writers) {
       const disk = oneNode(draw, writers);
-      return [{ disk, full: true }, { disk, full: false }];
+      return [
+        { disk, full: true },
+        { disk, full: false },
+      ];
     },
   },
 ];

@@ -53,13 +53,18 @@ const listen = (handler: string) =>
   `const server = net.createServer((socket) => { ${handler} }).listen(PORT, HOST, () => log(server.address().port));`;
 
 test('a paused process gets connections, and reads only after its overdue timers', async () => {
-  const server = listen(`socket.on('data', () => log('data')); setTimeout(log, 1000, 'timer'); log('accepted');`);
+  const server = listen(
+    `socket.on('data', () => log('data')); setTimeout(log, 1000, 'timer'); log('accepted');`,
+  );
   const client = `const socket = net.connect(PORT, HOST);
     setTimeout(() => net.connect(PORT, HOST, () => socket.write('x', () => log('connected'))), 500);`;
   const real = start(server);
   const port = await real.next();
-  const socket = start(`const socket = net.connect(PORT, HOST); process.on('SIGUSR2', () =>
-    net.connect(PORT, HOST, () => socket.write('x', () => log('connected')))); log('ready');`, port);
+  const socket = start(
+    `const socket = net.connect(PORT, HOST); process.on('SIGUSR2', () =>
+    net.connect(PORT, HOST, () => socket.write('x', () => log('connected')))); log('ready');`,
+    port,
+  );
   await socket.next();
   const lines = [await real.next()];
   await real.reach('S');
@@ -71,7 +76,11 @@ test('a paused process gets connections, and reads only after its overdue timers
   await sleep(1000);
   real.child.kill('SIGCONT');
   lines.push(await real.next());
-  const simulated = simulate(server, client, 'faults: [{ at: 200ms, pause: { nodes: n1, for: 2s } }]');
+  const simulated = simulate(
+    server,
+    client,
+    'faults: [{ at: 200ms, pause: { nodes: n1, for: 2s } }]',
+  );
   expect(lines).toEqual(['accepted', 'connected', 'timer']);
   const later = simulated.slice(3).filter((line) => line !== 'accepted');
   expect([...simulated.slice(1, 3), ...later.slice(0, 2)]).toEqual([...lines, 'data']);
@@ -84,9 +93,15 @@ test('a crash loses the part of a write that the kernel had not accepted', async
     socket.on('error', () => {}).on('close', () => log(bytes < ${size}));`);
   const client = `const socket = net.connect(PORT, HOST, () => { socket.write(Buffer.alloc(${size})); log('writing'); KILL });`;
   const real = start(server);
-  const writer = start(client.replace('KILL', `process.kill(process.pid, 'SIGKILL');`), await real.next());
+  const writer = start(
+    client.replace('KILL', `process.kill(process.pid, 'SIGKILL');`),
+    await real.next(),
+  );
   const yaml = 'faults: [{ at: 200ms, crash: n2 }]';
-  expect(simulate(server, client.replace('KILL', ''), yaml).slice(1)).toEqual([await writer.next(), await real.next()]);
+  expect(simulate(server, client.replace('KILL', ''), yaml).slice(1)).toEqual([
+    await writer.next(),
+    await real.next(),
+  ]);
 });
 
 test('a write that fits only in part returns a short count, and writeFile throws', async () => {
@@ -95,7 +110,9 @@ test('a write that fits only in part returns a short count, and writeFile throws
     log(fs.statSync('b').size > 0);`;
   const real = start(code, '0', ['prlimit', '--fsize=1000']);
   const expected = [await real.next(), await real.next(), await real.next()];
-  expect(simulate(code, '', 'faults: [{ at: 1ms, disk: { nodes: n1, full: true } }]')).toEqual(expected);
+  expect(simulate(code, '', 'faults: [{ at: 1ms, disk: { nodes: n1, full: true } }]')).toEqual(
+    expected,
+  );
 });
 
 test('a later file call can finish first', async () => {
