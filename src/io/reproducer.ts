@@ -3,14 +3,13 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import { hasStory } from '../analysis/explain/story/story';
-import type { FaultKindName } from '../common/fault-kinds';
 import { escapeControlCharacters } from '../common/input-error';
 import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { ASSERTION } from '../search/failure-identity';
-import { neededFaults } from '../search/needed-faults';
+import { type NeededFaults, neededFaults, type ShrunkFailure } from '../search/needed-faults';
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from '../common/system-error';
@@ -21,12 +20,8 @@ export const SHOWN_MAX = 60;
 /** Stands for an unknown module. Without any path, the file would silently run built-in code. */
 const UNKNOWN_MODULE = 'MODULE';
 
-export interface ShrunkFailure extends SeededScenario {
-  /** False if shrinking stopped early. */
-  readonly isMinimal: boolean;
-}
-
-export interface Reproducer {
+/** It names the needed faults only if the user's code has failed. */
+export interface Reproducer extends Partial<NeededFaults> {
   /** Undefined if the file could not be written. */
   readonly file: string | undefined;
   /** The scenario as YAML. */
@@ -38,8 +33,6 @@ export interface Reproducer {
   /** The command that opens the viewer, if it can show the run. */
   readonly view: string | undefined;
   readonly notes: readonly string[];
-  /** The kinds of fault in the scenario. Undefined unless a plug-in has failed. */
-  readonly faults?: readonly FaultKindName[] | undefined;
 }
 
 /** Formats a run as a file in `directory` that names its seed and plug-ins. */
@@ -75,8 +68,8 @@ export function createReproducer(
     notes.push(`Shrink further: ${commandFor('shrink', file)}`);
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
-  const faults = hasStory(scenario, check) ? neededFaults(shrunk) : undefined;
-  return { file, scenario: text, isMinimal, changes, cause, view, notes, faults };
+  const needed = hasStory(scenario, check) ? neededFaults(shrunk) : undefined;
+  return { file, scenario: text, isMinimal, changes, cause, view, notes, ...needed };
 }
 
 interface SavedScenario {

@@ -1,5 +1,7 @@
 /** Shrinks the failure that `test.search` found, and reports it as the CLI does. */
 
+import { writeSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { fileURLToPath } from 'node:url';
 import { stripVTControlCharacters } from 'node:util';
 import { formatHeadline } from '../analysis/explain/format/describe-event';
@@ -10,7 +12,7 @@ import { InputError } from '../common/input-error';
 import { runToEnd } from '../application/create-application';
 import type { Run } from '../application/run';
 import { loadPlugin } from '../plugins/loading/load-plugin';
-import { createReproducer, reproducerLines, type ShrunkFailure } from '../io/reproducer';
+import { createReproducer, reproducerLines } from '../io/reproducer';
 import {
   attachPlugins,
   NO_PLUGINS,
@@ -24,11 +26,13 @@ import type { AssertionFailure } from '../search/assertion';
 import { causeOf } from '../search/cause';
 import { changeLines } from '../search/changes';
 import type { FailureIdentity } from '../search/failure-identity';
-import { describeNeeded } from '../search/needed-faults';
-import { SEARCH_EFFORT, shrink } from '../search/shrink/shrink';
+import { describeNeeded, type ShrunkFailure } from '../search/needed-faults';
+import { SEARCH_EFFORT } from '../search/shrink/effort';
+import { shrink, type Shrunk } from '../search/shrink/shrink';
 import { type AssertedRun, shrinkAssertion } from '../search/shrink/shrink-assertion';
 import { MESSAGE_LINES_MAX } from './seeds';
 
+const STDERR = 2;
 const MESSAGE_MAX = 300;
 /** The lines that a test runner adds to a report, such as an excerpt of the source. */
 const RUNNER_LINES = 4;
@@ -73,9 +77,9 @@ export function shrinkFailedAssertion(
   const { written, scenario: whole, seed } = asserted;
   const result = shrinkAssertion(asserted, original);
   const isShrunk = typeof result !== 'string';
-  const { run, failure, isMinimal } = isShrunk
+  const { run, failure, isMinimal, neededSteps } = isShrunk
     ? result
-    : { run: asserted.run(whole), failure: original, isMinimal: false };
+    : { run: asserted.run(whole), failure: original, isMinimal: false, neededSteps: [] };
   const { check, events = [], frames } = failure;
   const [message, before] = [summaryOf(failure), summaryOf(original)];
   const saved: Expectation = failure.expectation ?? {
@@ -101,7 +105,7 @@ export function shrinkFailedAssertion(
     ...(hasStory(scenario, check) ? remarks : selection),
     ...causeOf({ scenario, seed }, { linesTaken }),
   ];
-  const found = { scenario, seed, isMinimal, check, changes, cause };
+  const found = { scenario, seed, isMinimal, neededSteps, check, changes, cause };
   return { failure, ...report(found, testPath, { isShrunk }) };
 }
 
@@ -122,11 +126,24 @@ function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): st
   return ['Events that the assertion last selected:', ...lines, ''];
 }
 
-function finish(trials: Generator<Scenario, boolean>, seed: string): ShrunkFailure | undefined {
-  let scenario: Scenario | undefined;
-  let next = trials.next();
-  for (; next.done !== true; next = trials.next()) scenario = next.value;
-  return scenario && { scenario, seed, isMinimal: next.value };
+function finish(trials: Generator<Shrunk, boolean>, seed: string): ShrunkFailure | undefined {
+  let shrunk: Shrunk | undefined;
+  try {
+    for (let next = trials.next(); ; next = trials.next()) {
+      if (next.done === true) return shrunk && { ...shrunk, seed, isMinimal: next.value };
+      shrunk = next.value;
+      showProgress(
+        `Shrinking the failure: ${Math.min(100, Math.floor(100 * shrunk.effortShare))}%`,
+      );
+    }
+  } finally {
+    showProgress('');
+  }
+}
+
+/** Replaces the terminal's last line. A test runner would hold back `process.stderr` until the end. */
+function showProgress(text: string): void {
+  if (isatty(STDERR)) writeSync(STDERR, `\r\x1b[K${text}`);
 }
 
 function report(
@@ -137,7 +154,7 @@ function report(
   const scenario = withModules(shrunk.scenario, shrunk.seed, testPath);
   const commandFor = (name: string, file: string) => `npx ringsim ${name} ${file}`;
   const reproducer = createReproducer({ ...shrunk, scenario }, commandFor);
-  const needed = reproducer.faults && describeNeeded(reproducer.faults);
+  const needed = reproducer.faults && describeNeeded(reproducer);
   return { lines: ['', ...reproducerLines(reproducer, options)], needed };
 }
 

@@ -11,6 +11,7 @@ import type { CompiledProgram } from './process-types';
 import type { Realm, Runtime } from './realm';
 import { SLOPPY_PROLOGUE } from './sloppy-mode';
 import { SharedObjects } from './shared-objects';
+import { workMeter } from './work-meter';
 
 /** These become parameters, which are much faster to read than the properties of a `with` object. */
 const PARAMETERS = [...SHARED, 'Math'];
@@ -89,10 +90,12 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     UnsupportedError,
     sharedObjects,
     openTurn,
+    workMeter,
     SharedObjects,
     builtIns,
     evaluate,
   };
+  workMeter.bootBytes += program.runtime.length + program.code.length;
   return evaluate(program.runtime, '$realm', realm) as Runtime;
 }
 

@@ -32,6 +32,7 @@ export interface Realm {
   /** The built-in objects and functions that all processes share with the simulator. */
   readonly sharedObjects: Map<unknown, string>;
   readonly openTurn: { abort: (() => void) | undefined };
+  readonly workMeter: { steps: number; bootBytes: number };
   readonly SharedObjects: typeof SharedObjects;
   /** Watches `sharedObjects`. */
   readonly builtIns: SharedObjects;

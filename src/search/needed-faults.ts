@@ -6,7 +6,9 @@ import { runLimits, withRunLimits } from '../application/run-limits';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { hasEffect } from '../scenario/model/fault-traits';
-import type { Scenario } from '../scenario/model/scenario';
+import type { FaultStep } from '../scenario/model/fault-plan';
+import { hasPrograms, type Scenario } from '../scenario/model/scenario';
+import type { Schedule } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from './failure-identity';
@@ -14,8 +16,39 @@ import { runSeedSync } from './seed-run';
 import { HANDLER_MS } from './shrink/trials';
 import { usesTcp } from '../scenario/model/cluster-plugins';
 
-export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[] {
-  const { faults, schedule } = scenario;
+export interface ShrunkFailure extends SeededScenario {
+  /** False if shrinking stopped early. Otherwise, all of the scenario's faults are needed. */
+  readonly isMinimal: boolean;
+  /** The fault steps that shrinking has shown to be needed. */
+  readonly neededSteps: readonly FaultStep[];
+}
+
+export interface NeededFaults {
+  readonly faults: readonly FaultKindName[];
+  /** The other kinds of fault in the scenario, which shrinking has not had the time to test. */
+  readonly untestedFaults: readonly FaultKindName[];
+}
+
+export function neededFaults(shrunk: ShrunkFailure): NeededFaults {
+  const { scenario, seed, isMinimal, neededSteps } = shrunk;
+  const present = new Set(kindsIn(scenario, scenario.faults, scenario.schedule));
+  if (scenario.disk.reorder === true) present.add('reorder');
+  if (losesAtEnd(scenario, seed)) present.add('loss');
+  const needed = new Set(isMinimal ? present : kindsIn(scenario, neededSteps));
+  if (!needed.has('pause') && needsLateTimers(scenario, seed)) needed.add('pause');
+  if (!present.has('split-read') && needsSplitReads(scenario, seed)) needed.add('split-read');
+  return {
+    faults: FAULT_KINDS.filter((kind) => needed.has(kind)),
+    untestedFaults: FAULT_KINDS.filter((kind) => present.has(kind) && !needed.has(kind)),
+  };
+}
+
+/** Returns the kinds of fault that some of a scenario's steps inject. */
+export function kindsIn(
+  scenario: Scenario,
+  faults: readonly FaultStep[],
+  schedule?: Schedule,
+): FaultKindName[] {
   const steps = [...faults, ...(schedule?.steps ?? [])].map((step) =>
     'link' in step ? step.link : step,
   );
@@ -28,14 +61,16 @@ export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[
     ...interrupts.filter(({ interrupt }) => interrupt === 'crash'),
   ];
   const plain = crashes.filter((step) => !sets(step, 'unsynced', 'wipe'));
-  const returns = (crash: object) => sets(crash, 'restart', 'restartAfter') || has('start');
-  const isNeeded: Partial<Record<FaultKindName, boolean>> = {
-    loss: has('loss', 'lose', 'capacity') || losesAtEnd(scenario, seed),
+  const hasStarts = has('start') || scenario.faults.some((step) => 'start' in step);
+  const returns = (crash: object) =>
+    sets(crash, 'restart', 'restartAfter') || hasStarts || hasPrograms(scenario);
+  const isInjected: Partial<Record<FaultKindName, boolean>> = {
+    loss: has('loss', 'lose', 'capacity'),
     delay: schedule !== undefined || has('delay', 'hold', 'bandwidth') || injects('delay', 'hold'),
     duplicate: has('duplicate'),
-    reorder: has('reorder') || scenario.disk.reorder === true,
+    reorder: has('reorder'),
     partition: has('partition', 'cut'),
-    pause: has('pause') || injects('pause') || needsLateTimers(scenario, seed),
+    pause: has('pause') || injects('pause'),
     crash: !plain.every(returns),
     restart: plain.some(returns),
     'power-failure': has('unsynced'),
@@ -45,10 +80,10 @@ export function neededFaults({ scenario, seed }: SeededScenario): FaultKindName[
     'disk-loss': has('wipe', 'rot'),
     clock: has('clock') || injects('clock'),
     reset: injects('reset'),
-    'split-read': injects('split-read') || needsSplitReads(scenario, seed),
+    'split-read': injects('split-read'),
     membership: has('leave') || faults.some((step) => hasEffect(step, 'ring')),
   };
-  return FAULT_KINDS.filter((kind) => isNeeded[kind]);
+  return FAULT_KINDS.filter((kind) => isInjected[kind]);
 }
 
 /** Whether messages still wait when a schedule ends, and are lost then. */
@@ -93,6 +128,9 @@ function hasOtherOutcome(scenario: Scenario, other: Scenario, seed: string): boo
   );
 }
 
-export function describeNeeded(kinds: readonly FaultKindName[]): string {
-  return `Faults needed: ${kinds.join(', ') || 'none'}.`;
+export function describeNeeded({ faults = [], untestedFaults = [] }: Partial<NeededFaults>) {
+  const needed = `Faults needed: ${faults.join(', ') || 'none'}.`;
+  if (untestedFaults.length === 0) return needed;
+  const untested = `Faults not yet ruled out: ${untestedFaults.join(', ')}.`;
+  return faults.length === 0 ? untested : `${needed} ${untested}`;
 }

@@ -95,7 +95,7 @@ test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'
   (hang) => {
     const scenario = scenarioWith(`if (peers === 1) { ${hang} }`);
     const { failure } = runSeedSync({ scenario, seed: '1' }, 'none').result;
-    expect([...shrink(scenario, '1', failure!)].at(-1)!.cluster.nodes).toBe(3);
+    expect([...shrink(scenario, '1', failure!)].at(-1)!.scenario.cluster.nodes).toBe(3);
   },
 );
 

@@ -25,7 +25,7 @@ export function shrinkFailure(scenario: Scenario, seed: string) {
   const failure = failureIn(scenario, seed);
   if (failure === undefined) throw new Error(`${scenario.name} does not fail with seed ${seed}`);
   let smallest: Scenario | undefined;
-  for (const smaller of shrink(scenario, seed, failure)) smallest = smaller;
+  for (const smaller of shrink(scenario, seed, failure)) smallest = smaller.scenario;
   return { failure, smallest: smallest! };
 }
 

@@ -8,7 +8,7 @@
 
 import { isSame, propertyOf, setProperty } from '../../runtime/built-ins';
 import { changesSoFar, changing } from '../../runtime/process/built-in-changes';
-import { program as compiled } from '../../runtime/process/current-realm';
+import { program as compiled, realm } from '../../runtime/process/current-realm';
 import { generatedCode } from '../../runtime/process/language/function';
 import { microtasks, ticks } from '../../runtime/process/jobs';
 import type { LibraryCache } from '../../runtime/process-types';
@@ -56,6 +56,7 @@ export const libraries = {
     const instance = cache?.isEnabled ? (cache.instances.get(self) as Instance) : undefined;
     if (instance?.reset()) return instance.main();
     if (cache) cache.bytes += libraryBytes;
+    realm.workMeter.bootBytes += libraryBytes;
     const steps: ReturnType<Program> = program(() => void steps.next());
     return steps.next().value!();
   },

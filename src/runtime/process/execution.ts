@@ -2,7 +2,7 @@
 
 import type { ProcessEnd, SourceSite } from '../process-types';
 import { captureAdvice } from './advice';
-import { program } from './current-realm';
+import { program, realm } from './current-realm';
 
 /** Steps, not time, limit a turn, so that the limit is the same on every machine. */
 const STEPS_PER_TURN = 20_000_000;
@@ -55,15 +55,23 @@ export function siteWithCallers(site = execution.site): SourceSite | undefined {
   return line && { ...line, callers: [BASE, BASE * BASE].flatMap(callerAt) };
 }
 
+let grantedSteps = STEPS_PER_TURN;
+
+/** Sets the remaining steps, and reports those that have been spent. */
+function grantSteps(steps: number): void {
+  realm.workMeter.steps += grantedSteps - execution.steps;
+  execution.steps = grantedSteps = steps;
+}
+
 export function resetSteps(): void {
-  execution.steps = STEPS_PER_TURN;
+  grantSteps(STEPS_PER_TURN);
   execution.jobs = 0;
 }
 
 /** Stops the process. Only the first reason counts. */
 export function markStopped(reason: Stop): void {
   execution.stop ??= reason;
-  execution.steps = 0;
+  grantSteps(0);
 }
 
 export function stop(reason: Stop): never {

@@ -3,7 +3,7 @@
 import type { AdaptedPlugin, FaultBounds } from '../../plugins/running/adapted-plugin';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import { type AnyProtocol, customProtocolOf, protocolOf } from '../../membership/protocols';
-import type { Scenario } from './scenario';
+import { hasPrograms, type Scenario } from './scenario';
 import { allNodes } from '../../host/base/address';
 
 type Cluster = Scenario['cluster'];
@@ -71,6 +71,11 @@ export function faultBoundsOf({ cluster, tickMicros }: TimedCluster): FaultBound
 
 export function usesTcp(cluster: Selection): boolean {
   return pluginsIn(cluster).some(({ messages }) => messages.hasSegments);
+}
+
+/** Whether the scenario has servers or a client, or a plug-in that may use sockets or files. */
+export function makesSystemCalls(scenario: Scenario): boolean {
+  return hasPrograms(scenario) || pluginsIn(scenario.cluster).some((each) => each.makesSystemCalls);
 }
 
 export function hasPluginDisk(cluster: Selection): boolean {

@@ -34,6 +34,7 @@ export class BareShrinker {
     private readonly original: Scenario,
     seed: string,
     private readonly failure: FailureIdentity,
+    private readonly hasEffortLeft: () => boolean,
   ) {
     this.setup = new BareSetup(original, seed);
     this.schedule = { seed: 0, ...original.schedule! };
@@ -136,7 +137,7 @@ export class BareShrinker {
     schedule = this.schedule,
     insert?: (stepper: Stepper) => Step | undefined,
   ): boolean {
-    if (this.work >= WORK_MAX) return false;
+    if (this.work >= WORK_MAX || !this.hasEffortLeft()) return false;
     const cluster = new BareCluster(this.setup, schedule);
     const { stepper } = cluster;
     const ran: Item[] = [];

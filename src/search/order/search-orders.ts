@@ -1,6 +1,6 @@
 /** Follows the timed run of a seed with schedules: many in the explorer, and a few in the simulator. */
 
-import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { makesSystemCalls, pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole } from '../../simulation/leak-guard';
@@ -58,7 +58,9 @@ export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Step
   const known = result.failure?.check;
   const search = new OrderSearch(seed, source, known, counts);
   const budget = events * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
-  const run = (yield* search.explore(budget)) ?? (yield* search.sample(budget));
+  // With sockets or files, a schedule in the simulator is no cheaper to shrink than the timed run.
+  const sampled = known !== undefined && makesSystemCalls(seed.scenario) ? 0 : budget;
+  const run = (yield* search.explore(budget)) ?? (yield* search.sample(sampled));
   const coverage = { ...result.coverage!, explored: search.explored };
   const caveats = [...result.caveats!, ...caveatsOf('unconfirmed', search.unconfirmed)];
   const found = run && { undecided: undefined, failure: run.result.failure };

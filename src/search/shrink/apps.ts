@@ -5,6 +5,7 @@
 
 import type { EventView } from '../../host/base/events';
 import type { FaultStep } from '../../scenario/model/fault-plan';
+import { hasPrograms } from '../../scenario/model/scenario';
 import { runAndCheck, type ShrinkStep, type Trials } from './trials';
 import { isClient } from '../../host/base/address';
 import type { CallName } from '../../runtime/machine/system-calls';
@@ -22,8 +23,9 @@ export function* withoutAudits(trials: Trials): ShrinkStep<void> {
 /** Rewrites each `interrupt` step to name the call that it hits, instead of counting calls. */
 export function* namedCalls(trials: Trials): ShrinkStep<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
-    if (!('interrupt' in step && 'at' in step)) continue;
+    if (!('interrupt' in step && 'at' in step) || trials.isExhausted) continue;
     const whole = trials.smallest;
+    if (step.line !== undefined && hasPrograms(whole)) continue;
     const {
       skip: _skip,
       distinct: _distinct,

@@ -15,23 +15,34 @@ import { HANDLER_MS, type ShrinkStep, type Trials } from './trials';
 const GROUP_SIZES = [2, 3];
 /** Leaves time for the events after the last step, which an edited timeout may delay. */
 const SPARE_FACTOR = 10;
+/** The explorer stops at this part of the effort, because the simulator must confirm its result. */
+const EXPLORER_SHARE = 0.9;
+/** After this effort in the explorer, the caller may report progress or stop. */
+const SLICE_EFFORT = 50_000;
 
 /** Returns whether the explorer has shrunk the schedule, and the simulator has confirmed the result. */
 export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
-  const { smallest: whole, seed, failure } = trials;
+  const { smallest: whole, seed, failure, effort } = trials;
   if (!isUntimed(whole.schedule!) || whole.faults.length > 0 || !canRunBare(whole)) return false;
-  const shrinker = new BareShrinker(whole, seed, failure);
+  const shrinker = new BareShrinker(whole, seed, failure, () => effort.share < EXPLORER_SHARE);
   const candidates = shrinker.shrink();
   try {
-    repeatUserCode(() => {
-      silenceConsole();
-      return candidates.next().done === true;
-    }, HANDLER_MS.plugins);
+    for (let isDone = false as boolean; !isDone;) {
+      const end = effort.spent + SLICE_EFFORT;
+      repeatUserCode(() => {
+        silenceConsole();
+        isDone = candidates.next().done === true;
+        return isDone || effort.spent > end;
+      }, HANDLER_MS.plugins);
+      yield whole;
+    }
   } catch (error) {
     if (!(error instanceof HangError)) throw error;
   }
   const { smallest } = shrinker;
-  return smallest !== undefined && (yield* trials.attempt(() => smallest));
+  // If the explorer was stopped, the simulator goes on until the effort is spent.
+  const isFinished = effort.share < EXPLORER_SHARE;
+  return smallest !== undefined && (yield* trials.attempt(() => smallest)) && isFinished;
 }
 
 export function* withSpareTime(trials: Trials): ShrinkStep<void> {

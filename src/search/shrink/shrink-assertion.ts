@@ -5,6 +5,7 @@
 
 import { minimize } from '../../common/delta-debugging';
 import type { Run } from '../../application/run';
+import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import {
   type Assertion,
@@ -13,8 +14,9 @@ import {
   evaluateAssertion,
 } from '../assertion';
 import { crashOf, identityKey } from '../failure-identity';
+import { SEARCH_EFFORT } from './effort';
 import { watchSelection } from './selection';
-import { fewerOperations, fewerSteps, rounderTimes, SEARCH_EFFORT } from './shrink';
+import { fewerOperations, fewerSteps, rounderTimes } from './shrink';
 import { type ShrinkStep, type Trial, Trials } from './trials';
 
 export interface AssertedRun {
@@ -34,6 +36,7 @@ export interface ShrunkAssertion {
   readonly run: Run;
   readonly failure: AssertionFailure;
   readonly isMinimal: boolean;
+  readonly neededSteps: readonly FaultStep[];
 }
 
 /** Returns the smallest run, or the reason to believe that the assertion keeps state. */
@@ -79,7 +82,8 @@ export function shrinkAssertion(
     (!asserted.takesRun || selectedEvents(asserted, scenario, second).length > 0)
   )
     return 'the assertion has failed in every run since, even without the generated faults';
-  return { run, failure: { ...failure, events }, isMinimal: !next.value.isExhausted };
+  const { isExhausted, neededSteps } = next.value;
+  return { run, failure: { ...failure, events }, isMinimal: !isExhausted, neededSteps };
 }
 
 /** Uses an evaluation of its own, because watching could change what the assertion does. */

@@ -7,6 +7,7 @@ import { allNodes, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import { mustFinish } from '../../scenario/parts/apps';
 import { hasPrograms, type Scenario, workloadClientsOf } from '../../scenario/model/scenario';
+import { makesSystemCalls } from '../../scenario/model/cluster-plugins';
 import { actionOf, type FaultStep } from '../../scenario/model/fault-plan';
 import type { Faults } from '../../scenario/generated/validators';
 import type { Script } from '../../scenario/parts/workload';
@@ -31,19 +32,29 @@ import {
   shorterSchedule,
   withSpareTime,
 } from './schedule';
+import { milderFaults, simplestFaults } from './simplest-faults';
 import { withNodes } from './remove-nodes';
 
-/** The effort that a search spends on shrinking. Unlike a time limit, it is reproducible. */
-export const SEARCH_EFFORT = 4_000_000;
 /** The number of keys with scripted writes from which a run is shrunk like an episode run. */
 const MANY_KEYS = 20;
+/** A slow run is at first cut only to a multiple of this fraction, to leave effort for its steps. */
+const COARSE_PARTS = 8;
+
+/** The result of shrinking so far. */
+export interface Shrunk {
+  /** The smallest failing scenario. It lists only the failing check, under `expectFailure`. */
+  readonly scenario: Scenario;
+  /** The fault steps of the scenario that have been shown to be needed. */
+  readonly neededSteps: readonly FaultStep[];
+  /** The part of the effort limit that has been spent, which is 0 if there is no limit. */
+  readonly effortShare: number;
+}
 
 /**
  * Shrinks a scenario that fails with the given seed. After each trial run, yields the smallest
  * failing scenario found so far. In the final one, no single step, operation or node can be
- * removed. Each yielded scenario lists only the failing check, under `expectFailure`. Yields
- * nothing if the original scenario does not reproduce the failure.
- * @param effortMax the number of simulated events after which to stop
+ * removed. Yields nothing if the original scenario does not reproduce the failure.
+ * @param effortMax the `Effort` after which to stop
  * @returns false if a limit stopped it early
  */
 export function* shrink(
@@ -51,22 +62,29 @@ export function* shrink(
   seed: string,
   failure: FailureIdentity,
   effortMax = Infinity,
-): Generator<Scenario, boolean> {
+): Generator<Shrunk, boolean> {
   // Every attempt to reproduce it would run up to the limit.
   if (failure.code === HANG) return true;
-  let trials = isolateFailingCheck(scenario, failure)
-    .map((alone) => new Trials(alone, seed, failure, effortMax, false))
-    .find(({ isFirst }) => isFirst);
+  // Strict trials never have to start again, which would double the effort.
+  const isStrict = makesSystemCalls(scenario);
+  let trials: Trials | undefined;
+  for (const alone of isolateFailingCheck(scenario, failure)) {
+    const candidate = new Trials(alone, seed, failure, effortMax, isStrict);
+    if (!candidate.isFirst) continue;
+    trials = candidate;
+    break;
+  }
   if (trials === undefined) return true;
   // A candidate may have other problems too. But every command explains the first problem of a
   // scenario, so only a candidate that starts with this failure can be the result.
-  let best = trials.smallest;
+  let [best, neededSteps] = [trials.smallest, trials.neededSteps];
   for (;;) {
     for (const smaller of runPasses(trials)) {
-      if (trials.isFirst) best = smaller;
+      if (trials.isFirst) [best, neededSteps] = [smaller, trials.neededSteps];
       // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
       const expectFailure = best.expect.filter(({ check }) => check === failure.check);
-      yield { ...best, expect: [], expectFailure };
+      const effortShare = trials.effort.share;
+      yield { scenario: { ...best, expect: [], expectFailure }, neededSteps, effortShare };
     }
     if (trials.isFirst) return !trials.isExhausted;
     trials = new Trials(best, seed, failure, effortMax, true);
@@ -91,6 +109,8 @@ function isolateFailingCheck(scenario: Scenario, { check }: FailureIdentity): Sc
 
 function* runPasses(trials: Trials): ShrinkStep<void> {
   yield trials.smallest;
+  const isCostly = makesSystemCalls(trials.smallest);
+  if (isCostly) yield* simplestFaults(trials);
   const { durationTicks, schedule } = trials.smallest;
   if (schedule !== undefined) {
     if (!(yield* inExplorer(trials))) yield* repeat(SCHEDULE_PASSES, trials);
@@ -99,12 +119,13 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
   }
   yield* withoutAudits(trials);
   yield* oneEpisode(trials);
-  yield* shorter(trials);
+  yield* shorter(trials, isCostly ? COARSE_PARTS : Infinity);
   const { run } = trials.result;
   if (run !== undefined && !hasPrograms(run.scenario))
     yield* trials.attempt(() => materialize(run));
   yield* cheaperRuns(trials);
   yield* fewerSteps(trials);
+  if (isCostly) yield* milderFaults(trials);
   yield* namedCalls(trials);
   yield* oneLongPause(trials, durationTicks);
   yield* asOperations(trials);
@@ -173,8 +194,11 @@ function* oneEpisode(trials: Trials): ShrinkStep<void> {
   yield* trials.attempt(() => withDefaultMembership(trials.smallest));
 }
 
-/** Shortens the run in whole seconds, or in tens of ticks for course scenarios. */
-function* shorter(trials: Trials): ShrinkStep<void> {
+/**
+ * Shortens the run in whole seconds, or in tens of ticks for course scenarios.
+ * @param parts the number of lengths to choose from, unless the time of the violation is known
+ */
+function* shorter(trials: Trials, parts = Infinity): ShrinkStep<void> {
   const whole = trials.smallest;
   const { durationTicks, tickMicros, apps = [] } = whole;
   // In a shorter run, such a program could fail for lack of time alone.
@@ -189,7 +213,9 @@ function* shorter(trials: Trials): ShrinkStep<void> {
     if (yield* trials.attempt(() => cutAt(grains))) enough = grains;
     else tooShort = grains;
   }
-  yield* trials.search(bisect(tooShort, enough), cutAt);
+  const stride = Math.max(1, Math.ceil((enough - tooShort) / parts));
+  const strides = bisect(0, Math.ceil((enough - tooShort) / stride));
+  yield* trials.search(strides, (count) => cutAt(tooShort + count * stride));
   yield* trials.attempt(() => withoutLateEnds(trials.smallest));
 }
 

@@ -11,6 +11,7 @@ import { PROBLEMS_MAX } from '../../history/verdict';
 import { validateScenario } from '../../scenario/builder/cluster';
 import { InputError } from '../../common/input-error';
 import { requireStepReferences } from '../../scenario/validate/faults';
+import type { FaultStep } from '../../scenario/model/fault-plan';
 import type { Scenario } from '../../scenario/model/scenario';
 import {
   crashOf,
@@ -20,14 +21,11 @@ import {
   identityKey,
 } from '../failure-identity';
 import { UnsupportedError } from '../../simulation/execution-context';
+import { Effort } from './effort';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 
 /** Maximum number of trial runs. Shrinking most failures takes only a few hundred. */
 const RUNS_MAX = 3000;
-/** Building and starting a candidate costs about as much as this many events. */
-const SETUP_EVENTS = 2000;
-/** How many times more an event costs with the production preset. */
-const PRESET_COST = 3;
 /**
  * A candidate has tighter limits than other runs, because to reject one changes no verdict. A
  * handler of an app may have to load its packages.
@@ -61,8 +59,9 @@ export class Trials {
   private runs = 0;
   private hangs = 0;
   private readonly eventsMax: number;
-  /** The work of the runs so far, in events. */
-  private effort = 0;
+  readonly effort: Effort;
+  /** The indexes of the steps of `smallest` without which a run did not fail. */
+  private readonly needed = new Set<number>();
   /** Digests of candidates that did not reproduce the failure. */
   private readonly rejected = new Set<string>();
 
@@ -71,10 +70,11 @@ export class Trials {
     scenario: Scenario,
     readonly seed: string,
     readonly failure: FailureIdentity,
-    private readonly effortMax = Infinity,
+    effortMax = Infinity,
     private readonly isStrict = true,
     private readonly evaluate = (candidate: Scenario) => runAndCheck(candidate, seed),
   ) {
+    this.effort = new Effort(scenario, effortMax);
     this.smallest = scenario;
     this.result = evaluate(scenario);
     this.eventsMax = eventsMax(this.result.events);
@@ -87,7 +87,12 @@ export class Trials {
 
   /** Whether a limit has been reached, so that no more candidates run. */
   get isExhausted(): boolean {
-    return this.runs === RUNS_MAX || this.hangs === HANGS_MAX || this.effort >= this.effortMax;
+    return this.runs === RUNS_MAX || this.hangs === HANGS_MAX || this.effort.share >= 1;
+  }
+
+  /** The fault steps of `smallest` that have been shown to be needed. */
+  get neededSteps(): FaultStep[] {
+    return this.smallest.faults.filter((_, index) => this.needed.has(index));
   }
 
   /**
@@ -99,7 +104,10 @@ export class Trials {
     const scenario = validated(make);
     if (scenario === undefined || guaranteesLess(scenario, this.smallest)) return false;
     const digest = digestOf(scenario);
-    if (this.rejected.has(digest)) return false;
+    if (this.rejected.has(digest)) {
+      this.noteRejected(scenario);
+      return false;
+    }
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
     const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
@@ -108,14 +116,18 @@ export class Trials {
       runCandidate(scenario, this.evaluate),
     );
     if (runLimits.exceeded > exceeded) this.hangs++;
-    this.effort +=
-      (trial.events + SETUP_EVENTS) * (scenario.cluster.preset === undefined ? 1 : PRESET_COST);
+    this.effort.addRun(scenario, trial.events);
     const index = this.indexIn(trial);
     const reproduces =
       (this.isStrict ? index === 0 : index >= 0) &&
       this.trivialCauses(trial) <= this.trivialCauses(this.result);
-    if (reproduces) [this.smallest, this.result] = [scenario, trial];
-    else this.rejected.add(digest);
+    if (reproduces) {
+      if (scenario.faults.length !== this.smallest.faults.length) this.needed.clear();
+      [this.smallest, this.result] = [scenario, trial];
+    } else {
+      this.rejected.add(digest);
+      this.noteRejected(scenario);
+    }
     yield this.smallest;
     return reproduces;
   }
@@ -130,6 +142,16 @@ export class Trials {
       const { value } = asked;
       asked = search.next(yield* this.attempt(() => make(value)));
     }
+  }
+
+  /** A step is needed if a candidate that lacks only this step does not fail. */
+  private noteRejected({ faults, ...others }: Scenario): void {
+    const { smallest } = this;
+    const [index, second] = smallest.faults.flatMap((step, i) => (faults.includes(step) ? [] : i));
+    if (index === undefined || second !== undefined || faults.length === smallest.faults.length)
+      return;
+    if (Object.entries(others).every(([key, value]) => value === Reflect.get(smallest, key)))
+      this.needed.add(index);
   }
 
   private indexIn({ failures }: Trial): number {

@@ -7,7 +7,8 @@ import type { Scenario } from '../../../src/scenario/model/scenario';
 import type { Script } from '../../../src/scenario/parts/workload';
 import { seedResultOf } from '../../../src/search/results';
 import { generate } from '../../../src/search/generate/generate-scenario';
-import { SEARCH_EFFORT, shrink } from '../../../src/search/shrink/shrink';
+import { SEARCH_EFFORT } from '../../../src/search/shrink/effort';
+import { shrink } from '../../../src/search/shrink/shrink';
 import { scenarioOf } from '../../support/yaml-files';
 import { runGenerated } from '../run-generated';
 
@@ -102,7 +103,7 @@ test("a custom store's failure shrinks to one episode and one of its own message
   const run = runGenerated(withStore(2), '6');
   const smallest = [...shrink(run.scenario, '6', seedResultOf(run).failure!, SEARCH_EFFORT)].at(
     -1,
-  )!;
+  )!.scenario;
   expect(operationsOf(smallest).map(({ operation }) => operation)).toEqual(['put', 'read']);
   expect(messagesOf(smallest)).toEqual(['spread']);
 });

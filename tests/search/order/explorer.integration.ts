@@ -37,7 +37,8 @@ function reproducerOf(scenario: Scenario, work = 2_000_000, seed = '1'): Scenari
   while (!explorer.explore()) if (explorer.work > work) return undefined;
   const { stepper, failure } = explorer.cluster!;
   const proposed = withSteps(explorer.setup.scenario, stepper.schedule, stepper.steps);
-  return [...shrink({ ...proposed, durationTicks: stepper.now + 1 }, '1', failure!)].at(-1);
+  return [...shrink({ ...proposed, durationTicks: stepper.now + 1 }, '1', failure!)].at(-1)
+    ?.scenario;
 }
 
 test.each([
@@ -172,7 +173,7 @@ describe('a plug-in that sends itself six numbers', () => {
     (steps) => {
       const more = `schedule: { from: 1500ms, ${steps} }`;
       const whole = scenarioOf('', { start: 'host.setTimer(38, () => (ok = false));', more });
-      const scenario = [...shrink(whole, '1', failureIn(whole, '1')!)].at(-1)!;
+      const { scenario } = [...shrink(whole, '1', failureIn(whole, '1')!)].at(-1)!;
       a.here.write('saved.yaml', reproducerYaml({ scenario, seed: '1' }, a.here.at('.')));
       expect(failureIn(loadScenario(a.here.at('saved.yaml')), '1')).toMatchObject({ site: 'ok' });
     },

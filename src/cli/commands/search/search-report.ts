@@ -35,7 +35,7 @@ import type { Reproducer } from '../../../io/reproducer';
 import { formatAllRuns } from '../run/sweep';
 import { loadColors, print, printLine, printProse } from '../../terminal/terminal';
 import { pluralize } from '../../../common/pluralize';
-import type { Scheduled } from './search-runs';
+import type { FailedRun } from './search-runs';
 
 /** Maximum number of distinct failures to print; the rest are only counted. */
 const PRINTED_MAX = 20;
@@ -52,8 +52,8 @@ export interface PrintableSearch extends MergedSearch {
   readonly isOutOfTime?: boolean;
   /** The seeds that remain to be run, if the search stopped early. */
   readonly seedsLeft: number;
-  /** The first order run that failed, which saves exploring its seed again. */
-  readonly firstScheduled?: { readonly seed: number; readonly scenario: Scheduled } | undefined;
+  /** The first failed run that would be slow to find again from its seed. */
+  readonly firstFailed?: { readonly seed: number; readonly scenario: FailedRun } | undefined;
   /** Undefined with `--no-shrink`. With a directory, every failure is shrunk, not only the first. */
   readonly shrinking:
     { readonly directory?: string | undefined; readonly signal: AbortSignal } | undefined;
@@ -135,7 +135,7 @@ export async function printSearch(
     printProse('These seeds came from a different fault generator, so they cannot be replayed.');
   const bounds = boundsLines(found.bounds, scenario.tickMicros);
   // After a failure of user code, what the search did not test is noise.
-  const needed = answer?.faults;
+  const needed = answer?.faults && describeNeeded(answer);
   for (const line of needed
     ? exploredLines(coverage.explored)
     : [...notes, ...coverageLines(coverage), ...bounds])
@@ -156,7 +156,7 @@ export async function printSearch(
     missing.length > 0 ? ['The search is undecided, because some seeds did not run.'] : [];
   const verdict = [
     ...(problems.length > 0 ? problems : [allMet, ...gaps]),
-    ...(needed ? [describeNeeded(needed)] : faults),
+    ...(needed ? [needed] : faults),
   ];
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
@@ -261,7 +261,7 @@ function formatExplainFlag(
 /** Shrinks a failure, if that is wanted and possible. */
 async function reproduce(
   failure: FailureGroup,
-  { search, scenarioFor, found, shrinking, firstScheduled }: PrintableSearch,
+  { search, scenarioFor, found, shrinking, firstFailed }: PrintableSearch,
 ): Promise<Reproducer | undefined> {
   if (shrinking === undefined || hasOtherGenerator(search)) return undefined;
   const { directory, signal } = shrinking;
@@ -270,10 +270,11 @@ async function reproduce(
   if (failure.check === NONDETERMINISM || failure.crash?.isHang === true) return undefined;
   const seed = String(failure.seed);
   const written = scenarioFor(seed);
+  const { cluster, apps } = written;
   const { faults } = searchOf(failure, search);
   const seeded =
-    firstScheduled?.seed === failure.seed
-      ? { scenario: { ...firstScheduled.scenario, cluster: written.cluster }, seed }
+    firstFailed?.seed === failure.seed
+      ? { scenario: { ...firstFailed.scenario, cluster, ...(apps && { apps }) }, seed }
       : await withGeneratedFaults({ scenario: written, seed }, faults);
   const { shrinkFailure } = await import('./shrink-failure.js');
   const out = directory === undefined ? undefined : join(directory, `${number}-${failure.check}`);

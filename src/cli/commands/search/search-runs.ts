@@ -1,5 +1,7 @@
 /** Executes the runs of a search, one per seed, on worker threads. */
 
+import { digestOf } from '../../../history/canonical-json';
+import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
 import type { SeedResult } from '../../../search/results';
@@ -20,12 +22,12 @@ export interface SearchJobData extends PluginPaths {
   readonly firstSeed: number;
 }
 
-/** A failed order run. It omits the written cluster, whose plug-ins cannot be sent between threads. */
-export type Scheduled = Omit<Scenario, 'cluster'>;
+/** A failed run. It omits the written cluster and apps, whose code cannot be sent between threads. */
+export type FailedRun = Omit<Scenario, 'cluster' | 'apps'>;
 
 /** A worker's result: the outcome of a seed, or the input error that prevented its run. */
 type SeedResponse =
-  (SeedResult & { readonly scheduled?: Scheduled }) | { readonly problem: string };
+  (SeedResult & { readonly failedRun?: FailedRun }) | { readonly problem: string };
 
 export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   name: 'search',
@@ -39,9 +41,14 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
         const { result, scenario } = await withoutConsoleAsync(() =>
           runSeed(seeded, searched.faults, { checksAll: true }),
         );
-        const { cluster: _cluster, ...scheduled } = scenario;
+        const { cluster, apps, ...failedRun } = scenario;
         const isOrderRun = scenario.schedule !== undefined && !seeded.scenario.schedule;
-        return isOrderRun ? { ...result, scheduled } : result;
+        const isCostly =
+          result.failure !== undefined &&
+          result.failure.isAsWritten !== true &&
+          makesSystemCalls(scenario) &&
+          digestOf([cluster, apps]) === digestOf([seeded.scenario.cluster, seeded.scenario.apps]);
+        return isOrderRun || isCostly ? { ...result, failedRun } : result;
       } catch (error) {
         if (error instanceof InputError) return { problem: error.message };
         throw error;

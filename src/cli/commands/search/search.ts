@@ -338,25 +338,25 @@ async function collectFindings(
   searched: SearchJobData,
   before: SearchResults,
   { left, threads, signal, triesFirst, stopAfter }: Batch,
-): Promise<Pick<PrintableSearch, 'found' | 'firstScheduled'> & { readonly cause?: string }> {
+): Promise<Pick<PrintableSearch, 'found' | 'firstFailed'> & { readonly cause?: string }> {
   const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
-  let firstScheduled: PrintableSearch['firstScheduled'];
+  let firstFailed: PrintableSearch['firstFailed'];
   try {
     for await (const answer of runTasks(searchJob, searched, left, threads, signal, triesFirst)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       const seed = searched.firstSeed + done++;
       finding.add(seed, answer);
-      firstScheduled ??= answer.scheduled && { seed, scenario: answer.scheduled };
+      firstFailed ??= answer.failedRun && { seed, scenario: answer.failedRun };
       const cause = stopAfter(answer);
-      if (cause !== undefined) return { found: finding.results(), cause, firstScheduled };
+      if (cause !== undefined) return { found: finding.results(), cause, firstFailed };
       await progress.update(done);
     }
   } finally {
     progress.stop();
   }
-  return { found: finding.results(), firstScheduled };
+  return { found: finding.results(), firstFailed };
 }
 
 function formatResumeHint(

@@ -7,7 +7,7 @@ import { causeOf } from '../../../search/cause';
 import { changeLines } from '../../../search/changes';
 import type { FailureIdentity } from '../../../search/failure-identity';
 import { UNCLASSIFIED } from '../../../search/saved-search';
-import { SEARCH_EFFORT } from '../../../search/shrink/shrink';
+import { SEARCH_EFFORT } from '../../../search/shrink/effort';
 import { formatCommand } from '../../files/scenario-file';
 import { warn } from '../../terminal/terminal';
 import type { SeededScenario } from '../../workers/drive-run';

@@ -13,7 +13,6 @@ import { command, requirePositionals, collectPositionals } from '../../flags/com
 import { isHang } from '../../workers/advance';
 import { driveRun, type SeededScenario } from '../../workers/drive-run';
 import { interceptNextSignal } from '../../process/exit-hooks';
-import type { ShrunkFailure } from '../../../io/reproducer';
 import { isYaml } from '../../../io/load-scenario';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { isSavedRunPath, readSavedRunFile } from '../../files/saved-run-file';
@@ -31,7 +30,7 @@ import { parseFaultMode, withFaultFlags } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { hasStory } from '../../../analysis/explain/story/story';
-import { describeNeeded, neededFaults } from '../../../search/needed-faults';
+import { describeNeeded, neededFaults, type ShrunkFailure } from '../../../search/needed-faults';
 import { pluralize } from '../../../common/pluralize';
 import { textFlag } from '../../flags/flag-types';
 
@@ -117,7 +116,8 @@ async function shrinkAndReport(
   }
   const signal = interceptNextSignal();
   const { reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
-  const shrunk = (await findSmallest(seeded, failure, signal)) ?? seeded;
+  const unshrunk = { ...seeded, isMinimal: false, neededSteps: [] };
+  const shrunk = (await findSmallest(seeded, failure, signal)) ?? unshrunk;
   const text = reproducerYaml(shrunk, directory.path);
   const { again } = await directory.write(shrunk, failure, text);
   const isOfPlugin = hasStory(scenario, failure.check);
@@ -163,18 +163,21 @@ export async function findSmallest(
   // The shrinker sets the limit of its candidates, and `advance` limits the other runs.
   limitHandlerTime(Infinity);
   const size = sizeOf(scenario);
-  const progress = new Progress(size, 'steps, operations and nodes removed', true);
-  let smallest: Scenario | undefined;
+  const isLimited = effortMax < Infinity;
+  const progress = isLimited
+    ? new Progress(100, 'percent of shrinking', true)
+    : new Progress(size, 'steps, operations and nodes removed', true);
+  let smallest: ShrunkFailure | undefined;
   try {
     const smaller = search.shrink(scenario, seed, failure, effortMax);
     for (;;) {
       const next = smaller.next();
-      if (next.done === true)
-        return smallest && { scenario: smallest, seed, isMinimal: next.value };
-      smallest = next.value;
-      await progress.update(Math.max(0, size - sizeOf(smallest)));
+      if (next.done === true) return smallest && { ...smallest, isMinimal: next.value };
+      smallest = { ...next.value, seed, isMinimal: false };
+      const percent = Math.min(100, Math.floor(100 * next.value.effortShare));
+      await progress.update(isLimited ? percent : Math.max(0, size - sizeOf(smallest.scenario)));
       await flushSignals();
-      if (signal.aborted) return { scenario: smallest, seed, isMinimal: false };
+      if (signal.aborted) return smallest;
     }
   } finally {
     progress.stop();

@@ -1,0 +1,125 @@
+import { loadScenario } from '../../../src';
+import { findSmallest } from '../../../src/cli/commands/shrink/shrink';
+import type { Scenario } from '../../../src/scenario/model/scenario';
+import { describeNeeded, neededFaults } from '../../../src/search/needed-faults';
+import { shrink } from '../../../src/search/shrink/shrink';
+import { failureIn } from '../../../src/search/shrink/trials';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+
+const a = tempDirectoryPerTest();
+
+function load(files: Record<string, string>, yaml: string): Scenario {
+  for (const [name, text] of Object.entries({ ...files, 'x.yaml': yaml })) a.here.write(name, text);
+  return loadScenario(a.here.at('x.yaml'));
+}
+
+/** The server forgets its count when it crashes. */
+function counter(expected: number, work = '') {
+  const files = {
+    'server.js': `let count = 0; ${work}
+      require('http').createServer((_, reply) => reply.end(String(++count))).listen(80);`,
+    'client.mjs': `import assert from 'node:assert';
+      import { withFaults } from 'ringsim/check';
+      const count = async () => Number(await (await fetch('http://counter')).text());
+      await count();
+      await withFaults(() => new Promise((resolve) => setTimeout(resolve, 1000)));
+      assert.equal(await count(), ${expected});`,
+  };
+  return load(
+    files,
+    `apps: [{ name: counter, run: server.js }, { run: client.mjs, client: true }]
+faults:
+  - { at: 100ms, during: faults, pause: { nodes: counter, for: 10ms } }
+  - { at: 200ms, during: faults, crash: { nodes: counter, restartAfter: 10ms, unsynced: lost } }
+  - { at: 300ms, during: faults, clock: { nodes: counter, step: 1s } }`,
+  );
+}
+
+function shrunk(scenario: Scenario, effortMax?: number) {
+  const trials = shrink(scenario, '1', failureIn(scenario, '1')!, effortMax);
+  const steps = [];
+  let next = trials.next();
+  for (; next.done !== true; next = trials.next()) steps.push(next.value);
+  const result = { ...steps.at(-1)!, seed: '1', isMinimal: next.value };
+  return { ...result, steps, needed: describeNeeded(neededFaults(result)) };
+}
+
+test('the first candidate has no faults', () => {
+  const { steps, needed } = shrunk(counter(7));
+  expect([steps[1]!.scenario.faults, needed]).toEqual([[], 'Faults needed: none.']);
+});
+
+test('single faults come next, and a crash replaces a power failure that is not needed', () => {
+  // The pause holds nothing back, so it is not tried alone.
+  const { steps, needed } = shrunk(counter(2));
+  expect(steps.slice(0, 3).map(({ scenario }) => scenario.faults.length)).toEqual([3, 3, 1]);
+  expect(needed).toBe('Faults needed: restart.');
+});
+
+test("the program's own work counts toward the limit, equally in every attempt", () => {
+  const effortMax = 2_000_000;
+  expect(shrunk(counter(2), effortMax).isMinimal).toBe(true);
+  const busy = counter(2, 'for (let i = 0; i < 5e6; i++);');
+  const [first, second] = [shrunk(busy, effortMax), shrunk(busy, effortMax)];
+  expect(first.isMinimal).toBe(false);
+  expect(first.steps.map((step) => step.effortShare)).toEqual(
+    second.steps.map((step) => step.effortShare),
+  );
+});
+
+test('a partly shrunk scenario needs only the faults without which a run has passed', () => {
+  const { steps } = shrunk(counter(2));
+  const sentences = steps.map((step) =>
+    describeNeeded(neededFaults({ ...step, seed: '1', isMinimal: false })),
+  );
+  expect([...new Set(sentences)]).toEqual([
+    'Faults not yet ruled out: pause, power-failure, clock.',
+    'Faults not yet ruled out: power-failure.',
+    'Faults needed: restart.',
+  ]);
+});
+
+test('a signal ends shrinking with the scenario so far', async () => {
+  const scenario = counter(2);
+  const failure = failureIn(scenario, '1')!;
+  const result = await findSmallest({ scenario, seed: '1' }, failure, AbortSignal.abort());
+  expect(result).toMatchObject({ isMinimal: false, scenario: { faults: scenario.faults } });
+});
+
+describe('a plug-in with files', () => {
+  /** It fails if a node has had two actions or, if `needsOrder`, has received `b` before `a`. */
+  const scheduled = (needsOrder: boolean, steps: string) =>
+    load(
+      {
+        'mine.js': `const fs = require('fs');
+        module.exports = require('ringsim').protocol({ name: 'mine', messages: { a: {}, b: {} },
+          create(host) {
+            for (let i = 0; i < 1e6; i++);
+            const state = { actions: 0, got: '' };
+            if (host.self === 1) for (const kind of 'ab') host.send(2, { kind });
+            return { state, inspect: () => state, onMessage: (_, { kind }) => void (state.got += kind) };
+          },
+          actions: { save: ({ state }) => fs.writeFileSync('/tmp/x', String(++state.actions)) },
+          invariants: { fine: (nodes) => [...nodes.values()].every(
+            ({ actions, got }) => ${needsOrder ? "got !== 'b'" : 'actions < 2'}) } });`,
+      },
+      `protocol: mine.js\nduration: 1s\ncluster: { nodes: 2 }\nschedule: { from: 0s, steps: [${steps}] }`,
+    );
+  const SAVES = '{ act: save, to: n1 }, '.repeat(4);
+
+  test('loses a schedule that its failure does not need', () => {
+    const { scenario, needed } = shrunk(scheduled(false, SAVES));
+    expect([scenario.schedule, scenario.faults.length]).toEqual([undefined, 2]);
+    expect(needed).toBe('Faults needed: none.');
+  });
+
+  test('can be stopped in the explorer, which also obeys the limit', () => {
+    const scenario = scheduled(true, `${SAVES.repeat(8)}{ deliver: b, from: n1, to: n2 }`);
+    const whole = shrunk(scenario);
+    expect([whole.scenario.schedule!.steps.length, whole.isMinimal]).toEqual([1, true]);
+    const { steps, isMinimal } = shrunk(scenario, 1_000_000);
+    expect(isMinimal).toBe(false);
+    expect(steps.length).toBeGreaterThan(4);
+    expect(steps.at(-1)!.effortShare).toBeLessThan(1.4);
+  });
+});
