@@ -73,7 +73,7 @@ const FOLDER_LAYERS = {
 };
 /** Entry points, which nothing imports. */
 const ENTRIES =
-  '^src/(plugins/async/entry|cli/(course-)?main|index|client/index|jest/(index|vitest)|viewer/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
+  '^src/(plugins/async/entry|cli/(course-)?main|index|client/index|jest/(index|vitest|simulated/vitest-expect)|viewer/(page|simulator|playground/(playground|reader))|simulation/no-entropy|lua/binary\\.browser)\\.ts$';
 const PACKAGES = ['npm', 'npm-dev', 'core'];
 
 function layered(root, layers) {

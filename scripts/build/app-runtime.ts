@@ -7,6 +7,8 @@ import {
   RUNTIME_BUILD,
   SIMULATED_MODULES,
   simulatedModuleBuild,
+  TEST_MODULES,
+  testModuleBuild,
 } from '../../src/runtime/compiler/runtime-bundles';
 
 function build(options: BuildOptions, outfile: string): void {
@@ -17,4 +19,5 @@ function build(options: BuildOptions, outfile: string): void {
 
 mkdirSync('.build/meta', { recursive: true });
 for (const name of SIMULATED_MODULES) build(simulatedModuleBuild(name), `dist/apps/${name}.mjs`);
+for (const name of TEST_MODULES) build(testModuleBuild(name), `dist/apps/${name}.cjs`);
 build(RUNTIME_BUILD, 'dist/apps/runtime.js');

@@ -1,7 +1,7 @@
 /** Records the calls of one process, and judges them when it exits. */
 
 import { checkLinearizability } from '../analysis/linearizability/check';
-import { formatConflict } from '../analysis/linearizability/format-conflict';
+import { summarizeConflict } from '../analysis/linearizability/format-conflict';
 import type { HistoryOperation, Model } from '../analysis/linearizability/model';
 import { registerModel } from '../analysis/linearizability/models/register';
 
@@ -54,7 +54,7 @@ export function createRecorder<Input extends object, Output>(
     const formatTime = (index: number) => `${(times[index]! / 1000).toFixed(3)} s`;
     return {
       verdict: 'fail',
-      detail: formatConflict(model, result.conflict, formatTime).join('\n'),
+      detail: summarizeConflict(model, result.conflict, formatTime),
     };
   }
 

@@ -15,8 +15,10 @@ export function programLoader(directory: string): ProgramLoader {
     const { run, replace } = mapPaths(app, (path) =>
       isAbsolute(path) ? path : join(directory, path),
     );
-    const key = JSON.stringify([run, replace]);
-    if (!programs.has(key)) programs.set(key, compileProgram(run, process.cwd(), replace));
+    const isTest = app.test !== undefined;
+    const key = JSON.stringify([run, replace, isTest]);
+    if (!programs.has(key))
+      programs.set(key, compileProgram(run, process.cwd(), replace, false, isTest));
     return programs.get(key)!;
   };
 }

@@ -8,7 +8,8 @@ export * as library from '../index';
 export function loadTesting() {
   const { matchers } = require('./matchers') as typeof import('./matchers');
   const { searchingTest } = require('./search') as typeof import('./search');
+  const { simulatingTest } = require('./simulate') as typeof import('./simulate');
   const { seededTest } = require('./seeds') as typeof import('./seeds');
   const { requireContainable } = require('./event-matchers') as typeof import('./event-matchers');
-  return { matchers, requireContainable, searchingTest, seededTest };
+  return { matchers, requireContainable, searchingTest, seededTest, simulatingTest };
 }

@@ -1,12 +1,13 @@
 /**
  * `ringsim/jest`: import this module, or list it in `setupFilesAfterEnv`, to register the matchers
- * and add `test.seeds` and `test.search`.
+ * and add `test.seeds`, `test.search` and `test.simulate`.
  */
 
 import { expect, test as jestTest } from '@jest/globals';
 import { loadTesting } from './core.js';
 import type { SearchingTest } from './search';
 import type { AddTest, SeededTest } from './seeds';
+import type { SimulatingTest } from './simulate';
 import type { RingsimMatchers } from './types';
 
 export type { ExpectedEvent } from './event-matchers';
@@ -14,6 +15,7 @@ export type { Observers } from './membership-matchers';
 export type { By } from './observers';
 export type { SearchingTest, SearchOptions } from './search';
 export type { AddSeededTest, SeedContext, SeededTest } from './seeds';
+export type { SimulateOptions, SimulatingTest } from './simulate';
 export type { ExpectedOutcome, Replication } from './store-matchers';
 export type { CheckMatchers, RingsimMatchers } from './types';
 
@@ -23,7 +25,7 @@ export type { CheckMatchers, RingsimMatchers } from './types';
 declare global {
   namespace jest {
     interface Matchers<R, T> extends RingsimMatchers<R> {}
-    interface It extends SeededTest, SearchingTest {}
+    interface It extends SeededTest, SearchingTest, SimulatingTest {}
   }
 }
 
@@ -33,19 +35,19 @@ declare module 'expect' {
 
 declare module '@jest/types' {
   namespace Global {
-    interface ItBase extends SeededTest, SearchingTest {}
+    interface ItBase extends SeededTest, SearchingTest, SimulatingTest {}
   }
 }
 
-/** The type of jest's `test`, extended with `seeds` and `search`. */
-export interface TestWithSeeds extends SeededTest, SearchingTest {
+/** The type of jest's `test`, extended with `seeds`, `search` and `simulate`. */
+export interface TestWithSeeds extends SeededTest, SearchingTest, SimulatingTest {
   (name: string, body: () => unknown, timeoutMs?: number): void;
   readonly only: TestWithSeeds;
   readonly skip: TestWithSeeds;
   readonly failing: TestWithSeeds;
 }
 
-const { matchers, requireContainable, searchingTest, seededTest } = loadTesting();
+const { matchers, requireContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
 expect.extend(matchers);
 
 // Jest has no public way to call a built-in matcher from its replacement.
@@ -61,17 +63,25 @@ if (builtIn !== undefined) {
   });
 }
 
-/** Adds `seeds` and `search` to `test` and to its `only`, `skip` and `failing` variants. */
-function addSeeds(add: AddTest & Partial<Record<'only' | 'skip' | 'failing', AddTest>>): void {
+/** Adds `seeds`, `search` and `simulate` to `test` and to its `only`, `skip` and `failing` variants. */
+function addSeeds(
+  add: AddTest & Partial<Record<'only' | 'skip' | 'failing', AddTest>>,
+  isFailing = false,
+): void {
   const running = () => expect.getState();
-  Object.assign(add, { seeds: seededTest(add, running), search: searchingTest(add, running) });
+  Object.assign(add, {
+    seeds: seededTest(add, running),
+    search: searchingTest(add, running),
+    simulate: simulatingTest(add, running, isFailing),
+  });
   for (const variant of [add.only, add.skip, add.failing]) {
-    if (variant !== undefined) addSeeds(variant);
+    if (variant !== undefined) addSeeds(variant, isFailing || variant === add.failing);
   }
 }
 
 /**
- * Jest's `test`, extended with `seeds` (one test per seed) and `search` (one test for many seeds).
+ * Jest's `test`, extended with `seeds` (one test per seed), `search` (one test for many seeds) and
+ * `simulate` (a search whose client is the test's function).
  */
 export const test = jestTest as unknown as TestWithSeeds;
 addSeeds(test);

@@ -38,7 +38,7 @@ import { runningScript, type RunningTest } from './test-command';
 import { NOTHING_ASSERTED, watchAssertion } from './watch-assertion';
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
-const NO_TIMEOUT_MS = 0x7fff_ffff;
+export const NO_TIMEOUT_MS = 0x7fff_ffff;
 
 /** Options for `test.search` and {@link searchScenario}. */
 export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'events'> {
@@ -70,7 +70,7 @@ export interface SearchingTest {
  */
 export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
   return function addSearch(...args) {
-    const { name, search } = prepareSearch(addSearch, running, ...args);
+    const { name, search } = prepareSearch(callSiteOf(addSearch), running, ...args);
     add(`${name}: meets its expectations with every seed`, search, NO_TIMEOUT_MS);
   };
 }
@@ -86,12 +86,19 @@ export function searchScenario(
   options: SearchOptions,
   assertion?: Assertion,
 ): void {
-  prepareSearch(searchScenario, runningScript, scenario, options, assertion).search();
+  prepareSearch(callSiteOf(searchScenario), runningScript, scenario, options, assertion).search();
 }
 
-/** Validates the arguments that the user passed to `caller`. */
-function prepareSearch(
-  caller: typeof searchScenario,
+/** Returns the stack of the user's call of a function. */
+export function callSiteOf(called: (...args: never[]) => void): { readonly stack: string } {
+  const site = { stack: '' };
+  Error.captureStackTrace(site, called);
+  return site;
+}
+
+/** Validates the arguments that the user passed at `site`. */
+export function prepareSearch(
+  site: { readonly stack: string },
   running: () => RunningTest,
   ...[given, options, third]: Parameters<typeof searchScenario>
 ) {
@@ -119,8 +126,6 @@ function prepareSearch(
       `a search requires checks or an assertion, but ${name} has no expect or expectFailure`,
     );
   }
-  const site = { stack: '' };
-  Error.captureStackTrace(site, caller);
   // The test runner shows the source at the top of the stack, which must be the user's call.
   const errorOf = (lines: readonly string[]) => {
     const error = new Error(lines.join('\n'));
@@ -179,7 +184,7 @@ function prepareSearch(
     const title = prose(`${name}: ${describeSubject(first)}`);
     console.info([...title, ...lines].join('\n'));
   };
-  return { name, search };
+  return { name, search, hasFailed: () => report !== undefined };
 }
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file

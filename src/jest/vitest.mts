@@ -1,12 +1,13 @@
 /**
  * `ringsim/vitest`: import this module, or list it in `setupFiles`, to register the matchers. It
- * exports vitest's `test`, extended with `seeds` and `search`.
+ * exports vitest's `test`, extended with `seeds`, `search` and `simulate`.
  */
 
 import { chai, expect, test as vitestTest, type TestContext } from 'vitest';
 import { loadTesting } from './core.js';
 import type { SearchingTest } from './search.js';
 import type { AddTest, SeededTest } from './seeds.js';
+import type { SimulatingTest } from './simulate.js';
 import type { RingsimMatchers } from './types.js';
 
 export type { ExpectedEvent } from './event-matchers.js';
@@ -14,14 +15,16 @@ export type { Observers } from './membership-matchers.js';
 export type { By } from './observers.js';
 export type { SearchingTest, SearchOptions } from './search.js';
 export type { AddSeededTest, SeedContext, SeededTest } from './seeds.js';
+export type { SimulateOptions, SimulatingTest } from './simulate.js';
 export type { ExpectedOutcome, Replication } from './store-matchers.js';
 export type { CheckMatchers, RingsimMatchers } from './types.js';
 
-/** The type of vitest's `test`, extended with `seeds` and `search`. */
+/** The type of vitest's `test`, extended with `seeds`, `search` and `simulate`. */
 export type TestWithSeeds = typeof vitestTest &
   SeededTest &
   SearchingTest &
-  Readonly<Record<'only' | 'skip' | 'fails', SeededTest & SearchingTest>>;
+  SimulatingTest &
+  Readonly<Record<'only' | 'skip' | 'fails', SeededTest & SearchingTest & SimulatingTest>>;
 
 /* eslint-disable @typescript-eslint/no-empty-object-type -- declaration merging */
 
@@ -32,7 +35,7 @@ declare module 'vitest' {
   interface Assertion extends RingsimMatchers<void> {}
 }
 
-const { matchers, requireContainable, searchingTest, seededTest } = loadTesting();
+const { matchers, requireContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
 expect.extend(matchers);
 chai.Assertion.overwriteMethod(
   'toContainEqual',
@@ -45,10 +48,10 @@ chai.Assertion.overwriteMethod(
 );
 
 /**
- * Adds `seeds` and `search` to vitest's `test`. A proxy is needed because vitest creates a new
+ * Adds `seeds`, `search` and `simulate` to vitest's `test`. A proxy is needed because vitest creates a new
  * function on every access to a variant such as `test.only`.
  */
-function withSeeds<T extends AddTest>(add: T): T {
+function withSeeds<T extends AddTest>(add: T, isFailing = false): T {
   // The global state names the test that started last, which may be a concurrent one.
   const addNamed: AddTest = (name, body, timeoutMs) => {
     const run = ({ expect: own }: TestContext) => {
@@ -61,15 +64,16 @@ function withSeeds<T extends AddTest>(add: T): T {
     get: (target, name) => {
       if (name === 'seeds') return seededTest(addNamed, () => expect.getState());
       if (name === 'search') return searchingTest(addNamed, () => expect.getState());
+      if (name === 'simulate') return simulatingTest(addNamed, () => expect.getState(), isFailing);
       const value: unknown = Reflect.get(target, name);
       const isVariant = name === 'only' || name === 'skip' || name === 'fails';
-      return isVariant ? withSeeds(value as AddTest) : value;
+      return isVariant ? withSeeds(value as AddTest, isFailing || name === 'fails') : value;
     },
   });
 }
 
 /**
- * Vitest's `test`, extended with `seeds` (one test per seed) and `search` (one test for many
- * seeds).
+ * Vitest's `test`, extended with `seeds` (one test per seed), `search` (one test for many seeds)
+ * and `simulate` (a search whose client is the test's function).
  */
 export const test = withSeeds(vitestTest as AddTest) as TestWithSeeds;

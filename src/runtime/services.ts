@@ -17,6 +17,8 @@ export interface CallDescription {
 }
 
 export interface Services {
+  /** The name of the `test.simulate` that the process runs, if its program is a test file. */
+  readonly test: string | undefined;
   assert(assertion: Assertion, site: SourceSite | undefined): void;
   /** Enters or leaves `withFaults`, and calls `done` once the faults have begun or ended. */
   faults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void): void;

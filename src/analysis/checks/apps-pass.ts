@@ -18,6 +18,7 @@ import {
   type AppAsserted,
   type AppCalled,
   errorClassOf,
+  errorLineOf,
   formatAssertion,
   loggedBug,
   SIGTERM_EXIT_CODE,
@@ -155,7 +156,7 @@ export class AppsPass implements EventSink {
       this.hasServerFailed ||= waiting === undefined;
       const logged = printed && this.system ? `logged ${JSON.stringify(printed.text)} and ` : '';
       const what =
-        error === '' ? `${logged}exited with code ${code}` : `threw ${JSON.stringify(error)}`;
+        error === '' ? `${logged}exited with code ${code}` : `threw "${errorLineOf(event)}"`;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
       const description = `${this.nameOf(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
       const site = printed?.site ?? locate(event);

@@ -87,6 +87,16 @@ export function formatConflict<Input, Output>(
   return formatTimeline(layOutConflict((each) => describe(model, each), conflict, formatTime));
 }
 
+/** Like `formatConflict`, but as one sentence without bars. */
+export function summarizeConflict<Input, Output>(
+  model: Describer<Input, Output>,
+  conflict: Conflict<HistoryOperation<Input, Output>>,
+  formatTime: (time: number) => string,
+): string {
+  const { title, rows } = layOutConflict((each) => describe(model, each), conflict, formatTime);
+  return `${title} ${rows.map(({ text }) => text).join('; ')}`;
+}
+
 export function formatTimeline({
   title,
   columns,

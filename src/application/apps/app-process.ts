@@ -309,6 +309,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
 
   private services(): Services {
     return {
+      test: this.app.test,
       assert: this.assert.bind(this),
       faults: this.changeFaults.bind(this),
       called: (request, description, site) => {

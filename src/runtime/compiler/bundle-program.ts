@@ -10,6 +10,7 @@ import { TYPESCRIPT } from './external-imports';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
+import { aroundTestFile, testAliases } from './test-file';
 import { hasDeclarations } from './typescript';
 
 /** With this suffix, the entry file's path names a module that runs first, if `texts` has one. */
@@ -28,14 +29,17 @@ export function bundleProgram(
   replacements: Record<string, string>,
   isPlugin: boolean,
   given: Record<string, string> = {},
+  isTest = false,
 ) {
+  const simulated = SIMULATED_MODULES.map(
+    (name) => [`ringsim/${name}`, simulatedModulePath(name)] as const,
+  );
+  const alias = { ...Object.fromEntries(simulated), ...(isTest && testAliases(entry)) };
   const build = (missing: string[], texts = given) =>
     buildInMemory(
       {
-        ...bundleOptions(entry, base, isPlugin, entry + PRELUDE in given),
-        alias: Object.fromEntries(
-          SIMULATED_MODULES.map((name) => [`ringsim/${name}`, simulatedModulePath(name)]),
-        ),
+        ...bundleOptions(entry, base, isPlugin, entry + PRELUDE in given, isTest),
+        alias,
         external: ['ringsim:process', '*.node', ...(isPlugin ? ['ringsim'] : []), ...missing],
       },
       { texts, modules: withBothSpellings(replacements) },
@@ -134,6 +138,7 @@ function bundleOptions(
   base: string,
   isPlugin: boolean,
   hasPrelude: boolean,
+  isTest: boolean,
 ): BuildOptions {
   const source = readFileSync(entry, 'utf8');
   const file = JSON.stringify(`./${basename(entry)}`);
@@ -152,7 +157,7 @@ function bundleOptions(
     // Importing the entry file keeps its exports out of the bundle. The bundler renames any
     // variable that has the name of a global in use, which reserves names for the instrumentation.
     stdin: {
-      contents: `${prelude}${start}; () => [${RESERVED_NAMES}]`,
+      contents: `${prelude}${isTest ? aroundTestFile(start) : start}; () => [${RESERVED_NAMES}]`,
       resolveDir: dirname(entry),
     },
     absWorkingDir: process.cwd(),

@@ -57,6 +57,7 @@ const compilations = new Map<string, Compilation>();
  * until one of its files changes, or an import resolves to another file.
  * @param baseDirectory the directory that `path` and the reported source positions are relative to
  * @param replace the path of the file that replaces each module
+ * @param isTest whether the file is a test file, of which the program runs one `test.simulate`
  * @throws InputError if a file is missing or cannot be compiled
  */
 export function compileProgram(
@@ -64,6 +65,7 @@ export function compileProgram(
   baseDirectory: string,
   replace: Replacements = {},
   isPlugin = false,
+  isTest = false,
 ): CompiledProgram {
   const entry = findEntry(path, baseDirectory);
   const base = realpathSync(baseDirectory);
@@ -74,14 +76,16 @@ export function compileProgram(
     throw new InputError('replace', `"${invalid}" ${problem}`);
   }
   const replacements = mapReplacements(replace, (file) => findEntry(file, baseDirectory));
-  const key = JSON.stringify([base, entry, replacements, isPlugin]);
+  const key = JSON.stringify([base, entry, replacements, isPlugin, isTest]);
   let known = compilations.get(key);
   try {
     // Only the bundler knows what resolution depends on: links, `exports`, tsconfig.json and more.
-    const bundle = (texts = {}) => bundleProgram(entry, base, replacements, isPlugin, texts);
+    const bundle = (texts = {}) =>
+      bundleProgram(entry, base, replacements, isPlugin, texts, isTest);
     const first = bundle();
     if (known?.version !== versionOf(first, known?.inputs ?? [])) {
       const { built, inputs } = completed(first, bundle, entry, base, isPlugin);
+      if (!isPlugin && !isTest) rejectSimulator(built.metafile, base);
       const program = compile(built, entry, base, replacements, isPlugin);
       known = { program, inputs, version: versionOf(first, inputs) };
     }
@@ -168,6 +172,15 @@ function completed(
   return { built, inputs: [...filesOf(built.metafile), ...named, ...settings] };
 }
 
+function rejectSimulator(metafile: Metafile, base: string): void {
+  const [misplaced] = importersOf('ringsim', metafile);
+  if (misplaced === undefined) return;
+  throw new InputError(
+    displayPath(base, misplaced),
+    'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client',
+  );
+}
+
 function compile(
   { outputFiles, metafile }: Built,
   entry: string,
@@ -179,12 +192,6 @@ function compile(
   // The program is therefore bundled first, and lowered once it is a function.
   const [mapText, bundle] = outputFiles.map(({ text }) => text) as [string, string];
   const map = JSON.parse(mapText) as SourceMap;
-  const [misplaced] = importersOf('ringsim', metafile);
-  if (misplaced !== undefined && !isPlugin)
-    throw new InputError(
-      displayPath(base, misplaced),
-      'imports ringsim, the simulator; a program can import only ringsim/check and ringsim/client',
-    );
   const checking = importersOf('ringsim/check', metafile);
   if (isPlugin && [...checking, ...importersOf('ringsim/client', metafile)].length > 0)
     throw new InputError(entry, 'ringsim/check and ringsim/client are for apps, not for plug-ins');

@@ -62,6 +62,20 @@ export function simulatedModulePath(name: string): string {
   return join(OWN_DIRECTORY, IS_BUNDLE ? `apps/${name}.mjs` : SIMULATED_SOURCES[name]!);
 }
 
+/** What a test file gets in place of Jest or Vitest. As CommonJS, the runner can export any name. */
+export const TEST_MODULES = ['runner', 'vitest-expect'] as const;
+type TestModule = (typeof TEST_MODULES)[number];
+
+export function testModuleBuild(name: TestModule): BuildOptions {
+  const entryPoints = [`src/jest/simulated/${name}.ts`];
+  const external = ['ringsim:process', 'ringsim-expect'];
+  return { ...COMMON, entryPoints, platform: 'node', format: 'cjs', external };
+}
+
+export function testModulePath(name: TestModule): string {
+  return join(OWN_DIRECTORY, IS_BUNDLE ? `apps/${name}.cjs` : `jest/simulated/${name}.ts`);
+}
+
 let runtime: string | undefined;
 
 export function runtimeCode(): string {

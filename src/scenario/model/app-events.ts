@@ -46,6 +46,14 @@ export function errorClassOf({ error }: AppExited): string {
   return /^\w+(?=: )/.exec(error)?.[0] ?? 'thrown';
 }
 
+/** Returns an uncaught error as one line. The messages of `expect` and `assert` have several. */
+export function errorLineOf({ error }: AppExited): string {
+  return error
+    .trim()
+    .replace(/\s*\n\s*/g, '; ')
+    .replaceAll(':; ', ': ');
+}
+
 /** Identifies a Redis command or a call of `ringsim/client`. */
 interface CallFields {
   /** The number of the call, unique in the run. */

@@ -8,6 +8,8 @@ export interface AppOptions {
   readonly name?: string;
   /** Whether the program tests the servers. It starts after them, and the run ends when it does. */
   readonly client?: boolean;
+  /** The name of the `test.simulate` whose function is this client. `run` is then the test file. */
+  readonly test?: string;
   /** Path of the program. A relative path starts at the working directory. */
   readonly run: string;
   /** Number of machines that run the program. */

@@ -67,6 +67,8 @@ function requireNoCluster({ tickMicros, cluster, expect, expectFailure }: Scenar
 }
 
 function requirePrograms(scenario: Scenario): void {
+  const stray = scenario.apps?.findIndex(({ test, client }) => test !== undefined && !client) ?? -1;
+  if (stray >= 0) throw new InputError(fieldAt('apps', stray, 'test'), 'needs `client: true`');
   const taken = new Set<string>();
   for (const { app, name } of appMachines(scenario).filter(({ app }) => isProgram(app))) {
     const place = (key: string) => fieldAt('apps', scenario.apps!.indexOf(app), key);

@@ -1,7 +1,7 @@
 /** Describes the events of users' programs in the terms of their code. */
 
 import type { AppCalledEvent, AppEvent, SimulationEvent } from '../../../history/event';
-import { formatAssertion } from '../../../scenario/model/app-events';
+import { errorLineOf, formatAssertion } from '../../../scenario/model/app-events';
 import { durationOf, type TickLength } from '../times';
 import { CALLS_OF_FAULT } from '../../../scenario/model/interrupts';
 
@@ -31,7 +31,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
     case 'appStarted':
       return `started ${event.run}`;
     case 'appExited':
-      return event.error === '' ? `exited with code ${event.code}` : `threw ${event.error}`;
+      return event.error === '' ? `exited with code ${event.code}` : `threw ${errorLineOf(event)}`;
     case 'appCalled':
       return `${event.resends === 0 ? 'sent' : 'resent'} ${formatCall(event)}`;
     case 'appServed':

@@ -14,6 +14,7 @@ export const app = map(
     client: flag(
       'Makes the program a client, which starts once the servers listen and must finish. The run ends when all clients have.',
     ),
+    test: text('For a client whose `run` is a test file, the name of the `test.simulate` to run.'),
     copies: count('Number of machines that run the program.', {
       min: 1,
       max: CLIENTS_MAX,

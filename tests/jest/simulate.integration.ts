@@ -1,0 +1,120 @@
+/** Runs `test.simulate` under Jest and Vitest in a separate project, and replays its reproducers. */
+
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT, TempDirectory } from '../support/cli-program';
+import type { TestResult } from './support/jest-project';
+
+/** Serves a counter, which a restart resets. */
+const SERVER = `let last = 0;
+require('node:http').createServer((_, response) => response.end(String(++last))).listen(80);`;
+
+const SHARED = `
+const apps = [{ name: 'ids', run: './server.js' }];
+const plain = { apps, seeds: 1, faults: false };
+const next = () => fetch('http://ids', { signal: AbortSignal.timeout(500) }).then((reply) => reply.text());
+const crash = { ...plain, faults: [{ at: '0s', during: 'faults', crash: 'ids' }] };
+async function counts() {
+  await next();
+  await withFaults(() => next().catch(() => {}));
+  expect({ id: await next() }).toEqual({ id: expect.stringMatching(/3/) });
+}
+test('ordinary', () => expect(cluster({ nodes: 1 }).name).toBe('cluster'));
+describe.each([1])('suite %d', (n) => {
+  test.simulate('passes ' + n, plain, async () => {
+    setInterval(() => {}, 10);
+    await counts();
+    await expect(next()).resolves.toBe('4');
+  });
+});
+test.simulate('fails', crash, counts);
+test.skip.simulate('skipped', crash, counts);
+FAILING.simulate('is found by a search', { apps, faults: ['restart'] }, counts);
+FAILING.simulate('is empty', plain, next);
+test.simulate('never settles', plain, () => new Promise(() => {}));
+test.simulate('uses a mock', plain, async () => MOCKS.fn());
+test.simulate('uses a snapshot', plain, async () => expect(1).toMatchSnapshot());
+describe('with a hook', () => {
+  beforeEach(() => {});
+  test.simulate('needs it', plain, counts);
+});
+test.simulate('twice', plain, counts);
+test.simulate('twice', plain, counts);
+`;
+
+const RUNNERS = {
+  jest: {
+    file: 'a.test.js',
+    command: 'jest/bin/jest.js -i --json',
+    source: `require('ringsim/jest');
+const { cluster } = require('ringsim');
+const { withFaults } = require('ringsim/check');
+${SHARED.replaceAll('FAILING', 'test.failing').replace('MOCKS', 'jest')}`,
+  },
+  vitest: {
+    file: 'b.spec.ts',
+    command: 'vitest/vitest.mjs run --reporter=json b.spec --silent',
+    source: `import { beforeEach, describe, expect, vi } from 'vitest';
+import { test } from 'ringsim/vitest';
+import { cluster } from 'ringsim';
+import { withFaults } from 'ringsim/check';
+const unused: number = await Promise.resolve(1);
+${SHARED.replaceAll('FAILING', 'test.fails').replace('MOCKS', 'vi')}`,
+  },
+};
+
+const here = new TempDirectory();
+mkdirSync(here.at('node_modules'));
+mkdirSync(here.at('test'));
+symlinkSync(ROOT, here.at('node_modules', 'ringsim'));
+for (const name of Object.keys(RUNNERS))
+  symlinkSync(join(ROOT, 'node_modules', name), here.at('node_modules', name));
+here.write('package.json', '{ "jest": { "transform": {}, "testMatch": ["**/*.test.js"] } }');
+here.write('test/server.js', SERVER);
+afterAll(() => {
+  here.remove();
+});
+
+describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
+  let results: readonly TestResult[];
+  const resultOf = (name: string) => results.find(({ fullName }) => fullName.endsWith(name))!;
+  const messageOf = (name: string) => resultOf(name).failureMessages.join().replace(/\s+/g, ' ');
+
+  beforeAll(() => {
+    here.write(`test/${file}`, source);
+    const { stdout } = here.shell(`'${process.execPath}' node_modules/${command}`);
+    const report = JSON.parse(stdout) as { testResults: { assertionResults: TestResult[] }[] };
+    results = report.testResults[0]!.assertionResults;
+  }, 300_000);
+
+  test.each(['ordinary', 'passes 1', 'is found by a search'])('"%s" passes', (name) => {
+    expect(resultOf(name)).toMatchObject({ status: 'passed' });
+  });
+
+  test('skip skips, and failing does not accept an empty test', () => {
+    expect(resultOf('skipped').status).toMatch(/pending|skipped/);
+    expect(resultOf('is empty').status).toBe('failed');
+  });
+
+  test.each([
+    ['never settles', /can never finish/],
+    ['uses a mock', /(jest|vi)\.fn does not work in test.simulate/],
+    ['uses a snapshot', /toMatchSnapshot does not work in test.simulate/],
+    ['needs it', /beforeEach \(test\/.*:\d+\) does not work in test.simulate/],
+    ['twice', /two tests of test.simulate are named "twice"/],
+  ])('"%s" gets a clear error', (name, message) => {
+    expect(messageOf(name)).toMatch(message);
+  });
+
+  test('a failure names its line, and its reproducer replays and opens in the viewer', () => {
+    const line = source.split('\n').findIndex((each) => each.includes('stringMatching')) + 1;
+    expect(messageOf('fails')).toContain(`(test/${file}:${line})`);
+    expect(messageOf('fails')).toMatch(/toEqual|to deeply equal/);
+    const [saved] = /shrunk\/\S+\.yaml/.exec(messageOf('fails'))!;
+    const replay = here.run('run', saved, '--no-logs');
+    expect(replay.stdout).toContain('appsPass failed as expected');
+    expect(replay.code).toBe(0);
+    expect(here.run('view', saved, '--out', 'run.html', '--no-open').code).toBe(0);
+    expect(here.read('run.html')).toContain('stringMatching(/3/)');
+  }, 120_000);
+});
