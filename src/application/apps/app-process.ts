@@ -38,6 +38,7 @@ import { isBeforeCall } from '../../scenario/model/interrupts';
 
 const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
+const CUT_SHORT = 'withFaults never returned: its work called process.exit, or can never settle';
 /** The disk of an app that is neither a server nor a client has only its working directory. */
 const NO_PROJECT = { known: { '/': 'app/', '/app/': '' }, read: undefined };
 
@@ -374,8 +375,10 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
     const isClean = code === 0 || (code === SIGTERM_EXIT_CODE && this.isTerminating);
     const isAllowed = end.kind === 'exit' && this.app.allowedExitCodes?.includes(code) === true;
-    const isFailure = !isClean && !isAllowed;
-    const error = end.kind === 'uncaught' ? end.message : '';
+    // Node.js exits with 0 if a promise can never settle, which would skip the client's last checks.
+    const isCutShort = code === 0 && this.context.window.has(this.address);
+    const isFailure = isCutShort || (!isClean && !isAllowed);
+    const error = end.kind === 'uncaught' ? end.message : isCutShort ? CUT_SHORT : '';
     this.whenRunning(() => {
       if (isClean && !this.isReplaced) this.restartAfter = undefined;
       this.machine.exit();

@@ -108,6 +108,7 @@ test.each([
   ['await withFaults(() => { throw new Error("no") })', /^fail: client threw "Error: no"/],
   ['await eventually(() => assert.equal(1, 2), "2s")', /^fail: .*1 == 2" at 2\.\d+ s \(app.mjs:5/],
   ['await eventually(() => new Promise(() => {}), 50)', /^fail: .*did not finish within 50 ms/],
+  ['withFaults(() => new Promise(() => {}))', /^fail: client .*withFaults never returned/],
   ['await eventually(() => false)', /^fail: .*it must throw to fail/],
 ])('the client %s fails', (source, verdict) => {
   expect(verdictOf(runPrograms([server(), client(source)], { duration: '5s' }))).toMatch(verdict);
