@@ -41,10 +41,11 @@ export const RUNTIME_BUILD: BuildOptions = {
   define: { 'process.env.NODE_ENV': '"production"' },
   // readable-stream must use the virtual `process`, not the npm package.
   external: ['process/'],
-  banner: { js: 'const require = () => process;' },
+  // A module that loads late must not keep what one boot has assigned to these two globals.
+  banner: { js: 'const require = () => process; let Promise, queueMicrotask;' },
   format: 'iife',
   globalName: 'runtime',
-  footer: { js: 'return runtime;' },
+  footer: { js: '({ Promise, queueMicrotask } = globalThis); return runtime;' },
   supported: LOWERED,
   minifyWhitespace: true,
   minifySyntax: true,

@@ -1,6 +1,6 @@
 /** The unmodified packages that services are made of, as the manual lists them. */
 
-import { compareWithNode, packagePath } from './compare-with-node';
+import { type Cases, compareWithNode, packagePath } from './compare-with-node';
 
 const load = (name: string) => `require(${packagePath(name)})`;
 const loadModule = (name: string) => `(await import(${packagePath(name)}))`;
@@ -20,8 +20,13 @@ const PRELUDE = `const { once } = require('node:events'), fs = require('node:fs'
     return [response.status, response.headers.get('content-type'), response.headers.getSetCookie(), await response.text()];
   }`;
 
+/** Every run bundles its program, so each case is a program of its own. */
+function compareEach(cases: Cases): void {
+  for (const [name, body] of Object.entries(cases)) compareWithNode(PRELUDE, { [name]: body });
+}
+
 describe('servers', () => {
-  compareWithNode(PRELUDE, {
+  compareEach({
     fastify: `
       const app = ${load('fastify')}(), body = { type: 'object', required: ['a'] };
       app.post('/', { schema: { body } }, async ({ body }) => ({ b: body.a + 1 }));
@@ -38,6 +43,19 @@ describe('servers', () => {
       await server.start();
       log(await post(server.info.uri + '/7'), await post(server.info.uri));
       await server.stop();`,
+    Nest: `
+      ${load('reflect-metadata')};
+      const { Body, Controller, Inject, Module, Post } = ${load('@nestjs/common')}, { ExpressAdapter } = ${load('@nestjs/platform-express')};
+      class Adder { add = (a) => a + 1; }
+      class Main { constructor(adder) { this.adder = adder; } add({ a }) { return { b: this.adder.add(a) }; } }
+      class Root {}
+      Inject(Adder)(Main, undefined, 0), Body()(Main.prototype, 'add', 0), Controller()(Main);
+      Post()(Main.prototype, 'add', Object.getOwnPropertyDescriptor(Main.prototype, 'add'));
+      Module({ controllers: [Main], providers: [Adder] })(Root);
+      const app = await ${load('@nestjs/core')}.NestFactory.create(Root, new ExpressAdapter(), { logger: false, abortOnError: false });
+      await app.listen(0, host);
+      log(await post(await app.getUrl()));
+      await app.close();`,
     tRPC: `
       const { router, procedure } = ${load('@trpc/server')}.initTRPC.create(), { createTRPCClient, httpBatchLink } = ${load('@trpc/client')};
       const add = procedure.input(Number).mutation(({ input }) => input + 1);
@@ -57,7 +75,6 @@ describe('servers', () => {
         await client.endAsync();
       });
       broker.close();`,
-    // It replaces the globals Request and Response, so it comes last.
     Hono: `
       const app = new (${load('hono')}.Hono)().post('/:id', async (context) => context.json([await context.req.json(), context.req.param()], 201));
       return serving(${load('@hono/node-server')}.createAdaptorServer(app), (url) => post(url + '/7'));`,
@@ -65,7 +82,7 @@ describe('servers', () => {
 });
 
 describe('clients', () => {
-  compareWithNode(PRELUDE, {
+  compareEach({
     got: `return serving(echo, async (url) => ${loadModule('got')}.default.post(url, { json: { a: 1 } }).json());`,
     ky: `return serving(echo, async (url) => ${loadModule('ky')}.default.put(url, { json: { a: 1 }, searchParams: { b: 2 } }).json());`,
     'node-fetch': `
@@ -93,7 +110,7 @@ describe('clients', () => {
 });
 
 describe('storage and logging', () => {
-  compareWithNode(PRELUDE, {
+  compareEach({
     'write-file-atomic': `
       for (const content of ['a', 'b']) await ${load('write-file-atomic')}('file', content);
       log(fs.readdirSync('.').includes('file'), fs.readFileSync('file'));`,

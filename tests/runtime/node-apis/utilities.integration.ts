@@ -154,6 +154,12 @@ compareWithNode(PRELUDE, {
     lines.pause().resume().close();
     const broken = new Readable({ read() { this.destroy(new Error('unreadable')); } });
     await attempt(async () => { for await (const line of readline.createInterface(broken)) log(line); });`,
+  'built-in modules ignore a replacement of Promise': `
+    const original = Promise;
+    globalThis.Promise = null;
+    const results = [sleep(1, 'slept'), new ReadableStream().cancel()];
+    globalThis.Promise = original;
+    return Promise.all(results);`,
   'web streams': `
     const upper = new TransformStream({ transform: (text, controller) => controller.enqueue(text.toUpperCase()) });
     const source = ReadableStream.from(['a\\ud83d', '\\ude00é']).pipeThrough(new TextEncoderStream()).pipeThrough(new TextDecoderStream());
