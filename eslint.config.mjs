@@ -164,8 +164,8 @@ export default tseslint.config(
   {
     files: [
       'examples/apps/**/*.mjs',
-      'examples/{existing-code,http-server}/*.js',
-      'bench/explorer/*.js',
+      'examples/{existing-code,http-server,ring-store}/*.{js,mjs}',
+      'bench/{explorer,programs}/*.js',
       'tests/runtime/packages/benchmarks/*',
     ],
     languageOptions: {
@@ -173,6 +173,7 @@ export default tseslint.config(
         AbortSignal: 'readonly',
         Buffer: 'readonly',
         console: 'readonly',
+        exports: 'readonly',
         fetch: 'readonly',
         performance: 'readonly',
         process: 'readonly',
@@ -180,6 +181,10 @@ export default tseslint.config(
         setTimeout: 'readonly',
       },
     },
+  },
+  {
+    files: ['examples/**/*.test.js'],
+    languageOptions: { globals: { expect: 'readonly', test: 'readonly' } },
   },
   {
     files: ['**/*.js', '**/*.cjs', 'Application'],

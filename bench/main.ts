@@ -5,6 +5,7 @@ import { courseRun, startUp } from './course';
 import { kernelAveraging } from './kernel-averaging';
 import { linearizability } from './linearizability';
 import { pluginAveraging } from './plugin-averaging';
+import { programSearch, requests } from './programs';
 import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
 import { runawayScripts } from './scripts';
 import { search } from './search';
@@ -25,6 +26,8 @@ const BENCHMARKS: readonly Benchmark[] = [
   ['The same with `--seed 7`', () => startUp(['--seed', '7'])],
   ...bySize([100, 1_000], 'Course run, # nodes, with logs', courseRun),
   ['`search testcases/production.yaml --faults`', search],
+  ['`search examples/ring-store/system.yaml --faults`, whole command', programSearch],
+  ['A `fetch` and its reply, whole command', requests],
   ...bySize([10_000, 100_000], 'SWIM, # nodes', swim),
   ...bySize(
     [10_000, 100_000],

@@ -1,28 +1,79 @@
 import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
-import { codeBlocksOf } from '../support/documents';
+import { codeBlocksOf, missingExcerpts, readDocument, transcriptsOf } from '../support/documents';
 import { runCli } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
 const EXAMPLE = join(ROOT, 'examples/existing-code');
 const BANK = join(ROOT, 'examples/http-server');
-const [adapter, search] = codeBlocksOf('docs/guides/existing-code.md')
-  .filter(({ info }) => info === 'javascript')
-  .map(({ content }) => content);
+const BLOCKS = codeBlocksOf('docs/guides/existing-code.md');
+const blockWith = (text: string) => BLOCKS.find(({ content }) => content.includes(text))!.content;
+const [adapter, search] = [blockWith("name: 'bank'"), blockWith('test.search')];
 
-test("the guide's Jest test finds the bug, and passes with the fix", () => {
+/** Runs a command of the guide in a project that has ringsim and Jest installed. */
+function run(command: string) {
+  if (!existsSync(a.here.at('node_modules'))) {
+    mkdirSync(a.here.at('node_modules/.bin'), { recursive: true });
+    symlinkSync(ROOT, a.here.at('node_modules/ringsim'));
+    symlinkSync(join(ROOT, 'Application'), a.here.at('node_modules/.bin/ringsim'));
+    symlinkSync(join(ROOT, 'node_modules/.bin/jest'), a.here.at('node_modules/.bin/jest'));
+    a.here.write('jest.config.json', '{ "transform": {} }');
+  }
+  const { code, stdout } = a.here.shell(
+    `${command.trim().replace('npx ', 'node_modules/.bin/')} 2>&1`,
+  );
+  return { code, stdout };
+}
+
+describe('the key-value store', () => {
+  beforeEach(() => {
+    expect(run(blockWith('cp '))).toEqual({ code: 0, stdout: '' });
+  });
+
+  function fix(): void {
+    const [before, after] = blockWith('attempts')
+      .split('\n')
+      .map((line) => line.slice(1));
+    a.here.write('server.js', a.here.read('server.js').replace(before!, after!));
+  }
+
+  test('is shown as it is, and passes without faults', () => {
+    expect(a.here.read('system.yaml')).toBe(blockWith('client: true'));
+    expect(a.here.read('client.mjs')).toBe(blockWith('linearizable()'));
+    expect(a.here.read('store.test.js')).toBe(blockWith('test.simulate'));
+    const { command, output } = transcriptsOf(blockWith('$ npx ringsim run'))[0]!;
+    const { code, stdout } = run(command);
+    expect([code, missingExcerpts(output, stdout)]).toEqual([0, []]);
+  });
+
+  test('fails the search by a delay at the line that the guide names, and passes with the fix', () => {
+    const [line] = /server\.js:\d+/.exec(readDocument('docs/guides/existing-code.md'))!;
+    const failed = run(blockWith('ringsim search'));
+    expect(failed.code).toBe(1);
+    expect(failed.stdout).toMatch(new RegExp(`linearizable.*${line}.*View: `, 's'));
+    const saved = a.here.read(/shrunk\/\S+yaml/.exec(failed.stdout)![0]);
+    expect(saved).toMatch(new RegExp(`with: delay.*line: ${line}`, 's'));
+    fix();
+    expect(run(blockWith('ringsim search')).code).toBe(0);
+  }, 180_000);
+
+  test('fails the simulated test, and passes it with the fix', () => {
+    expect(run(blockWith('jest store')).stdout).toMatch(/store\.test\.js:21.*^Tests: +1 failed/ms);
+    fix();
+    expect(run(blockWith('jest store')).stdout).toMatch(/^Tests: +1 passed/m);
+  }, 180_000);
+});
+
+test("the adapter's Jest test finds the bank's bug, and passes with the fix", () => {
   cpSync(BANK, a.here.path, { recursive: true });
-  expect(adapter!.trim()).toBe(a.here.read('adapter.js').trim());
-  mkdirSync(a.here.at('node_modules'));
-  symlinkSync(ROOT, a.here.at('node_modules/ringsim'));
-  a.here.write('bank.test.js', search!);
-  a.here.write('jest.config.json', '{ "transform": {} }');
-  const runJest = () => a.here.shell(`'${ROOT}/node_modules/.bin/jest' 2>&1`).stdout;
+  expect(adapter.trim()).toBe(a.here.read('adapter.js').trim());
+  a.here.write('bank.test.js', search);
+  const runJest = () => run('npx jest bank').stdout;
   expect(runJest()).toMatch(/noCoinIsCreated.*bank\.js:\d+.*View: .*1 failed/s);
   a.here.write(
     'bank.js',
@@ -45,7 +96,7 @@ test.each([
 ])('a property can read the state from %s', async (_, inspect) => {
   cpSync(BANK, a.here.path, { recursive: true });
   const start = `require('./bank'); const fs = require('fs'); ${inspect}`;
-  a.here.write('adapter.js', adapter!.replace(/return \{ inspect.*/, start));
+  a.here.write('adapter.js', adapter.replace(/return \{ inspect.*/, start));
   const { stdout } = await runCli(a.here, 'run', 'late-reply.yaml', '--no-logs');
   expect(stdout).toMatch(/invariants\s+failed\s+as\s+expected/);
 });

@@ -25,9 +25,9 @@ require('node:http').createServer(async (request, response) => {
 }).listen(4000);`;
 
 const blockWith = (text: string) =>
-  codeBlocksOf('docs/guides/existing-code.md').find(({ content }) => content.includes(text))!
+  codeBlocksOf('docs/guides/custom-stores.md').find(({ content }) => content.includes(text))!
     .content;
-const ON_OPERATION = blockWith('onOperation');
+const ON_OPERATION = blockWith('async onOperation');
 
 const ADAPTER = `module.exports = { name: 'black-box', async: true, ownsNode: true,
   operations: ['read', 'put'], tolerates: ['delay', 'partition'],
@@ -36,7 +36,7 @@ const ADAPTER = `module.exports = { name: 'black-box', async: true, ownsNode: tr
     require('./server');
     return { ${ON_OPERATION} };
   } };`;
-const CLIENTS = blockWith('workload').replace('expect: [linearizable]', '');
+const CLIENTS = blockWith('retries: 0').replace('expect: [linearizable]', '');
 
 function load(yaml: string, isCached = false, adapter = ADAPTER) {
   a.here.write('server.js', SERVER);

@@ -1,0 +1,1 @@
+require('./exchange').server().listen(80);
