@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './cli-program';
 
-const text = readFileSync(join(ROOT, 'docs', 'guides', 'custom-protocols.md'), 'utf8');
+const text = readFileSync(join(ROOT, 'docs', 'guides', 'custom-membership.md'), 'utf8');
 const fences = [...text.matchAll(/^```(\w+)\n(.*?)^```$/gms)];
 
 /** The guide's fenced code blocks. */

@@ -29,7 +29,7 @@ never expires, and the user is blocked forever. \`test\` and \`search\` fail unt
 | \`npm test\` | Runs \`limiter.test.ts\`, which finds and explains the bug |
 | \`npm run search\` | Runs \`${SCENARIO}\` with many seeds and random faults |
 
-The guide is \`node_modules/ringsim/docs/guides/applications.md\`, and
+The guide is \`node_modules/ringsim/docs/guides/redis-applications.md\`, and
 \`node_modules/ringsim/examples/apps/rate-limit/fix.mjs\` has the fix.
 `;
 
@@ -38,7 +38,7 @@ const TEMPLATES = {
   membership: pluginTemplate({
     plugin: 'protocol',
     graded: ['singlefailure', 'multifailure', 'msgdropsinglefailure'],
-    guide: 'custom-protocols.md',
+    guide: 'custom-membership.md',
     solution: 'gossip-membership.ts',
   }),
   store: pluginTemplate({
