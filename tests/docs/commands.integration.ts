@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { codeBlocksOf, DOCUMENTS, missingExcerpts, transcriptsOf } from '../support/documents';
 
 /** Pages that other suites in this directory cover, or whose commands need a running cluster. */
-const SKIPPED_PAGES = /README|operations\/|custom-membership|membership/;
+const SKIPPED_PAGES = /README|operations\/|membership/;
 /** Matches the commands that work without a running cluster. */
 const OFFLINE_COMMAND = /^\.\/Application(?! (serve|cluster|owners|kv|load)\b)/;
 

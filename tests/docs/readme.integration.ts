@@ -1,4 +1,4 @@
-import { symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { codeBlocksOf, missingExcerpts, transcriptsOf } from '../support/documents';
@@ -6,15 +6,33 @@ import { runCli, runCliCommand } from '../support/run-cli';
 
 const a = tempDirectoryPerTest();
 
-test("the README shows the real report of the first guide's election", async () => {
+describe('in a project with ringsim installed', () => {
   const blocks = codeBlocksOf('README.md');
-  const guide = codeBlocksOf('docs/guides/write-a-protocol.md');
-  a.here.write('election.js', blocks.find(({ file }) => file === 'election.js')!.content);
-  a.here.write('election.yaml', guide.find(({ file }) => file === 'election.yaml')!.content);
-  const [transcript] = transcriptsOf(blocks.findLast(({ info }) => info === 'console')!.content);
-  const { code, stdout } = await runCliCommand(a.here, transcript!.command);
-  expect([code, missingExcerpts(transcript!.output, stdout)]).toEqual([1, []]);
-}, 180_000);
+
+  beforeEach(() => {
+    mkdirSync(a.here.at('node_modules'));
+    symlinkSync(ROOT, a.here.at('node_modules/ringsim'));
+    for (const { file, content } of blocks) if (file !== undefined) a.here.write(file, content);
+  });
+
+  test('the README shows the real report of its election', async () => {
+    const [write, search] = transcriptsOf(
+      blocks.findLast(({ info }) => info === 'console')!.content,
+    );
+    a.here.shell(write!.command);
+    const command = search!.command.replace('npx ringsim', './Application');
+    const { code, stdout } = await runCliCommand(a.here, command);
+    expect([code, missingExcerpts(search!.output, stdout)]).toEqual([1, []]);
+  }, 180_000);
+
+  test("the README's simulated test finds a repeated ID", () => {
+    a.here.write('jest.config.json', '{ "transform": {} }');
+    const { stdout } = a.here.shell(`'${ROOT}/node_modules/.bin/jest' 2>&1`);
+    expect(stdout).toMatch(/ids\.test\.js:8.*^Tests: +1 failed/ms);
+    const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
+    expect(saved).toMatch(/with: crash.*line: ids\.js:5/s);
+  }, 180_000);
+});
 
 test('the example rate limiter fails by a crash between INCR and EXPIRE', async () => {
   symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));

@@ -23,6 +23,13 @@ test.each(TRANSCRIPTS)(
   },
 );
 
+test('the README, the help and the package have one description', async () => {
+  const { description } = JSON.parse(readDocument('package.json')) as { description: string };
+  const { stdout } = await runCliCommand(a.here, './Application --help');
+  for (const text of [readDocument('README.md'), stdout])
+    expect(text.replaceAll('\n', ' ')).toContain(`ringsim is a${description.slice(1)}`);
+});
+
 test('the index links to every page', () => {
   const index = readDocument('docs/README.md');
   const pages = DOCUMENTS.filter((document) => !document.endsWith('README.md'));

@@ -17,7 +17,7 @@ const INDENT = '  ';
 const GAP = '  ';
 
 const ABOUT =
-  'ringsim simulates a Dynamo-style cluster deterministically, and runs the same node code as a real server.';
+  'ringsim is a deterministic simulator of a cluster: the built-in ring, your protocol or your programs.';
 const USAGE = 'The default command is run. Every command takes --help and --version:';
 const EXAMPLES = ['testcases/create.conf', 'run --help'];
 
