@@ -135,6 +135,8 @@ export class Application {
     extensions?.startClients(this.timeline.clients);
     this.schedule = extensions?.runSchedule();
     extensions?.connectPlugins();
+    for (const { tracer } of sinks as readonly PluginSink[])
+      if (tracer) for (const lan of this.lans) lan.tracer = tracer;
   }
 
   get now(): number {

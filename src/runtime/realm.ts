@@ -57,6 +57,8 @@ export interface Probes {
   /** Returns the current site, which `leave` restores when a user's function returns. */
   readonly enter: () => number;
   readonly leave: (site: number) => void;
+  /** Like `at(caller, value)`, for the operand of the `await` at `site`. */
+  readonly awaiting: <T>(site: number, caller: number, value: T) => T;
   /** Returns the number that a function adds to its sites to record its callers. */
   readonly frameOf: (caller: number) => number;
   /** Notes where an error came from, and returns it. */

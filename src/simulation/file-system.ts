@@ -164,7 +164,11 @@ export class Files {
       if ('names' in entry) {
         entry.names = new Map(entry.durable);
         for (const [childName, child] of entry.names) entries.set(child, childName);
-      } else if (entry.losePower(unsynced, draws)) this.losses.push(`unsynced writes to ${name}`);
+        continue;
+      }
+      const loss = entry.losePower(unsynced, draws);
+      if (loss === 'lost') this.losses.push(`unsynced writes to ${name}`);
+      else if (loss === 'torn') this.losses.push(`a part of a torn write to ${name}`);
     }
   }
 
@@ -266,15 +270,15 @@ export class SimulatedFile {
     return seen;
   }
 
-  /** Returns whether anything was lost. */
-  losePower(unsynced: Unsynced, draws: RandomSource): boolean {
+  /** Returns what happened to the unsynced writes, unless all of them survived. */
+  losePower(unsynced: Unsynced, draws: RandomSource): Unsynced | undefined {
     const { weight } = this;
     const changes = this.takeChanges();
     // Choose a random byte at which the power fails, and persist only the writes before it.
     const kept = unsynced === 'torn' ? draws.below(weight + 1) : 0;
-    if (unsynced === 'torn') this.persistPrefix(changes, kept, draws);
+    const isTorn = unsynced === 'torn' && this.persistPrefix(changes, kept, draws);
     this.visibleSize = this.size;
-    return kept < weight;
+    return isTorn ? 'torn' : kept < weight ? 'lost' : undefined;
   }
 
   rot([from, to]: readonly [number, number], draws: RandomSource): number | undefined {
@@ -285,16 +289,18 @@ export class SimulatedFile {
     return offset;
   }
 
-  private persistPrefix(changes: readonly Change[], weight: number, draws: RandomSource): void {
+  /** Returns whether a write was stored in part. */
+  private persistPrefix(changes: readonly Change[], weight: number, draws: RandomSource): boolean {
     let left = weight;
     for (const change of changes) {
       if (left < weightOf(change)) {
         if (typeof change !== 'number') this.tear(change, left, draws);
-        return;
+        return typeof change !== 'number' && left > 0;
       }
       left -= weightOf(change);
       this.persist(change);
     }
+    return false;
   }
 
   /**

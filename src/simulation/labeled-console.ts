@@ -19,17 +19,26 @@ interface StackHook {
 
 /**
  * Jest's console shows its caller, from a stack trace of its own realm. During the call, that realm
- * maps the frames of compiled plug-ins, and omits those of this bundle.
+ * maps the frames of compiled plug-ins. Of the callers, it keeps only the user's line that printed.
  */
 export function printAsCaller(print: Print, owner: object, values: unknown[]): void {
   const compile = print.constructor as (code: string) => () => StackHook;
   const realm = print instanceof Function ? {} : compile('return Error')();
   const before = realm.prepareStackTrace;
   const format = (Error as StackHook).prepareStackTrace ?? before;
-  const isOther = (frame: NodeJS.CallSite) => frame.getFileName() !== __filename;
+  const select = (frames: NodeJS.CallSite[]) => {
+    const isHere = (frame: NodeJS.CallSite) => frame.getFileName() === __filename;
+    const start = Math.max(0, frames.findIndex(isHere));
+    const caller = frames
+      .slice(start)
+      .filter((frame) => !isHere(frame))
+      .slice(0, 1);
+    const isUsers = (frame: NodeJS.CallSite) =>
+      !frame.isEval() && !frame.getFileName()?.startsWith(__dirname);
+    return [...frames.slice(0, start), ...caller.filter(isUsers)];
+  };
   if (format !== undefined)
-    realm.prepareStackTrace = (error, frames) =>
-      mapStack(String(format(error, frames.filter(isOther))));
+    realm.prepareStackTrace = (error, frames) => mapStack(String(format(error, select(frames))));
   try {
     print.apply(owner, values);
   } finally {

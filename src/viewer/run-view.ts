@@ -1,6 +1,7 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
 import { type Address, isClient, nodeName } from '../host/base/address';
+import { hostNamesOf } from '../scenario/model/scenario';
 import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
 import { findInFlight, indexAfter } from './data/event-columns';
@@ -130,6 +131,8 @@ export class RunView implements PlayerListener {
     this.diagramZoom = new TimeZoom(diagram, durationTicks, lengths, (range) => {
       player.setRange(range);
     });
+    // Without built-in nodes, there is neither a ring nor a membership to show.
+    view.classList.toggle('programs', cluster.nodes === 0);
     this.showChecks();
     if (outcome.conflict !== undefined) {
       showConflict(view, outcome.conflict, (event) => {
@@ -370,7 +373,7 @@ export class RunView implements PlayerListener {
     colorScheme.addEventListener('change', drawAll, { signal });
     mountFilterMenu(
       findPart(this.view, 'hosts') as HTMLDetailsElement,
-      this.outcome.columns.hosts.map((host) => [host, nodeName(host)]),
+      this.outcome.columns.hosts.map((host) => [host, hostNamesOf(this.run.scenario)(host)]),
       (hidden) => {
         this.hiddenHosts = hidden;
         this.draw();

@@ -5,6 +5,7 @@
 import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
+import { withHostNames } from '../analysis/explain/format/host-names';
 import { describeEvent } from '../analysis/explain/format/describe-event';
 import type { Story } from '../analysis/explain/story/types';
 import type { Application } from '../application/application';
@@ -167,7 +168,7 @@ function runOnce(given: ViewerRun): void {
     faults: [
       ...faultBands(run.plan.faults, scenario),
       ...outageBands(lifecycles, scenario),
-      ...(scenario.apps === undefined ? [] : interruptBands(history, scenario.tickMicros)),
+      ...(scenario.apps === undefined ? [] : interruptBands(history, scenario)),
     ].sort((a, b) => a.from - b.from),
     ring: ringOrder(scenario),
     hasPluginState: showsState(scenario.cluster),
@@ -254,10 +255,13 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
   }
   const details = {
     event: index,
-    text: describeEvent(event, plan),
+    text: describeEvent(withHostNames(event, run!.scenario), plan),
     causes: chainSteps(chain, plan).map((step) => ({ event: step.id - 1, text: step.text })),
     effects: effects.map((effect) => {
-      return { event: effect, text: describeEvent(history.at(effect)!, plan) };
+      return {
+        event: effect,
+        text: describeEvent(withHostNames(history.at(effect)!, run!.scenario), plan),
+      };
     }),
   };
   page.postMessage({ details });

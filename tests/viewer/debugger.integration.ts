@@ -45,6 +45,37 @@ describeInBrowser('a failure of user code', () => {
     await tab.page.locator('.steps').waitFor();
   }
 
+  test('of programs shows the calls of a step as text, and no ring', async () => {
+    a.here.write(
+      'server.js',
+      `require('http').createServer((request, response) => request.on('data', (body) => {
+  console.log('storing');
+  require('fs').writeFileSync('value', body);
+  response.end('stored');
+})).listen(80);`,
+    );
+    a.here.write(
+      'client.js',
+      `fetch('http://store', { method: 'PUT', body: ${JSON.stringify(HOSTILE)} }).then(() => process.exit(1));`,
+    );
+    a.here.write(
+      'x.yaml',
+      'apps: [{ name: store, run: server.js }, { run: client.js, client: true }]',
+    );
+    await open('view');
+    await tab.page.locator('.row', { hasText: 'wrote value' }).dispatchEvent('click');
+    const titles = ['Received', 'Sent to client', 'Files changed', 'Call stacks', 'Console so far'];
+    expect(await texts('.step-details h3')).toEqual(titles);
+    const [request, response, files, stacks, output] = await texts('.step-details pre');
+    expect(request).toMatch(/^PUT \/ HTTP\/1.1\nhost: store/);
+    expect(response).toMatch(/^HTTP\/1.1 200 OK.*stored$/s);
+    expect(files).toContain(`write value\n${HOSTILE}`);
+    expect(stacks).toContain('at server.js:3');
+    expect(output).toBe('storing');
+    expect(await tab.page.locator('img').count()).toBe(0);
+    expect(await tab.page.locator('.ring').isVisible()).toBe(false);
+  });
+
   test('has its steps, state and source on the first screen, and the same steps in an SVG', async () => {
     const { page } = tab;
     a.here.write('election.js', ELECTION.content);

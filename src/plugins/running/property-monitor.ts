@@ -1,6 +1,7 @@
 /** Evaluates a plug-in's properties and assumptions. All nodes of a run share one monitor. */
 
 import { type Address, nodeName, type NodeName } from '../../host/base/address';
+import type { Tracer } from '../../runtime/machine/system-calls';
 import type { EventSink } from '../../host/base/events';
 import type { Host } from '../../host/host';
 import type { ViewStore } from '../../membership/core/membership-protocol';
@@ -20,6 +21,8 @@ export function nodeFault(kind: NodeFault['kind'], address: Address): NodeFault 
 /** A subscriber that also needs the plug-ins of a live run. It gets them before any node starts. */
 export interface PluginSink extends EventSink {
   watch?(monitor: PropertyMonitor): void;
+  /** Gets the system calls of plug-ins and apps. */
+  readonly tracer?: Tracer;
 }
 
 /** A map would have to hash a new string after every handler. */

@@ -332,7 +332,12 @@ class Rewriter implements Editor {
         // The caller continues while this function waits, so it gets its site back.
         const caller = this.functions.length === 0 ? site : '$caller';
         this.insert(node.start, `$at($frame + ${site}, `);
-        return this.wrap(node.start + 'await'.length, node.end, ` $at(${caller}, `, '))');
+        return this.wrap(
+          node.start + 'await'.length,
+          node.end,
+          ` $sim.awaiting($frame + ${site}, ${caller}, `,
+          '))',
+        );
       }
       case 'ForOfStatement':
       case 'ForInStatement':

@@ -30,12 +30,14 @@ export class Calls {
     perform: (fault?: CallFault) => T,
     reset?: () => void,
   ): T {
-    const { observer, options } = this.lan;
-    if (observer === undefined && options.faults?.isArmed !== true) return perform();
+    const { observer, tracer, options } = this.lan;
+    if ((observer ?? tracer) === undefined && options.faults?.isArmed !== true) return perform();
     const { self: host, boot } = this.hardware;
     const call = { host, boot, name, site: this.caller.site(), ...describe() };
+    const onResult = tracer?.onCall(call);
     const result = perform(this.inject(options.faults?.atCall(call, 'call'), reset));
     observer?.(call, result);
+    onResult?.(result);
     this.inject(options.faults?.atCall(call, 'return'), reset);
     return result;
   }

@@ -6,7 +6,14 @@ import { byteStringOf, bytesOf } from '../../node/redis/protocol/byte-string';
 import { ipOf } from './addresses';
 import type { CallDetails, Calls } from './calls';
 import type { CallFault, Defer, Lan } from './lan';
-import type { Accept, HostSocket, SocketEvents, SystemCall, WriteLabel } from './system-calls';
+import type {
+  Accept,
+  HostSocket,
+  SocketChange,
+  SocketEvents,
+  SystemCall,
+  WriteLabel,
+} from './system-calls';
 
 const SEGMENT_BYTES_MAX = 0xffff;
 const LABEL_LENGTH_MAX = 200;
@@ -142,7 +149,11 @@ export class Connection implements HostSocket {
 
   /** Unlike a crash, an exit ends the stream in order if all input has been read. */
   closeAtExit(): void {
-    if (!this.isFull) this.close();
+    // The process has not chosen to give up on its requests, so a report must not say so.
+    if (!this.isFull) {
+      this.events = undefined;
+      this.close();
+    }
     this.flush();
   }
 
@@ -172,6 +183,7 @@ export class Connection implements HostSocket {
   }
 
   close(): void {
+    this.trace('closed');
     this.events = undefined;
     this.setKeepAlive(undefined);
     if (this.inbox === '') this.end();
@@ -286,6 +298,7 @@ export class Connection implements HostSocket {
 
   /** A socket learns of a failure when it next reads or writes. */
   private fail(code: Failure): void {
+    this.trace(code);
     if (!this.isEstablished) this.events?.failed(code);
     else if (this.isFull) this.events?.failed(code, 'write');
     else this.last ??= code;
@@ -299,6 +312,7 @@ export class Connection implements HostSocket {
     const { events, inbox, last } = this;
     if (events === undefined || this.isPaused) return;
     if (inbox === '') {
+      if (last === 'end') this.trace('ended');
       if (last === 'end') events.ended();
       else if (last !== undefined && last !== 'reported') events.failed(last);
       this.last &&= 'reported';
@@ -341,6 +355,11 @@ export class Connection implements HostSocket {
     const target = this.isServer ? name : `${name}:${this.remotePort}`;
     return { target, connection: this.id, site: this.site };
   };
+
+  private trace(change: SocketChange): void {
+    if (this.events === undefined || this.isReset) return;
+    this.owner.lan.tracer?.onSocket(change, { site: undefined, ...this.describe() });
+  }
 
   private send(content: Content, defer?: Defer): void {
     this.owner.transmit(this.peer, this.segmentOf(content), defer);

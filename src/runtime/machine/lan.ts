@@ -2,7 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import { rejectionOf, type Segment } from '../../host/base/segment';
-import type { SystemCall } from './system-calls';
+import type { SystemCall, Tracer } from './system-calls';
 import { formatSite } from '../process-types';
 
 /** Keeps a segment in the network, and later calls `deliver` outside any process. */
@@ -71,6 +71,7 @@ export class Lan {
   readonly stacks = new Map<Address, Stack>();
   /** Sees each system call once it has taken effect. */
   observer: ((call: SystemCall, result: unknown) => void) | undefined;
+  tracer: Tracer | undefined;
   /** Whether any machine has reached another, and why attempts to connect have failed. */
   hasConnected = false;
   readonly refusals = new Set<string>();

@@ -36,8 +36,8 @@ export class Machine implements SystemCalls {
   private skippedWaits = 0;
 
   constructor(
-    private readonly hardware: Hardware,
-    private readonly lan: Lan,
+    protected readonly hardware: Hardware,
+    protected readonly lan: Lan,
   ) {
     const ports = new EphemeralPorts(lan.options.seed, hardware);
     this.calls = new Calls(hardware, lan, () => {
@@ -99,6 +99,7 @@ export class Machine implements SystemCalls {
     const [file, second] = args as unknown as [string | number, unknown];
     const describe = () => ({
       target: name === 'rename' ? (second as string) : files.pathOf(file),
+      args,
       ...(name === 'write' && { data: second as Uint8Array }),
     });
     return this.calls.make(name, describe, (fault) => {

@@ -42,6 +42,8 @@ export interface Caller {
   whenIdle(job: () => void): void;
   /** Stops the run. */
   unsupported(message: string): never;
+  /** Reports each line that an app runs. `isWaiting` is given for an `await` that has to wait. */
+  followLines(onLine: (site: SourceSite, isWaiting?: () => boolean) => void): void;
 }
 
 export const CALL_NAMES = [
@@ -68,6 +70,20 @@ export interface SystemCall {
   readonly isRequest?: boolean;
   /** Tells requests with one label apart: a short form of the body. */
   readonly summary?: string | undefined;
+  /** The arguments of a file call. */
+  readonly args?: readonly unknown[];
+}
+
+/** The process has closed a connection, or has learned of its end or its failure. */
+export type SocketChange = 'closed' | 'ended' | Parameters<SocketEvents['failed']>[0];
+
+/** Follows the processes of a network while a run is replayed for a report. */
+export interface Tracer {
+  /** @param losses what the last power failure discarded */
+  onAppBoot(caller: Caller, losses: readonly string[]): void;
+  /** The returned function gets the result, unless the process crashes before the call. */
+  onCall(call: SystemCall): (result: unknown) => void;
+  onSocket(change: SocketChange, socket: Pick<SystemCall, 'target' | 'site' | 'connection'>): void;
 }
 
 export interface CommandOrigin {

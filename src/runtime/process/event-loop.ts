@@ -1,5 +1,6 @@
 /** Runs the turns of the process, and decides when it ends. */
 
+import type { AssertionError } from 'node:assert';
 import { EventEmitter } from 'events';
 import { captureAdvice } from './advice';
 import {
@@ -224,6 +225,16 @@ function runJobs(): void {
   }
 }
 
+/** An assertion with a message of its own does not say what it compared. */
+function describeError(error: Error & Partial<AssertionError>): string {
+  const { name, message, generatedMessage, operator = '', expected, actual } = error;
+  const isEquality =
+    generatedMessage === false && /^(strict|deep|deepStrict)Equal$|^==$/.test(operator);
+  const values =
+    isEquality && expected !== true ? format(' (expected %O, received %O)', expected, actual) : '';
+  return `${name}: ${message}${values}`;
+}
+
 function handleUncaught(error: unknown, site: number, origin = 'uncaughtException'): void {
   stopIfFailedProbe(error);
   try {
@@ -233,7 +244,7 @@ function handleUncaught(error: unknown, site: number, origin = 'uncaughtExceptio
     [error, site] = [second, originOf(second, execution.site)];
   }
   if (execution.stop === undefined && isDiskFailure(error)) crashIfInjected();
-  const message = error instanceof Error ? `${error.name}: ${error.message}` : format('%O', error);
+  const message = error instanceof Error ? describeError(error) : format('%O', error);
   try {
     if (!isExiting) emitExit(1);
   } catch {

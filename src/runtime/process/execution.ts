@@ -21,8 +21,11 @@ export const execution = {
   /** The number of jobs that have run in this turn. */
   jobs: 0,
   stop: undefined as Stop | undefined,
-  /** Called before the user's code leaves `site`. Only the replay for a report sets it. */
-  onLine: undefined as (() => void) | undefined,
+  /**
+   * Called before the user's code leaves `site`, with the next line unless a function returns, and
+   * with what that line awaits. Only the replay for a report sets it.
+   */
+  onLine: undefined as ((next?: number, awaited?: unknown) => void) | undefined,
 };
 
 /** Unwinds the stack of a stopped process. A `catch` gains nothing, because every step rethrows it. */

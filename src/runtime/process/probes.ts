@@ -25,8 +25,15 @@ import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsuppor
 
 export const probes: Probes = {
   at(site, value) {
-    execution.onLine?.();
+    execution.onLine?.(site);
     execution.site = site;
+    latest.package = '';
+    spend(1);
+    return value;
+  },
+  awaiting(site, caller, value) {
+    execution.onLine?.(site, value);
+    execution.site = caller;
     latest.package = '';
     spend(1);
     return value;

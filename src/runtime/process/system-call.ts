@@ -2,7 +2,9 @@
 
 import type { Caller, SystemCalls } from '../machine/system-calls';
 import { host } from './current-realm';
-import { callHost, siteWithCallers, unsupported } from './execution';
+import type { SourceSite } from '../process-types';
+import { callHost, execution, siteWithCallers, unsupported } from './execution';
+import { isPending } from './language/promise';
 import { lastJobs } from './jobs';
 import { timerFunctions } from './timers';
 
@@ -24,6 +26,14 @@ export function callerOf(turn: (callback: () => void) => void): Caller {
     },
     soon: (job) => void timerFunctions.setImmediate(callHost.bind(undefined, job)),
     whenIdle: (job) => void lastJobs.add(job),
+    followLines(onLine) {
+      const sites = new Map<number, SourceSite>();
+      execution.onLine = (next, awaited) => {
+        if (next === undefined) return;
+        if (!sites.has(next)) sites.set(next, siteWithCallers(next)!);
+        onLine(sites.get(next)!, isPending(awaited) ? () => isPending(awaited) : undefined);
+      };
+    },
   };
 }
 

@@ -1,5 +1,6 @@
 /** Converts the faults injected during a run into labeled time intervals for the timeline. */
 
+import { withHostNames } from '../../analysis/explain/format/host-names';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
 import { describeFault } from '../../analysis/explain/format/describe-fault';
 import { joinWithAnd } from '../../analysis/explain/format/join-with-and';
@@ -62,9 +63,9 @@ export function outageBands(lifecycles: Lifecycles, { durationTicks }: Scenario)
 }
 
 /** Returns the faults that hit the calls of apps. The plan has only the times at which they were armed. */
-export function interruptBands(history: History, tickMicros?: number): FaultBand[] {
+export function interruptBands(history: History, scenario: Scenario): FaultBand[] {
   return history.where({ kind: 'appInterrupted' }).map((event) => ({
-    text: describeEvent(event, { faults: [], tickMicros }),
+    text: describeEvent(withHostNames(event, scenario), { ...scenario, faults: [] }),
     from: event.time,
     to: event.time + (event.fault === 'pause' ? event.ticks : 0),
   }));

@@ -2,8 +2,7 @@
 
 import { minIndex } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
-import { nodeName } from '../../host/base/address';
-import type { Scenario } from '../../scenario/model/scenario';
+import { appMachines, hostNamesOf, type Scenario } from '../../scenario/model/scenario';
 import { formatTime } from '../../common/time-format';
 import { type EventColumns, indexAfter, findInFlight } from '../data/event-columns';
 import { formatAxisTime } from '../ui/format';
@@ -27,7 +26,8 @@ export interface DiagramFilter {
 export const HOSTS_MAX = 40;
 /** Maximum number of events drawn. If the time range contains more, the diagram shortens it. */
 export const EVENTS_MAX = 6000;
-const LABEL_WIDTH = 34;
+/** The width of a short name, and what each further character adds. */
+const LABEL = { width: 34, characters: 3, perCharacter: 7 };
 const AXIS_HEIGHT = 24;
 const HEIGHT = 320;
 /** Maximum distance in pixels between a click and the event that it selects. */
@@ -67,6 +67,8 @@ const STOP_KINDS = ['crashed', 'stopped', 'diskFailed', 'storageNewer', 'clientC
 const START_KINDS = ['started', 'clientStarted'];
 
 export class Diagram {
+  private readonly nameOf: (host: number) => string;
+  private readonly labelWidth: number;
   private hitTargets: HitTarget[] = [];
   private labels: ArrowLabel[] = [];
   /** The times at which each host started and stopped, by address. */
@@ -77,6 +79,12 @@ export class Diagram {
     private readonly columns: EventColumns,
     private readonly scenario: Scenario,
   ) {
+    this.nameOf = hostNamesOf(scenario);
+    const longest = Math.max(
+      LABEL.characters,
+      ...appMachines(scenario).map(({ name }) => name.length),
+    );
+    this.labelWidth = LABEL.width + (longest - LABEL.characters) * LABEL.perCharacter;
     const { kinds, kind, node, at } = columns;
     const changes = kinds.map((name) => {
       return START_KINDS.includes(name) ? true : STOP_KINDS.includes(name) ? false : undefined;
@@ -102,7 +110,7 @@ export class Diagram {
     const row = Math.max(20, Math.min(48, (HEIGHT - AXIS_HEIGHT) / Math.max(1, rows.length)));
     const pen = prepareCanvas(this.canvas, AXIS_HEIGHT + rows.length * row);
     const lines = new Map(rows.map((host, i) => [host, AXIS_HEIGHT + (i + 0.5) * row]));
-    const x = scaleLinear([window.from, window.to], [LABEL_WIDTH, pen.width]);
+    const x = scaleLinear([window.from, window.to], [this.labelWidth, pen.width]);
     this.hitTargets = [];
     this.labels = [];
     this.describe(window);
@@ -111,7 +119,7 @@ export class Diagram {
     const { context } = pen;
     context.save();
     context.beginPath();
-    context.rect(LABEL_WIDTH, 0, pen.width - LABEL_WIDTH, pen.height);
+    context.rect(this.labelWidth, 0, pen.width - this.labelWidth, pen.height);
     context.clip();
     const isHighlighted = highlightPredicate(highlight);
     const all = findInFlight(this.columns, window.first);
@@ -178,7 +186,7 @@ export class Diagram {
     context.textAlign = 'center';
     context.beginPath();
     for (const tick of axisTicks(x, 120)) {
-      if (x(tick) < LABEL_WIDTH + 24 || x(tick) > width - 24) continue;
+      if (x(tick) < this.labelWidth + 24 || x(tick) > width - 24) continue;
       context.fillText(formatAxisTime(tick, this.scenario.tickMicros), x(tick), 8);
       context.moveTo(x(tick), AXIS_HEIGHT - 6);
       context.lineTo(x(tick), height);
@@ -198,7 +206,7 @@ export class Diagram {
   ): void {
     for (const [host, y] of lines) {
       context.fillStyle = color('ink');
-      context.fillText(nodeName(host), 0, y);
+      context.fillText(this.nameOf(host), 0, y);
       context.strokeStyle = color('muted');
       const uptime = this.uptimes.get(host) ?? [];
       context.beginPath();

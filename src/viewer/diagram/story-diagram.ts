@@ -86,12 +86,14 @@ export function drawSequence(
 ) {
   const ends = steps.flatMap(({ arrow }) => (arrow ? [arrow.from, arrow.to] : []));
   const nodes = [...new Set([...steps.flatMap((step) => step.nodes), ...ends])].sort(
-    (a, b) => a.charCodeAt(0) - b.charCodeAt(0) || Number(a.slice(1)) - Number(b.slice(1)),
+    (a, b) => a.charCodeAt(0) - b.charCodeAt(0) || a.length - b.length || (a < b ? -1 : 1),
   );
   const width = ends.length > 0 ? LANES.widthForArrows : LANES.widthMax;
   const gap = Math.min(LANES.gapMax, width / (nodes.length - 1 || 1));
-  const xOf = (node: string) => LANES.left + nodes.indexOf(node) * gap;
-  const left = xOf(nodes.at(-1)!) + 3 * RADIUS;
+  const radiusOf = (node = '') => Math.max(RADIUS, (node.length * CHARACTER) / 2 + 4);
+  const xOf = (node: string) =>
+    LANES.left + radiusOf(nodes[0]) - RADIUS + nodes.indexOf(node) * gap;
+  const left = xOf(nodes.at(-1)!) + radiusOf(nodes.at(-1)) + 2 * RADIUS;
   const sources = steps.map(({ source }) =>
     escapeControlCharacters(formatSource(source)).slice(-SOURCE_MAX),
   );
@@ -155,7 +157,8 @@ export function drawSequence(
   const labels = steps.flatMap((step, i) =>
     step.nodes.map((node) => {
       const [x, y] = [xOf(node), middles[i]!];
-      const box = { x: x - RADIUS, y: y - LINE / 2, width: 2 * RADIUS, height: LINE, rx: 8 };
+      const half = radiusOf(node);
+      const box = { x: x - half, y: y - LINE / 2, width: 2 * half, height: LINE, rx: 8 };
       return element('g', { class: 'node' }, element('rect', box), element('text', { x, y }, node));
     }),
   );

@@ -1,4 +1,4 @@
-/** Steps through a failure of user code, with the state of the nodes and the source at each step. */
+/** Steps through a failure of user code, with the state, the system calls and the source of each step. */
 
 import type { Source } from '../../analysis/explain/story/types';
 import type { Shape } from '../diagram/story-diagram';
@@ -36,7 +36,8 @@ export class Debugger {
     private readonly onSelect: (event: number) => void,
   ) {
     this.steps.append(svgOf(picture));
-    if (states.length > 0) this.source.before(this.state);
+    const hasDetails = story.steps.some(({ details = [] }) => details.length > 0);
+    if (states.length > 0 || hasDetails) this.source.before(this.state);
     this.state.ariaLive = 'polite';
     this.rows = [...this.steps.querySelectorAll('.row')];
     for (const [i, row] of this.rows.entries()) {
@@ -65,14 +66,24 @@ export class Debugger {
     this.selected = index;
     const state = this.states[index];
     const table = state ? drawStoreStates(`State after step ${index + 1}`, state, step) : [];
-    const hint = element('p', 'muted', 'To see the state of the nodes, define inspect().');
-    this.state.replaceChildren(...(table.length > 0 ? table : [hint]));
+    const parts = (step.details ?? []).flatMap(({ title, text }) => [
+      element('h3', '', title),
+      element('pre', '', text),
+    ]);
+    const shown = [
+      ...table,
+      ...(parts.length > 0 ? [element('div', 'step-details', ...parts)] : []),
+    ];
+    const hint = state
+      ? 'To see the state of the nodes, define inspect().'
+      : 'This step made no system call.';
+    this.state.replaceChildren(...(shown.length > 0 ? shown : [element('p', 'muted', hint)]));
     // A fault has no line, but the code around it should stay in view.
     const near =
       steps.findLast(({ source }, i) => source && i < index)?.source ?? this.story.source;
     this.showSource(step.source ?? (near && { ...near, line: 0 }));
     reveal(this.rows[index]!.firstElementChild, this.steps);
-    reveal(this.state.querySelector('.changed'), this.state.lastElementChild!);
+    reveal(this.state.querySelector('.changed'), this.state.querySelector('.store-states')!);
   }
 
   showSource(site: Source | undefined): void {

@@ -64,6 +64,7 @@ export function showFailure(
     const links = where ? [' ', link(nameOfSite(where), showWhere)] : [];
     const words = [
       element('h2', 'fail', keepUnits(story.headline), ...links),
+      ...(story.evidence?.length ? [element('pre', '', story.evidence.join('\n'))] : []),
       ...story.notes.map((line) => element('p', '', line)),
       ...alsoFailed,
     ];

@@ -68,7 +68,7 @@ export class Timeline {
       ...storeEventLanes(columns),
       ...(OUTCOMES.some((name) => sum(counts[name]) > 0) ? [operationsLane(counts)] : []),
       ...(hasLatencies ? [latencyLane(this.latencies, tickMicros)] : []),
-      membersLane(counts),
+      ...(this.run.scenario.cluster.nodes === 0 ? [] : [membersLane(counts)]),
     ];
     this.drawLanes(lanes);
     const names = lanes.flatMap((lane) => lane.names.map(([text]) => text));

@@ -1,5 +1,6 @@
 /** Runs a scenario in a web worker and routes the worker's messages to the view. */
 
+import { describePrograms } from '../../analysis/summary/run-summary';
 import { formatDuration } from '../../common/time-format';
 import { byId, element, findPart } from '../ui/dom';
 import { formatNumber } from '../ui/format';
@@ -47,8 +48,9 @@ export async function simulate(
   findPart(view, 'title').textContent = scenario.name;
   const origin = run.recorded === undefined ? `seed ${seed}` : 'recorded';
   const name = given === undefined ? '' : `${given}: `;
-  findPart(view, 'facts').textContent =
-    `${name}${origin}, ${formatNumber(scenario.cluster.nodes)} nodes, ${length}`;
+  const { nodes } = scenario.cluster;
+  const size = nodes === 0 ? describePrograms(scenario) : `${formatNumber(nodes)} nodes, ${length}`;
+  findPart(view, 'facts').textContent = `${name}${origin}, ${size}`;
   findPart(view, 'verdict').textContent = 'Running…';
   const url = await simulatorUrl;
   if (signal.aborted) return;

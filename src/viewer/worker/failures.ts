@@ -98,7 +98,7 @@ export function replayPasses<T>(
       for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
     };
     const all = { kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))], on };
-    if (sinks.some((sink) => 'afterHandler' in sink)) states?.rerun(pass.value);
+    if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink)) states?.rerun(pass.value);
     else
       for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
         history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
@@ -156,8 +156,10 @@ export function explainFailure(
 
 /** @param why for apps, the faults that came before the failure */
 function formatForPage(story: Story, why: string, { scenario }: RunRecord): ViewerStory {
-  const { reads, stuck, programs } = story;
-  const notes = programs ? [`${why} ${programs}.`] : reads.map((read) => formatRead(read));
+  const { reads, stuck, programs, notes: more = [] } = story;
+  const notes = programs
+    ? [`${why} ${programs}.`.trimStart(), ...more]
+    : reads.map((read) => formatRead(read));
   return { ...story, notes, stuckLines: stuck ? formatStuck(stuck, scenario) : [] };
 }
 

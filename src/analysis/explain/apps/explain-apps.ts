@@ -2,13 +2,17 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { nodeName } from '../../../host/base/address';
-import { appMachines, type Scenario } from '../../../scenario/model/scenario';
+import { appMachines, hasPrograms, type Scenario } from '../../../scenario/model/scenario';
 import { describeEvent, formatHeadline } from '../format/describe-event';
+import { withHostNames } from '../format/host-names';
 import { type TimedPlan, timeOf } from '../times';
 import type { Passes } from '../passes';
-import { withSource } from '../story/format-source';
+import { firstLineOf } from '../story/describe-calls';
+import { formatSource, withSource } from '../story/format-source';
+import { parseSource, SystemTrace } from '../story/system-trace';
 import type { StoryStep } from '../story/types';
 import { type Explanation, headline } from '../types';
+import { tellPrograms } from './program-story';
 import { relevanceTo } from './relevance';
 import { isFailure, selectSteps, describeSteps } from './story';
 import { StoryRecorder } from './story-recorder';
@@ -23,7 +27,9 @@ export function* explainAppEvent(
   isEvidence = false,
 ): Passes<Explanation> {
   const recorder = new StoryRecorder(id, (event) => !isEvidence || isFailure(event));
-  const run = yield { sinks: [recorder], isEnough: () => recorder.isOver };
+  const trace = new SystemTrace(() => recorder.isOver);
+  const sinks = hasPrograms(scenario) ? [recorder, trace] : [recorder];
+  const run = yield { sinks, isEnough: () => recorder.isOver };
   const subject = recorder.subject!;
   const plan = { faults: run.plan.faults, tickMicros: scenario.tickMicros, omitsIds: run.omitsIds };
   const recorded = recorder.steps();
@@ -41,25 +47,48 @@ export function* explainAppEvent(
     node: rename(step.node),
     input: changes.includes(step.event) ? rename(step.input) : step.input,
   });
-  const steps = selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded)).map(named);
+  const end = recorder.isOver ? subject.time : (run.counts.ticks ?? scenario.durationTicks);
+  const traced = new Set(
+    recorded.flatMap(({ event }) => (isTraced(event) && event.id !== id ? event.id : [])),
+  );
+  const others = all.filter(({ event }) => !traced.has(event)).map(named);
+  const { steps, notes } =
+    sinks.includes(trace) && [...trace.turns.values()].some(({ lines }) => lines.size > 0)
+      ? tellPrograms(scenario, trace, others, subject, end)
+      : { steps: selectSteps(all, [id, ...conflict], relevanceTo(subject, recorded)).map(named) };
   const files = new Map(machines.map(({ name, app }) => [name, fileName(app.run)]));
-  const shown = { ...subject, node: rename(subject.node!) } as SimulationEvent;
+  const shown = withHostNames(subject, scenario);
   const programs = [...files]
     .flatMap(([name, file]) =>
       steps.some(({ node }) => node === name) ? `${name} runs ${file}` : [],
     )
     .join(', ');
-  const located = (locate: (source: string) => string) =>
-    'source' in shown ? { ...shown, source: locate(shown.source) } : shown;
+  // One handler often logs every error and exits, so the logged error says where the failure began.
+  const logged = recorded
+    .map(({ event }) => event)
+    .findLast(
+      (event) =>
+        event.kind === 'appLogged' &&
+        event.stream === 'stderr' &&
+        event.node === subject.node &&
+        event.time === subject.time,
+    );
+  const error =
+    shown.kind === 'appExited' && shown.error === '' && logged?.kind === 'appLogged'
+      ? logged
+      : undefined;
+  const source = parseSource((error ?? ('source' in shown ? shown : undefined))?.source);
+  const [title = '', ...evidence] = describeEvent(
+    { ...shown, source: '' } as SimulationEvent,
+    plan,
+  ).split('\n');
+  const what = title + (error ? ` after it logged ${firstLineOf(error.text)}` : '');
   const stuck = recorder.isOver ? undefined : describeStuck(shown, files.get(shown.node!)!, plan);
   const story = {
-    headline:
-      stuck ??
-      describeEvent(
-        located(() => ''),
-        plan,
-      ),
-    source: all.find(({ event }) => event === id)?.source,
+    headline: stuck ?? what,
+    source,
+    evidence,
+    ...(notes && { notes }),
     reads: [],
     steps,
     programs,
@@ -68,9 +97,23 @@ export function* explainAppEvent(
     ? 'The oldest calls and faults are omitted.'
     : describeFaults(all.map(named), id, plan);
   return [
-    headline(stuck ? `${stuck}.` : formatHeadline(located(fileName), plan), faults),
+    headline(
+      stuck
+        ? `${stuck}.`
+        : formatHeadline(
+            'source' in shown ? { ...shown, source: formatSource(source) } : shown,
+            plan,
+          ),
+      faults,
+    ),
     { role: 'steps', code: 'apps', story },
   ];
+}
+
+/** Whether the steps of system calls already show an event. */
+function isTraced(event: SimulationEvent): boolean {
+  const isAtCall = event.kind === 'appInterrupted' && event.call === 0;
+  return isAtCall || event.kind === 'appLogged' || event.kind === 'clientStarted';
 }
 
 function describeStuck({ node, time }: SimulationEvent, file: string, plan: TimedPlan): string {

@@ -91,6 +91,7 @@ export class StoryRecorder implements EventSink {
       case 'appStarted':
       case 'appListening':
       case 'appAnswered':
+      case 'appFaults':
       case 'appConnected':
         return false;
       case 'appDisconnected':

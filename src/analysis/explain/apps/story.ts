@@ -7,7 +7,8 @@ import { describeAction } from '../format/describe-event';
 import { describeFault } from '../format/describe-fault';
 import type { TimedPlan } from '../times';
 import { faultTimeline } from '../../state/fault-timeline';
-import type { Source, StoryStep } from '../story/types';
+import { parseSource } from '../story/system-trace';
+import type { StoryStep } from '../story/types';
 import { describeAppEvent, formatCall, isAppEvent, shorten } from '../format/describe-app-event';
 import type { Relevance } from './relevance';
 import { type RecordedStep, RECOVERIES } from './story-recorder';
@@ -19,7 +20,7 @@ const FAULTS_MAX = 3;
 const DISTANCE_MAX = 3;
 
 /** An app has no `inspect()`, and the list does not follow its messages. */
-const PLAIN_STEP = {
+export const PLAIN_STEP = {
   circumstances: [],
   changes: [],
   sent: [],
@@ -59,7 +60,7 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): AppStep {
   }
   if (isAppEvent(event)) {
     const fault = event.kind === 'appInterrupted' ? 'fault' : undefined;
-    const input = describeAppEvent(event, plan, call && formatCall(call));
+    const [input = ''] = describeAppEvent(event, plan, call && formatCall(call)).split('\n');
     return { ...step, role: isFailure(event) ? 'failure' : fault, input };
   }
   const change = (input: string, isRecovery: boolean): AppStep =>
@@ -72,14 +73,6 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): AppStep {
   const text = (fault && describeFault(healed ?? fault, plan.tickMicros)) ?? event.text;
   if (healed) return change(`end of ${text}`, true);
   return change(text, !!fault && hasEffect(fault, 'device') && faultTimeline([fault]).length === 0);
-}
-
-/** Events give a line as `file:line`, or as an empty string. */
-function parseSource(text: string): Source | undefined {
-  const colon = text.lastIndexOf(':');
-  return colon < 0
-    ? undefined
-    : { file: text.slice(0, colon), line: Number(text.slice(colon + 1)) };
 }
 
 export function isFailure(event: SimulationEvent): boolean {

@@ -1,7 +1,8 @@
 /** Describes handler calls in the terms of the user's code, without the fields that ringsim adds. */
 
 import type { SimulationEvent } from '../../../history/event';
-import { isSegmentKind } from '../../../host/base/segment';
+import { nodeName } from '../../../host/base/address';
+import { isMessageName, isSegmentKind, SEGMENT_KIND } from '../../../host/base/segment';
 import { formatSite } from '../../../runtime/process-types';
 import { REPLY_SUFFIX } from '../../../plugins/running/async-api';
 import { describeAction, describeResult, quoteValue } from '../format/describe-event';
@@ -11,6 +12,8 @@ import type { Change } from '../format/state-diff';
 import type { Call, CallGraph, Message } from './call-graph';
 import type { ExplainContext } from '../types';
 import { stepOf } from '../../state/fault-steps';
+import { CallDescriber } from './describe-calls';
+import type { Act, SystemTrace } from './system-trace';
 import { actionsOf, circumstancesOf } from './describe-details';
 import { isFault, type Selection } from './select-calls';
 import type { CallRecord } from './call-record';
@@ -26,11 +29,14 @@ export interface StepContext extends ExplainContext {
   readonly graph: CallGraph;
   readonly records: ReadonlyMap<Call | undefined, CallRecord>;
   readonly changesOf: (call: Call) => Change[];
+  readonly system: SystemTrace;
+  readonly actsOf: (call: Call) => Act[];
 }
 
 export function describeSteps(selection: Selection, context: StepContext): StoryStep[] {
   const { distances: selected, essential } = selection;
-  const { graph, records, changesOf } = context;
+  const { graph, records, changesOf, actsOf } = context;
+  const describer = new CallDescriber(context.system, context, nodeName);
   // A handshake continues the step that began it.
   const ownerOf = (call: Call): Call =>
     call.input && HANDSHAKE.test(call.input.type) && changesOf(call).length === 0
@@ -50,7 +56,13 @@ export function describeSteps(selection: Selection, context: StepContext): Story
       .filter(({ from, type }) => from === trigger.node && !HANDSHAKE.test(type));
     // The fields of a built-in message are long, and the step that sent it shows them.
     const describe = context.isBuiltIn && cause >= 0 ? nameOf : contentOf;
-    const remarks = records.get(call)?.remarks ?? [];
+    const acts = parts.flatMap((each) => (each.trigger.node === trigger.node ? actsOf(each) : []));
+    // The step's messages have its sends already.
+    const facts = describer.factsOf(acts).filter(({ text }) => !/^(sent|replied) /.test(text));
+    const source = sourceOf(call, records) ?? context.system.helpers.lineOf(facts[0]?.act.site);
+    const remarks = [...(records.get(call)?.remarks ?? []), ...describer.locate(facts, source)];
+    const read =
+      input && isMessageName(input.type, [SEGMENT_KIND]) ? describer.inputOf(acts) : undefined;
     const actions = parts.flatMap((each) =>
       each.trigger.node === trigger.node ? actionsOf(each, graph, context) : [],
     );
@@ -59,15 +71,18 @@ export function describeSteps(selection: Selection, context: StepContext): Story
       lastEvent: (effects.at(-1) ?? trigger).id,
       time: trigger.time,
       node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
-      input: input ? `${describe(input)} from ${input.from}` : describeTrigger(call, context),
+      input:
+        read ?? (input ? `${describe(input)} from ${input.from}` : describeTrigger(call, context)),
+      briefInput: read,
       circumstances: circumstancesOf(call, shown, context),
       role: isFault(trigger) ? 'fault' : trigger.kind === 'timer' ? 'timer' : undefined,
       cause: cause < 0 ? undefined : cause,
-      source: sourceOf(call, records),
+      source,
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
       effects: [...new Set(effects.flatMap((each) => describeEffect(each, context))), ...remarks],
       actions: [...actions, ...remarks],
+      details: describer.detailsOf(acts, (effects.at(-1) ?? trigger).id),
       isEssential: essential.has(call) || context.scenario.schedule !== undefined,
       distance: selected.get(call)!,
     };

@@ -1,10 +1,12 @@
 /** Names a line of the user's code in a report. */
 
-import { siteOf } from '../../../common/failure-site';
 import type { Source } from './types';
 
 export function formatSource(source: Source | undefined): string {
-  return source === undefined ? '' : siteOf([`${source.file}:${source.line}`]);
+  if (source === undefined) return '';
+  // Many directories have a file with such a name.
+  const [, file] = /([^/\\.]+[/\\]index\.\w+|[^/\\]*)$/.exec(source.file)!;
+  return `${file!}:${source.line}`;
 }
 
 export function withSource(text: string, source: Source | undefined): string {

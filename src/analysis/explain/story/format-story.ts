@@ -14,10 +14,13 @@ import type { Read, Story, StoryStep } from './types';
 
 const ITEMS_MAX = 5;
 const READS_MAX = 3;
+const EVIDENCE_MAX = 8;
 const HEAD_LINES_MAX = 6;
 const INPUT_COLUMN_MAX = 24;
 /** Wider columns would leave no room for the outcome. */
 const INPUT_AND_SOURCE_MAX = 46;
+/** If the columns are wider than this, a long text continues below them. */
+const [WIDE_HEAD, WIDE_INDENT] = [34, 8];
 const INPUT_MAX = 90;
 /** A liveness failure describes fewer nodes if its steps would otherwise get fewer lines. */
 const STEP_LINES = 10;
@@ -28,13 +31,14 @@ const MARKS = { fault: '!', failure: 'X', timer: ' ' };
 
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
-  const { headline, source, reads, steps, stuck } = story;
+  const { headline, source, reads, steps, stuck, evidence = [], notes = [] } = story;
   const values = reads.map((read) => `  ${formatRead(read)}`);
   const title = withSource(headline, source);
   const wrap = (line: string) => abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
-  const head = [title, ...abridge(values, READS_MAX)].flatMap(wrap);
+  const quoted = abridge(evidence.filter(Boolean), EVIDENCE_MAX);
+  const head = [title, ...quoted, ...abridge(values, READS_MAX)].flatMap(wrap);
   const tails = [3, 2, 1].map((nodesMax) => {
-    const end = stuck ? ['', ...formatStuck(stuck, scenario, nodesMax)] : [];
+    const end = stuck ? ['', ...formatStuck(stuck, scenario, nodesMax)] : notes;
     return end.map(escapeControlCharacters).flatMap(wrapLine);
   });
   const tail = tails.find((end) => head.length + STEP_LINES + end.length <= linesMax) ?? tails[2]!;
@@ -43,7 +47,7 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   for (const nearest = byRelevance(story); ; nearest.pop()) {
     const rows = formatSteps(steps, nearest, INPUT_COLUMN_MAX, (step) => ({
       time: hasTimes ? timeOf(step.time, scenario) : '',
-      input: shorten(step.input),
+      input: inputOf(step, nearest.includes(steps[step.cause ?? -1]!)),
       outcome: outcomeOf(step),
     }));
     const lines = [...head, '', ...rows, ...tail];
@@ -53,7 +57,7 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
 
 /** Renders the steps for `explain`: more of them, with all their details and the same numbers. */
 export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
-  const { reads, steps, stuck, programs } = story;
+  const { reads, steps, stuck, programs, notes: more = [] } = story;
   const shown = byRelevance(story).filter((step, i) => i < EXPLAINED_STEPS || step.isEssential);
   const rows = formatSteps(steps, shown, 0, ({ time, role, input, circumstances, ...step }) => ({
     mark: role && MARKS[role],
@@ -70,7 +74,7 @@ export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
     [...(programs ? [`${programs}.`] : []), ...legend].join(' '),
     ...reads.map((read) => formatRead(read, 'The property')),
   ].filter((line) => line !== '');
-  const tail = [...notes, ...(stuck ? ['', ...formatStuck(stuck, ticks)] : [])];
+  const tail = [...notes, ...more, ...(stuck ? ['', ...formatStuck(stuck, ticks)] : [])];
   return [
     ...(rows.length > 0 ? ['Steps, in the order in which they took effect:', ...rows] : []),
     ...tail.map(escapeControlCharacters).flatMap(wrapLine),
@@ -145,7 +149,9 @@ function formatSteps(
     const cells = [right('number'), right('time'), left('node'), isNarrow ? left('input') : ''];
     const head = `${row.mark}${[...cells, left('source')].filter((cell) => cell !== '').join('  ')}  `;
     const text = isNarrow ? row.outcome : row.input + (row.outcome && ` ⇒ ${row.outcome}`);
-    const indent = ' '.repeat(Math.min(head.length + 2, WIDTH / 2));
+    const indent = ' '.repeat(
+      !isNarrow && head.length > WIDE_HEAD ? WIDE_INDENT : Math.min(head.length + 2, WIDTH / 2),
+    );
     const [first, ...rest] = text
       .split(/(?<=[;\u21d2] )/)
       .flatMap((phrase) => (head.length + 2 + phrase.length > WIDTH ? wordsOf(phrase) : phrase));
@@ -167,8 +173,9 @@ function needsTimes(steps: readonly StoryStep[], { schedule }: Scenario): boolea
   return schedule.steps.some((step) => 'waitTicks' in step) || steps.some(isOvertaken);
 }
 
-/** Keeps the end of an input, which names its sender. */
-function shorten(input: string): string {
+/** Keeps the end of an input, which names its sender. A payload has been cut already. */
+function inputOf({ input, briefInput }: StoryStep, isCauseShown: boolean): string {
+  if (briefInput !== undefined) return isCauseShown ? briefInput : input;
   const [sender = ''] = / from \w+$/.exec(input) ?? [];
   return input.length > INPUT_MAX
     ? `${input.slice(0, INPUT_MAX - sender.length)}...${sender}`

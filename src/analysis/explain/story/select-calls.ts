@@ -38,11 +38,17 @@ export interface Selection {
   readonly threads: readonly Thread[];
 }
 
-/** @param hasChanged whether a call changed the state of its node */
+export interface Dependencies {
+  /** Whether a call changed the state of its node. */
+  readonly hasChanged: (call: Call) => boolean;
+  /** The calls that wrote the files which a call read, or that closed its connection. */
+  readonly sourcesOf: (call: Call) => (Call | undefined)[];
+}
+
 export function selectCalls(
   graph: CallGraph,
   { anchors, near, idle, subjects, origin, isShallow, isBuiltIn }: Targets,
-  hasChanged: (call: Call) => boolean,
+  { hasChanged, sourcesOf }: Dependencies,
   { schedule, cluster }: Scenario,
 ): Selection {
   const queue: Call[][] = [];
@@ -92,7 +98,7 @@ export function selectCalls(
       // The other replies to a broadcast complete its quorum, often without a visible change.
       const asker = input?.sender.input?.sender;
       const replies = earlier.filter((each) => asker && each.input?.sender.input?.sender === asker);
-      add([input?.sender], distance + DISTANCE.message);
+      add([input?.sender, ...sourcesOf(call)], distance + DISTANCE.message);
       add(replies, distance + DISTANCE.reply);
       add(settersOf([call]), distance + DISTANCE.timer);
       add([earlier.findLast(hasChanged)], distance + DISTANCE.state);

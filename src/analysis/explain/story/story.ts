@@ -5,7 +5,7 @@ import { EVENT_LEVELS } from '../../../history/history';
 import type { EventView } from '../../../host/base/events';
 import { traitsOfCheck } from '../../../scenario/model/check-traits';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
-import type { Scenario } from '../../../scenario/model/scenario';
+import { hasPrograms, type Scenario } from '../../../scenario/model/scenario';
 import { consoleOutput } from '../../../simulation/leak-guard';
 import { contextOf } from '../explanation';
 import type { Change } from '../format/state-diff';
@@ -19,6 +19,7 @@ import { type Ending, findEnding } from './ending';
 import { isFault, selectCalls, type Selection } from './select-calls';
 import { watchChanges } from './state-changes';
 import { withSources } from './stuck';
+import { SystemTrace } from './system-trace';
 import type { Failure, Story } from './types';
 
 /** A story as a section of an explanation, with the calls from which it was made. */
@@ -35,7 +36,8 @@ export function crashOf({ message, cause: thrown }: Error, event: number): Failu
 }
 
 /** The built-in store has explanations of its own, even if it runs on a custom protocol. */
-export function hasStory({ cluster }: Scenario, check: string): boolean {
+export function hasStory({ cluster, apps = [] }: Scenario, check: string): boolean {
+  if (check === 'appsPass' && hasPrograms({ apps })) return true;
   const reads = traitsOfCheck(check)?.reads ?? 'counts';
   const isOfStore = reads !== 'counts' && reads !== 'views';
   return isOfStore ? cluster.customStore !== undefined : pluginsIn(cluster).length > 0;
@@ -50,8 +52,13 @@ export function* tell(scenario: Scenario, failure: Failure): Passes<Telling> {
   const ending = yield* findEnding(scenario, failure);
   const { headline, source, reads, stuck, last, isBuiltIn } = ending;
   const context = yield* recordCalls(scenario, ending);
-  const { graph, changesOf } = context;
-  const selection = selectCalls(graph, ending, (call) => changesOf(call).length > 0, scenario);
+  const { graph, changesOf, actsOf } = context;
+  const hasChanged = (call: Call) => changesOf(call).length > 0;
+  const sourcesOf = (call: Call) =>
+    context.system
+      .sourcesOf(actsOf(call), call.input?.fields()['connection'], call.trigger.id)
+      .map(({ turn }) => graph.callOf.get(turn.id));
+  const selection = selectCalls(graph, ending, { hasChanged, sourcesOf }, scenario);
 
   const exact = failure.isExact
     ? failure.evidence.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
@@ -101,9 +108,20 @@ function* recordCalls(
     (id, each) => changes.set(id, each.changes),
   );
   const later = { kinds: EVENT_LEVELS.messages, on: onLater };
-  const sinks = [trace, later, ...(isBuiltIn ? [] : watching.sinks)];
+  const system = new SystemTrace((id) => id > last);
+  const sinks = [trace, later, ...(isBuiltIn ? [] : [...watching.sinks, system])];
   const run = yield { sinks, isEnough: () => trace.isComplete };
   const changesOf = ({ trigger, effects }: Call) =>
     [trigger, ...effects].flatMap(({ id }) => changes.get(id) ?? []);
-  return { ...contextOf(scenario, run, trace), omitsIds: true, isBuiltIn, graph, changesOf };
+  const actsOf = ({ trigger, effects }: Call) =>
+    [trigger, ...effects].flatMap(({ id }) => system.turns.get(id)?.acts ?? []);
+  return {
+    ...contextOf(scenario, run, trace),
+    omitsIds: true,
+    isBuiltIn,
+    graph,
+    changesOf,
+    actsOf,
+    system,
+  };
 }

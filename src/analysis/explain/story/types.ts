@@ -29,6 +29,10 @@ export interface Story {
   readonly stuck?: Stuck | undefined;
   /** For apps, the program of each machine: `c1 runs worker.js`. */
   readonly programs?: string;
+  /** The lines of a failed assertion's message after the first. */
+  readonly evidence?: readonly string[];
+  /** Sentences to follow the steps, such as what a program still waits for. */
+  readonly notes?: readonly string[];
 }
 
 /** The path is absolute, or relative to the module of an async plug-in. */
@@ -51,6 +55,8 @@ export interface StoryStep {
   readonly node: string;
   /** Such as `timer`, `vote {term: 2} from n3` or `restart`. */
   readonly input: string;
+  /** The input without its content, for a list that also has the step which sent it. */
+  readonly briefInput?: string | undefined;
   /** How the input came, such as `a duplicate` or `set in step 2`. Only `explain` shows this. */
   readonly circumstances: readonly string[];
   readonly role?: 'fault' | 'failure' | 'timer' | undefined;
@@ -64,12 +70,19 @@ export interface StoryStep {
   readonly effects: readonly string[];
   /** Everything that it did, in order and in full. `explain` shows this for `sent` and `effects`. */
   readonly actions: readonly string[];
+  /** What only the viewer shows, such as a whole request. */
+  readonly details?: readonly Detail[] | undefined;
   /** Whether `explain` shows the step, however long the list is. */
   readonly isEssential: boolean;
   /** For apps, the number of steps just before this one that the list leaves out. */
   readonly omitted?: number;
   /** How indirectly the step led to the failure. A short report omits the most distant steps. */
   readonly distance: number;
+}
+
+export interface Detail {
+  readonly title: string;
+  readonly text: string;
 }
 
 /** Why nothing more happens, as of the end of the run or of the violation. */

@@ -26,11 +26,17 @@ export const unhandledRejections = new Map<object, { reason: unknown; site: numb
 /** Creates a promise without resolving functions, which `then` does not need. */
 const INTERNAL: Executor = () => undefined;
 
+export let isPending: (value: unknown) => boolean;
+
 export class VirtualPromise {
   #state: 'pending' | 'fulfilled' | 'rejected' = 'pending';
   #value: unknown;
   #reactions: Reaction[] | undefined;
   readonly #site = execution.site;
+
+  static {
+    isPending = (value) => isObject(value) && #state in value && value.#state === 'pending';
+  }
 
   constructor(executor: Executor) {
     spend(HEAVY_STEPS);

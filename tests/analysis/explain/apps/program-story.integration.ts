@@ -1,0 +1,102 @@
+import { type AppSpec, cluster, type ProgramOptions } from '../../../../src';
+import { causeOf } from '../../../../src/search/cause';
+import { unwrap } from '../../../support/explained-runs';
+import { client, server } from '../../../support/programs';
+
+/** The handler starts at line 9. */
+const serving = (handler: string, rest = '') =>
+  server(`import * as fs from 'node:fs';
+import { createServer } from 'node:http';
+function save(file, value) {
+  fs.writeFileSync(file, JSON.stringify(value), { flush: true });
+}
+createServer(async (request, response) => {
+  let body = '';
+  for await (const chunk of request) body += chunk;
+  ${handler}
+}).listen(80);
+${rest}`);
+
+function reportOf(apps: AppSpec[], faults: ProgramOptions['faults'] = []): string {
+  const lines = causeOf({ scenario: cluster({ apps, faults }), seed: '1' }, { check: 'appsPass' });
+  expect(lines.length).toBeLessThanOrEqual(30);
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+  return unwrap(lines.map((line) => line.replace(/^ *\d+ +[\d.]+ m?s +/, '| '))).replace(
+    / +/g,
+    ' ',
+  );
+}
+
+test("a report follows the failure's value, names a helper's caller, and folds the polling", () => {
+  const store = serving(
+    `if (body === '') return response.end(JSON.stringify(all));
+  save('all', [...all, body]);
+  save('count', all.push(body));
+  response.end();`,
+    'const all = [];',
+  );
+  const report = reportOf([
+    store,
+    client(`for (let n = 0; n < 30; n++, await sleep(10)) await fetch('http://store', { method: 'PUT', body: 'id' + n, headers: { token: 't' } });
+await call('store', 'id7');
+await eventually(async () => assert.equal((await call('store')).split('"id7"').length - 1, 1, 'copies of id7'));`),
+  ]);
+  expect(report).toMatch(/^client threw .*copies of id7 \(expected 1, received 2\) \(app.mjs:7\)/);
+  expect(report).toMatch(
+    /store app.mjs:10 PUT \/ .*wrote all .*"id7".*wrote count "8" \(app.mjs:11\)/,
+  );
+  expect(report).toMatch(/"id7", without token/);
+  expect(report).toMatch(/GET \/ from client \(\d+ times since .*\(2 with id7\)/);
+  expect(report).toContain('call a helper: app.mjs:4');
+});
+
+test('a torn write is called torn, and an error is placed where it was thrown', () => {
+  const store = serving(
+    `fs.appendFileSync('log', JSON.stringify(body) + '\\n');
+  response.end();`,
+    `try {
+  fs.closeSync(fs.openSync('log', 'a'));
+  fs.fsyncSync(fs.openSync('.', 'r'));
+  for (const line of fs.readFileSync('log', 'utf8').split('\\n')) if (line) JSON.parse(line);
+} catch (error) {
+  console.error(error);
+  process.exit(1);
+}`,
+  );
+  const work = client(`await call('store', 'x'.repeat(999)).catch(() => sleep(3000));`);
+  const interrupt = { with: 'crash', call: 'write', before: 'return', unsynced: 'torn' } as const;
+  const report = reportOf([store, work], [{ at: '0s', interrupt }]);
+  expect(report).toMatch(/^store exited with code 1 after it logged SyntaxError.*\(app.mjs:15\)/);
+  expect(report).toMatch(/app.mjs:9 PUT .*wrote log .* without fsync; lost power after write log/);
+  expect(report).toContain('restart ⇒ lost a part of a torn write to log');
+});
+
+test('a hang is placed at its await, with the request that got no reply', () => {
+  const store = serving(`await new Promise(() => {});\n  response.end();`);
+  const report = reportOf([
+    store,
+    client(`await eventually(() => fetch('http://store/a'), '5s');`),
+  ]);
+  expect(report).toMatch(/store has waited since \S+ ms at app.mjs:9/);
+  expect(report).toMatch(/client never got a reply to GET \/a to store:80 \(app.mjs:5\).*read it/);
+});
+
+test('a background loop that ends is placed at its last line', () => {
+  const store = serving(
+    `response.writeHead(body === 'ping' ? 503 : 200).end();`,
+    `async function relay() {
+  const { ok } = await fetch('http://other', { method: 'PUT', body: 'ping' });
+  if (!ok) {
+    return;
+  }
+  setTimeout(relay, 100);
+}
+if (process.env.RELAYS) setTimeout(relay, 100);`,
+  );
+  const report = reportOf([
+    { ...store, env: { RELAYS: '1' } },
+    { ...store, name: 'other' },
+    client(`await call('store');\nawait sleep(3000);\nassert.fail('idle');`),
+  ]);
+  expect(report).toMatch(/store has only served requests since .* stopped at app.mjs:14\./);
+});
