@@ -56,6 +56,8 @@ export function valuesOf({ acts }: Episode, describer: CallDescriber): Set<strin
   return new Set(
     acts.flatMap((act) => {
       const { name, data, message } = act;
+      // Most words on the console are English, which a failure's message may share by chance.
+      if (name.startsWith('std')) return valuesIn(data).filter((value) => /\d/.test(value));
       if (message === undefined) {
         const old = new Map<string, number>();
         for (const value of name === 'write' ? valuesIn(act.previous?.data ?? '') : [])

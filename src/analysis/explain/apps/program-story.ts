@@ -12,7 +12,14 @@ import { formatSource } from '../story/format-source';
 import { type Act, isSameLine, type SystemTrace } from '../story/system-trace';
 import type { Story, StoryStep } from '../story/types';
 import { timeOf } from '../times';
-import { describeEpisode, type Episode, episodesOf, replySitesOf, valuesOf } from './program-steps';
+import {
+  describeEpisode,
+  type Episode,
+  episodesOf,
+  isReply,
+  replySitesOf,
+  valuesOf,
+} from './program-steps';
 import { type Hang, hangsOf } from './hangs';
 
 const STEPS_MAX = 60;
@@ -246,6 +253,14 @@ function rank(
       );
     }
   }
+  // A common value, such as a key, matters in the first replies to a client after the rare ones.
+  const common = valuesIn(text).filter((value) => /^\D.*\d/.test(value) && !values.includes(value));
+  const since = all.findLastIndex((each) => values.some((value) => each.values.has(value)));
+  const replies = all.slice(since + 1).filter(({ episode, values: own }) => {
+    const isToClient = episode?.acts.some((act) => isReply(act) && clients.includes(act.target));
+    return isToClient === true && common.some((value) => own.has(value));
+  });
+  for (const [i, each] of replies.slice(0, 2).entries()) mark(each, DISTANCE.direct + 2 * i);
   // Any room that is left goes to the steps around those that matter most.
   const anchors = all.flatMap(({ distance }, i) => (distance === DISTANCE.needed ? i : []));
   for (const [i, each] of all.entries())
