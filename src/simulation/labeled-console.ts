@@ -33,8 +33,9 @@ export function printAsCaller(print: Print, owner: object, values: unknown[]): v
       .slice(start)
       .filter((frame) => !isHere(frame))
       .slice(0, 1);
+    // The runtime of async plug-ins is evaluated without a name.
     const isUsers = (frame: NodeJS.CallSite) =>
-      !frame.isEval() && !frame.getFileName()?.startsWith(__dirname);
+      frame.getScriptNameOrSourceURL()?.startsWith(__dirname) === false;
     return [...frames.slice(0, start), ...caller.filter(isUsers)];
   };
   if (format !== undefined)

@@ -47,3 +47,15 @@ test('Jest prints them with their source line', () => {
   expect(linesOf(output)).toEqual([...LINES, '[n] after']);
   expect(output).toMatch(/2 keys\s+at .*store\.ts:3:\d+/);
 });
+
+test("Jest prints an async plug-in's error without the simulator's stack", () => {
+  a.here.write(
+    'store.ts',
+    `import { keyValueStore } from 'ringsim';
+    export default keyValueStore({ name: 'mine', async: true, create() {
+      setTimeout(() => console.error('oops'), 70);
+      return { onOperation() {} };
+    } });`,
+  );
+  expect(/oops(.*)console\.log/s.exec(runTests('jest'))![1]!.trim()).toBe('');
+});
