@@ -11,6 +11,7 @@ function save() {
   fs.renameSync('new', 'ids');
   fs.fsyncSync(fs.openSync('.', 'r'));
 }
+if (FLAW === 'compacts') fs.writeFileSync('ids', JSON.stringify(ids), { flush: true });
 require('http').createServer(async ({ method, url }, response) => {
   if (method === 'GET') return response.end(JSON.stringify(ids));
   const wasNew = !ids.includes(url);
@@ -28,12 +29,16 @@ withFaults(async () => { for (const id of 'abc') await add(id); })
   .then(() => fetch('http://counter/')).then((reply) => reply.json())
   .then((ids) => assert.deepEqual(ids, ['/a', '/b', '/c']));`;
 
-async function search(flaw: string, ...args: string[]) {
+const search = (flaw: string, ...args: string[]) => searchWith(CLIENT, flaw, ...args);
+
+async function searchWith(client: string, flaw: string, ...args: string[]) {
   a.here.write('counter.js', COUNTER);
-  a.here.write('client.js', CLIENT);
+  a.here.write('client.js', client);
   a.here.write(
     'x.yaml',
-    `apps: [{ name: counter, run: counter.js, env: { FLAW: ${flaw} } }, { run: client.js, client: true }]`,
+    // A server that cannot start again restarts until the run ends.
+    `duration: ${flaw === 'compacts' ? '3s' : '600s'}
+apps: [{ name: counter, run: counter.js, env: { FLAW: ${flaw} } }, { run: client.js, client: true }]`,
   );
   return runCli(a.here, 'search', 'x.yaml', '--faults', '--no-shrink', '--jobs=1', ...args);
 }
@@ -67,6 +72,58 @@ test('the first seeds try every fault at every line, and a correct server passes
   expect([code, stdout]).toEqual([0, expect.stringContaining('partition')]);
 });
 
+test.each([
+  [
+    'a second call of withFaults',
+    CLIENT.replace(
+      'withFaults(async',
+      'withFaults(async () => {}).then(() => withFaults(async',
+    ).replace('add(id); })', 'add(id); }))'),
+  ],
+  [
+    'a long timeout beside a short timer',
+    CLIENT.replace('timeout(2000)', 'timeout(20000)').replace(
+      'await add(id)',
+      'await add(id, setTimeout(() => {}, 50))',
+    ),
+  ],
+])('the first seeds find a repeated request despite %s', async (_, client) => {
+  const { code, stdout } = await searchWith(client, 'repeats', '--fault-kinds=delay', '--seeds=4');
+  expect([code, stdout]).toEqual([1, expect.stringContaining('AssertionError')]);
+});
+
+test('without a client, faults end before an audit, whose request decides the run', async () => {
+  a.here.write('counter.js', COUNTER);
+  a.here.write(
+    'load.js',
+    `setInterval(() => fetch('http://counter/a', { method: 'POST' }).then((reply) => require('assert').ok(reply), () => {}), 500);`,
+  );
+  a.here.write(
+    'audit.js',
+    `fetch('http://counter/', { signal: AbortSignal.timeout(100) }).then((reply) => require('assert').ok(reply));`,
+  );
+  a.here.write(
+    'x.yaml',
+    `duration: 9s
+apps: [{ name: counter, run: counter.js }, { run: load.js }, { run: audit.js, mustFinish: true, at: 5s }]`,
+  );
+  const { code, stdout } = await runCli(
+    a.here,
+    'search',
+    'x.yaml',
+    '--fault-kinds=partition,pause',
+    '--no-shrink',
+    '--jobs=1',
+    '--seeds=8',
+  );
+  expect([code, stdout]).toEqual([0, expect.stringContaining('All 8 runs met')]);
+});
+
+test('the first seeds crash a server while it recovers from another crash', async () => {
+  const { code, stdout } = await search('compacts', '--fault-kinds=restart', '--seeds=7');
+  expect([code, stdout]).toEqual([1, expect.stringContaining('counter threw "SyntaxError')]);
+});
+
 test('a pass counts what it tried, and names what it did not', async () => {
   const { code, stdout } = await search('none', '--seeds=2');
   expect(code).toBe(0);
@@ -80,4 +137,28 @@ test('shards merge into the result of one search', async () => {
     await search('none', '--seeds=6', `--shard=${shard}/2`, `--out=s${shard}`);
   const merged = await runCli(a.here, 'search', '--merge', 's1', 's2', '--json');
   expect((JSON.parse(merged.stdout) as Report).coverage.calls).toEqual(await callsOf('--seeds=6'));
+});
+
+test('a server that exits after a reset at a Redis command has only crashed', async () => {
+  a.here.write(
+    'cache.js',
+    `const { port, hostname } = new URL(process.env.STORE);
+const store = require('net').connect(+port, hostname).on('error', () => {}).on('close', () => process.exit(1));
+require('http').createServer((_, response) => {
+  store.once('data', (reply) => response.end(reply)).write('*2\\r\\n$4\\r\\nINCR\\r\\n$1\\r\\nk\\r\\n');
+}).listen(80);`,
+  );
+  a.here.write(
+    'client.js',
+    `require('ringsim/check').withFaults(() => fetch('http://cache/').catch(() => {}))
+  .then(() => fetch('http://cache/')).then(({ ok }) => require('assert').ok(ok));`,
+  );
+  a.here.write(
+    'x.yaml',
+    `cluster: { preset: production, nodes: 3 }
+apps: [{ name: cache, run: cache.js, env: { STORE: $REDIS_URL } }, { run: client.js, client: true }]`,
+  );
+  const args = ['--fault-kinds=reset', '--no-shrink', '--jobs=1', '--seeds=2'];
+  const { code, stdout } = await runCli(a.here, 'search', 'x.yaml', ...args);
+  expect([code, stdout]).toEqual([0, expect.stringContaining('Tried 2 of')]);
 });

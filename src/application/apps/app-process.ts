@@ -51,6 +51,8 @@ export interface ProcessContext {
   readonly lan: Lan;
   readonly interrupts: Interrupts;
   readonly assertions: Assertions;
+  /** Beside servers or clients, the verdict also counts the requests and assertions of other apps. */
+  readonly hasPrograms: boolean;
   calls: number;
   onTimer?: (machine: Address, delayMs: number) => void;
   /** The process whose turn is in progress. */
@@ -95,7 +97,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     this.address = host.self;
     [this.app, this.index, this.name] = [app, index, name];
     this.restartAfter = restartDelayOf(app);
-    this.machine = isProgram(app)
+    this.machine = context.hasPrograms
       ? new ProgramMachine(this.hardware(), context.lan, this.record.bind(this))
       : new Machine(this.hardware(), context.lan);
     this.process = createProcess(programOf(app), this.processHost());
@@ -223,6 +225,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const ticks = step.for ?? step.stepTicks ?? 0;
     hit.onHit();
     this.record({ kind: 'appInterrupted', ...call, step: id, fault, before, ticks });
+    if (fault === 'reset' && isServer(this.app)) this.machine.onInjectedError(hit.crash);
     if (fault === 'reset') for (const socket of sockets) socket.reset();
     else if (fault === 'clock') this.context.kernel.machineOf(this.address).clock.step(ticks);
     else if (fault === 'terminate') this.replace();
@@ -291,7 +294,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         }, delayMs);
       },
       machine: this.machine,
-      onAssert: isProgram(app)
+      onAssert: context.hasPrograms
         ? this.assert.bind(this, { assertion: 'assert', name: '' })
         : undefined,
       expectsInput: () =>

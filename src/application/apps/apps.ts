@@ -8,6 +8,7 @@ import {
   appMachines,
   clientMachines,
   hasClient,
+  hasPrograms,
   hostNamesOf,
   type Scenario,
 } from '../../scenario/model/scenario';
@@ -58,6 +59,7 @@ export class Apps {
       interrupts,
       window: this.window,
       assertions: new Assertions(hostNamesOf(scenario)),
+      hasPrograms: hasPrograms(scenario),
       calls: 0,
     };
     for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])

@@ -250,7 +250,7 @@ export class FaultInjector {
   /** Ends what is left of the fault of a step with `during: faults`. */
   private end(id: string, action: Action): void {
     const { kernel, pauses } = this;
-    if ('interrupt' in action) this.cluster.interrupts!.disarm(id);
+    if ('interrupt' in action) this.cluster.interrupts!.deliver(id);
     const paused = [...kernel.upNodes(), ...this.cluster.apps!.machines].filter((node) =>
       pauses.holds(node, id),
     );
@@ -430,10 +430,15 @@ export class FaultInjector {
   private interrupt(step: StepOf<'interrupt'>, occurrence: Occurrence): Action {
     const { id } = occurrence;
     const { kernel, pauses } = this;
+    const window = step.during && this.cluster.apps!.window;
     this.cluster.interrupts!.arm({
       id,
       step,
-      onHit: () => this.idle.delete(occurrence.step),
+      isActive: () => window?.isOpen !== false,
+      onHit: () => {
+        this.idle.delete(occurrence.step);
+        window?.whenClosed(this.end.bind(this, id, actionOf(step)));
+      },
       pause: (machine) => {
         for (const node of pauses.begin(id, [machine])) kernel.pause(node);
         kernel.at(kernel.now + step.for!, 'application', () => {

@@ -23,6 +23,8 @@ export interface Call {
 export interface ArmedInterrupt {
   readonly id: string;
   readonly step: Interrupt;
+  /** A step with `during: faults` ignores the calls between two calls of `withFaults`. */
+  readonly isActive: () => boolean;
   /** Tells the fault injector that the step has had an effect. */
   readonly onHit: () => void;
   /** Pauses a machine for the step's duration. */
@@ -31,6 +33,8 @@ export interface ArmedInterrupt {
 
 export interface Hit extends ArmedInterrupt {
   readonly call: Call;
+  /** Ends the process as a crash, from inside its turn. */
+  readonly crash: () => never;
 }
 
 /** The running boot of an app. */
@@ -87,9 +91,8 @@ export class Interrupts implements CallFaults {
     this.kernel.subscribe({ kinds: HANDLERS, on: this.judgeAll.bind(this) });
   }
 
-  /** Removes the step with this ID if it is still waiting, and delivers what it has delayed. */
-  disarm(id: string): void {
-    for (const waiting of this.waiting) if (waiting.id === id) this.waiting.delete(waiting);
+  /** Delivers what the step with this ID has delayed. */
+  deliver(id: string): void {
     for (const deferred of this.deferred) if (deferred.id === id) this.release(deferred);
   }
 
@@ -105,7 +108,7 @@ export class Interrupts implements CallFaults {
       const isSame = command.toUpperCase() === call.command.toUpperCase() && key === call.key;
       return step.call === undefined && isSame;
     });
-    return hit && { ...hit, call };
+    return hit && { ...hit, call, crash: this.crash.bind(this, machine, hit.step) };
   }
 
   atCall(call: SystemCall, before: 'call' | 'return'): CallFault | undefined {
@@ -225,6 +228,7 @@ export class Interrupts implements CallFaults {
       if (this.kernel.now > waiting.lastTick) this.waiting.delete(waiting);
       else if (
         isBeforeCall(step) === isBefore &&
+        waiting.isActive() &&
         this.isTarget(machine, step) &&
         matches(step) &&
         isCounted(waiting, origin) &&

@@ -73,6 +73,11 @@ export class Machine implements SystemCalls {
     this.tcp.closeAll();
   }
 
+  /** Reports an injected error that did not come from one of this machine's calls. */
+  onInjectedError(crash: () => void): void {
+    this.calls.onInjectedError(crash);
+  }
+
   crashIfInjected(): void {
     this.calls.crashIfInjected();
   }

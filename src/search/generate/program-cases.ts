@@ -8,7 +8,7 @@ import type { Interrupt } from '../../scenario/model/fault-plan';
 import { appMachines, type Scenario } from '../../scenario/model/scenario';
 import { mustFinish } from '../../scenario/parts/apps';
 import type { CallLine } from './call-lines';
-import type { ProgramProbe } from './program-probe';
+import { type ProgramProbe, writersOf } from './program-probe';
 
 /** One fault at one line. */
 export interface Case {
@@ -21,6 +21,8 @@ export interface Case {
   readonly counts: ReadonlyMap<Address, number>;
   /** If the fault hits all but one call of a broadcast, the number of calls in that. */
   readonly fanOut?: number;
+  /** Whether the line runs only after a crash, which must therefore precede the fault. */
+  readonly followsCrash?: boolean;
 }
 
 type Fault = Pick<Interrupt, 'interrupt' | 'before' | 'unsynced'>;
@@ -87,6 +89,7 @@ const ROWS: readonly Row[] = [
 
 /** The timeouts from this length on are usually those of idle connections, and not of requests. */
 const IDLE_TIMEOUT_TICKS = 4000;
+const LONG_TIMEOUT_TICKS_MAX = 30_000;
 const DEFAULT_TIMEOUT_TICKS = 1000;
 /** A held request waits for this many timeouts, because its retry may follow a backoff. */
 const HOLD_TIMEOUTS = 4;
@@ -95,13 +98,6 @@ const HOLD_TIMEOUTS = 4;
 export function lateTicksOf({ timeouts }: ProgramProbe): number {
   const timeout = timeouts.findLast((each) => each < IDLE_TIMEOUT_TICKS) ?? timeouts[0];
   return Math.ceil(1.25 * (timeout ?? DEFAULT_TIMEOUT_TICKS));
-}
-
-/** Returns the machines that write files. */
-export function writersOf({ lines }: ProgramProbe): Address[] {
-  return [
-    ...new Set(lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []))),
-  ];
 }
 
 export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
@@ -124,27 +120,28 @@ export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
     };
     return isPossible && (needs === undefined || met[needs]);
   };
-  const ofCalls = ROWS.flatMap((each) =>
-    each.calls.flatMap((call) =>
-      probe.lines
-        .filter((line) => line.name === call && applies(each, line))
-        .map(({ line, counts, fanOut }): Case => {
-          const { name, title, fault } = each;
-          const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[
-            fault.interrupt as string
-          ];
-          const step = { ...fault, call, ...omitUndefined({ line, for: ticks }) };
-          return {
-            name,
-            title: `${title} ${call}`,
-            line: line ?? 'a package',
-            step,
-            counts,
-            ...(each.needs === 'broadcast' && { fanOut }),
-          };
-        }),
-    ),
-  );
+  const ofLines = (lines: readonly CallLine[]) =>
+    ROWS.flatMap((each) =>
+      each.calls.flatMap((call) =>
+        lines
+          .filter((line) => line.name === call && applies(each, line))
+          .map(({ line, counts, fanOut }): Case => {
+            const { name, title, fault } = each;
+            const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[
+              fault.interrupt as string
+            ];
+            const step = { ...fault, call, ...omitUndefined({ line, for: ticks }) };
+            return {
+              name,
+              title: `${title} ${call}`,
+              line: line ?? 'a package',
+              step,
+              counts,
+              ...(each.needs === 'broadcast' && { fanOut }),
+            };
+          }),
+      ),
+    );
   const ofCommands = probe.commands.flatMap(({ command, line, host, skip }) =>
     (servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap(
       (interrupt) =>
@@ -157,5 +154,21 @@ export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
         })),
     ),
   );
-  return [...ofCommands, ...ofCalls];
+  const ofCalls = ofLines(probe.lines);
+  // A long timeout cannot be told from that of an idle connection, so it gets cases of its own.
+  const longest = probe.timeouts.findLast((each) => each <= LONG_TIMEOUT_TICKS_MAX) ?? 0;
+  const hasLongTimeout = longest > IDLE_TIMEOUT_TICKS && longest >= lateTicks;
+  const ofLongTimeouts = ofCalls
+    .filter(({ step }) => hasLongTimeout && step.interrupt === 'hold')
+    .map((each): Case => ({
+      ...each,
+      title: 'long delayed send',
+      step: { ...each.step, interrupt: 'delay', for: Math.ceil(1.25 * longest) },
+    }));
+  const ofRestarts = ofLines(probe.restartLines).map((each) => ({
+    ...each,
+    title: `${each.title} in a restart`,
+    followsCrash: true,
+  }));
+  return [...ofCommands, ...ofCalls, ...ofRestarts, ...ofLongTimeouts];
 }

@@ -9,9 +9,9 @@ import type { Action, FaultStep } from '../../scenario/model/fault-plan';
 import { appMachines, hasClient, type Scenario } from '../../scenario/model/scenario';
 import { mustFinish } from '../../scenario/parts/apps';
 import type { RandomRoot, Stream } from '../../simulation/random';
-import { mayHandleSigterm } from './app-faults';
-import { type Case, casesOf, lateTicksOf, writersOf } from './program-cases';
-import { type ProgramProbe, programProbeOf } from './program-probe';
+import { auditTickOf, mayHandleSigterm } from './app-faults';
+import { type Case, casesOf, lateTicksOf } from './program-cases';
+import { type ProgramProbe, programProbeOf, writersOf } from './program-probe';
 import { jitterOf, type ProgramTargets, TIMED_KINDS } from './program-timed-kinds';
 import { logUniform, oneOf, someOf } from './random-choice';
 
@@ -44,7 +44,9 @@ export function generateProgramFaults(
 ): ProgramFaults {
   const probe = programProbeOf(scenario);
   const isNamed = ({ name }: { readonly name: FaultKindName }) => named?.includes(name) !== false;
-  const cases = casesOf(scenario, probe).filter(isNamed);
+  const cases = casesOf(scenario, probe).filter(
+    (each) => isNamed(each) && (!each.followsCrash || isNamed({ name: 'restart' })),
+  );
   const targets = targetsOf(scenario, probe);
   // Programs that make no call while faults are allowed cannot notice any.
   const isActive = probe.lines.length + probe.commands.length > 0;
@@ -99,6 +101,8 @@ class Plan implements ProgramFaults {
   readonly steps: FaultStep[] = [];
   readonly kinds;
   readonly cases;
+  /** The longest that a fault may last, so that it ends before a program with `mustFinish` starts. */
+  private readonly ticksMax: number;
 
   constructor(
     private readonly scenario: Scenario,
@@ -108,6 +112,7 @@ class Plan implements ProgramFaults {
     timed: readonly { readonly name: FaultKindName }[],
   ) {
     this.kinds = new Map([...cases, ...timed].map(({ name }) => [name, [] as string[]]));
+    this.ticksMax = hasClient(scenario) ? Infinity : Math.ceil(auditTickOf(scenario) / 16);
     const seeds = systematicSeeds(cases, probe);
     this.cases = new Map(
       cases.map((each, i) => [each, { seed: 1 + (i % seeds), ids: [] as string[] }]),
@@ -123,6 +128,11 @@ class Plan implements ProgramFaults {
       this.addBroadcasts(draw, each, each.fanOut);
       return;
     }
+    if (each.followsCrash) {
+      // By then, the server has something to recover.
+      this.addAfterCrash(draw, each, Math.floor(this.probe.ticks * draw.between(0.5, 0.7)));
+      return;
+    }
     const calls = [...each.counts.values()].reduce((sum, count) => sum + count) * 0.7;
     const { skip = Math.floor((calls * (turn + draw.between(0, 0.5))) / turns) } = each.step;
     const restart = each.step.interrupt === 'crash' && {
@@ -135,6 +145,10 @@ class Plan implements ProgramFaults {
   addRepeated(draw: Stream, each: Case): void {
     if (each.fanOut !== undefined) {
       this.addBroadcasts(draw, each, each.fanOut);
+      return;
+    }
+    if (each.followsCrash) {
+      this.addAfterCrash(draw, each, draw.below(this.probe.ticks));
       return;
     }
     const hosts = [...each.counts.keys()];
@@ -154,7 +168,9 @@ class Plan implements ProgramFaults {
     const lateTicks = lateTicksOf(this.probe);
     const timeouts = this.probe.timeouts.filter((each) => each < lateTicks);
     const timeout = oneOf(draw, [lateTicks, ...timeouts]);
-    return draw.below(3) === 0 ? logUniform(draw, 1, timeout) : draw.integer(timeout, 2 * timeout);
+    const ticks =
+      draw.below(3) === 0 ? logUniform(draw, 1, timeout) : draw.integer(timeout, 2 * timeout);
+    return Math.min(ticks, this.ticksMax);
   }
 
   add(name: FaultKindName, at: number, action: Action, end?: readonly [number, Action]): string {
@@ -178,8 +194,16 @@ class Plan implements ProgramFaults {
     }
   }
 
+  private addAfterCrash(draw: Stream, each: Case, at: number): void {
+    const apps = [oneOf(draw, [...each.counts.keys()])];
+    this.add('restart', at, { crash: { nodes: apps }, restartAfter: 1 });
+    this.addCase(each, at, { apps, restartAfter: 1 });
+  }
+
   private addCase(each: Case, at: number, aim: Partial<Case['step']>): void {
     const limit = hasClient(this.scenario) ? {} : { withinTicks: this.probe.ticks - at };
-    this.cases.get(each)!.ids.push(this.add(each.name, at, { ...each.step, ...aim, ...limit }));
+    const step = { ...each.step, ...aim, ...limit };
+    if (step.for !== undefined) step.for = Math.min(step.for, this.ticksMax);
+    this.cases.get(each)!.ids.push(this.add(each.name, at, step));
   }
 }

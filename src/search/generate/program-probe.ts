@@ -5,7 +5,10 @@ import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { SystemCall } from '../../runtime/machine/system-calls';
 import { programOf } from '../../scenario/builder/programs';
+import { originOf } from '../../scenario/model/interrupts';
 import { appMachines, hasClient, type Scenario } from '../../scenario/model/scenario';
+import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
+import { auditTickOf } from './app-faults';
 import { type CallLine, CallLines } from './call-lines';
 import { PROBE_SEED, runProbe } from './probe';
 
@@ -20,6 +23,8 @@ export interface CommandLine {
 
 export interface ProgramProbe {
   readonly lines: readonly CallLine[];
+  /** The further lines that use files when a server starts again after a crash. */
+  readonly restartLines: readonly CallLine[];
   readonly commands: readonly CommandLine[];
   /** The length of the time in which faults may fall. */
   readonly ticks: number;
@@ -29,13 +34,17 @@ export interface ProgramProbe {
   readonly events: number;
 }
 
+/** The time for which the second run follows the servers that it has restarted. */
+const RESTART_TICKS = 1000;
+
 /** The seeds of a search share one scenario, and therefore one probe. */
-let latest: (ProgramProbe & { readonly key: string }) | undefined;
+const latestProbes = new WeakMap<object, ProgramProbe & { readonly key: string }>();
 
 export function programProbeOf(scenario: Scenario): ProgramProbe {
   const key = JSON.stringify([scenario, scenario.apps!.map((app) => programOf(app).digest)]);
-  if (latest?.key !== key) latest = { key, ...probe(scenario) };
-  return latest;
+  const owner = programOf(scenario.apps![0]!);
+  if (latestProbes.get(owner)?.key !== key) latestProbes.set(owner, { key, ...probe(scenario) });
+  return latestProbes.get(owner)!;
 }
 
 function probe(scenario: Scenario): ProgramProbe {
@@ -43,18 +52,17 @@ function probe(scenario: Scenario): ProgramProbe {
   const groupOf = (machine: Address) => scenario.apps!.indexOf(programs.get(machine)!);
   const [calls, timeouts] = [new CallLines(groupOf), new Timeouts()];
   const commands = new Map<string, CommandLine>();
-  // Without a client, the last quarter of the run is left for recovery.
-  let [first, last] = hasClient(scenario)
-    ? [Infinity, Infinity]
-    : [0, Math.floor(0.75 * scenario.durationTicks)];
-  let inside = Number(!hasClient(scenario));
-  const isOpen = () => inside > 0 && application.now <= last;
+  let [first, last] = hasClient(scenario) ? [Infinity, Infinity] : [0, lastFaultTickOf(scenario)];
+  const origins = new Set<string>();
+  const isOpen = () =>
+    hasClient(scenario) ? application.apps!.window.isOpen : application.now < last;
   const on = (event: EventView<'appFaults' | 'appCalled'>) => {
     const { node: host, time } = event;
     if (event.kind === 'appFaults') {
-      inside += event.data.phase === 'entered' ? 1 : -1;
-      if (hasClient(scenario))
-        [first, last] = [Math.min(first, time), inside > 0 ? Infinity : time];
+      if (!hasClient(scenario) || event.data.phase !== 'entered') return;
+      [first, last] = [Math.min(first, time), Infinity];
+      // `withFaults` returns only later, once the servers have recovered.
+      application.apps!.window.whenClosed(() => (last = application.now));
     } else if (isOpen()) {
       const { command, source: line } = event.data;
       const key = `${groupOf(host)} ${command} ${line}`;
@@ -70,6 +78,7 @@ function probe(scenario: Scenario): ProgramProbe {
   application.apps!.lan.observer = (call) => {
     if (!isOpen()) return;
     calls.add(call, application.now);
+    origins.add(originOf(call));
     timeouts.onCall(call, application.now);
   };
   application.apps!.onTimer((host, ms) => {
@@ -77,13 +86,50 @@ function probe(scenario: Scenario): ProgramProbe {
   });
   runProbe(application);
   const ticks = Math.max(1, Math.min(last, application.now) - first);
+  const lines = calls.list();
+  const writers = writersOf({ lines }).filter((host) => !mustFinish(programs.get(host)!));
+  const restarted = new CallLines(groupOf);
+  if (writers.length > 0) probeRestart(scenario, writers, first + (ticks >> 1), restarted);
   return {
-    lines: calls.list(),
+    lines,
+    restartLines: restarted.list().filter(({ example }) => !origins.has(originOf(example))),
     commands: [...commands.values()],
     ticks,
     timeouts: timeouts.list(),
     events: application.kernel.log.count,
   };
+}
+
+/**
+ * Without a client, the last quarter of the run, or of the time before an audit, is left for
+ * recovery. A server that exits because of an injected error also needs its own delay.
+ */
+function lastFaultTickOf(scenario: Scenario): number {
+  const restartTicks = Math.max(...scenario.apps!.map((app) => restartDelayOf(app) ?? 0));
+  return Math.floor(
+    Math.min(0.75 * scenario.durationTicks, 0.75 * auditTickOf(scenario) - restartTicks),
+  );
+}
+
+/** Returns the machines that write files. */
+export function writersOf({ lines }: Pick<ProgramProbe, 'lines'>): Address[] {
+  return [
+    ...new Set(lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []))),
+  ];
+}
+
+/** Code that recovers from files runs only after a crash, so a second run has one. */
+function probeRestart(scenario: Scenario, nodes: Address[], at: number, calls: CallLines): void {
+  const restart = { id: 'restart of the probe', at, crash: { nodes }, restartAfter: 1 };
+  const faults = [...scenario.faults, restart];
+  const application = createApplication({ ...scenario, faults }, PROBE_SEED);
+  const { kernel } = application;
+  application.apps!.lan.observer = (call) => {
+    const isOfFile = call.name !== 'send' && call.name !== 'receive';
+    if (isOfFile && kernel.now > at && nodes.includes(call.host)) calls.add(call, kernel.now);
+  };
+  kernel.at(at + RESTART_TICKS, 'application', () => (kernel.isOver = true));
+  runProbe(application);
 }
 
 /** A timer counts as a timeout if it starts in the tick of a request, and its length recurs. */
