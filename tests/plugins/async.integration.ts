@@ -1,4 +1,5 @@
 import { createSocket } from 'node:dgram';
+import { mkdirSync } from 'node:fs';
 import { cluster, loadScenario, runScenario } from '../../src';
 import { searchScenario } from '../../src/jest/search';
 import { Explorer } from '../../src/search/order/explorer';
@@ -103,6 +104,21 @@ test.each([
   const use = `note(${owner}.uses = Number(${owner}.uses ?? 0) + 1);`;
   const scenario = load(`${use} await host.sleep(5); ${use}`, { yaml: RESTART });
   expect(notesOf(scenario).join(' ')).toBe('0,1 5,2 60,1 65,2');
+});
+
+test("nodes and boots do not share the context of a package's AsyncLocalStorage", () => {
+  mkdirSync(a.here.at('node_modules/tracer'), { recursive: true });
+  a.here.write(
+    'node_modules/tracer/index.js',
+    `exports.storage = new (require('async_hooks').AsyncLocalStorage)();`,
+  );
+  const body = `const show = () => note(storage.getStore() ?? 'none');
+    show(); setTimeout(() => { show(); storage.enterWith('left over'); }, 10);
+    storage.enterWith(host.self + '.' + host.boot); await host.sleep(5); show();`;
+  const scenario = load(body, { top: `import { storage } from 'tracer'`, yaml: RESTART });
+  // The second run reuses the package too.
+  for (let i = 0; i < 2; i++)
+    expect(notesOf(scenario).join(' ')).toBe('0,none 5,1.1 10,none 60,none 65,1.2 70,none');
 });
 
 test('an assignment to a global stays private, even if it ends in a later turn', () => {

@@ -55,6 +55,12 @@ const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 /** Built-in methods that depend on the locale or return a native promise. */
 const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
 
+/**
+ * Packages test for these with `typeof`, and have a fallback. `Atomics` is left out, because its
+ * fallback is a busy wait, which never ends in virtual time.
+ */
+const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
+
 const PLAIN_CALL = /^(\w+) = (\w+|Date\.now)\(\)$/;
 
 /** The properties whose assignment changes no other, unlike `length` and `__proto__`. */
@@ -320,6 +326,14 @@ class Rewriter implements Editor {
         const site = parent?.type === 'IfStatement' ? this.siteOf(node) : undefined;
         if (site !== undefined) this.insert(node.start, `$at($frame + ${site}), `);
         return undefined;
+      }
+      case 'UnaryExpression': {
+        const { start, end } = node.argument;
+        const name = node.operator === 'typeof' ? this.code.slice(start, end) : '';
+        if (!OPTIONAL_FEATURE.test(name) || !this.originOf(node)?.packageName) return undefined;
+        // The program may have deleted the global.
+        const guard = name.includes('.') ? '' : `typeof ${name} === "undefined" ? void 0 : `;
+        return this.wrap(start, end, `$sim.optional(${guard}`, ')');
       }
       case 'CatchClause':
         if (node.param?.type === 'Identifier' && this.siteOf(node) !== undefined)

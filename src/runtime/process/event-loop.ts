@@ -77,6 +77,10 @@ export function turn(callback: () => void, site: number): void {
 const errorHooks = Error as { stackTraceLimit: number; prepareStackTrace?: unknown };
 const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 
+/** A program's own `Error.prepareStackTrace` may call the one that it replaces. */
+const formatStack = (error: Error, frames: unknown[]) =>
+  [Error.prototype.toString.call(error), ...frames].join('\n    at ');
+
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   watchSharedObjects();
@@ -90,7 +94,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
     functionPrototype.constructor = constructor;
   };
-  setErrorHooks(0, undefined);
+  setErrorHooks(0, formatStack);
   // An error may have ended the last turn, which can belong to another boot.
   active.context = undefined;
   // Any function leads to this constructor, whose code would see the real globals.

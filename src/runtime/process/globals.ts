@@ -82,7 +82,29 @@ class FinalizationRegistry {
   }
 }
 
+/** A process has no other thread to share memory with. */
+class SharedArrayBuffer extends ArrayBuffer {
+  declare readonly resizable: boolean;
+  declare readonly resize: (length: number) => void;
+
+  get growable(): boolean {
+    return this.resizable;
+  }
+
+  grow(length: number): void {
+    if (this.resizable && length < this.byteLength)
+      throw new RangeError('SharedArrayBuffer.prototype.grow: Invalid length parameter');
+    this.resize(length);
+  }
+}
+
 export function installGlobals(): void {
+  Object.defineProperty(virtualProcess, 'mainModule', {
+    configurable: true,
+    get: () => requireModule.main,
+    set: (value: unknown) =>
+      Object.defineProperty(virtualProcess, 'mainModule', { value, writable: true }),
+  });
   completeBuffer();
   Object.assign(Math, portableMath, { random });
   Object.assign(globalThis, timerFunctions, {
@@ -90,8 +112,7 @@ export function installGlobals(): void {
     WeakRef: completed('WeakRef', WeakRef),
     ...{ Buffer: completed('Buffer', Buffer), queueMicrotask, structuredClone },
     eval: unsupportedApi('eval'),
-    // A process has no other thread to share memory with.
-    SharedArrayBuffer: class SharedArrayBuffer extends ArrayBuffer {},
+    SharedArrayBuffer: completed('SharedArrayBuffer', SharedArrayBuffer),
     Date: VirtualDate,
     Function: VirtualFunction,
     Intl: withStandIns('Intl', { DateTimeFormat }),

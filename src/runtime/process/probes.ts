@@ -21,7 +21,7 @@ import {
 } from './modules';
 import { virtualPath } from './process';
 import { watchPromise } from './language/stuck-promises';
-import { loading, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
+import { loading, optional, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
 
 export const probes: Probes = {
   at(site, value) {
@@ -58,6 +58,7 @@ export const probes: Probes = {
   watchPromise,
   changing,
   beginEval,
+  optional,
   checkMethod(owner, method) {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
     if (method === 'localeCompare' && typeof owner === 'string')

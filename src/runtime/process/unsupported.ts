@@ -41,6 +41,11 @@ export function rejectOptions(owner: string, given: unknown, names: readonly str
   if (name) refuse(`the option ${name} of ${owner} is not available in the simulation`);
 }
 
+const standIns = new WeakSet();
+
+/** Returns what a package's `typeof` should see of an optional feature. */
+export const optional = (value: unknown) => (standIns.has(value as object) ? undefined : value);
+
 /** Returns a function that stops the run, as do all of its properties. */
 export function unsupportedApi(name: string): unknown {
   // Not an arrow function, so that it also works with `new` and `extends`.
@@ -50,7 +55,9 @@ export function unsupportedApi(name: string): unknown {
     if (!isNew || !loading.isPackage || REACHES_OUTSIDE.test(name)) rejectApi(name);
     return withStandIns(name, this);
   }
-  return withStandIns(name, reject);
+  const standIn = withStandIns(name, reject);
+  standIns.add(standIn);
+  return standIn;
 }
 
 /** Returns `members`, with a stand-in for any other name. */

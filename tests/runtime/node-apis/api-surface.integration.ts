@@ -139,9 +139,8 @@ const WITHOUT_EFFECT = {
   'a name has one address': 'hints verbatim order',
 };
 
-/** A process has no stack traces, threads or loader, and `--no-warnings` adds the last of these. */
-const ABSENT =
-  /^(global\.(Error\.prepareStackTrace|SharedArrayBuffer\..*grow)|process\.(moduleLoadList|mainModule|noProcessWarnings))/;
+/** Node.js does not document these. `--no-warnings` adds the second. */
+const ABSENT = /^process\.(moduleLoadList|noProcessWarnings)/;
 
 /** These are declared only for other classes. */
 const UNDOCUMENTED = /^(server\.highWaterMark|(in|out)put\.(flags|mode|flush)|input\.end)$/;
@@ -200,6 +199,22 @@ compareWithNode(
       return gaps;`,
     'objects have the documented members of the real ones': `
       return instances((all) => API.fields.filter(([name, key]) => !(key in all[name])).map((each) => each.join('.')));`,
+    'a shared buffer grows, and a stack hook can call the one that it replaces': `
+      const buffer = new SharedArrayBuffer(1, { maxByteLength: 4 }), original = Error.prepareStackTrace;
+      buffer.grow(3);
+      log(buffer.byteLength, buffer.growable, new SharedArrayBuffer(1).growable, process.mainModule === require.main);
+      await attempt(() => buffer.grow(2));
+      Error.prepareStackTrace = (error) => original(error, ['a', 'b']) + '!';
+      log(new TypeError('text').stack);
+      Error.prepareStackTrace = original;`,
+    'a UDP port is not shared unless both sockets have reuseAddr': `
+      const [first, second] = [false, true].map((reuseAddr) => dgram.createSocket({ type: 'udp4', reuseAddr, ipv6Only: false }));
+      await events.once(first.bind(0, '127.0.0.1'), 'listening');
+      const { port } = first.address();
+      log((await events.once(second.bind(port, '127.0.0.1'), 'error'))[0].code);
+      await events.once(first.close(), 'close');
+      await events.once(second.bind(port, '127.0.0.1'), 'listening');
+      second.close();`,
     'functions read the options that the real ones read': `
       const gaps = [];
       for (const [name, expected] of API.options) {

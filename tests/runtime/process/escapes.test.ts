@@ -106,6 +106,24 @@ test('a package that looks for Brotli or WebSocket finds neither, but a call sto
   });
 });
 
+test('typeof in a package finds no stand-in for an optional class, but finds a polyfill', () => {
+  const { output, end } = run({
+    'main.js': `const { probe, use } = require('prober');\nconsole.log(probe(), typeof Blob);
+      globalThis.File = class {}; delete globalThis.Blob; console.log(probe()); use();`,
+    'node_modules/prober/index.js': `const { MessageChannel: Channel } = globalThis;
+      const probe = () => [typeof Blob, typeof File, typeof globalThis.FormData, typeof global?.MessageChannel].join();
+      const atLoad = typeof BroadcastChannel;
+      module.exports = { probe: () => probe() + ',' + atLoad, use: () => new Channel() };`,
+  });
+  expect(output).toEqual([
+    'undefined,undefined,undefined,undefined,undefined function',
+    'undefined,function,undefined,undefined,undefined',
+  ]);
+  expect(end).toMatchObject({
+    message: expect.stringContaining('MessageChannel is not available') as unknown,
+  });
+});
+
 test('the file system is empty and read-only, and later versions of Node.js add nothing', () => {
   expect(
     outputOf(`import fs from 'node:fs/promises';

@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { Readable, Writable } from 'stream';
+import { rejectOptions } from '../unsupported';
 import { integerOf, optionsOf, pathOf } from './fs-arguments';
 
 type Done = (error?: Error | null) => void;
@@ -14,6 +15,7 @@ interface StreamOptions {
   readonly mode?: number | string;
   readonly start?: number;
   readonly end?: number;
+  readonly highWaterMark?: number;
   readonly autoClose?: boolean;
   readonly flush?: boolean;
   readonly encoding?: BufferEncoding;
@@ -95,8 +97,8 @@ export function fileStreams(fs: object) {
     };
     this.bytesRead = 0;
     Readable.call(this, {
-      highWaterMark: READ_BYTES,
       ...attach(this, calls, path, 'r', options),
+      highWaterMark: options.highWaterMark ?? READ_BYTES,
       read,
     });
   }
@@ -104,6 +106,7 @@ export function fileStreams(fs: object) {
   function WriteStream(this: FileStream, path: unknown, given?: unknown): void {
     const options = optionsOf(given) as StreamOptions;
     const { start, encoding: defaultEncoding = 'utf8' } = options;
+    if (!options.fs?.write) rejectOptions('fs.WriteStream', options.fs, ['writev']);
     const calls = { ...fs, ...options.fs } as Calls;
     const writev = (chunks: { chunk: Buffer }[], done: Done) => {
       const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk));

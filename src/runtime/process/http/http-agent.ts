@@ -8,6 +8,7 @@ import { timers } from '../timers';
 export interface Target {
   readonly host?: string | undefined;
   readonly port?: number | string | undefined;
+  readonly path?: string | undefined;
   readonly timeout?: number | undefined;
 }
 
@@ -53,11 +54,12 @@ export class Agent extends EventEmitter {
   readonly freeSockets: Lists<Socket> = {};
   readonly requests: Lists<[Waiter, Target]> = {};
 
-  constructor(readonly options: Partial<Agent> & { timeout?: number; scheduling?: string } = {}) {
+  constructor(readonly options: Partial<Agent & Target> & { scheduling?: string } = {}) {
     super();
     this.keepAlive = options.keepAlive ?? false;
-    this.maxSockets = options.maxSockets ?? Infinity;
-    this.maxFreeSockets = options.maxFreeSockets ?? 256;
+    // Zero also means the default.
+    this.maxSockets = Number(options.maxSockets) || Infinity;
+    this.maxFreeSockets = Number(options.maxFreeSockets) || 256;
     this.maxTotalSockets = options.maxTotalSockets ?? Infinity;
     this.keepAliveMsecs = options.keepAliveMsecs;
   }
@@ -104,7 +106,9 @@ export class Agent extends EventEmitter {
   }
 
   #connect(request: Waiter, target: Target): void {
-    this.createSocket(request, { ...this.options, ...target }, (error, socket) => {
+    // The agent's options override those of the request.
+    const options = { ...target, ...this.options, path: target.path };
+    this.createSocket(request, options, (error, socket) => {
       if (socket) this.#lend(this.#watch(socket, this.getName(target)), request, target);
       else request.onSocket(undefined, error);
     });

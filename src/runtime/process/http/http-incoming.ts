@@ -56,7 +56,8 @@ export class IncomingMessage extends Readable {
   aborted = false;
 
   constructor(public socket: Socket) {
-    super();
+    // Packages that inject requests pass no socket.
+    super({ highWaterMark: (socket as Socket | undefined)?.readableHighWaterMark });
   }
 
   get connection(): Socket {

@@ -43,7 +43,7 @@ export class ServerResponse extends OutgoingMessage {
   readonly #request: string;
 
   constructor(readonly req: IncomingMessage) {
-    super();
+    super({ highWaterMark: (req.socket as Socket | undefined)?.writableHighWaterMark });
     this.useChunkedEncodingByDefault = req.httpVersion !== '1.0';
     this._hasBody = req.method !== 'HEAD';
     this.#request = labelOf(req.method!, req.url);

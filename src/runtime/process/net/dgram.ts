@@ -12,7 +12,7 @@ import { callHost, execution } from '../execution';
 import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { systemCall } from '../system-call';
-import { timerFunctions } from '../timers';
+import { timerFunctions, timers } from '../timers';
 import { rejectApi, rejectOptions } from '../unsupported';
 import { lookup } from './dns';
 
@@ -31,6 +31,9 @@ const BYTES_MAX = 65507;
 const TTL_MAX = 255;
 /** The default of Linux, which reports twice the size that a program has set. */
 const BUFFER_BYTES = 106_496;
+
+/** Whether the last socket to bind each port had `reuseAddr`. Each boot has its own timer queue. */
+const reusablePorts = new WeakMap<object, Record<number, boolean | undefined>>();
 
 /** Does not copy: as in Node.js, the bytes are read when the datagram leaves. */
 function viewOf(part: unknown): Buffer {
@@ -116,11 +119,14 @@ class Socket extends EventEmitter {
         turn(this.#deliver.bind(undefined, ...datagram), -1);
       };
       this.#bound = systemCall((machine) => machine.bind(address, port, receive));
+      const isReusable = reusablePorts.get(timers.queue) ?? {};
       if (this.#bound === undefined) {
-        if (this.#reusesAddress) rejectApi('sharing a UDP port with reuseAddr');
+        if (this.#reusesAddress && isReusable[port]) rejectApi('sharing a UDP port with reuseAddr');
         fail(systemError('bind', 'EADDRINUSE', { address, port }));
         return;
       }
+      isReusable[this.#bound.port] = this.#reusesAddress;
+      reusablePorts.set(timers.queue, isReusable);
       [this.#local, this.#waiting] = [{ address, port: this.#bound.port }, undefined];
       keepAlive(this, this.#hasRef);
       this.emit('listening');

@@ -9,6 +9,7 @@ import { nextTick } from '../jobs';
 import { adopt, Socket, targetOf } from './net-socket';
 import { failure, portOf, systemError } from '../node-errors';
 import { systemCall } from '../system-call';
+import { rejectOptions } from '../unsupported';
 
 type Listener = (socket: Socket) => void;
 
@@ -49,6 +50,8 @@ export class Server extends EventEmitter {
     const callback = args.at(-1);
     if (typeof callback === 'function') this.once('listening', args.pop() as () => void);
     const { host: name = '0.0.0.0', port: given, signal } = targetOf(args);
+    // On any other address, this option has no effect.
+    if (name === '::') rejectOptions('net', args[0], ['ipv6Only']);
     const port = portOf(given ?? 0);
     const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
     const accept = this.#accept.bind(this, execution.site, active.context);

@@ -1,7 +1,7 @@
 /** `net.Socket`. */
 
 import { Buffer } from 'buffer';
-import { Duplex } from 'stream';
+import { addAbortSignal, Duplex } from 'stream';
 import type {
   CommandOrigin,
   HostSocket,
@@ -36,10 +36,9 @@ interface Target {
   readonly timeout?: number;
 }
 
-/** The options that would make a socket behave differently. Released apps may pass them. */
-const UNSUPPORTED_OPTIONS = program.plugin
-  ? ['fd', 'onread', 'localPort', 'blockList', 'lookup']
-  : [];
+const UNSUPPORTED_OPTIONS = ['fd', 'onread'];
+/** These choose a route. A connection to the built-in store has none, so it ignores them. */
+const ROUTE_OPTIONS = ['localPort', 'blockList', 'lookup'];
 /** Linux counts this time in whole seconds, and has this default. */
 const KEEP_ALIVE_MS = { min: 1000, default: 7_200_000 };
 
@@ -84,7 +83,9 @@ export class Socket extends Duplex {
 
   constructor(options: Target = {}) {
     const { allowHalfOpen = false, highWaterMark, signal } = options;
-    super({ allowHalfOpen, emitClose: false, highWaterMark, ...(signal && { signal }) });
+    super({ allowHalfOpen, emitClose: false, highWaterMark });
+    // An aborted signal destroys the socket at once, which needs its fields.
+    if (signal) addAbortSignal(signal, this);
     rejectOptions('net', options, UNSUPPORTED_OPTIONS);
     this.setKeepAlive(options.keepAlive, options.keepAliveInitialDelay);
   }
@@ -134,11 +135,12 @@ export class Socket extends Duplex {
       refuse(`${name}:${port} is not an address in the simulation; ${advice}`);
     }
     const { localAddress: own } = this.#connection.addresses ?? {};
-    if (
-      program.plugin &&
-      (target.family === 6 || ![own, '0.0.0.0'].includes(target.localAddress ?? own))
-    )
-      refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
+    if (own !== undefined) {
+      rejectOptions('net', target, ROUTE_OPTIONS);
+      const isIPv6 = target.family === 6 || target.family === 'IPv6';
+      if (isIPv6 || ![own, '0.0.0.0', ''].includes(target.localAddress ?? own))
+        refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
+    }
     this.connecting = true;
     if (target.keepAlive) this.setKeepAlive(true, target.keepAliveInitialDelay);
     if (target.timeout !== undefined) this.setTimeout(target.timeout);
