@@ -25,6 +25,7 @@ import {
 } from '../../../search/saved-search';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
+import { pluginsIn } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
@@ -311,7 +312,11 @@ async function searchSeeds(
     if (failFast && failure !== undefined) return 'Stopped at the first failure,';
     return performance.now() < deadline ? undefined : OUT_OF_TIME;
   };
-  const triesFirst = failFast && left > 0 && describePlugins(scenario) !== undefined;
+  // The first seed of a server with libraries would be abandoned, and then run again in a worker.
+  const isSlow = pluginsIn(scenario.cluster).some(
+    ({ makesSystemCalls, libraryBytes }) => makesSystemCalls && libraryBytes > 0,
+  );
+  const triesFirst = failFast && left > 0 && describePlugins(scenario) !== undefined && !isSlow;
   const batch = { left, threads, signal, triesFirst, stopAfter };
   const findings = await collectFindings(searched, begun.found, batch);
   const { found, cause = 'Interrupted' } = findings;
