@@ -101,7 +101,7 @@ export function reproducerLines(reproducer: Reproducer, { isShrunk = true } = {}
   // A plug-in's story has the steps of the scenario.
   if (faults !== undefined && file !== undefined)
     return [
-      ...(isShrunk ? ['After shrinking:'] : []),
+      ...(isShrunk && cause.length > 0 ? ['After shrinking:'] : []),
       ...cause,
       '',
       `${title} scenario, saved as ${file}`,

@@ -21,6 +21,8 @@ export interface ShrunkFailure extends SeededScenario {
   readonly isMinimal: boolean;
   /** The fault steps that shrinking has shown to be needed. */
   readonly neededSteps: readonly FaultStep[];
+  /** Whether a signal has stopped the shrinking of slow runs, so that the report must not run any. */
+  readonly isUrgent?: boolean;
 }
 
 export interface NeededFaults {
@@ -30,13 +32,18 @@ export interface NeededFaults {
 }
 
 export function neededFaults(shrunk: ShrunkFailure): NeededFaults {
-  const { scenario, seed, isMinimal, neededSteps } = shrunk;
+  const { scenario, seed, isMinimal, neededSteps, isUrgent = false } = shrunk;
   const present = new Set(kindsIn(scenario, scenario.faults, scenario.schedule));
   if (scenario.disk.reorder === true) present.add('reorder');
-  if (losesAtEnd(scenario, seed)) present.add('loss');
+  if (!isUrgent && losesAtEnd(scenario, seed)) present.add('loss');
   const needed = new Set(isMinimal ? present : kindsIn(scenario, neededSteps));
-  if (!needed.has('pause') && needsLateTimers(scenario, seed)) needed.add('pause');
-  if (!present.has('split-read') && needsSplitReads(scenario, seed)) needed.add('split-read');
+  const others = { pause: withPromptTimers(scenario), 'split-read': withWholeReads(scenario) };
+  for (const kind of ['pause', 'split-read'] as const) {
+    const other = others[kind];
+    if (other === undefined || needed.has(kind)) continue;
+    if (isUrgent) present.add(kind);
+    else if (hasOtherOutcome(scenario, other, seed)) needed.add(kind);
+  }
   return {
     faults: FAULT_KINDS.filter((kind) => needed.has(kind)),
     untestedFaults: FAULT_KINDS.filter((kind) => present.has(kind) && !needed.has(kind)),
@@ -100,20 +107,16 @@ function losesAtEnd(scenario: Scenario, seed: string): boolean {
 }
 
 /** Shrinking keeps a schedule's `pause` even if it is not needed, because it fixes the timers' order. */
-function needsLateTimers(scenario: Scenario, seed: string): boolean {
-  if (scenario.schedule?.pause !== true) return false;
+function withPromptTimers(scenario: Scenario): Scenario | undefined {
+  if (scenario.schedule?.pause !== true) return undefined;
   const { pause: _pause, wakeOnly: _wakeOnly, ...schedule } = scenario.schedule;
-  return hasOtherOutcome(scenario, { ...scenario, schedule }, seed);
+  return { ...scenario, schedule };
 }
 
-function needsSplitReads(scenario: Scenario, seed: string): boolean {
+function withWholeReads(scenario: Scenario): Scenario | undefined {
   const { cluster, network } = scenario;
-  if (!usesTcp(cluster) || network.splitReads === false) return false;
-  return hasOtherOutcome(
-    scenario,
-    { ...scenario, network: { ...network, splitReads: false } },
-    seed,
-  );
+  if (!usesTcp(cluster) || network.splitReads === false) return undefined;
+  return { ...scenario, network: { ...network, splitReads: false } };
 }
 
 function hasOtherOutcome(scenario: Scenario, other: Scenario, seed: string): boolean {

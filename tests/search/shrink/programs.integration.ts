@@ -1,5 +1,6 @@
 import { loadScenario } from '../../../src';
-import { findSmallest } from '../../../src/cli/commands/shrink/shrink';
+import { shrinkFailure } from '../../../src/cli/commands/search/shrink-failure';
+import { workMeter } from '../../../src/runtime/work-meter';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { describeNeeded, neededFaults } from '../../../src/search/needed-faults';
 import { shrink } from '../../../src/search/shrink/shrink';
@@ -79,11 +80,21 @@ test('a partly shrunk scenario needs only the faults without which a run has pas
   ]);
 });
 
-test('a signal ends shrinking with the scenario so far', async () => {
+test('a signal ends the shrinking of a search with the scenario so far, after one run', async () => {
   const scenario = counter(2);
   const failure = failureIn(scenario, '1')!;
-  const result = await findSmallest({ scenario, seed: '1' }, failure, AbortSignal.abort());
-  expect(result).toMatchObject({ isMinimal: false, scenario: { faults: scenario.faults } });
+  const [before, directory] = [workMeter.bootBytes, a.here.at('out')];
+  failureIn(scenario, '1');
+  const ofRun = workMeter.bootBytes - before;
+  const seeded = { scenario, seed: '1' };
+  const result = await shrinkFailure(scenario, seeded, failure, AbortSignal.abort(), directory, 0);
+  expect(workMeter.bootBytes - before).toBe(2 * ofRun);
+  expect(result).toMatchObject({
+    isMinimal: false,
+    faults: [],
+    untestedFaults: ['pause', 'power-failure', 'clock'],
+    notes: [expect.stringMatching(/^Shrink further: .*shrunk\.yaml/)],
+  });
 });
 
 describe('a plug-in with files', () => {

@@ -34,7 +34,7 @@ export async function shrinkFailure(
     const smallest = await findSmallest(seeded, failure, signal, effortMax);
     if (smallest === undefined) return undefined;
     const changes = changeLines(written, seeded.scenario, smallest.scenario);
-    const cause = causeOf(smallest, { linesTaken });
+    const cause = smallest.isUrgent === true ? [] : causeOf(smallest, { linesTaken });
     const shrunk = { ...smallest, check: found.check, changes, cause };
     if (out === undefined) return createReproducer(shrunk, formatCommand);
     const text = reproducerYaml(shrunk, out);

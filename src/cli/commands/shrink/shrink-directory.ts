@@ -8,6 +8,7 @@ import { wrapLine } from '../../../analysis/wrap-line';
 import { formatTitle } from '../../../analysis/summary/run-summary';
 import { escapeControlCharacters, InputError } from '../../../common/input-error';
 import type { FailureIdentity } from '../../../search/failure-identity';
+import type { ShrunkFailure } from '../../../search/needed-faults';
 import { runPasses, type SeededScenario } from '../../workers/drive-run';
 import { withFingerprint } from '../../workers/viewer-exception';
 import { OutputFiles } from '../../files/output-files';
@@ -46,12 +47,12 @@ export class ShrinkDirectory {
    * @param text the scenario as YAML
    * @returns the path of the scenario file, and the command that runs it
    */
-  async write(seeded: SeededScenario, failure: FailureIdentity, text: string) {
+  async write(seeded: ShrunkFailure, failure: FailureIdentity, text: string) {
     const texts = new Map([
       [SCENARIO, text],
       [TEST, generateTest(seeded)],
-      ...(await explainFailure(seeded, failure)),
-      ...(await renderPage(seeded)),
+      ...(seeded.isUrgent === true ? [] : await explainFailure(seeded, failure)),
+      ...(seeded.isUrgent === true ? [] : await renderPage(seeded)),
     ]);
     const files = this.open([...texts.keys()]);
     for (const [name, content] of texts) files.write(name, content);

@@ -6,6 +6,7 @@ import { formatTitle } from '../../../analysis/summary/run-summary';
 import { expectedOperationCount } from '../../../scenario/parts/clients';
 import { seededReplay } from '../../../history/replay-scenario';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
+import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
 import type { FailureIdentity } from '../../../search/failure-identity';
@@ -116,12 +117,12 @@ async function shrinkAndReport(
   }
   const signal = interceptNextSignal();
   const { reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
-  const unshrunk = { ...seeded, isMinimal: false, neededSteps: [] };
+  const unshrunk: ShrunkFailure = { ...seeded, isMinimal: false, neededSteps: [] };
   const shrunk = (await findSmallest(seeded, failure, signal)) ?? unshrunk;
   const text = reproducerYaml(shrunk, directory.path);
   const { again } = await directory.write(shrunk, failure, text);
   const isOfPlugin = hasStory(scenario, failure.check);
-  if (isOfPlugin) {
+  if (isOfPlugin && shrunk.isUrgent !== true) {
     const { causeOf } = await import('../../../search/cause.js');
     print(`\n${causeOf(shrunk, { check: failure.check }).join('\n')}\n\n`);
   } else if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
@@ -177,7 +178,7 @@ export async function findSmallest(
       const percent = Math.min(100, Math.floor(100 * next.value.effortShare));
       await progress.update(isLimited ? percent : Math.max(0, size - sizeOf(smallest.scenario)));
       await flushSignals();
-      if (signal.aborted) return smallest;
+      if (signal.aborted) return { ...smallest, isUrgent: makesSystemCalls(scenario) };
     }
   } finally {
     progress.stop();
