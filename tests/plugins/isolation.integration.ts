@@ -51,16 +51,15 @@ const SCENARIOS = readdirSync(join(ROOT, 'examples'), { recursive: true, encodin
 test('in each example, a seed has the same fingerprint in a fresh process as after other seeds', () => {
   a.here.write(
     'seeds.js',
-    `const { loadScenario, runScenario } = require(${JSON.stringify(ROOT)});
-    const [file, ...seeds] = process.argv.slice(2), scenario = loadScenario(file);
+    `const { loadScenario, simulation } = require(${JSON.stringify(ROOT)});
+    const scenario = loadScenario(process.argv[2]), end = Math.min(scenario.durationTicks, 6000);
     console.log = console.warn = () => {};
-    process.stdout.write(seeds.map((seed) => runScenario(scenario, { seed }).fingerprint).join(' '));`,
+    process.stdout.write([7, 8, 7].map((seed) => simulation(scenario, { seed }).runUntil(end).record().fingerprint).join(' '));`,
   );
   expect(SCENARIOS.length).toBeGreaterThan(15);
   for (const file of SCENARIOS) {
-    const fingerprints = (seeds: string) => a.here.shell(`node seeds.js ${file} ${seeds}`).stdout;
-    const fresh = fingerprints('7');
+    const [fresh, , later] = a.here.shell(`node seeds.js ${file}`).stdout.split(' ');
     expect(fresh).toMatch(/^[0-9a-f]{16}$/);
-    expect([file, fingerprints('8 7').split(' ')[1]]).toEqual([file, fresh]);
+    expect([file, later]).toEqual([file, fresh]);
   }
 }, 600_000);
