@@ -281,7 +281,8 @@ function describeUnfinished([, { name, run, event, calls }]: [Address, Unfinishe
     ({ command, key, source, isAnswered }) =>
       `${command} ${JSON.stringify(key)}${inParentheses(source)}${isAnswered ? '' : ' without a reply'}`,
   );
-  const detail = last.length === 0 ? 'it made no call' : `its last calls were ${last.join(', ')}`;
+  const detail =
+    last.length === 0 ? 'it made no call to the store' : `its last calls were ${last.join(', ')}`;
   return { code: 'unfinished', site, description: `${what}; ${detail}` };
 }
 

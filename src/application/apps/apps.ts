@@ -25,6 +25,8 @@ import { appLanOf } from './app-network';
 import type { Lan } from '../../runtime/machine/lan';
 
 const READY_POLL_TICKS = 10;
+/** A client may wait forever for a server that fails at every boot, and the run has failed anyway. */
+const FAILURES_MAX = 10;
 /** How long clients wait for a server to listen: at first, when it may never, and after faults. */
 const PATIENCE_TICKS = { boot: 10_000, recovery: 60_000 };
 
@@ -39,6 +41,7 @@ export class Apps {
   private readonly processes = new Map<Address, AppProcess>();
   /** The most ports that an earlier boot on each machine has listened on. */
   private readonly ports = new Map<Address, number>();
+  private failures = 0;
 
   constructor(
     private readonly kernel: Kernel,
@@ -194,7 +197,9 @@ export class Apps {
       this.startAt(time + process.restartAfter, node, process);
     if (kind !== 'appExited' || !hasClient(this.scenario)) return;
     this.unfinished.delete(node);
-    kernel.isOver = this.unfinished.size === 0;
+    if (process.ending === 'failed') this.failures++;
+    kernel.isOver =
+      this.unfinished.size === 0 || this.failures >= FAILURES_MAX * this.machines.length;
   }
 
   /** Starts the boot that follows `previous`, unless a fault step has done so by then. */

@@ -99,3 +99,10 @@ setTimeout(() => {
     expect(counts[0]! + counts[1]!).toBe(12);
   });
 });
+
+test('a run ends early if a server fails at every boot', () => {
+  const waiting = client(`while (!(await call('store').catch(() => false))) await sleep(500);`);
+  const run = runPrograms([server(`throw new Error('broken');`), waiting]);
+  expect(verdictOf(run)).toMatch(/^fail: .*broken/);
+  expect(run.events.where({ kind: 'appExited' })).toHaveLength(20);
+});

@@ -78,7 +78,8 @@ export class SystemActivity {
       .map(({ host, port, answer, status }) => {
         if (answer === 'httpError') return `${host}:${port} answered with HTTP ${status}`;
         const listeners = this.listenersOf(host);
-        const actual = listeners?.length ? `; it listens on ${formatListeners(listeners)}` : '';
+        const isOtherPort = listeners?.length && listeners.every((each) => each.port !== port);
+        const actual = isOtherPort ? `; it listens on ${formatListeners(listeners)}` : '';
         return `${host}:${port} refused the connection${actual}`;
       });
     return causes[0] && `no request succeeded: ${causes[0]}`;
