@@ -297,6 +297,7 @@ export type { FieldRange } from './scenario/parts/field-ranges';
 export type {
   Action,
   StepRanges,
+  StepWindow,
   EventPattern,
   FaultStep,
   ReplicaRank,

@@ -717,7 +717,6 @@ export interface AppLoggedEvent extends NodeEvent, App.AppLogged {}
 /** A process evaluated an assertion of `ringsim/check`. `release` ends an `exclusively`. */
 export interface AppAssertedEvent extends NodeEvent, App.AppAsserted {}
 
-/** Any event of an app. Its `node` is the app's machine. */
 /** A server or a client began to listen on a port. */
 export interface AppListeningEvent extends NodeEvent, App.AppListening {}
 
@@ -727,6 +726,7 @@ export interface AppAnsweredEvent extends NodeEvent, App.AppAnswered {}
 /** A client entered or left `withFaults`. */
 export interface AppFaultsEvent extends NodeEvent, App.AppFaults {}
 
+/** Any event of an app. Its `node` is the app's machine. */
 export type AppEvent =
   | AppListeningEvent
   | AppAnsweredEvent
