@@ -252,7 +252,7 @@ export class CallDescriber {
     const since = (start: { readonly time: number }) =>
       durationOf(turn.time - start.time, this.ticks);
     if (request) return `gave up on ${request} after ${since(message.origin)} without a reply`;
-    if (previous.name === 'connect' && turn.kind === 'timer')
+    if (previous.name === 'connect' && !previous.isAccepted && turn.kind === 'timer')
       return `gave up connecting to ${peer} after ${since(previous.turn)}`;
     const isIdle = turn.time - previous.turn.time >= IDLE_TICKS;
     return isIdle

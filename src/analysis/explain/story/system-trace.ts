@@ -44,6 +44,8 @@ export interface Act extends Partial<Pick<SystemCall, 'site' | 'connection' | 'a
   message?: Message | undefined;
   /** For a write, whether an `fsync` followed in the same boot. */
   isSynced?: boolean;
+  /** For a connect, whether the server has accepted it. */
+  isAccepted?: boolean;
 }
 
 /** An HTTP head and what was written with it, a datagram, or the other writes of one turn. */
@@ -156,6 +158,8 @@ export class SystemTrace implements PluginSink, Tracer {
       if (act === undefined) return;
       act.result = Object(result) as NonNullable<Act['result']>;
       if (call.args !== undefined) this.onFileCall(act);
+      else if (name === 'accept')
+        Object.assign(this.endOf(act, true).last ?? {}, { isAccepted: true });
       else if (name === 'send') this.onSend(act, call.label);
       else if (name === 'receive') this.onReceive(act, call.label);
     };

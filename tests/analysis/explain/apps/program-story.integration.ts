@@ -50,6 +50,16 @@ await eventually(async () => assert.equal((await call('store')).split('"id7"').l
   expect(report).toContain('call a helper: app.mjs:4');
 });
 
+test('a client that closes an idle connection has not given up connecting', () => {
+  const work = client(`const socket = (await import('node:net')).connect(80, 'store');
+await sleep(2000);
+socket.destroy();
+await sleep(100);
+assert.equal(await call('store'), 'open');`);
+  const store = serving(`response.end('closed');`);
+  expect(reportOf([store, work])).not.toContain('gave up connecting');
+});
+
 test('a torn write is called torn, and an error is placed where it was thrown', () => {
   const store = serving(
     `fs.appendFileSync('log', JSON.stringify(body) + '\\n');
