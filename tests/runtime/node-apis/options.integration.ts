@@ -174,6 +174,9 @@ const GROUPS: Record<string, Group> = {
     declared: '@types/node/zlib.d.ts ZlibOptions',
     work: {
       'level memLevel strategy windowBits': `[{ level: 0 }, { memLevel: 1, windowBits: 9 }, { strategy: 2 }].map(isSmaller)`,
+      chunkSize: `Promise.all([5000, undefined, 0].map((chunkSize) => codeOf(async () => { const sizes = [];
+        await once(zlib.createGunzip({ chunkSize }).on('data', (bytes) => sizes.push(bytes.length)).end(zlib.gzipSync(DATA + DATA)), 'end');
+        return sizes; })))`,
       finishFlush: `zlib.inflateSync(zlib.deflateSync('text').subarray(0, -4), { finishFlush: 2 })`,
       flush: `new Promise((resolve) => { const stream = zlib.createDeflateRaw({ flush: 2 });
         stream.once('data', (bytes) => resolve(zlib.inflateRawSync(bytes, { finishFlush: 2 }))).write('text'); })`,
@@ -183,7 +186,6 @@ const GROUPS: Record<string, Group> = {
       dictionary: 'Buffer.alloc(1)',
       info: 'true',
     }),
-    unobserved: { 'it only divides the same bytes into chunks': 'chunkSize' },
   },
   'fs streams': {
     declared: '@types/node/fs.d.ts StreamOptions ReadStreamOptions WriteStreamOptions',

@@ -11,7 +11,7 @@ import { bytesOf } from './buffer';
 type Pako = typeof import('pako');
 type Flush = Parameters<Pako['zlibDeflate']>[1];
 type Options = Partial<
-  Record<'level' | 'windowBits' | 'memLevel' | 'strategy' | 'maxOutputLength', number>
+  Record<'level' | 'windowBits' | 'memLevel' | 'strategy' | 'maxOutputLength' | 'chunkSize', number>
 > &
   Partial<Record<'flush' | 'finishFlush', Flush>>;
 
@@ -19,6 +19,7 @@ const [Z_NO_FLUSH, Z_FULL_FLUSH, Z_FINISH, Z_DEFLATED, Z_BUF_ERROR] = [0, 3, 4, 
 const Z_STREAM_END = 1;
 const GZIP_MAGIC = 0x1f;
 const CHUNK_SIZE = 16_384;
+const MIN_CHUNK_SIZE = 64;
 
 /** Many packages import `zlib` and never call it. */
 const pako = () => require('pako/browser') as Pako;
@@ -49,6 +50,10 @@ class Zlib extends Transform {
     const options = given ?? {};
     super({ ...(options as object), objectMode: false });
     rejectOptions('zlib', options, ['dictionary', 'info']);
+    if (typeof options.chunkSize === 'number' && options.chunkSize < MIN_CHUNK_SIZE) {
+      const message = `The value of "options.chunkSize" is out of range. It must be >= ${MIN_CHUNK_SIZE}. Received ${options.chunkSize}`;
+      throw failure('ERR_OUT_OF_RANGE', message, RangeError);
+    }
     const { level = -1, windowBits = 15, memLevel = 8, strategy = 0 } = (this.#options = options);
     const bits = FORMATS[format][0] * windowBits + FORMATS[format][1];
     this.#compresses = /^(Deflate|Gzip)/.test(format);
@@ -85,11 +90,25 @@ class Zlib extends Transform {
 
   override _transform(chunk: Buffer, _encoding: string, done: TransformCallback): void {
     const flush = this.#flushes.get(chunk) ?? this.#options.flush ?? Z_NO_FLUSH;
-    deliver(() => this._processChunk(chunk, flush), done);
+    this.#convert(chunk, flush, done);
   }
 
   override _flush(done: TransformCallback): void {
-    deliver(() => this._processChunk(Buffer.alloc(0)), done);
+    this.#convert(Buffer.alloc(0), undefined, done);
+  }
+
+  /** Code that takes the first chunk for the whole output must fail here as it does in Node.js. */
+  #convert(input: Buffer, flush: Flush | undefined, done: TransformCallback): void {
+    // eslint-disable-next-line @typescript-eslint/prefer-nullish-coalescing -- NaN means the default
+    const chunkSize = this.#options.chunkSize || CHUNK_SIZE;
+    deliver(
+      () => this._processChunk(input, flush),
+      (error, output?: Buffer) => {
+        for (let start = 0; output && start < output.length; start += chunkSize)
+          this.push(output.subarray(start, start + chunkSize));
+        done(error);
+      },
+    );
   }
 
   flush(...args: unknown[]): void {
