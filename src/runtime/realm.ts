@@ -77,8 +77,10 @@ export interface Probes {
   readonly beginEval: (code: unknown) => () => unknown;
   /** Returns `owner` or a stand-in, unless its method is a built-in one that cannot be simulated. */
   readonly checkMethod: (owner: unknown, method: string) => unknown;
-  /** Wraps the operand of `typeof` in a package. Returns undefined for a stand-in. */
+  /** Wraps a feature that a package tests for. Returns undefined for a stand-in. */
   readonly optional: (value: unknown) => unknown;
+  /** Wraps the object of `key in object`. Returns an empty object if that global is a stand-in. */
+  readonly optionalIn: (owner: unknown, key: string) => unknown;
   /** Returns a prototype that is about to receive a method with a computed name. */
   readonly growing: (prototype: unknown) => unknown;
   /** Gives a function that was renamed its original name, and returns it. */

@@ -2,6 +2,7 @@ import type { AnyNode, BlockStatement, Program } from 'acorn';
 
 /** Collects edits to the text of a bundle. */
 export interface Editor {
+  readonly code: string;
   /** Groups statements by their scope in the output, where libraries have their own. */
   scopesOf(block: Program | BlockStatement): AnyNode[][];
   /** Returns the edit, whose text can still be changed. */

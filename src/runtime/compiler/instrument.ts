@@ -17,6 +17,7 @@ import { rewriteAsync } from './async-syntax';
 import { Closures } from './closures';
 import type { Editor } from './editor';
 import { ExternalImports } from './external-imports';
+import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
 import { awaits, childrenOf, ModuleScope } from './module-variables';
 import { SloppyModules } from './sloppy-modules';
@@ -54,12 +55,6 @@ const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 
 /** Built-in methods that depend on the locale or return a native promise. */
 const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
-
-/**
- * Packages test for these with `typeof`, and have a fallback. `Atomics` is left out, because its
- * fallback is a busy wait, which never ends in virtual time.
- */
-const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
 
 const PLAIN_CALL = /^(\w+) = (\w+|Date\.now)\(\)$/;
 
@@ -152,7 +147,7 @@ class Rewriter implements Editor {
     [];
 
   constructor(
-    private readonly code: string,
+    readonly code: string,
     { body }: Program,
     private readonly locate: Locate,
     private readonly isPlugin: boolean,
@@ -258,8 +253,11 @@ class Rewriter implements Editor {
   }
 
   private visitChild(value: unknown, parent: AnyNode): void {
-    if (typeof value === 'object' && value !== null && 'type' in value)
-      this.visit(value as AnyNode, parent);
+    if (typeof value !== 'object' || value === null || !('type' in value)) return;
+    const node = value as AnyNode;
+    const close = rewriteFeatureProbe(this, node, parent, this.isInPackage);
+    this.visit(node, parent);
+    close?.();
   }
 
   private markStatement(node: AnyNode, { type }: AnyNode): void {
@@ -326,14 +324,6 @@ class Rewriter implements Editor {
         const site = parent?.type === 'IfStatement' ? this.siteOf(node) : undefined;
         if (site !== undefined) this.insert(node.start, `$at($frame + ${site}), `);
         return undefined;
-      }
-      case 'UnaryExpression': {
-        const { start, end } = node.argument;
-        const name = node.operator === 'typeof' ? this.code.slice(start, end) : '';
-        if (!OPTIONAL_FEATURE.test(name) || !this.originOf(node)?.packageName) return undefined;
-        // The program may have deleted the global.
-        const guard = name.includes('.') ? '' : `typeof ${name} === "undefined" ? void 0 : `;
-        return this.wrap(start, end, `$sim.optional(${guard}`, ')');
       }
       case 'CatchClause':
         if (node.param?.type === 'Identifier' && this.siteOf(node) !== undefined)
@@ -503,6 +493,8 @@ class Rewriter implements Editor {
   private originOf({ loc }: AnyNode): Origin | undefined {
     return this.locate(loc!.start.line, loc!.start.column);
   }
+
+  private readonly isInPackage = (node: AnyNode) => Boolean(this.originOf(node)?.packageName);
 
   private siteOf(node: AnyNode): number | undefined {
     return this.originOf(node)?.site?.();

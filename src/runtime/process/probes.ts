@@ -21,7 +21,14 @@ import {
 } from './modules';
 import { virtualPath } from './process';
 import { watchPromise } from './language/stuck-promises';
-import { loading, optional, refuseFeature, rejectApi, stopIfFailedProbe } from './unsupported';
+import {
+  loading,
+  optional,
+  optionalIn,
+  refuseFeature,
+  rejectApi,
+  stopIfFailedProbe,
+} from './unsupported';
 
 export const probes: Probes = {
   at(site, value) {
@@ -59,6 +66,7 @@ export const probes: Probes = {
   changing,
   beginEval,
   optional,
+  optionalIn,
   checkMethod(owner, method) {
     if (method === 'fromAsync') return owner === Array ? rejectApi('Array.fromAsync') : owner;
     if (method === 'localeCompare' && typeof owner === 'string')

@@ -43,8 +43,11 @@ export function rejectOptions(owner: string, given: unknown, names: readonly str
 
 const standIns = new WeakSet();
 
-/** Returns what a package's `typeof` should see of an optional feature. */
+/** Returns what a package that tests for an optional feature should see of it. */
 export const optional = (value: unknown) => (standIns.has(value as object) ? undefined : value);
+
+export const optionalIn = (owner: unknown, key: string) =>
+  owner === globalThis && standIns.has(Reflect.get(globalThis, key) as object) ? {} : owner;
 
 /** Returns a function that stops the run, as do all of its properties. */
 export function unsupportedApi(name: string): unknown {

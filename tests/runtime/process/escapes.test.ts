@@ -124,6 +124,15 @@ test('typeof in a package finds no stand-in for an optional class, but finds a p
   });
 });
 
+test('a package that tests an optional class for truth, or with in, finds no stand-in', () => {
+  const { output } = run({
+    'main.js': `const probe = require('prober');\nconsole.log(probe(globalThis), probe({ Blob: 1, File: 2 }));`,
+    'node_modules/prober/index.js': `module.exports = (scope) => [
+      'Blob' in scope, scope.Blob ? 'native' : 'own', !scope?.File, scope.File || 'own', Boolean(scope && scope.File)].join();`,
+  });
+  expect(output).toEqual(['false,own,true,own,false true,native,false,2,true']);
+});
+
 test('the file system is empty and read-only, and later versions of Node.js add nothing', () => {
   expect(
     outputOf(`import fs from 'node:fs/promises';
