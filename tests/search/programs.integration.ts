@@ -59,6 +59,24 @@ test.each([
   expect([code, stdout]).toEqual([1, expect.stringContaining('AssertionError')]);
 });
 
+test('each broadcast that a fault hits still reaches one server in time', async () => {
+  a.here.write('echo.js', `require('http').createServer((_, reply) => reply.end()).listen(80);`);
+  a.here.write(
+    'client.js',
+    `const assert = require('assert'), { withFaults } = require('ringsim/check'), reached = new Set();
+const send = (n) => fetch('http://echo-' + n, { signal: AbortSignal.timeout(900) }).then(() => 1, () => 0);
+withFaults(async () => {
+  for (let round = 0; round < 12; round++) reached.add((await Promise.all([1, 2, 3].map(send))).reduce((a, b) => a + b));
+}).then(() => assert.deepEqual([...reached].sort(), [1, 3]));`,
+  );
+  a.here.write(
+    'x.yaml',
+    'apps: [{ name: echo, run: echo.js, copies: 3 }, { run: client.js, client: true }]',
+  );
+  const flags = ['--faults', '--fault-kinds=delay', '--seeds=1', '--no-shrink', '--jobs=1'];
+  expect(await runCli(a.here, 'search', 'x.yaml', ...flags)).toMatchObject({ code: 0 });
+});
+
 test('the first seeds try every fault at every line, and a correct server passes the later ones', async () => {
   const seeds = Math.max(...(await callsOf('--seeds=1')).map(({ seed }) => seed));
   const calls = await callsOf(`--seeds=${seeds}`);

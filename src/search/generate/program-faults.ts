@@ -29,6 +29,8 @@ const BROADCASTS = 8;
 /** Cases share a run only if runs are costly, because one fault can mask another. */
 const SYSTEMATIC = { events: 30_000, seedsMin: 16, casesPerRun: 5 };
 
+const callsOf = ({ counts }: Case) => [...counts.values()].reduce((sum, count) => sum + count);
+
 /** Returns the number of seeds that it takes to aim at each case once. */
 function systematicSeeds({ length }: readonly Case[], { events }: ProgramProbe): number {
   const least = Math.max(SYSTEMATIC.seedsMin, length / SYSTEMATIC.casesPerRun);
@@ -133,7 +135,7 @@ class Plan implements ProgramFaults {
       this.addAfterCrash(draw, each, Math.floor(this.probe.ticks * draw.between(0.5, 0.7)));
       return;
     }
-    const calls = [...each.counts.values()].reduce((sum, count) => sum + count) * 0.7;
+    const calls = callsOf(each) * 0.7;
     const { skip = Math.floor((calls * (turn + draw.between(0, 0.5))) / turns) } = each.step;
     const restart = each.step.interrupt === 'crash' && {
       restartAfter: Math.ceil(this.probe.ticks / (8 * turns)),
@@ -184,14 +186,20 @@ class Plan implements ProgramFaults {
     return id;
   }
 
-  /** One partial broadcast rarely shows, because the next one repairs it. So this hits several. */
+  /**
+   * One partial broadcast rarely shows, because the next one repairs it. So this hits several. It
+   * aims by count, because steps that are due together would delay every call of a broadcast.
+   */
   private addBroadcasts(draw: Stream, each: Case, fanOut: number): void {
     const apps = [...each.counts.keys()];
-    for (let n = 0; n < BROADCASTS; n++) {
-      const [at, skip] = [draw.below(this.probe.ticks), draw.below(2)];
+    const broadcasts = Math.ceil(callsOf(each) / fanOut);
+    for (const n of new Set(Array.from({ length: BROADCASTS }, () => draw.below(broadcasts)))) {
+      const skip = n * fanOut + draw.below(2);
       const aim = { apps, skip, for: draw.integer(1, 3) * each.step.for! };
-      for (let i = 1; i < fanOut; i++) this.addCase(each, at, aim);
+      for (let i = 1; i < fanOut; i++) this.addCase(each, 0, aim);
     }
+    // With equal delays, the same replicas would form every quorum, and hide the difference.
+    this.add(each.name, 0, jitterOf(draw, 2 * this.probe.ticks));
   }
 
   private addAfterCrash(draw: Stream, each: Case, at: number): void {
