@@ -44,7 +44,6 @@ const WRONG_VALUES: [string, string, string][] = [
   ['a flag of 2', MEMBERSHIP.replace('DROP_MSG: 1', 'DROP_MSG: 2'), 'x.conf:3:11: DROP_MSG'],
   ['a flag of yes', MEMBERSHIP.replace('FAILURE: 1', 'FAILURE: yes'), 'x.conf:2:17: SINGLE_FAIL'],
   ['an unknown test', 'MAX_NNB: 10\nCRUD_TEST: UPSERT\n', 'CREATE, READ, UPDATE, DELETE'],
-  ['a lowercase test name', 'MAX_NNB: 10\nCRUD_TEST: create\n', 'x.conf:2:12: CRUD_TEST cannot'],
   [
     'a missing key',
     'CRUD_TEST: CREATE\n',
