@@ -1,8 +1,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { chooseLoader } from '../../src/plugins/loading/choose-loader';
+import { localFilesOf } from '../../src/plugins/loading/compile-module';
 import { loadModule } from '../../src/plugins/loading/load-plugin';
-import { syntaxOf } from '../../src/plugins/loading/module-syntax';
+import { mayDefineAsync, syntaxOf } from '../../src/plugins/loading/module-syntax';
 import { writeFiles } from '../runtime/process/test-machine';
 
 test.each([
@@ -18,6 +19,7 @@ test.each([
   'class Mine { async = true; create(): void {} }',
 ])('%s defines an async plug-in', (source) => {
   expect(syntaxOf('plugin.ts', source).definesAsync).toBe(true);
+  expect(mayDefineAsync(source)).toBe(true);
 });
 
 test.each([
@@ -67,4 +69,13 @@ test.each([
   });
   expect(loadModule(join(directory, entry)).loader).toBe('async');
   expect(existsSync(join(directory, 'written'))).toBe(false);
+});
+
+test("ringsim's sources are not the plug-in's files, even if tsconfig.json maps the name to them", () => {
+  const directory = writeFiles({
+    'p.ts': "export * from 'ringsim';",
+    'sources/index.ts': 'export const fields = {};',
+    'tsconfig.json': '{ "compilerOptions": { "paths": { "ringsim": ["./sources/index.ts"] } } }',
+  });
+  expect(localFilesOf(join(directory, 'p.ts'))).toEqual([expect.stringMatching(/p\.ts$/)]);
 });

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { TYPESCRIPT } from '../../runtime/compiler/external-imports';
 import type { Loader } from '../definition/plugin-module';
 import { importGraphOf, PACKAGE_FILE } from './compile-module';
-import { type ModuleSyntax, syntaxOf } from './module-syntax';
+import { mayDefineAsync, type ModuleSyntax, syntaxOf } from './module-syntax';
 
 export interface LoaderChoice {
   /** If so, Node.js must not execute the module, whose imports may write files or open sockets. */
@@ -35,7 +35,11 @@ export function chooseLoader(entry: string): LoaderChoice {
   }
   // CommonJS needs no compiler, which takes longer to start than most runs take.
   const graph = isResolved && isCommonJs() ? undefined : importGraphOf(entry, 'esm');
-  for (const file of Object.keys(graph ?? {})) if (existsSync(file)) add(resolve(file));
+  // TypeScript is always bundled, so its other files matter only if they define a plug-in.
+  const matters = (file: string) =>
+    !TYPESCRIPT.test(entry) || mayDefineAsync(readFileSync(file, 'utf8'));
+  for (const file of Object.keys(graph ?? {}))
+    if (existsSync(file) && matters(file)) add(resolve(file));
   const definesAsync = some((each) => each.definesAsync);
   if (isCommonJs()) return { definesAsync, loader: 'commonjs' };
   // A bundle behaves as Node.js would only if it has nothing but the user's own ES modules.

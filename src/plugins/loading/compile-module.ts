@@ -59,6 +59,8 @@ export function importGraphOf(file: string, format: Format): Metafile['inputs'] 
       write: false,
       bundle: true,
       packages: 'external',
+      // `paths` in a tsconfig.json may map this name to ringsim's own sources.
+      external: ['ringsim'],
       loader: { '.node': 'empty' },
       format,
       platform: 'node',

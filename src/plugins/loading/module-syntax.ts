@@ -14,13 +14,22 @@ export interface ModuleSyntax {
   readonly definesAsync: boolean;
 }
 
+/** Rules out most files by their text, because compiling one file of TypeScript starts a process. */
+export function mayDefineAsync(source: string): boolean {
+  const has = (...words: string[]) => words.every((word) => source.includes(word));
+  return has('ringsim', 'protocol') || (has('async') && /\bcreate\b/.test(source));
+}
+
 /** A file that has a syntax error is no script, and uses nothing. Loading it reports the error. */
 export function syntaxOf(file: string, source: string): ModuleSyntax {
   const code = /\.(json|node)$/.test(file) ? '' : source;
   const script = file.endsWith('.mjs') ? undefined : parse(() => code, 'commonjs');
   const loader = /x$/i.test(file) ? 'tsx' : 'ts';
   const options = { loader, target: 'es2023', logLevel: 'silent' } as const;
-  const tree = script ?? parse(() => loadEsbuild().transformSync(code, options).code, 'module');
+  const tree =
+    script ??
+    parse(() => code, 'module') ??
+    parse(() => loadEsbuild().transformSync(code, options).code, 'module');
   const nodes = tree ? descendantsOf(tree) : [];
   const usesMeta = nodes.some(
     (node) => node.type === 'MetaProperty' && node.meta.name === 'import',
