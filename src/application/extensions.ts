@@ -8,13 +8,12 @@ import { Node, type NodeOptions } from '../node/node';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import { describePlugins } from '../scenario/builder/plugins';
 import { linksOf, pluginsIn, serves, usesTcp } from '../scenario/model/cluster-plugins';
+import { appMachines, workloadClientsOf } from '../scenario/model/machines';
 import {
-  appMachines,
   pluginMessagesOf,
   type Scenario,
   startingNodes,
   startTick,
-  workloadClientsOf,
 } from '../scenario/model/scenario';
 import { type ClientsOptions, clientsOf } from '../scenario/parts/clients';
 import { isUntimed } from '../scenario/parts/schedule';

@@ -3,7 +3,8 @@
 import type { RunRecord } from './run';
 import { isClient } from '../host/base/address';
 import type { FaultStep } from '../scenario/model/fault-plan';
-import { hasPrograms, type Scenario } from '../scenario/model/scenario';
+import { hasPrograms } from '../scenario/model/machines';
+import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isScheduled } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';

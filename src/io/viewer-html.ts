@@ -12,7 +12,7 @@ import { PACKAGE_ROOT } from '../common/bundle';
 import type { RunRecord } from '../history/run';
 import { endingAt } from '../search/times';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
-import { hasPrograms, workloadClientsOf } from '../scenario/model/scenario';
+import { hasPrograms, workloadClientsOf } from '../scenario/model/machines';
 import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';

@@ -8,7 +8,8 @@ import { membershipEvents } from '../membership/core/membership-events';
 import { ringEvents } from '../hash-table/ring/consensus/ring-events';
 import { storageEvents } from '../hash-table/storage/storage-events';
 import { storeEvents } from '../hash-table/messages/store-events';
-import { hasPrograms, type Scenario } from '../scenario/model/scenario';
+import { hasPrograms } from '../scenario/model/machines';
+import type { Scenario } from '../scenario/model/scenario';
 import { ownerOf } from '../scenario/model/cluster-plugins';
 import type { Explored } from './order/explored';
 

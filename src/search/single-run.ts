@@ -6,7 +6,8 @@
 import type { Application, ApplicationOptions } from '../application/application';
 import { RunEvaluator } from '../application/run-evaluator';
 import type { EventSink } from '../host/base/events';
-import { hasClient, type Scenario } from '../scenario/model/scenario';
+import { hasClient } from '../scenario/model/machines';
+import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';
 import { UnsupportedError } from '../simulation/execution-context';

@@ -1,6 +1,6 @@
 /** Names the code that a search runs, so that a scenario that forgot its plug-in shows. */
 
-import { describePrograms } from '../analysis/summary/run-summary';
+import { describePrograms } from '../scenario/model/machines';
 import { pluralize } from '../common/pluralize';
 import { customProtocolOf } from '../membership/protocols';
 import { ownerOf } from '../scenario/model/cluster-plugins';

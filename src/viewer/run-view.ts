@@ -1,7 +1,7 @@
 /** Renders a finished run at the player's current time and handles input on its panels. */
 
 import { type Address, isClient, nodeName } from '../host/base/address';
-import { hostNamesOf } from '../scenario/model/scenario';
+import { hostNamesOf } from '../scenario/model/machines';
 import { mountFilterMenu } from './ui/filter-menu';
 import { ClusterState } from './data/cluster-state';
 import { findInFlight, indexAfter } from './data/event-columns';

@@ -23,12 +23,8 @@ import {
   loggedBug,
   SIGTERM_EXIT_CODE,
 } from '../../scenario/model/app-events';
-import {
-  appMachines,
-  hasPrograms,
-  hostNamesOf,
-  type Scenario,
-} from '../../scenario/model/scenario';
+import { appMachines, hasPrograms, hostNamesOf } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import { mustFinish } from '../../scenario/parts/apps';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';

@@ -5,8 +5,8 @@ import { WIDTH, wrapLine } from '../wrap-line';
 import type { Latency, OperationCounts } from '../measures/operation-counts';
 import type { Measures } from '../measures/measures';
 import { DROP_REASONS, type DropReason } from '../../host/base/events';
-import { appMachines, type Scenario } from '../../scenario/model/scenario';
-import { isServer } from '../../scenario/parts/apps';
+import { describePrograms } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import { measureRows } from './measure-rows';
 import { formatDuration } from '../../common/time-format';
 import { customProtocolOf } from '../../membership/protocols';
@@ -26,13 +26,6 @@ export function formatTitle(scenario: Scenario): string {
   const withStore = ownerOf(cluster) === undefined ? `${protocol} and ${storeName}` : storeName;
   const parts = store === undefined ? protocol : withStore;
   return `${name}: ${pluralize(cluster.nodes, 'node')}, ${parts}`;
-}
-
-/** Returns a phrase such as `3 servers, 1 client`. */
-export function describePrograms(scenario: Scenario): string {
-  const apps = appMachines(scenario).map(({ app }) => app);
-  const clients = apps.filter(({ client }) => client === true).length;
-  return `${pluralize(apps.filter(isServer).length, 'server')}, ${pluralize(clients, 'client')}`;
 }
 
 /** Returns one aligned `name value` line per statistic. */

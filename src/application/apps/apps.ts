@@ -10,8 +10,8 @@ import {
   hasClient,
   hasPrograms,
   hostNamesOf,
-  type Scenario,
-} from '../../scenario/model/scenario';
+} from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import { type AppMachine, isServer, mustFinish } from '../../scenario/parts/apps';
 import type { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';

@@ -37,7 +37,8 @@ import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../part
 import { requirePreset } from '../validate/preset';
 import { requireSchedule } from '../validate/schedule';
 import { requireRing } from '../validate/ring';
-import { appMachines, clientMachines, hasPrograms, type Scenario } from '../model/scenario';
+import { appMachines, clientMachines, hasPrograms } from '../model/machines';
+import type { Scenario } from '../model/scenario';
 import { isProgram } from '../parts/apps';
 import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
 import { requireStore } from '../validate/store';

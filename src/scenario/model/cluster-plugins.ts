@@ -3,7 +3,8 @@
 import type { AdaptedPlugin, FaultBounds } from '../../plugins/running/adapted-plugin';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import { type AnyProtocol, customProtocolOf, protocolOf } from '../../membership/protocols';
-import { hasPrograms, type Scenario } from './scenario';
+import { hasPrograms } from './machines';
+import type { Scenario } from './scenario';
 import { allNodes } from '../../host/base/address';
 
 type Cluster = Scenario['cluster'];

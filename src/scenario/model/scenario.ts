@@ -1,5 +1,5 @@
 import type { FaultStep } from './fault-plan';
-import { type Address, allNodes, nodeName } from '../../host/base/address';
+import { type Address, allNodes } from '../../host/base/address';
 import type { MembershipOptions } from '../../membership/core/parameters';
 import type { RingPlan } from '../../hash-table/ring/observed-ring';
 import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
@@ -7,8 +7,8 @@ import type { StorageOptions } from '../../hash-table/storage/storage-options';
 import type { StoreOptions } from '../../hash-table/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
-import { type AppMachine, type AppOptions, isProgram, placeApps } from '../parts/apps';
-import { clientsOf, type ClientsOptions, type CoordinatorRole } from '../parts/clients';
+import type { AppOptions } from '../parts/apps';
+import type { CoordinatorRole } from '../parts/clients';
 import type { CourseTest, Script } from '../parts/workload';
 import type { Schedule } from '../parts/schedule';
 import { customProtocolOf } from '../../membership/protocols';
@@ -127,42 +127,6 @@ export function startingNodes({ nodes, later, recorded }: Scenario['cluster']): 
 /** Returns the addresses of all nodes, in ascending order. */
 export function addressesOf({ nodes, recorded }: Scenario['cluster']): readonly Address[] {
   return recorded?.all ?? allNodes(nodes);
-}
-
-/** The options of the clients that generate load, if there are any. */
-export function workloadClientsOf({
-  workload,
-}: Pick<Scenario, 'workload'>): ClientsOptions | undefined {
-  return 'course' in workload ? undefined : workload.clients;
-}
-
-/** Returns the machines that run `apps`, in order of their addresses. */
-export function appMachines(scenario: Pick<Scenario, 'workload' | 'apps'>): AppMachine[] {
-  return placeApps(scenario.apps ?? [], workloadClientsOf(scenario)?.count ?? 0);
-}
-
-/** Whether the scenario has servers (named apps) or a client. */
-export function hasPrograms({ apps = [] }: Pick<Scenario, 'apps'>): boolean {
-  return apps.some(isProgram);
-}
-
-/** Whether the scenario has an app with `client: true`, with which its runs end. */
-export function hasClient({ apps = [] }: Pick<Scenario, 'apps'>): boolean {
-  return apps.some(({ client }) => client === true);
-}
-
-/** Returns a function that names a machine as reports do: `orders` for a server, or else `n1`. */
-export function hostNamesOf(scenario: Pick<Scenario, 'workload' | 'apps'>) {
-  const names = new Map(appMachines(scenario).map(({ address, name }) => [address, name]));
-  return (address: Address): string => names.get(address) ?? nodeName(address);
-}
-
-/** Returns the addresses of all client machines, including those that run `apps`. */
-export function clientMachines(scenario: Scenario): Address[] {
-  return [
-    ...clientsOf(scenario.cluster.coordinator ?? 'node', workloadClientsOf(scenario)),
-    ...appMachines(scenario).map(({ address }) => address),
-  ];
 }
 
 /** Returns the message kinds of the custom protocol and the custom store. */

@@ -1,5 +1,6 @@
 import { type Address, isClient, nodeName } from '../../host/base/address';
-import { clientMachines, type Scenario } from '../model/scenario';
+import { clientMachines } from '../model/machines';
+import type { Scenario } from '../model/scenario';
 import { describeUnknownHost } from './assertions';
 
 /** Returns an error message if a simulated or recorded run has no node or client with the address. */

@@ -6,7 +6,8 @@ import { nodeName } from '../../host/base/address';
 import { pluginsIn } from '../model/cluster-plugins';
 import type { Interrupt, StepName } from '../model/fault-plan';
 import { CALLS_OF_FAULT, callsOf, isBeforeCall, isDiskError } from '../model/interrupts';
-import { appMachines, type Scenario } from '../model/scenario';
+import { appMachines } from '../model/machines';
+import type { Scenario } from '../model/scenario';
 
 export function requireInterrupt(
   step: Interrupt & StepName,

@@ -3,7 +3,8 @@
 import type { FaultKindName } from '../../common/fault-kinds';
 import { programOf } from '../../scenario/builder/programs';
 import type { FaultStep, Interrupt } from '../../scenario/model/fault-plan';
-import { appMachines, type Scenario } from '../../scenario/model/scenario';
+import { appMachines } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import type { AppOptions } from '../../scenario/parts/apps';
 import type { RandomRoot, Stream } from '../../simulation/random';
 import type { GeneratedFaults } from './fault-schedule';

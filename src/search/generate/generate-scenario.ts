@@ -10,7 +10,8 @@ import {
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
-import { hasPrograms, type Scenario, startTick } from '../../scenario/model/scenario';
+import { hasPrograms } from '../../scenario/model/machines';
+import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
 import { generateActions } from './actions';
 import { auditTickOf, generateAppFaults } from './app-faults';

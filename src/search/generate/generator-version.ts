@@ -4,7 +4,8 @@
  */
 
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
-import { hasPrograms, type Scenario } from '../../scenario/model/scenario';
+import { hasPrograms } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
 /** Libraries change the explorer's budget, and system calls add faults. */

@@ -6,7 +6,8 @@
 import type { FaultKindName } from '../../common/fault-kinds';
 import { allNodes } from '../../host/base/address';
 import type { Action, FaultStep } from '../../scenario/model/fault-plan';
-import { appMachines, hasClient, type Scenario } from '../../scenario/model/scenario';
+import { appMachines, hasClient } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import { mustFinish } from '../../scenario/parts/apps';
 import type { RandomRoot, Stream } from '../../simulation/random';
 import { auditTickOf, mayHandleSigterm } from './app-faults';

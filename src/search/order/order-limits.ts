@@ -4,12 +4,8 @@ import type { FaultKindName } from '../../common/fault-kinds';
 import type { Address } from '../../host/base/address';
 import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
 import { actionsOf, noticeTicksOf, serves } from '../../scenario/model/cluster-plugins';
-import {
-  pluginMessagesOf,
-  type Scenario,
-  startTick,
-  workloadClientsOf,
-} from '../../scenario/model/scenario';
+import { workloadClientsOf } from '../../scenario/model/machines';
+import { pluginMessagesOf, type Scenario, startTick } from '../../scenario/model/scenario';
 import type { ClientsOptions } from '../../scenario/parts/clients';
 import type { RandomRoot } from '../../simulation/random';
 import { assumptionsRestrictOrder } from '../assumption-scope';

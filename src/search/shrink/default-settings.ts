@@ -1,7 +1,8 @@
 /** Removes unnecessary settings from a scenario, working on its scenario-file representation. */
 
 import { InputErrors } from '../../common/input-error';
-import { hasClient, type Scenario } from '../../scenario/model/scenario';
+import { hasClient } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';

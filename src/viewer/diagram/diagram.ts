@@ -2,7 +2,8 @@
 
 import { minIndex } from 'd3-array';
 import { scaleLinear } from 'd3-scale';
-import { appMachines, hostNamesOf, type Scenario } from '../../scenario/model/scenario';
+import { appMachines, hostNamesOf } from '../../scenario/model/machines';
+import type { Scenario } from '../../scenario/model/scenario';
 import { formatTime } from '../../common/time-format';
 import { type EventColumns, indexAfter, findInFlight } from '../data/event-columns';
 import { formatAxisTime } from '../ui/format';

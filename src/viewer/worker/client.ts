@@ -1,6 +1,6 @@
 /** Runs a scenario in a web worker and routes the worker's messages to the view. */
 
-import { describePrograms } from '../../analysis/summary/run-summary';
+import { describePrograms } from '../../scenario/model/machines';
 import { formatDuration } from '../../common/time-format';
 import { byId, element, findPart } from '../ui/dom';
 import { formatNumber } from '../ui/format';

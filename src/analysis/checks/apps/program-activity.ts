@@ -4,7 +4,8 @@ import { pluralize } from '../../../common/pluralize';
 import type { Address } from '../../../host/base/address';
 import { matchesGlob } from '../../../node/redis/commands/glob';
 import { ARGS_MAX, type RecordedAppEvent } from '../../../scenario/model/app-events';
-import { appMachines, type Scenario } from '../../../scenario/model/scenario';
+import { appMachines } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { isProgram } from '../../../scenario/parts/apps';
 import { accessOf } from './call-access';
 

@@ -8,7 +8,8 @@ import type {
   AppListening,
   RecordedAppEvent,
 } from '../../../scenario/model/app-events';
-import { appMachines, hasClient, type Scenario } from '../../../scenario/model/scenario';
+import { appMachines, hasClient } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { type AppMachine, isServer } from '../../../scenario/parts/apps';
 
 export class SystemActivity {

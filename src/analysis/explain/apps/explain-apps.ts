@@ -2,7 +2,8 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { nodeName } from '../../../host/base/address';
-import { appMachines, hasPrograms, type Scenario } from '../../../scenario/model/scenario';
+import { appMachines, hasPrograms } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { describeEvent, formatHeadline } from '../format/describe-event';
 import { withHostNames } from '../format/host-names';
 import { type TimedPlan, timeOf } from '../times';

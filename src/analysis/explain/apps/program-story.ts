@@ -5,7 +5,8 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { nodeName } from '../../../host/base/address';
-import { appMachines, hostNamesOf, type Scenario } from '../../../scenario/model/scenario';
+import { appMachines, hostNamesOf } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { valuesIn } from '../format/payload';
 import { CallDescriber } from '../story/describe-calls';
 import { formatSource } from '../story/format-source';

@@ -2,7 +2,8 @@
 
 import type { SimulationEvent } from '../../../history/event';
 import { parseAddress } from '../../../host/base/address';
-import { hostNamesOf, type Scenario } from '../../../scenario/model/scenario';
+import { hostNamesOf } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
 
 /** Returns an event that is only fit to be described. */
 export function withHostNames(event: SimulationEvent, scenario: Scenario): SimulationEvent {
