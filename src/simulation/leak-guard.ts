@@ -108,11 +108,18 @@ let currentLabel: (() => string) | undefined;
 export function withLeakGuard<T>(slice: () => T, label?: () => string): T {
   currentLabel = label;
   if (restorers.length > 0) return slice();
+  // Each turn of a process sets this hook. Jest has none, and adding it in every turn is slow.
+  const lacksHook = !('prepareStackTrace' in Error);
   try {
+    if (lacksHook) Reflect.set(Error, 'prepareStackTrace', undefined);
     install();
     return slice();
   } finally {
-    endGuard();
+    try {
+      endGuard();
+    } finally {
+      if (lacksHook) deleteProperty(Error, 'prepareStackTrace');
+    }
   }
 }
 

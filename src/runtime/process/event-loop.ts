@@ -85,12 +85,13 @@ const formatStack = (error: Error, frames: unknown[]) =>
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   watchSharedObjects();
   const { stackTraceLimit, prepareStackTrace } = errorHooks;
+  const hadHook = 'prepareStackTrace' in errorHooks;
   const { constructor } = functionPrototype;
   restore = () => {
     undoBuiltInChanges();
     useSort('native');
-    // A hook that was missing stays as undefined, because deleting it in each turn is slow.
     setErrorHooks(stackTraceLimit, prepareStackTrace);
+    if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
     functionPrototype.constructor = constructor;
   };
   setErrorHooks(0, formatStack);
