@@ -61,7 +61,10 @@ export class Apps {
       lan: appLanOf({ kernel, scenario, interrupts, send: kernel.send.bind(kernel) }, this.placed),
       interrupts,
       window: this.window,
-      assertions: new Assertions(hostNamesOf(scenario)),
+      assertions: new Assertions(
+        hostNamesOf(scenario),
+        this.placed.filter(({ app }) => app.client === true).length,
+      ),
       hasPrograms: hasPrograms(scenario),
       calls: 0,
     };

@@ -14,12 +14,18 @@ interface Earlier {
 
 const HOLDS: Outcome = { holds: true, detail: '', conflict: 0 };
 
+const SHARED_KEYS_HINT =
+  '; a recorder sees only its own calls, so if the clients share keys, run them in one process';
+
 export class Assertions {
   private readonly highest = new Map<string, Earlier & { readonly value: number | bigint }>();
   /** The calls of `exclusively` that are in progress. */
   private sections: (Earlier & { readonly name: string })[] = [];
 
-  constructor(private readonly nameOf: (machine: Address) => string) {}
+  constructor(
+    private readonly nameOf: (machine: Address) => string,
+    private readonly clients: number,
+  ) {}
 
   /** @param event the ID of the event that will record the assertion */
   evaluate(asserted: Assertion, machine: Address, event: number): Outcome {
@@ -30,8 +36,10 @@ export class Assertions {
         return { ...HOLDS, holds: asserted.holds };
       case 'assert':
         return HOLDS;
-      case 'linearizable':
-        return { holds: asserted.holds, detail: asserted.detail, conflict: 0 };
+      case 'linearizable': {
+        const hint = asserted.holds || this.clients < 2 ? '' : SHARED_KEYS_HINT;
+        return { holds: asserted.holds, detail: asserted.detail + hint, conflict: 0 };
+      }
       case 'increasing': {
         const { value } = asserted;
         const highest = this.highest.get(name);

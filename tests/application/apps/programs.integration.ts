@@ -129,6 +129,15 @@ await record({ key: 'k' }, async () => (await call('store')) || undefined);`;
   expect(run("call('store', 'a').then(() => Promise.reject())")).toMatch(/^pass/);
 });
 
+test("a failed history of one of several clients says that it lacks the others' calls", () => {
+  const source = `await call('store', 'a');
+await linearizable()({ key: 'k' }, () => call('store'));`;
+  const verdict = (copies: number) =>
+    verdictOf(runPrograms([server(), client(source, { copies })]));
+  expect(verdict(2)).toMatch(/^fail: .*No order.*sees only its own calls/);
+  expect(verdict(1)).toMatch(/^fail: .*No order(?!.*its own calls)/);
+});
+
 test('a scenario is written with its names, and without a cluster', () => {
   const faults = [{ at: '1s', during: 'faults', partition: { groups: ['store-2', 'client'] } }];
   const yaml = toYaml(cluster({ apps: [server(undefined, { copies: 2 }), client('')], faults }));
