@@ -30,8 +30,10 @@ const COMMON = `
       input: fs.createReadStream('file').resume(), output: fs.createWriteStream('file').end(), udp: dgram.createSocket('udp4'),
       gzip: zlib.createGzip(), hash: crypto.createHash('md5'), key: crypto.createSecretKey('key'),
       lines: readline.createInterface(stream.Readable.from([])), performance, crypto: globalThis.crypto };
+    // A stream that opened its file after the case had ended would look in the next case's directory.
+    const streamsClosed = [all.input, all.output].map((each) => events.once(each, 'close'));
     try { return use(all); }
-    finally { reply.on('error', ignore); server.close().closeAllConnections(); all.udp.close(); await all.handle.close(); }
+    finally { reply.on('error', ignore); server.close().closeAllConnections(); all.udp.close(); await Promise.all([all.handle.close(), ...streamsClosed]); }
   }
   const signal = new AbortController().signal, emitter = new events();
   const WITH_OPTIONS = {
@@ -186,7 +188,7 @@ compareWithNode(
         'fs.WriteStream': ['file'], 'http.ServerResponse': [{ method: 'GET', url: '/' }], 'readline.Interface': [stream.Readable.from([])],
         'http.ClientRequest': [{ createConnection: () => new stream.PassThrough() }] };
       fs.writeFileSync('file', '');
-      const gaps = [];
+      const gaps = [], streamsClosed = [];
       for (const { name, owner, key, isCallable, path } of reachable()) {
         // Each of these needs something real, or is not meant to be called by a program.
         if (!isCallable || isStandIn(owner[key]) || path.length > 2 || /^(assert|buffer|child|cluster|console|crypto.(?!H)|fs.Stats|tls|tty|http2|https.Server|zlib.Brotli)/.test(name)) continue;
@@ -194,8 +196,9 @@ compareWithNode(
         try { owner[key].apply(self, ARGUMENTS[name] ?? []); } catch (error) { gaps.push(name + ': ' + error.message); }
         self.on?.('error', ignore);
         if (name === 'dgram.Socket') self.close();
+        if (/^fs.(Read|Write)Stream/.test(name)) streamsClosed.push(events.once(self.destroy(), 'close'));
       }
-      await timers.setTimeout(20);
+      await Promise.all(streamsClosed);
       return gaps;`,
     'objects have the documented members of the real ones': `
       return instances((all) => API.fields.filter(([name, key]) => !(key in all[name])).map((each) => each.join('.')));`,
