@@ -20,6 +20,7 @@ const PARAMETERS = [...SHARED, 'Math'];
 const NATIVE_MATH = Object.getOwnPropertyDescriptors(Math);
 const NativePromise = Promise;
 const natives = {
+  Atomics,
   Proxy,
   structuredClone: structuredClone.bind(globalThis),
   WebAssembly: Reflect.get(globalThis, 'WebAssembly') as object,
@@ -75,6 +76,7 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
       Date: NativeDate,
       Math: Object.create(null, NATIVE_MATH),
       WebAssembly: natives.WebAssembly,
+      Atomics: natives.Atomics,
       Proxy: RecordedProxy,
     });
     for (const [object, name] of sharedObjects) builtIns.add(object, name);

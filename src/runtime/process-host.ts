@@ -27,6 +27,8 @@ export interface ProcessHost {
    */
   wakeAfter(delayMs: number): void;
   readonly machine: SystemCalls;
+  /** False while a plug-in's properties run, which are on no node. */
+  hasMachine?(): boolean;
   /** Returns the kind of message that carries a datagram, if the program names them. */
   kindOfDatagram?(bytes: Buffer): string | undefined;
   /** Sees each timer that the program starts. Only a search's first run sets it. */

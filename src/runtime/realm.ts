@@ -25,6 +25,7 @@ export interface Realm {
     /** Faster than the global, which records each proxy. */
     readonly Proxy: ProxyConstructor;
     readonly WebAssembly: object;
+    readonly Atomics: object;
   };
   readonly proxies: WeakSet<object>;
   /** Ends a search, whereas any other error only fails a run. */

@@ -60,7 +60,7 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Steps that had no effect in any run', 'idleStep', all),
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
     ...line(`Checks that only took samples (${FOR_CHANGES})`, 'sampled', all),
-    ...line('Code that Linux can treat worse than the simulation', 'unlikeLinux'),
+    ...line('Code that can behave differently outside the simulation', 'unlikeLinux'),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(

@@ -233,7 +233,7 @@ describe('a search', () => {
     expect((await search('--seeds=2')).text).toMatch(/no connections.*localhost: shared/);
     const shared = load(LOCAL(`'localhost'`), 'network: { localhost: shared }', PASSES);
     expect(notesOf(shared).sort()).toEqual(['n1 2', 'n2 1']);
-    expect((await search('--seeds=2')).text).not.toMatch(/no connections|Linux/);
+    expect((await search('--seeds=2')).text).not.toMatch(/no connections|outside the simulation/);
   });
 
   test('counts a blackout, and names only the faults that a plug-in can select', async () => {
@@ -263,8 +263,21 @@ describe('a search', () => {
       `fs.writeFileSync('a', '', { mode: 0o400 }); fs.openSync('a', 'w');`,
       'mine.js:6 opens a file whose mode',
     ],
-  ])('names code that Linux would treat worse: %#', async (body, expected) => {
+    [`new Date().toLocaleDateString('en-CA');`, 'mine.js:6 formats a date with a locale'],
+    [`delete require.cache['/app/other.js'];`, 'mine.js:6 changes require.cache'],
+    [`Error.prepareStackTrace = (_, frames) => frames;`, 'mine.js:6 sets Error.prepareStackTrace'],
+    [`process.getActiveResourcesInfo();`, 'mine.js:6 calls process.getActiveResourcesInfo'],
+  ])('names code that can behave differently in production: %#', async (body, expected) => {
     load(body, '', PASSES);
-    expect((await search('--seeds=1')).text).toContain(expected);
+    expect((await search('--seeds=1')).text.replace(/\s+/g, ' ')).toContain(expected);
+  });
+
+  test('lets a property, which is on no machine, format a date with a locale', async () => {
+    load(
+      '',
+      '',
+      `tolerates: ['delay'], invariants: { holds: () => !!new Date(0).toLocaleString('de') }`,
+    );
+    expect((await search('--seeds=1')).text).toContain('The run met the expectations');
   });
 });

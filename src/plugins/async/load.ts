@@ -38,6 +38,7 @@ function followCurrentBoot(): void {
   host.monotonicMs = () => current.host.monotonicNow() * current.tickMs;
   host.random = () => current.host.random.below(WORD) / WORD;
   Object.defineProperty(host, 'machine', { get: () => current.machine });
+  host.hasMachine = () => current.host.self !== 0;
   host.kindOfDatagram = kindOfDatagram;
   host.onRequest = (name, label, site) =>
     current.host.onCall?.(addressOf(name) ?? current.host.self, label, site);

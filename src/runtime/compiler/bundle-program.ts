@@ -55,6 +55,10 @@ export function bundleProgram(
       return build(errors.flatMap(missingAtRunTime), withFailingImports(absent, given));
     errors.splice(0, Infinity, ...fatal);
     for (const each of errors) {
+      each.text = each.text.replace(
+        /with the "esm" output format due to strict mode$/,
+        'in the simulation; name the object, as in `object.name` or `delete globalThis.name`',
+      );
       const [, name] =
         /^Could not resolve "([^./][^"]*)"/.exec(each.text) ??
         /.*node_modules\/((@[^/]+\/)?[^/]+)/.exec(each.location?.file ?? '') ??

@@ -3,10 +3,7 @@
 import type { AnyNode } from 'acorn';
 import type { Editor } from './editor';
 
-/**
- * Packages have a fallback for these. `Atomics` is left out, because its fallback is a busy wait,
- * which never ends in virtual time. So is `crypto.subtle`: without it, packages skip their work.
- */
+/** Packages have a fallback for these. */
 const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
 
 /** The last operand of `||` is left out, because it is the fallback and not the test. */

@@ -75,7 +75,7 @@ export class Lan {
   /** Whether any machine has reached another, and why attempts to connect have failed. */
   hasConnected = false;
   readonly refusals = new Set<string>();
-  /** The calls that Linux could have treated worse, each with the difference. */
+  /** The calls that Node.js on Linux could have treated differently, each with the difference. */
   readonly differences = new Set<string>();
   /** The machine that has last taken each port, by protocol and number. */
   private readonly owners = new Map<string, Address>();

@@ -82,6 +82,10 @@ export class Machine implements SystemCalls {
     this.calls.crashIfInjected();
   }
 
+  noteDifference(difference: string): void {
+    this.lan.noteDifference(this.calls.caller.site(), difference);
+  }
+
   resolve(name: string): string | undefined {
     return mapDefined(this.lan.options.addressOf(name), ipOf);
   }

@@ -28,6 +28,8 @@ export interface SystemCalls {
   skipDiskWait(): (() => void) | undefined;
   /** Ends the process as a crash, if a fault has made one of its calls fail. */
   crashIfInjected(): void;
+  /** Makes a search report that the current line could behave differently in production. */
+  noteDifference(difference: string): void;
 }
 
 /** What a machine needs of its process. */

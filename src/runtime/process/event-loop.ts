@@ -14,7 +14,7 @@ import { host, program, realm } from './current-realm';
 import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
 import { VirtualFunction } from './language/function';
 import { lastJobs, microtasks, runLastJob, ticks } from './jobs';
-import { unhandledRejections } from './language/promise';
+import { reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
@@ -223,6 +223,10 @@ function runJobs(): void {
   if (!ticks.isEmpty) return;
   for (const [promise, { reason, site }] of unhandledRejections) {
     unhandledRejections.delete(promise);
+    reportedRejections.set(promise, () => {
+      if (processEvents.listenerCount('rejectionHandled') > 0)
+        ticks.add(() => processEvents.emit('rejectionHandled', promise));
+    });
     if (!processEvents.emit('unhandledRejection', reason, promise)) {
       handleUncaught(reason, site, 'unhandledRejection');
     }

@@ -5,8 +5,10 @@ import { latest } from './advice';
 import { completeBuffer } from './utilities/buffer';
 import { share } from './built-in-changes';
 import { completed, NODE_API, partialApi } from './complete-api';
+import { program } from './current-realm';
 import { virtualConsole } from './utilities/console';
-import { random, webCrypto } from './utilities/random';
+import { random } from './utilities/random';
+import { subtleCrypto, webCrypto } from './utilities/web-crypto';
 import { DateTimeFormat, VirtualDate } from './language/date';
 import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
@@ -34,6 +36,9 @@ function completeAll(classes: Record<string, unknown>): Record<string, unknown> 
 function lateGlobal(name: string): unknown {
   if (/Stream|QueuingStrategy/.test(name))
     return Reflect.get(requireModule('node:stream/web') as object, name);
+  if (name === 'Atomics')
+    return (require('./utilities/atomics') as typeof import('./utilities/atomics')).Atomics;
+  if (name === 'CryptoKey') return subtleCrypto().CryptoKey;
   if (name === 'WebAssembly')
     return (require('./utilities/web-assembly') as typeof import('./utilities/web-assembly'))
       .WebAssembly;
@@ -101,7 +106,7 @@ class SharedArrayBuffer extends ArrayBuffer {
 export function installGlobals(): void {
   Object.defineProperty(virtualProcess, 'mainModule', {
     configurable: true,
-    get: () => requireModule.main,
+    get: () => (program.isModule ? undefined : requireModule.main),
     set: (value: unknown) =>
       Object.defineProperty(virtualProcess, 'mainModule', { value, writable: true }),
   });

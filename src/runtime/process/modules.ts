@@ -9,12 +9,14 @@ import { bufferFunctions } from './utilities/buffer';
 import { partialApi } from './complete-api';
 import { os } from './utilities/os';
 import { host, program } from './current-realm';
+import { noteDifference } from './differences';
 import { dnsPromises, lookup } from './net/dns';
 import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
 import { callHost, currentSite, siteWithCallers, execution, unsupported } from './execution';
 import { virtualPath, virtualProcess } from './process';
 import { timerPromises } from './utilities/timer-promises';
+import { cryptoModule } from './utilities/web-crypto';
 import { timerFunctions } from './timers';
 import { refuseFeature, unsupportedApi } from './unsupported';
 
@@ -98,7 +100,7 @@ const PARTIAL: Record<string, () => object> = {
   async_hooks: () => ({ ...(require('./utilities/async-hooks') as object) }),
   buffer: () => ({ ...(require('buffer') as object), atob, btoa, ...bufferFunctions }),
   cluster: () => small().cluster,
-  crypto: () => (require('./utilities/crypto') as typeof import('./utilities/crypto')).nodeCrypto,
+  crypto: cryptoModule,
   dgram: () => (require('./net/dgram') as typeof import('./net/dgram')).dgram,
   diagnostics_channel: () =>
     (require('./utilities/diagnostics-channel') as typeof import('./utilities/diagnostics-channel'))
@@ -200,8 +202,19 @@ export function throwNotFound(name: string, code = 'MODULE_NOT_FOUND'): never {
 }
 
 requireModule.resolve = (name: string) => resolveModule(name);
-requireModule.cache = {};
+/** Holds what the program stores in it, but neither lists nor replaces a module. */
+requireModule.cache = new Proxy(
+  {},
+  { set: noting(Reflect.set), deleteProperty: noting(Reflect.deleteProperty) },
+);
 requireModule.main = moduleFields(program.file);
+
+function noting<Args extends unknown[]>(change: (...args: Args) => boolean) {
+  return (...args: Args) => {
+    noteDifference('changes require.cache, which has no effect on require');
+    return change(...args);
+  };
+}
 
 /** Returns the fields of a CommonJS `module` that the bundler omits. */
 export function moduleFields(file: string): object {

@@ -45,6 +45,19 @@ function kill(pid: unknown, signal: unknown = 'SIGTERM'): true {
   return true;
 }
 
+function emitWarning(given: Error | string, second?: unknown, third?: unknown): void {
+  const options = typeof second === 'string' ? { type: second, code: third } : second;
+  const { type = 'Warning', code, detail } = Object(options) as Record<string, unknown>;
+  const fields = Object.entries({ name: type, code, detail }).filter(
+    ([, each]) => typeof each === 'string',
+  );
+  const warning =
+    given instanceof Error ? given : Object.assign(new Error(given), Object.fromEntries(fields));
+  virtualConsole.warn('Warning: %s', warning.message);
+  if (processEvents.listenerCount('warning') > 0)
+    nextTick(() => processEvents.emit('warning', warning));
+}
+
 /** Returns the path that a bundled file has in the process. */
 export function virtualPath(file: string): string {
   return `${DIRECTORY}/${file.replace(/^(\.\.\/)+/, '')}`;
@@ -78,7 +91,5 @@ export const virtualProcess = Object.assign(processEvents, {
   hrtime: Object.assign(hrtime, { bigint: nanoseconds }),
   uptime: () => now() / 1000,
   cwd: () => DIRECTORY,
-  emitWarning(warning: unknown): void {
-    virtualConsole.warn('Warning: %s', warning instanceof Error ? warning.message : warning);
-  },
+  emitWarning,
 });

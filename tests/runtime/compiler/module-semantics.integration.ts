@@ -35,6 +35,12 @@ describe('CommonJS without "use strict"', () => {
       expect(name in globalThis).toBe(false);
   });
 
+  test.each(['with ({ a: 1 }) a;', 'a = 1; delete a;'])('says how to avoid %s', (code) => {
+    expect(() => compile({ 'main.js': code })).toThrow(
+      /cannot be used in the simulation; name the object/,
+    );
+  });
+
   test("keeps a plug-in's undeclared variables on their node", () => {
     const directory = writeFiles({
       'p.yaml': 'protocol: p.js\nduration: 1s\ncluster: { nodes: 2 }',
@@ -153,5 +159,18 @@ describe('a computed name', () => {
       message: expect.stringContaining('a string that starts with ./') as unknown,
     });
     expect(outputOf({ ...files, 'main.js': `${files['main.js']} // './hidden'` })).toEqual(['1']);
+  });
+});
+
+test('an ES module has no process.mainModule, and a process hears of warnings and late handlers', () => {
+  expectSameAsNode({
+    'main.mjs': `console.log(process.mainModule);
+      process.stderr.write = () => true;
+      process.on('warning', ({ name, message, code, detail }) => name === 'PromiseRejectionHandledWarning' || console.log(name, message, code, detail));
+      process.on('unhandledRejection', (reason, promise) => setTimeout(() => promise.catch(() => {}).then(() => promise.catch(() => {})), 1));
+      process.on('rejectionHandled', (promise) => console.log('handled', promise === rejected));
+      const rejected = Promise.reject(1);
+      for (const rest of [[], ['Own', 'C1'], [{ type: 'Other', detail: 'more' }]]) process.emitWarning('text', ...rest);
+      process.emitWarning(new RangeError('error'));`,
   });
 });

@@ -111,6 +111,10 @@ describe('clients', () => {
 
 describe('storage and logging', () => {
   compareEach({
+    jose: `
+      const { SignJWT, jwtVerify } = ${loadModule('jose')}, secret = Buffer.alloc(32, 'a');
+      const token = await new SignJWT({ a: 1 }).setProtectedHeader({ alg: 'HS256' }).sign(secret);
+      log(token, (await jwtVerify(token, secret)).payload, await jwtVerify(token, Buffer.alloc(32)).catch(({ code }) => code));`,
     'write-file-atomic': `
       for (const content of ['a', 'b']) await ${load('write-file-atomic')}('file', content);
       log(fs.readdirSync('.').includes('file'), fs.readFileSync('file'));`,

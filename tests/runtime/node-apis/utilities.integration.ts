@@ -15,6 +15,25 @@ const PRELUDE = `
   }`;
 
 compareWithNode(PRELUDE, {
+  'Atomics work in one thread': `
+    const array = new Int32Array(new SharedArrayBuffer(8));
+    log(Atomics.store(array, 0, 5), Atomics.add(array, 0, 2), Atomics.compareExchange(array, 0, 7, 1), Atomics.load(array, 0));
+    log(Atomics.wait(array, 0, 0), Atomics.wait(array, 0, 1, 0), Atomics.notify(array, 0), await codeOf(() => Atomics.load(array, 2)));`,
+  'crypto.subtle hashes, signs and derives': `
+    const { subtle } = globalThis.crypto, data = Buffer.from('data'), hmac = { name: 'hmac', hash: 'sha-384' };
+    const bytes = async (result) => new Uint8Array(await result), nameOf = (result) => result.catch(({ name }) => name);
+    const describe = (key) => [key instanceof CryptoKey, util.types.isCryptoKey(key), key.type, key.extractable, key.usages, Object.entries(key.algorithm).sort()];
+    log(subtle === crypto.subtle, subtle === crypto.webcrypto.subtle, await bytes(subtle.digest('SHA-1', data)), await bytes(subtle.digest({ name: 'SHA-512' }, data)));
+    const key = await subtle.importKey('raw', Buffer.from('key'), hmac, true, ['sign', 'verify']), signature = await subtle.sign('HMAC', key, data);
+    log(describe(key), await bytes(signature), await subtle.verify(hmac, key, signature, data), await subtle.verify(hmac, key, data, data));
+    const jwk = await subtle.exportKey('jwk', key), copy = await subtle.importKey('jwk', jwk, hmac, false, ['verify']);
+    log(jwk, await subtle.verify(hmac, copy, signature, data), await nameOf(subtle.sign(hmac, copy, data)), await nameOf(subtle.exportKey('raw', copy)));
+    log(describe(await subtle.generateKey(hmac, false, ['sign'])), await nameOf(subtle.generateKey(hmac, false, [])), await nameOf(subtle.importKey('raw', Buffer.alloc(0), hmac, false, ['sign'])));
+    for (const name of ['PBKDF2', 'HKDF']) {
+      const base = await subtle.importKey('raw', data, name, false, ['deriveBits', 'deriveKey']), how = { name, hash: 'SHA-256', salt: data, info: data, iterations: 3 };
+      log(describe(base), await bytes(subtle.deriveBits(how, base, 72)), await nameOf(subtle.deriveBits(how, base, 7)));
+      log(await bytes(subtle.exportKey('raw', await subtle.deriveKey(how, base, hmac, true, ['sign']))));
+    }`,
   'a store follows promises, timers and ticks': `
     const storage = new AsyncLocalStorage(), other = new AsyncLocalStorage(), show = (label) => log(label, storage.getStore(), other.getStore());
     let release;

@@ -81,7 +81,7 @@ describe.each(['exports.use =', 'export const use ='])('a package with %s', (dec
 
   test.each([
     `try { require('https').get('https://service.invalid') } catch {}`,
-    `Atomics.load()`,
+    `Atomics.wait(new Int32Array(1), 0, 0, 1)`,
     `Object.freeze(JSON)`,
   ])('stops the run with %s', (code) => {
     expect(load(code)).toMatchObject({ output: [], end: refusal(/package inner\b.*`replace`/) });

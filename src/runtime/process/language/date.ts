@@ -1,6 +1,7 @@
 /** A `Date` that follows the machine's wall clock, in the time zone UTC. */
 
 import { host, realm } from '../current-realm';
+import { noteDifference } from '../differences';
 import { callHost, isObject } from '../execution';
 import { rejectApi, withStandIns } from '../unsupported';
 
@@ -59,6 +60,15 @@ function localeParts(date: Date, options: Options = {}): string[] {
   ];
 }
 
+/** Programs use these methods in log lines, so a locale or an option does not stop the run. */
+function localeFormatter(select: (parts: string[]) => string | undefined) {
+  return function (this: Date, locale: unknown = 'en-US', options?: Options) {
+    if (locale !== 'en-US' || options !== undefined)
+      noteDifference('formats a date with a locale or options, which are ignored');
+    return select(localeParts(this));
+  };
+}
+
 /** Supports only the timestamps of loggers: all six fields as numbers, in the default locale. */
 export function DateTimeFormat(locale = 'en-US', options: Options = {}): object {
   const isSupported =
@@ -82,16 +92,9 @@ const methods: Record<string, unknown> = {
   toString: formatter(`$1 $3 $2 $4 ${TIME}`),
   toDateString: formatter('$1 $3 $2 $4'),
   toTimeString: formatter(TIME),
-  // Programs use these in log lines. They ignore the locale and the options.
-  toLocaleString(this: Date) {
-    return localeParts(this).join(', ');
-  },
-  toLocaleDateString(this: Date) {
-    return localeParts(this)[0];
-  },
-  toLocaleTimeString(this: Date) {
-    return localeParts(this).at(-1);
-  },
+  toLocaleString: localeFormatter((parts) => parts.join(', ')),
+  toLocaleDateString: localeFormatter((parts) => parts[0]),
+  toLocaleTimeString: localeFormatter((parts) => parts.at(-1)),
 };
 for (const field of FIELDS) {
   methods[`get${field}`] = Reflect.get(NativeDate.prototype, `getUTC${field}`);

@@ -23,6 +23,15 @@ interface Reaction {
 /** Rejected promises that have no handler yet, with the reason and its origin. */
 export const unhandledRejections = new Map<object, { reason: unknown; site: number }>();
 
+/** Rejections that the program has been told of, each with what to do if it gets a handler. */
+export const reportedRejections = new WeakMap<object, () => void>();
+
+function onHandled(promise: object): void {
+  if (unhandledRejections.delete(promise)) return;
+  reportedRejections.get(promise)?.();
+  reportedRejections.delete(promise);
+}
+
 /** Creates a promise without resolving functions, which `then` does not need. */
 const INTERNAL: Executor = () => undefined;
 
@@ -68,7 +77,7 @@ export class VirtualPromise {
     if (this.#state === 'pending')
       (this.#reactions ??= []).push({ run, site: execution.site, context: active.context });
     else microtasks.add(run);
-    if (this.#state === 'rejected') unhandledRejections.delete(this);
+    if (this.#state === 'rejected') onHandled(this);
     return next;
   }
 

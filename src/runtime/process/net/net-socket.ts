@@ -11,6 +11,7 @@ import type {
 import { takeCommandOrigins } from '../redis/command-sites';
 import { active, runInContext } from '../context';
 import { program } from '../current-realm';
+import { noteDifference } from '../differences';
 import { keepAlive, turn } from '../event-loop';
 import { callHost, execution, refuse } from '../execution';
 import { nextTick } from '../jobs';
@@ -37,7 +38,6 @@ interface Target {
 }
 
 const UNSUPPORTED_OPTIONS = ['fd', 'onread'];
-/** These choose a route. A connection to the built-in store has none, so it ignores them. */
 const ROUTE_OPTIONS = ['localPort', 'blockList', 'lookup'];
 /** Linux counts this time in whole seconds, and has this default. */
 const KEEP_ALIVE_MS = { min: 1000, default: 7_200_000 };
@@ -134,13 +134,7 @@ export class Socket extends Duplex {
         : "use a server's name, or pass $REDIS_URL to the program in env or args, and connect to that";
       refuse(`${name}:${port} is not an address in the simulation; ${advice}`);
     }
-    const { localAddress: own } = this.#connection.addresses ?? {};
-    if (own !== undefined) {
-      rejectOptions('net', target, ROUTE_OPTIONS);
-      const isIPv6 = target.family === 6 || target.family === 'IPv6';
-      if (isIPv6 || ![own, '0.0.0.0', ''].includes(target.localAddress ?? own))
-        refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
-    }
+    checkRoute(target, this.#connection.addresses?.localAddress);
     this.connecting = true;
     if (target.keepAlive) this.setKeepAlive(true, target.keepAliveInitialDelay);
     if (target.timeout !== undefined) this.setTimeout(target.timeout);
@@ -345,6 +339,18 @@ export class Socket extends Duplex {
     keepAlive(this, hasRef && this.#connection !== undefined);
     return this;
   }
+}
+
+/** @param own the local address, which a connection to the built-in store lacks */
+function checkRoute(target: Target, own: string | undefined): void {
+  const isIPv6 = target.family === 6 || target.family === 'IPv6';
+  const isOtherRoute = isIPv6 || ![own, '0.0.0.0', ''].includes(target.localAddress ?? own);
+  if (own !== undefined) {
+    rejectOptions('net', target, ROUTE_OPTIONS);
+    if (isOtherRoute)
+      refuse(`net cannot connect with this family or localAddress; the simulation uses ${own}`);
+  } else if (isOtherRoute || ROUTE_OPTIONS.some((name) => Reflect.get(target, name)))
+    noteDifference('chooses a route to the built-in store, which is ignored');
 }
 
 /** Reads the arguments of `connect` or `listen`. */

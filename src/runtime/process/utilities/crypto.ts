@@ -6,7 +6,7 @@ import { Transform, type TransformCallback, type TransformOptions } from 'stream
 import { failure } from '../node-errors';
 import { rejectApi, rejectOptions } from '../unsupported';
 import { bytesOf } from './buffer';
-import { deliver, randomFunctions, webCrypto } from './random';
+import { deliver, randomFunctions } from './random';
 
 type State = ReturnType<CHash['create']>;
 
@@ -128,7 +128,7 @@ const DERIVATIONS = {
 
 export const nodeCrypto: Record<string, unknown> = {
   ...randomFunctions,
-  ...{ Hash, Hmac, KeyObject, webcrypto: webCrypto },
+  ...{ Hash, Hmac, KeyObject },
   createHash: (name: string, options?: TransformOptions) => new Hash(name, options),
   createHmac: (...args: ConstructorParameters<typeof Hmac>) => new Hmac(...args),
   hash: (name: string, data: unknown, encoding = 'hex') =>

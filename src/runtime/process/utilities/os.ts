@@ -1,6 +1,7 @@
 /** The module `os`, and what `process` reports about its user and its resources. Nothing varies. */
 
 import { host } from '../current-realm';
+import { noteDifference } from '../differences';
 import { DIRECTORY, virtualProcess } from '../process';
 import { systemCall } from '../system-call';
 import { monotonicMs, timers } from '../timers';
@@ -73,7 +74,10 @@ export const processResources = {
   // Code takes no time.
   cpuUsage: () => ({ user: 0, system: 0 }),
   allowedNodeEnvironmentFlags: new Set(),
-  getActiveResourcesInfo: () => Array.from(timers.queue.referenced, () => 'Timeout'),
+  getActiveResourcesInfo(): string[] {
+    noteDifference('calls process.getActiveResourcesInfo, which lists only timers');
+    return Array.from(timers.queue.referenced, () => 'Timeout');
+  },
   hasUncaughtExceptionCaptureCallback: () => false,
   setSourceMapsEnabled: () => undefined,
 };

@@ -1,7 +1,6 @@
 /** Randomness from the host's stream. */
 
 import { Buffer } from 'buffer';
-import { partialApi } from '../complete-api';
 import { host } from '../current-realm';
 import { callHost, spend } from '../execution';
 import { nextTick } from '../jobs';
@@ -50,8 +49,6 @@ function randomInt(...args: unknown[]): number | undefined {
   const share = range > RANDOM_VALUES ? random() + random() / RANDOM_VALUES : random();
   return deliver(min + Math.min(Math.floor(share * range), range - 1), args.at(-1));
 }
-
-export const webCrypto = partialApi('crypto.webcrypto', { getRandomValues: fill, randomUUID });
 
 export const randomFunctions = {
   getRandomValues: fill,

@@ -1,0 +1,12 @@
+/** Names the differences from Node.js that cannot stop a run, because released programs have them. */
+
+import { host } from './current-realm';
+import { callHost } from './execution';
+
+/** Makes a search report the current line. The text continues the sentence "main.js:3 ...". */
+export function noteDifference(difference: string): void {
+  if (host.hasMachine?.() === false) return;
+  callHost(() => {
+    host.machine.noteDifference(difference);
+  });
+}
