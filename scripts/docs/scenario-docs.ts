@@ -139,15 +139,16 @@ The range \`1ms..20ms\` would instead pick one delay for the whole run.
   workload: `For random load, set \`clients\` and either \`ratePerClient\` or \`thinkTime\`; [\`mix\`](#workloadmix) chooses the operations.
 To script individual operations at fixed times, list them under \`operations\`. A workload can do both.
 `,
-  'faults[]': `The trigger is \`at\`, \`every\` or \`when\`, and the actions are the keys from \`crash\` on.
-The [faults guide](../guides/faults.md) has examples.
+  'faults[]': `A step's trigger is \`at\`, \`every\` or \`when\`. Its actions are \`crash\` and the keys below it in the table.
+The [faults guide](../guides/faults.md) has examples, and [System calls](system-calls.md#faults-at-a-call) describes each fault of an \`interrupt\`.
 `,
   schedule: `Each step has one action. The [search guide](../guides/search.md#search-the-order-of-events) has an example.
 
-A step follows the previous one after one tick. If its message does not exist yet, it waits for up to 50 timers of the
-sender, and is then skipped. With \`pause\`, it waits only if the sender has received nothing since a \`wake\`.
+In an *untimed* schedule, no step has \`at\`, and each step runs one tick after the previous one. A \`deliver\` step whose
+message has not been sent yet waits for it. If the sender fires 50 timers without sending the message, the step is
+skipped. With \`pause\`, the step waits only if a \`wake\` step has woken the sender, and the sender has received nothing since.
 
-In a *timed* schedule, every step has \`at\` and never waits, and a node's messages to itself need no step.
+In a *timed* schedule, every step has \`at\`, and no step waits. A node's messages to itself arrive without a step.
 `,
   'expect[]': `The checks that \`expect\` and \`expectFailure\` can list.
 

@@ -501,7 +501,7 @@ export interface RingChangeStalledEvent extends NodeEvent {
   readonly from: readonly NodeName[];
 }
 
-/** `node` had unfinished work. Recorded twice per second, and only for the check `goesQuiet`. */
+/** `node` had unfinished work, such as a stream or a hint. Recorded twice per second, and only for the check `goesQuiet`. */
 export interface WorkPendingEvent extends NodeEvent {
   readonly kind: 'workPending';
   /** The kind of work, such as `stream` or `hint`. */
@@ -681,7 +681,7 @@ export interface MeasuredEvent extends NodeEvent {
 /** A process started to run a program. */
 export interface AppStartedEvent extends NodeEvent, App.AppStarted {}
 
-/** A process ended by itself or on SIGTERM. `clientCrashed` marks a crash instead. */
+/** A process exited, failed with an error, or ended on SIGTERM. `clientCrashed` marks a crash instead. */
 export interface AppExitedEvent extends NodeEvent, App.AppExited {}
 
 /** A process made a call. Connection setup, such as HELLO and INFO, is not recorded. */
@@ -703,7 +703,7 @@ export interface AppConnectedEvent extends NodeEvent, Omit<App.AppConnected, 'to
 /** A connection ended or could not be opened. */
 export interface AppDisconnectedEvent extends NodeEvent, App.AppDisconnected {}
 
-/** A call never settles: ioredis dropped it on reconnecting, or the promise around it is stuck. */
+/** A Redis call can never complete, for example because ioredis dropped it while reconnecting. */
 export interface AppDroppedEvent extends NodeEvent, App.AppDropped {}
 /** At the end of the run, a promise had been pending for a second or more. */
 export interface AppWaitingEvent extends NodeEvent, App.AppWaiting {}
@@ -720,7 +720,7 @@ export interface AppAssertedEvent extends NodeEvent, App.AppAsserted {}
 /** A server or a client began to listen on a port. */
 export interface AppListeningEvent extends NodeEvent, App.AppListening {}
 
-/** A server or a client got an answer from an address. */
+/** A server or a client got a reply or a refusal from a host and port. */
 export interface AppAnsweredEvent extends NodeEvent, App.AppAnswered {}
 
 /** A client entered or left `withFaults`. */

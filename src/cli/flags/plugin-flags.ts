@@ -6,7 +6,7 @@ import { textFlag } from './flag-types';
 
 export function withProtocolFlag<T>(flags: Argv<T>) {
   return flags.options({
-    protocol: textFlag('TypeScript or JavaScript module that exports a custom membership protocol'),
+    protocol: textFlag('TypeScript or JavaScript module that exports your own protocol'),
   });
 }
 

@@ -28,7 +28,7 @@ interface CallerFields {
   readonly callers?: readonly string[];
 }
 
-/** A process ended by itself or on SIGTERM. `clientCrashed` marks a crash instead. */
+/** A process exited, failed with an error, or ended on SIGTERM. `clientCrashed` marks a crash instead. */
 export interface AppExited extends CallerFields {
   readonly kind: 'appExited';
   /** The exit code; 143 if SIGTERM ended a process that does not handle it. */
@@ -95,7 +95,7 @@ export interface AppReplied extends ReplyFields {
   readonly kind: 'appReplied';
 }
 
-/** A call never settles: ioredis dropped it on reconnecting, or the promise around it is stuck. */
+/** A Redis call can never complete, for example because ioredis dropped it while reconnecting. */
 export interface AppDropped {
   readonly kind: 'appDropped';
   /** Empty for a stuck promise. */
@@ -201,7 +201,7 @@ export interface AppListening {
   readonly port: number;
 }
 
-/** A server or a client got an answer from an address. A boot records each kind of answer once. */
+/** A server or a client got a reply or a refusal from a host and port. A boot records each kind of answer once. */
 export interface AppAnswered {
   readonly kind: 'appAnswered';
   /** The host name that the process connected to, or the IP address of a datagram's sender. */
@@ -213,7 +213,7 @@ export interface AppAnswered {
   readonly status: number;
 }
 
-/** A client entered `withFaults`, or is about to return from it because the faults have ended. */
+/** A client's call of `withFaults` began, or its faults ended. */
 export interface AppFaults {
   readonly kind: 'appFaults';
   readonly phase: 'entered' | 'left';

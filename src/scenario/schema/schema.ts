@@ -28,9 +28,8 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
     name: text('Scenario name.', { default: 'the file name' }).schema,
     seed: text('Random seed. `--seed` overrides it.', { default: '1' }).schema,
     store: text('Module of a custom store, relative to this file. `--store` overrides it.').schema,
-    protocol: text(
-      'Module of a custom membership protocol, relative to this file. `--protocol` overrides it.',
-    ).schema,
+    protocol: text('Module of your own protocol, relative to this file. `--protocol` overrides it.')
+      .schema,
     tick: tickLength(
       'Resolution of the simulated clock. With `course`, a tick has no length, as in `.conf` files, and all times must be given in ticks.',
       { default: '1ms' },

@@ -21,10 +21,10 @@ export const disk = map(
       field: 'fsyncTicks',
     }),
     copyOnWrite: flag(
-      'Whether a full disk also fails half of its truncations, renames, deletions, overwrites and fsyncs.',
+      'Models a copy-on-write file system. On a full disk, half of the truncations, renames, deletions, overwrites and fsyncs then fail too.',
     ),
     fileSystem: word(
-      "When the name of a new file of users' code survives a power failure: once its directories are synced (`posix`), or also once the file is (`ext4`).",
+      'When a file that your code creates keeps its name through a power failure. With `posix`, its directory must have been synced. With `ext4`, syncing the file is enough.',
       FILE_SYSTEMS,
       { implicitDefault: '`posix`' },
     ),

@@ -257,7 +257,7 @@ export const FAULTS = {
     'Injects a fault at the next matching Redis command of an app or, with `call`, system call of an app or an async plug-in.',
     'with',
     word(
-      'The fault: crash or pause the process, reset its connection, step its wall clock, or send it SIGTERM (`terminate`). The others need `call`: they `delay` what it sends, `hold` a request until its retry is sent, split what it reads, or make a file call fail with EIO (`disk-error`), with ENOSPC (`full-disk`) or after half of its bytes.',
+      'The fault: `crash`, `pause`, `reset` (of a connection), `clock` (a step of the wall clock) or `terminate` (SIGTERM). With `call`, it can also be `delay`, `hold`, `split-read`, `disk-error`, `full-disk` or `short-write`.',
       INTERRUPTS,
     ),
     {

@@ -21,7 +21,7 @@ const step = map(
     skip: count('Number of matching messages to pass over, from the latest.', { min: 0 }),
     duplicate: flag('Leaves a copy of the message waiting.'),
     wake: node(
-      "Fires this node's timers, each when it is due, until the node sends or syncs. With `at`, fires the overdue timers, and needs `pause`.",
+      "Lets this node's timers fire as they become due, until the node sends a message or syncs its disk. In a timed schedule, which must then have `pause`, it fires the timers that are overdue.",
     ),
     once: flag('Makes an untimed `wake` fire only one timer.'),
     wait: duration('Lets this much time pass in an untimed schedule.', { field: 'waitTicks' }),
@@ -53,7 +53,7 @@ export const schedule = map(
       'With `pause` in an untimed schedule, fires timers only on `wake` steps, so that their lengths do not affect the order.',
     ),
     seed: count("Seed of the plug-in's random numbers in an untimed schedule.", { min: 0 }),
-    clientsFrom: moment('Time for which the operations of an untimed schedule wait.'),
+    clientsFrom: moment('Earliest time at which an untimed schedule starts an operation.'),
     clientTimeout: duration(
       'Makes each operation of an untimed schedule wait up to this long for the previous one to end.',
       { field: 'clientTimeoutTicks' },

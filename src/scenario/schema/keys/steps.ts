@@ -11,7 +11,7 @@ export const namingKeys = {
     implicitDefault: 'action and trigger',
   }),
   during: word(
-    "Ties the step to a client's `withFaults`. Its times count from the first call, and its fault ends before the call returns.",
+    "Ties the step to a client's `withFaults`. The step's times count from the first call of that function, and the fault ends before the call returns.",
     ['faults'],
   ),
   announce: lines,
