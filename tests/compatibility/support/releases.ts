@@ -7,7 +7,7 @@ import { execute } from '../../../bench/compare/builds';
 import { APPLICATION, ROOT } from '../../support/cli-program';
 
 /** The release that this checkout is, or will become. */
-export const CURRENT = '0.7';
+export const CURRENT = '0.8';
 
 const COMMITS = {
   '0.2': '4f7a8e443e16f619210aac304d86763bff9ed24b',
@@ -15,6 +15,7 @@ const COMMITS = {
   '0.4': '29821b08dc757745103d8a3637bb9a7bf4be011c',
   '0.5': '0dd7592c91d1ae099d06f441b9467a528e837b45',
   '0.6': '7687e59e449e604b2588ba85c194e3680f8558c0',
+  '0.7': '352b008fae4ccc1550c605057c0870fe7abd1593',
 };
 
 export type Release = keyof typeof COMMITS | typeof CURRENT;
