@@ -43,19 +43,20 @@ export function createRecorder<Input extends object, Output>(
   let lastError: unknown;
 
   function judge(): Judgment {
-    if (operations.every(({ completedAt }) => completedAt === undefined)) {
-      const cause = operations.length === 0 ? '' : `; the last error was ${String(lastError)}`;
-      return { verdict: 'unknown', detail: `no recorded call completed${cause}` };
+    const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
+    // Every order of writes suits a register, so only a read tests it.
+    if (completed.every(({ input }) => !given && (input as { type: string }).type === 'write')) {
+      const what = completed.length === 0 ? 'call' : 'read';
+      const cause =
+        completed.length === operations.length ? '' : `; the last error was ${String(lastError)}`;
+      return { verdict: 'unknown', detail: `no recorded ${what} completed${cause}` };
     }
     const result = checkLinearizability(model, operations);
     if (result.verdict === 'pass') return { verdict: 'pass', detail: '' };
     if (result.verdict === 'unknown')
       return { verdict: 'unknown', detail: 'the history is too hard to check; use more keys' };
     const formatTime = (index: number) => `${(times[index]! / 1000).toFixed(3)} s`;
-    return {
-      verdict: 'fail',
-      detail: summarizeConflict(model, result.conflict, formatTime),
-    };
+    return { verdict: 'fail', detail: summarizeConflict(model, result.conflict, formatTime) };
   }
 
   process.once('exit', () => {

@@ -78,6 +78,8 @@ export class AppsPass implements EventSink {
   private readonly waits = new Map<string, string>();
   private hasSucceeded = false;
   private hasServerFailed = false;
+  /** Why `linearizable` is undecided, if it is. */
+  private openHistory: string | undefined;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
   private errorReply: string | undefined;
   private errorOutput: string | undefined;
@@ -177,10 +179,10 @@ export class AppsPass implements EventSink {
 
   private judge(now: number): RawVerdict {
     const { durationTicks } = this.scenario;
-    const waiting = now < durationTicks ? [] : [...this.unfinished];
+    const waiting = now < durationTicks ? [] : [...this.unfinished.values()];
     if (this.failures.size + waiting.length > 0) {
       const problems = [...this.failures.values(), ...waiting.map(describeUnfinished)];
-      const evidence = [...this.evidence, ...waiting.flatMap(([, { event }]) => event || [])];
+      const evidence = [...this.evidence, ...waiting.flatMap(({ event }) => event || [])];
       const failed = reportProblems(CHECK, 'fail', problems, evidence);
       // A client that fails for lack of a reply says only "fetch failed".
       const cause = this.hasServerFailed ? undefined : this.system?.whyRejected();
@@ -188,10 +190,10 @@ export class AppsPass implements EventSink {
       return { ...failed, reason: failed.reason + note + this.differences.describe() };
     }
     if (this.unfinished.size > 0) {
-      const problems = [...this.unfinished].map(describeUnfinished);
+      const problems = [...this.unfinished.values()].map(describeUnfinished);
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
     }
-    const empty = this.system?.whyEmpty();
+    const empty = this.system?.whyEmpty() ?? this.openHistory;
     if (empty !== undefined) return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, empty);
     const untested =
       this.system === undefined && this.activity.total('assertions') === 0
@@ -249,6 +251,8 @@ export class AppsPass implements EventSink {
     }
     if (assertion === 'release') return;
     if (this.sources.has(source)) this.sources.set(source, true);
+    if (assertion === 'linearizable' && holds && detail !== '')
+      this.openHistory = `linearizable (${source}) is undecided: ${detail}`;
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
       const what = `${this.nameOf(node)} violated ${formatAssertion(event)} at ${formatTime(time, this.scenario.tickMicros)}`;
@@ -270,7 +274,7 @@ function locate({ source, callers = [] }: Pick<AppAsserted, 'source' | 'callers'
   return siteOf([source, ...callers]);
 }
 
-function describeUnfinished([, { name, run, event, calls }]: [Address, Unfinished]): Problem {
+function describeUnfinished({ name, run, event, calls }: Unfinished): Problem {
   const [site, what] = [siteOf([run]), `${name} did not finish`];
   if (event === 0) return { code: 'notStarted', site, description: `${what}: it never started` };
   const last = calls.map(

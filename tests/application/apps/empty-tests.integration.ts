@@ -1,7 +1,7 @@
 /** A test of programs that checks nothing must not pass, and a crash needs no assertion. */
 
 import { TempDirectory } from '../../support/cli-program';
-import { install, verdictOf } from '../../support/app-runs';
+import { app, install, runApps, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server, STORE } from '../../support/programs';
 import { runCli } from '../../support/run-cli';
 
@@ -35,6 +35,10 @@ test.each([
     /^unknown: linearizable .*no recorded call completed; .*fetch failed/,
   ],
   [
+    `const record = linearizable(); await record({ value: 'a' }, () => call('store', 'a')); await record({}, () => typo());`,
+    /^unknown: linearizable .*no recorded read completed; .*typo is not defined/,
+  ],
+  [
     `await call('store:81');`,
     /^fail: client threw .*fetch failed.*store:81 refused the connection/,
   ],
@@ -42,6 +46,14 @@ test.each([
   const tester = client(source);
   install(tester, 'checker', `module.exports = () => require('assert').ok(true) ?? true;`);
   expect(verdictOf(runPrograms([server(), tester]))).toMatch(verdict);
+});
+
+test('an undecided history does not pass in a scenario without a client', () => {
+  const source = `import { linearizable } from 'ringsim/check';
+await linearizable()({}, () => Promise.reject(new Error('down')));`;
+  const runs = [runApps([app(source)]), runPrograms([server(source)], { duration: '5s' })];
+  const undecided: unknown = expect.stringMatching(/^unknown: linearizable .*no recorded call/);
+  expect(runs.map(verdictOf)).toEqual([undecided, undecided]);
 });
 
 test('steps that wait for withFaults leave the run undecided without it', () => {

@@ -22,8 +22,6 @@ export class SystemActivity {
   private readonly assertions = new Set<string>();
   private hasSucceeded = false;
   private hasAllowedFaults = false;
-  /** Why `linearizable` is undecided, if it is. */
-  private openHistory: string | undefined;
 
   constructor(private readonly scenario: Scenario) {
     this.machines = appMachines(scenario);
@@ -39,12 +37,8 @@ export class SystemActivity {
       const isToTester = this.testers.includes(node);
       if (event.answer === 'replied') this.hasSucceeded ||= isToTester;
       else this.rejections.push({ ...event, isToTester });
-    } else if (event.kind === 'appAsserted' && event.assertion !== 'sometimes') {
-      const { assertion, holds, detail, source } = event;
-      this.assertions.add(source);
-      if (assertion === 'linearizable' && holds && detail !== '')
-        this.openHistory = `linearizable (${source}) is undecided: ${detail}`;
-    }
+    } else if (event.kind === 'appAsserted' && event.assertion !== 'sometimes')
+      this.assertions.add(event.source);
   }
 
   describe(): string {
@@ -55,7 +49,7 @@ export class SystemActivity {
   whyEmpty(): string | undefined {
     const { scenario, assertions } = this;
     if (!hasClient(scenario)) return assertions.size > 0 ? undefined : this.whyUnanswered();
-    const unanswered = this.whyUnanswered() ?? this.openHistory;
+    const unanswered = this.whyUnanswered();
     if (unanswered !== undefined) return unanswered;
     if (assertions.size === 0)
       return 'no assertion ran; check the replies with node:assert, expect or ringsim/check';
