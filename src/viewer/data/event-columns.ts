@@ -3,6 +3,7 @@
  */
 
 import { type EventView, type EventName, hasKind, eventKey } from '../../host/base/events';
+import { isSegment, messageName } from '../../host/base/segment';
 import type { History } from '../../history/history';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 import { endEventKind, startEventKind } from '../../history/operation-span';
@@ -55,6 +56,8 @@ export interface EventColumns {
   /** The store keys that events refer to, in order of first appearance. Index 0 is unused. */
   readonly keys: readonly string[];
   readonly types: readonly string[];
+  /** The name of each TCP segment, such as `POST /vote`, by the index of its `sent` event. */
+  readonly segmentNames: ReadonlyMap<number, string>;
   /** The names of a custom store's events, in order of first appearance. */
   readonly storeEvents: readonly string[];
   /** Addresses of all nodes and clients that have events, in ascending order. */
@@ -62,8 +65,6 @@ export interface EventColumns {
 }
 
 const BLOCK = 1024;
-
-/** The fields of an event's payload that are needed to fill the columns. */
 
 const MESSAGES = ['sent', 'delivered', 'lost', 'dropped'] as const;
 const OPERATIONS = ['asked', 'invoked', 'answered', 'completed'] as const;
@@ -83,6 +84,7 @@ export function buildColumns(
   };
   const numberOf = new Map(kinds.map((kind, number) => [kind, number]));
   const types: (string | undefined)[] = [];
+  const segmentNames = new Map<number, string>();
   const storeEvents: string[] = [];
   /** The index of the event that started each in-flight operation, by client and request number. */
   const begun = new Map<string, number>();
@@ -108,6 +110,7 @@ export function buildColumns(
       columns.subtype[i] = event.messageType;
       types[event.messageType] ??= event.messages!.nameOf(event.messageType);
       if (event.kind !== 'sent') end[event.cause - 1] = i;
+      else if (event.data && isSegment(event.data)) segmentNames.set(i, messageName(event.data));
     } else if (event.kind === 'storeEvent') {
       const { name } = event.data;
       columns.subtype[i] = storeEvents.indexOf(name) + 1 || storeEvents.push(name);
@@ -135,6 +138,7 @@ export function buildColumns(
     ...columns,
     lastEnds,
     hosts,
+    segmentNames,
     storeEvents,
     keys: [...keys.keys()],
     types: Array.from(types, (type) => type ?? ''),

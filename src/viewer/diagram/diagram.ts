@@ -27,8 +27,9 @@ export interface DiagramFilter {
 export const HOSTS_MAX = 40;
 /** Maximum number of events drawn. If the time range contains more, the diagram shortens it. */
 export const EVENTS_MAX = 6000;
-/** The width of a short name, and what each further character adds. */
-const LABEL = { width: 34, characters: 3, perCharacter: 7 };
+/** A host's name takes this many pixels per character, and a margin. */
+const [CHARACTER_WIDTH, LABEL_MARGIN] = [7, 13];
+const LABEL_CHARACTERS_MIN = 3;
 const AXIS_HEIGHT = 24;
 const HEIGHT = 320;
 /** Maximum distance in pixels between a click and the event that it selects. */
@@ -81,11 +82,8 @@ export class Diagram {
     private readonly scenario: Scenario,
   ) {
     this.nameOf = hostNamesOf(scenario);
-    const longest = Math.max(
-      LABEL.characters,
-      ...appMachines(scenario).map(({ name }) => name.length),
-    );
-    this.labelWidth = LABEL.width + (longest - LABEL.characters) * LABEL.perCharacter;
+    const lengths = appMachines(scenario).map(({ name }) => name.length);
+    this.labelWidth = LABEL_MARGIN + CHARACTER_WIDTH * Math.max(LABEL_CHARACTERS_MIN, ...lengths);
     const { kinds, kind, node, at } = columns;
     const changes = kinds.map((name) => {
       return START_KINDS.includes(name) ? true : STOP_KINDS.includes(name) ? false : undefined;
@@ -246,7 +244,7 @@ export class Diagram {
     x: (at: number) => number,
     isHighlighted: (event: number) => boolean | undefined,
   ): void {
-    const { at, node, peer, kind, kinds, types, subtype } = this.columns;
+    const { at, node, peer, kind, kinds, types, subtype, segmentNames } = this.columns;
     const end = this.columns.end[i]!;
     const top = lines.get(node[i]!);
     const bottom = lines.get(peer[i]!);
@@ -276,7 +274,8 @@ export class Diagram {
     // A message from a node to itself lies on the node's line, where a label would hide events.
     if (top === bottom) return;
     const middle = { x: (from + tip[0]) / 2, y: (top + tip[1]) / 2 };
-    this.labels.push({ text: types[subtype[i]!]!, ...middle, isHighlighted: highlight });
+    const text = segmentNames.get(i) ?? types[subtype[i]!]!;
+    this.labels.push({ text, ...middle, isHighlighted: highlight });
   }
 
   private drawEvent(
