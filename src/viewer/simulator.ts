@@ -253,16 +253,12 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
     if (chain.length === CAUSES_MAX) break;
     cause = history.at(cause.cause - 1);
   }
+  const describe = (each: typeof event) => describeEvent(withHostNames(each, run!.scenario), plan);
   const details = {
     event: index,
-    text: describeEvent(withHostNames(event, run!.scenario), plan),
+    text: describe(event),
     causes: chainSteps(chain, plan).map((step) => ({ event: step.id - 1, text: step.text })),
-    effects: effects.map((effect) => {
-      return {
-        event: effect,
-        text: describeEvent(withHostNames(history.at(effect)!, run!.scenario), plan),
-      };
-    }),
+    effects: effects.map((effect) => ({ event: effect, text: describe(history.at(effect)!) })),
   };
   page.postMessage({ details });
 }

@@ -79,13 +79,13 @@ export function headline(what: string, why: string): Headline {
   return { role: 'headline', text: `${what} ${why}`.trimEnd(), why };
 }
 
-/** Returns the first section that has one of these roles. */
+/** Returns the first section that has this role. */
 export function sectionOf<Role extends Exclude<AnySection['role'], Section['role']>>(
   explanation: Explanation,
-  ...roles: Role[]
+  role: Role,
 ) {
-  return explanation.find((section): section is Extract<AnySection, { role: Role }> =>
-    roles.some((role) => role === section.role),
+  return explanation.find(
+    (section): section is Extract<AnySection, { role: Role }> => section.role === role,
   );
 }
 

@@ -129,7 +129,7 @@ export interface AppDisconnected {
   readonly unanswered: readonly number[];
 }
 
-const INTERRUPTS = [
+export const INTERRUPTS = [
   ...(['crash', 'pause', 'reset', 'clock', 'terminate', 'power-failure'] as const),
   ...(['delay', 'hold', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
 ];

@@ -8,9 +8,6 @@ import {
 import { formatMessage, nameOfMessage } from '../../analysis/explain/format/message-fields';
 import type { SentEvent, SimulationEvent } from '../../history/event';
 import { endEventKind, startEventKind } from '../../history/operation-span';
-import { spellOut } from '../../analysis/explain/diagram/model';
-import { stateAfter } from '../../analysis/state/lifecycles';
-import { labelOf } from '../../analysis/explain/diagram/marks';
 import type { TimedPlan } from '../../analysis/explain/times';
 
 const MESSAGE_NAMES: Readonly<Record<string, string>> = {
@@ -22,6 +19,10 @@ const MESSAGE_NAMES: Readonly<Record<string, string>> = {
 const REQUESTS = ['operation', 'replicaRequest'];
 
 const EVENT_NAMES: Readonly<Record<string, string>> = {
+  clientCrashed: 'crashes',
+  stopped: 'leaves',
+  paused: 'pauses',
+  resumed: 'resumes',
   purged: 'purges tombstone',
   handedOff: 'drops the key',
   hintExpired: 'discards hint',
@@ -57,6 +58,8 @@ export function labelOfEvent(event: SimulationEvent, plan: TimedPlan): string {
     case 'started':
     case 'clientStarted':
       return event.boot === 1 ? 'starts' : 'restarts';
+    case 'crashed':
+      return event.ending === undefined ? 'crashes' : 'END';
     case 'copied':
       return event.from === event.node ? 'stores it' : `copies from ${event.from}`;
     case 'ringChanged':
@@ -66,7 +69,6 @@ export function labelOfEvent(event: SimulationEvent, plan: TimedPlan): string {
     case 'invariantViolated':
       return `violates ${event.name}`;
     default:
-      if (stateAfter(event) !== undefined) return spellOut(labelOf(event));
       return EVENT_NAMES[event.kind] ?? splitDescription(event, plan)[1];
   }
 }

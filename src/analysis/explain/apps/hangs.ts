@@ -43,13 +43,9 @@ function stuckAwaits(turns: readonly Turn[], context: ProgramContext): Hang[] {
   );
   const inner = all.filter(({ turn, site }) => !outer.has(keyOf(turn, site)));
   return firstOfEach(inner, ({ turn, site }) => keyOf(turn, site)).map(({ turn, site }) => {
-    const where = [
-      ...new Set(
-        stackOf(site)
-          .filter((line, i) => i === 0 || (i === 1 && context.trace.helpers.isCaller(line)))
-          .map(formatSource),
-      ),
-    ].join(', called from ');
+    const [, caller] = stackOf(site);
+    const lines = caller && context.trace.helpers.isCaller(caller) ? [site, caller] : [site];
+    const where = [...new Set(lines.map(formatSource))].join(', called from ');
     return {
       turn,
       text: `${context.nameOf(turn.node)} has waited since ${timeOf(turn.time, context)} at ${where}.`,
@@ -92,20 +88,15 @@ function endedLoops(turns: readonly Turn[], context: ProgramContext): Hang[] {
         act.name === 'accept' ||
         (act.name === 'receive' && !act.target.includes(':')),
     );
+  const sendsOnTimer = ({ kind, acts }: Turn) =>
+    kind === 'timer' && acts.some(({ name }) => name === 'send' || name === 'connect');
   return [...replySites.keys()].flatMap((node) => {
     const own = turns.filter(
       (turn) =>
         turn.node === node && turn.lines.size > 0 && turn.kind !== 'stored' && !serves(turn),
     );
     const turn = own.at(-1);
-    if (
-      turn === undefined ||
-      !own.some(
-        ({ kind, acts }) =>
-          kind === 'timer' && acts.some(({ name }) => name === 'send' || name === 'connect'),
-      )
-    )
-      return [];
+    if (turn === undefined || !own.some(sendsOnTimer)) return [];
     return {
       turn,
       text: `${nameOf(node)} has only served requests since ${timeOf(turn.time, context)}, when its other work stopped at ${formatSource([...turn.lines].at(-1))}.`,

@@ -21,7 +21,7 @@ import {
   replySitesOf,
   valuesOf,
 } from './program-steps';
-import { type Hang, hangsOf } from './hangs';
+import { hangsOf } from './hangs';
 
 const STEPS_MAX = 60;
 /** The report follows this many of the earliest and of the latest faults. */
@@ -67,7 +67,7 @@ export function tellPrograms(
   const hangs = machines.some(({ address }) => nodeName(address) === subject.node)
     ? hangsOf(end, context)
     : [];
-  const hasHang = ({ turns }: Episode) => hangs.some(({ turn }) => turns.includes(turn));
+  const hasHang = (episode?: Episode) => hangs.some(({ turn }) => episode?.turns.includes(turn));
   const all = [
     ...episodesOf(trace).map((episode) => ({
       episode,
@@ -94,7 +94,8 @@ export function tellPrograms(
     repeats.set(last, ` (${count} times since ${timeOf(first.step.time, scenario)})`);
     first.isPolling = true;
   });
-  describer.values = rank(candidates, subject, hangs, clients);
+  const stuck = candidates.filter(({ episode }) => hasHang(episode));
+  describer.values = rank(candidates, subject, stuck, clients);
 
   const kept = new Set(
     candidates
@@ -129,13 +130,10 @@ export function tellPrograms(
         ? []
         : formatSource(site),
     );
-  const helpers =
-    helped.length > 0
-      ? [
-          `Some of these lines call a helper: ${[...new Set(helped)].slice(0, VALUES_MAX).join(', ')}.`,
-        ]
-      : [];
-  return { steps, notes: [...hangs.map(({ text }) => text), ...helpers] };
+  const helpers = [...new Set(helped)].slice(0, VALUES_MAX).join(', ');
+  const notes = hangs.map(({ text }) => text);
+  if (helpers !== '') notes.push(`Some of these lines call a helper: ${helpers}.`);
+  return { steps, notes };
 }
 
 /** Leaves out the steps that only repeat others, such as a client's polling. */
@@ -160,7 +158,7 @@ function fold(
 function rank(
   all: readonly Candidate[],
   subject: SimulationEvent,
-  hangs: readonly Hang[],
+  stuck: readonly Candidate[],
   clients: readonly string[],
 ): string[] {
   const byEpisode = new Map(all.map((each) => [each.episode, each]));
@@ -209,9 +207,6 @@ function rank(
     );
     for (const [i, each] of writes.slice(0, 2).entries()) mark(each, DISTANCE.direct + 2 * i);
   }
-  const stuck = all.filter(({ episode }) =>
-    hangs.some(({ turn }) => episode?.turns.includes(turn)),
-  );
   for (const each of stuck) {
     mark(each, DISTANCE.needed, isClient(each));
     for (const [i, earlier] of neighbors(each)[0].slice(0, 3).entries())

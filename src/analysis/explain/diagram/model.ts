@@ -7,31 +7,29 @@ import type { HostState } from '../../state/lifecycles';
 export interface Notation {
   /** The abbreviation in a text diagram. */
   readonly symbol: string;
-  /** The label in an SVG diagram. */
-  readonly words: string;
   /** An example for the legend, without its leading symbol. */
   readonly legend?: string;
 }
 
 const NOTATIONS = {
-  received: { symbol: '<', words: 'from', legend: '3 received from n3' },
-  sent: { symbol: '>', words: 'to', legend: '3 sent to n3' },
-  lost: { symbol: 'x', words: 'lost message to', legend: '3 message to n3 lost' },
-  blocked: { symbol: '/', words: 'blocked message to', legend: '3 message to n3 blocked' },
-  dropped: { symbol: '!', words: 'dropped message to', legend: '3 message to n3 dropped' },
-  removed: { symbol: '-', words: 'removed', legend: '3 removed n3' },
-  suspected: { symbol: '?', words: 'suspects', legend: '3 suspected n3' },
-  added: { symbol: '+', words: 'added', legend: '3 added n3' },
-  result: { symbol: '=', words: 'client received', legend: 'ok result returned to the client' },
-  hint: { symbol: '~', words: 'hint for', legend: '3 hint for n3' },
-  timer: { symbol: '*', words: 'timer', legend: ' timer fired' },
-  cut: { symbol: 'CUT', words: 'partitioned' },
-  changed: { symbol: 'CHANGED', words: 'fault step' },
-  crashed: { symbol: 'CRASH', words: 'crashes' },
-  paused: { symbol: 'PAUSE', words: 'pauses' },
-  resumed: { symbol: 'RESUME', words: 'resumes' },
-  started: { symbol: 'START', words: 'starts' },
-  stopped: { symbol: 'LEFT', words: 'leaves' },
+  received: { symbol: '<', legend: '3 received from n3' },
+  sent: { symbol: '>', legend: '3 sent to n3' },
+  lost: { symbol: 'x', legend: '3 message to n3 lost' },
+  blocked: { symbol: '/', legend: '3 message to n3 blocked' },
+  dropped: { symbol: '!', legend: '3 message to n3 dropped' },
+  removed: { symbol: '-', legend: '3 removed n3' },
+  suspected: { symbol: '?', legend: '3 suspected n3' },
+  added: { symbol: '+', legend: '3 added n3' },
+  result: { symbol: '=', legend: 'ok result returned to the client' },
+  hint: { symbol: '~', legend: '3 hint for n3' },
+  timer: { symbol: '*', legend: ' timer fired' },
+  cut: { symbol: 'CUT' },
+  changed: { symbol: 'CHANGED' },
+  crashed: { symbol: 'CRASH' },
+  paused: { symbol: 'PAUSE' },
+  resumed: { symbol: 'RESUME' },
+  started: { symbol: 'START' },
+  stopped: { symbol: 'LEFT' },
 } as const;
 
 /** A kind of mark that has a fixed notation. */
@@ -72,9 +70,4 @@ export interface Drawing extends TickLength {
 export function abbreviate({ sign, peer, text }: Label): string {
   const rest = [peer?.replace('n', ''), text].filter(Boolean).join(' ');
   return `${sign === undefined ? '' : SIGNS[sign].symbol}${rest}`;
-}
-
-/** Formats a label in words: `removed n3`. */
-export function spellOut({ sign, peer, text }: Label): string {
-  return [sign && SIGNS[sign].words, peer, text].filter(Boolean).join(' ');
 }

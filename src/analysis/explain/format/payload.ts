@@ -162,7 +162,7 @@ function formatJson(json: unknown): string {
   return shorten(text, Infinity);
 }
 
-function cutAround(text: string, width: number, other = '', values: readonly string[]): string {
+function cutAround(text: string, width: number, other: string, values: readonly string[]): string {
   if (text.length <= width) return text;
   let place = Math.max(-1, ...values.map((each) => text.indexOf(each)));
   if (place < 0) for (place = 0; place < text.length && text[place] === other[place];) place++;

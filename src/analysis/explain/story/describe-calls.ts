@@ -98,9 +98,7 @@ export class CallDescriber {
     if (read === undefined) return undefined;
     const message = read.message!;
     const { origin, overtaker, bytes, label, framing, send } = message;
-    const count = acts.flatMap((each) =>
-      each.name === 'receive' && each.message === message ? each : [],
-    ).length;
+    const count = acts.filter((each) => each.name === 'receive' && each.message === message).length;
     const isPart = message.receive === read && read.data.length < bytes.length;
     // Node.js joins the parts of HTTP and WebSocket messages, unless the run ends before they are whole.
     const isSplit =
@@ -183,15 +181,9 @@ export class CallDescriber {
           text: whole(message),
         };
         const { reply } = message;
-        return reply && !messages.includes(reply)
-          ? [
-              own,
-              {
-                title: `Its response, at ${timeOf(reply.origin.time, this.ticks)}`,
-                text: whole(reply),
-              },
-            ]
-          : own;
+        if (reply === undefined || messages.includes(reply)) return own;
+        const title = `Its response, at ${timeOf(reply.origin.time, this.ticks)}`;
+        return [own, { title, text: whole(reply) }];
       }),
       {
         title: 'Files changed',

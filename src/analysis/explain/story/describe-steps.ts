@@ -56,19 +56,18 @@ export function describeSteps(selection: Selection, context: StepContext): Story
       .filter(({ from, type }) => from === trigger.node && !HANDSHAKE.test(type));
     // The fields of a built-in message are long, and the step that sent it shows them.
     const describe = context.isBuiltIn && cause >= 0 ? nameOf : contentOf;
-    const acts = parts.flatMap((each) => (each.trigger.node === trigger.node ? actsOf(each) : []));
+    const local = parts.filter((each) => each.trigger.node === trigger.node);
+    const acts = local.flatMap(actsOf);
     // The step's messages have its sends already.
     const facts = describer.factsOf(acts).filter(({ text }) => !/^(sent|replied) /.test(text));
     const source = sourceOf(call, records) ?? context.system.helpers.lineOf(facts[0]?.act.site);
     const remarks = [...(records.get(call)?.remarks ?? []), ...describer.locate(facts, source)];
     const read =
       input && isMessageName(input.type, [SEGMENT_KIND]) ? describer.inputOf(acts) : undefined;
-    const actions = parts.flatMap((each) =>
-      each.trigger.node === trigger.node ? actionsOf(each, graph, context) : [],
-    );
+    const lastEvent = (effects.at(-1) ?? trigger).id;
     return {
       event: trigger.id,
-      lastEvent: (effects.at(-1) ?? trigger).id,
+      lastEvent,
       time: trigger.time,
       node: trigger.kind === 'changed' ? '' : (trigger.node ?? ''),
       input:
@@ -81,8 +80,8 @@ export function describeSteps(selection: Selection, context: StepContext): Story
       changes: changesOf(call),
       sent: sent.map((each) => ({ event: each.id, name: nameOf(each), to: each.to })),
       effects: [...new Set(effects.flatMap((each) => describeEffect(each, context))), ...remarks],
-      actions: [...actions, ...remarks],
-      details: describer.detailsOf(acts, (effects.at(-1) ?? trigger).id),
+      actions: [...local.flatMap((each) => actionsOf(each, graph, context)), ...remarks],
+      details: describer.detailsOf(acts, lastEvent),
       isEssential: essential.has(call) || context.scenario.schedule !== undefined,
       distance: selected.get(call)!,
     };

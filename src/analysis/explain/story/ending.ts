@@ -40,7 +40,7 @@ export function* findEnding(scenario: Scenario, failure: Failure): Passes<Ending
     scenario,
     last,
     () => true,
-    (id, { node, changes }) => {
+    (id, changes, node) => {
       watcher?.onChange(id, node);
       for (const { path } of changes) lastWrites.set(`${node} ${path}`, id);
     },

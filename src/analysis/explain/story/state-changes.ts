@@ -8,11 +8,6 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { type Change, diffStates, snapshotOf } from '../format/state-diff';
 import type { Pass } from '../passes';
 
-interface StateChange {
-  readonly node: string;
-  readonly changes: readonly Change[];
-}
-
 /** Extracts the plug-in's own state from that of its node. */
 export function pluginStateOf({ cluster }: Scenario, state: unknown): unknown {
   const { store, members } = (state ?? {}) as Record<string, unknown>;
@@ -24,7 +19,7 @@ export function watchChanges(
   scenario: Scenario,
   last: number,
   isSelected: (event: number, node: Address) => boolean,
-  report: (event: number, change: StateChange) => unknown,
+  report: (event: number, changes: readonly Change[], node: string) => unknown,
 ): Pass & { readonly states: ReadonlyMap<Address, unknown> } {
   /** The nodes that have run since their last snapshot. */
   const reactors = new Map<Address, Pick<Reactor, 'inspect'>>();
@@ -56,7 +51,7 @@ export function watchChanges(
       const before = states.get(node);
       refresh(node);
       const changes = before === undefined ? [] : diffStates(before, states.get(node));
-      if (changes.length > 0) report(id, { node: nodeName(node), changes });
+      if (changes.length > 0) report(id, changes, nodeName(node));
     },
   };
   return { sinks: [sink], isEnough: () => seen >= last, states };

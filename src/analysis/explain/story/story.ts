@@ -106,7 +106,7 @@ function* recordCalls(
     scenario,
     last,
     (id) => graph.isNear(id),
-    (id, each) => changes.set(id, each.changes),
+    (id, own) => changes.set(id, own),
   );
   const later = { kinds: EVENT_LEVELS.messages, on: onLater };
   const system = new SystemTrace((id) => id > last);

@@ -28,13 +28,10 @@ import {
 import { latency } from './latency';
 import { list, map, pair } from '../core/container-kinds';
 import { groups, nodeTarget, target } from './target';
+import { INTERRUPTS } from '../../model/app-events';
 import { CALL_NAMES } from '../../../runtime/machine/system-calls';
 
 const DRIFT_PPM_MAX = 900_000;
-const INTERRUPTS = [
-  ...(['crash', 'pause', 'reset', 'clock', 'terminate'] as const),
-  ...(['delay', 'hold', 'split-read', 'disk-error', 'full-disk', 'short-write'] as const),
-];
 const BURST_MAX = 100_000;
 
 const faultDuration = duration('Duration of the fault.');
@@ -258,7 +255,7 @@ export const FAULTS = {
     'with',
     word(
       'The fault: `crash`, `pause`, `reset` (of a connection), `clock` (a step of the wall clock) or `terminate` (SIGTERM). With `call`, it can also be `delay`, `hold`, `split-read`, `disk-error`, `full-disk` or `short-write`.',
-      INTERRUPTS,
+      INTERRUPTS.filter((fault) => fault !== 'power-failure'),
     ),
     {
       before: word(
