@@ -40,15 +40,14 @@ export function createRecorder<Input extends object, Output>(
   // Operations hold indexes into this list, which order even the moments of one millisecond.
   const times: number[] = [];
   const moment = () => times.push(nowMs()) - 1;
-  let lastError: unknown;
+  let lastError: string | undefined;
 
   function judge(): Judgment {
     const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
     // Every order of writes suits a register, so only a read tests it.
     if (completed.every(({ input }) => !given && (input as { type: string }).type === 'write')) {
       const what = completed.length === 0 ? 'call' : 'read';
-      const cause =
-        completed.length === operations.length ? '' : `; the last error was ${String(lastError)}`;
+      const cause = lastError === undefined ? '' : `; the last error was ${lastError}`;
       return { verdict: 'unknown', detail: `no recorded ${what} completed${cause}` };
     }
     const result = checkLinearizability(model, operations);
@@ -78,7 +77,7 @@ export function createRecorder<Input extends object, Output>(
       operations[index] = { ...call, output: output ?? null, completedAt: moment() };
       return output;
     } catch (error) {
-      lastError = error;
+      lastError = String(error);
       return undefined;
     }
   };
