@@ -146,7 +146,10 @@ The [faults guide](../guides/faults.md) has examples, and [System calls](system-
 
 In an *untimed* schedule, no step has \`at\`, and each step runs one tick after the previous one. A \`deliver\` step whose
 message has not been sent yet waits for it. If the sender fires 50 timers without sending the message, the step is
-skipped. With \`pause\`, the step waits only if a \`wake\` step has woken the sender, and the sender has received nothing since.
+skipped.
+
+If the schedule sets \`pause: true\`, timers do not fire by themselves. A \`deliver\` step then waits only for a sender that
+a \`wake\` step has woken, and that has received nothing since. For any other sender, the step is skipped at once.
 
 In a *timed* schedule, every step has \`at\`, and no step waits. A node's messages to itself arrive without a step.
 `,

@@ -2,8 +2,8 @@
 
 import type { Lan } from '../runtime/machine/lan';
 
-/** The most findings of one kind that a run reports about a network. */
-const SUBJECTS_MAX = 3;
+/** The most causes of refused connections that a run reports. */
+const REFUSALS_MAX = 3;
 
 export const CAVEAT_KINDS = [
   'asWritten',
@@ -76,8 +76,8 @@ export function networkCaveats(lans: readonly Lan[]): Caveat[] {
   return lans.flatMap(({ hasConnected, refusals, differences }) => [
     ...(hasConnected
       ? caveatsOf('connected')
-      : caveatsOf('refused', [...refusals].slice(0, SUBJECTS_MAX))),
-    ...caveatsOf('unlikeLinux', [...differences].slice(0, SUBJECTS_MAX)),
+      : caveatsOf('refused', [...refusals].slice(0, REFUSALS_MAX))),
+    ...caveatsOf('unlikeLinux', [...differences]),
   ]);
 }
 

@@ -264,7 +264,11 @@ describe('a search', () => {
       'mine.js:6 opens a file whose mode',
     ],
     [`new Date().toLocaleDateString('en-CA');`, 'mine.js:6 formats a date with a locale'],
-    [`delete require.cache['/app/other.js'];`, 'mine.js:6 changes require.cache'],
+    [`delete require.cache['/app/other.js'];`, 'mine.js:6 uses require.cache'],
+    [`Object.keys(require.cache);`, 'mine.js:6 uses require.cache'],
+    [`process.env.TZ = 'Asia/Tokyo';`, 'mine.js:6 has the variable TZ'],
+    [`require('zlib').gzip('a', () => {});`, 'mine.js:6 waits for zlib'],
+    [`require('crypto').randomBytes(1, () => {});\n`.repeat(4), 'mine.js:9 waits for random bytes'],
     [`Error.prepareStackTrace = (_, frames) => frames;`, 'mine.js:6 sets Error.prepareStackTrace'],
     [`process.getActiveResourcesInfo();`, 'mine.js:6 calls process.getActiveResourcesInfo'],
   ])('names code that can behave differently in production: %#', async (body, expected) => {

@@ -197,3 +197,26 @@ test('a pass names a connection to the store whose route is ignored', async () =
     'client.js:2 chooses a route to the built-in store',
   );
 });
+
+test.each([
+  `crypto.subtle.digest('SHA-1', Buffer.from('a'))`,
+  `require('util').promisify(require('crypto').pbkdf2)('a', 'b', 1, 8, 'sha1')`,
+])('finds a race across %s', async (work) => {
+  a.here.write(
+    'shop.js',
+    `let stock = 1;
+require('http').createServer(async (_, response) => {
+  if (stock > 0) { await ${work}; stock--; }
+  require('assert').ok(stock >= 0, 'oversold');
+  response.end();
+}).listen(80);`,
+  );
+  a.here.write(
+    'client.js',
+    `require('ringsim/check').withFaults(() => Promise.allSettled([1, 2, 3].map(() => fetch('http://shop/', { signal: AbortSignal.timeout(2000) }))));`,
+  );
+  a.here.write('x.yaml', 'apps: [{ name: shop, run: shop.js }, { run: client.js, client: true }]');
+  const args = ['--faults', '--fail-fast', '--no-shrink', '--jobs=1', '--seeds=10'];
+  const { code, stdout } = await runCli(a.here, 'search', 'x.yaml', ...args);
+  expect([code, stdout]).toEqual([1, expect.stringContaining('oversold')]);
+});

@@ -101,7 +101,7 @@ export class Lan {
   }
 
   noteDifference(site: SystemCall['site'], difference: string): void {
-    this.differences.add(`${formatSite(site).replace(/^.*\//, '') || 'a package'} ${difference}`);
+    this.differences.add(`${formatSite(site).replace(/^.*\//, '') || 'the program'} ${difference}`);
   }
 
   /** Handles a segment that arrived at a machine whose process is down. */

@@ -39,14 +39,17 @@ const proxyTargets = new Map<object, object>();
  * plug-in has its own content.
  * @param convert is applied to each value that is assigned
  */
-export function privately<T extends object>(target: T, convert?: (value: unknown) => unknown): T {
+export function privately<T extends object>(
+  target: T,
+  convert?: (value: unknown, key: PropertyKey) => unknown,
+): T {
   const changed = (key: PropertyKey) => {
     // An element of an array also changes its length.
     changing(view, Array.isArray(target) ? undefined : key);
     return target;
   };
   const view: T = new Proxy(target, {
-    set: (_, key, value) => Reflect.set(changed(key), key, convert ? convert(value) : value),
+    set: (_, key, value) => Reflect.set(changed(key), key, convert ? convert(value, key) : value),
     deleteProperty: (_, key) => Reflect.deleteProperty(changed(key), key),
     defineProperty: (_, key, given) => Reflect.defineProperty(changed(key), key, given),
   });

@@ -1,5 +1,6 @@
 /** Names the differences from Node.js that cannot stop a run, because released programs have them. */
 
+import { latest } from './advice';
 import { host } from './current-realm';
 import { callHost } from './execution';
 
@@ -9,4 +10,9 @@ export function noteDifference(difference: string): void {
   callHost(() => {
     host.machine.noteDifference(difference);
   });
+}
+
+/** For work that Node.js does in another thread. Packages use it only within a longer exchange. */
+export function noteInstantWork(what: string): void {
+  if (latest.package === '') noteDifference(`waits for ${what}, during which nothing else can run`);
 }

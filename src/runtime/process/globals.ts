@@ -38,7 +38,7 @@ function lateGlobal(name: string): unknown {
     return Reflect.get(requireModule('node:stream/web') as object, name);
   if (name === 'Atomics')
     return (require('./utilities/atomics') as typeof import('./utilities/atomics')).Atomics;
-  if (name === 'CryptoKey') return subtleCrypto().CryptoKey;
+  if (name === 'CryptoKey' || name === 'SubtleCrypto') return subtleCrypto()[name];
   if (name === 'WebAssembly')
     return (require('./utilities/web-assembly') as typeof import('./utilities/web-assembly'))
       .WebAssembly;

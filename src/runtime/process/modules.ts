@@ -185,7 +185,7 @@ function namedFile(name: string, parent: unknown): Files[string] | undefined {
 
 export function requireFrom(parent: unknown): typeof requireModule {
   const load = (name: string) => (namedFile(name, parent) ?? requireModule)(name);
-  return Object.assign(load, requireModule);
+  return Object.defineProperties(Object.assign(load, requireModule), CACHE_PROPERTY);
 }
 
 function resolveModule(name: string, code = 'MODULE_NOT_FOUND'): string {
@@ -202,19 +202,17 @@ export function throwNotFound(name: string, code = 'MODULE_NOT_FOUND'): never {
 }
 
 requireModule.resolve = (name: string) => resolveModule(name);
-/** Holds what the program stores in it, but neither lists nor replaces a module. */
-requireModule.cache = new Proxy(
-  {},
-  { set: noting(Reflect.set), deleteProperty: noting(Reflect.deleteProperty) },
-);
 requireModule.main = moduleFields(program.file);
 
-function noting<Args extends unknown[]>(change: (...args: Args) => boolean) {
-  return (...args: Args) => {
-    noteDifference('changes require.cache, which has no effect on require');
-    return change(...args);
-  };
+const cache = {};
+function useCache(): object {
+  // Packages such as fastify read it only to improve their messages.
+  if (latest.package === '')
+    noteDifference('uses require.cache, which neither lists nor replaces modules');
+  return share(cache, 'require.cache');
 }
+const CACHE_PROPERTY = { cache: { get: useCache, set: useCache } };
+Object.defineProperties(requireModule, CACHE_PROPERTY);
 
 /** Returns the fields of a CommonJS `module` that the bundler omits. */
 export function moduleFields(file: string): object {

@@ -4,8 +4,10 @@ import { WORKING_DIRECTORY } from '../process-types';
 import { privately } from './built-in-changes';
 import { stderr, stdout, virtualConsole } from './utilities/console';
 import { host, program } from './current-realm';
+import { noteDifference } from './differences';
 import { exit, processEvents, raise } from './event-loop';
 import { nextTick } from './jobs';
+import { invalidType } from './node-errors';
 import { monotonicMs, timerFunctions } from './timers';
 import { rejectApi, withStandIns } from './unsupported';
 
@@ -45,7 +47,9 @@ function kill(pid: unknown, signal: unknown = 'SIGTERM'): true {
   return true;
 }
 
-function emitWarning(given: Error | string, second?: unknown, third?: unknown): void {
+function emitWarning(given: unknown, second?: unknown, third?: unknown): void {
+  if (typeof given !== 'string' && !(given instanceof Error))
+    throw invalidType('warning', 'string or an instance of Error');
   const options = typeof second === 'string' ? { type: second, code: third } : second;
   const { type = 'Warning', code, detail } = Object(options) as Record<string, unknown>;
   const fields = Object.entries({ name: type, code, detail }).filter(
@@ -63,7 +67,15 @@ export function virtualPath(file: string): string {
   return `${DIRECTORY}/${file.replace(/^(\.\.\/)+/, '')}`;
 }
 
-const env = privately({ ...host.env }, String);
+export function checkTimeZone(zone: string | undefined): void {
+  if (zone !== undefined && !/^((Etc\/)?(UTC|GMT))?$/.test(zone))
+    noteDifference('has the variable TZ, but dates stay in UTC');
+}
+
+const env = privately({ ...host.env }, (value, name) => {
+  if (name === 'TZ') checkTimeZone(String(value));
+  return String(value);
+});
 
 export const virtualProcess = Object.assign(processEvents, {
   [Symbol.toStringTag]: 'process',

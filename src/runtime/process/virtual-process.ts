@@ -8,6 +8,7 @@ import { currentSite, execution, markStopped } from './execution';
 import { installGlobals } from './globals';
 import { microtasks } from './jobs';
 import { probes } from './probes';
+import { checkTimeZone } from './process';
 import { longWaits } from './language/stuck-promises';
 import { callerOf } from './system-call';
 
@@ -21,6 +22,7 @@ export const virtualProcess: VirtualProcess = {
       }),
     );
     turn(() => {
+      checkTimeZone(host.env['TZ']);
       const main = (realm.evaluate(program.code, '$sim', probes) as () => unknown)();
       if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
       // Node.js evaluates an ES module in a promise job, so other jobs precede `nextTick` callbacks.

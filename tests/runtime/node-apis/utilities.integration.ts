@@ -19,6 +19,22 @@ compareWithNode(PRELUDE, {
     const array = new Int32Array(new SharedArrayBuffer(8));
     log(Atomics.store(array, 0, 5), Atomics.add(array, 0, 2), Atomics.compareExchange(array, 0, 7, 1), Atomics.load(array, 0));
     log(Atomics.wait(array, 0, 0), Atomics.wait(array, 0, 1, 0), Atomics.notify(array, 0), await codeOf(() => Atomics.load(array, 2)));`,
+  'Web Crypto rejects what Node.js rejects, and its keys are values': `
+    const { subtle } = globalThis.crypto, data = Buffer.from('data'), hmac = { name: 'HMAC', hash: 'SHA-256' };
+    const outcome = async (work) => { try { await work(); return 'accepted'; } catch ({ name }) { return name; } };
+    const keyOf = (bytes, algorithm = hmac) => subtle.importKey('raw', bytes, algorithm, true, new Set(['sign']));
+    const base = await subtle.importKey('raw', data, 'PBKDF2', false, ['deriveBits']), how = { name: 'PBKDF2', hash: 'SHA-1', salt: data, iterations: 1 };
+    for (const work of [() => subtle.digest('SHA-1', 'text'), () => subtle.digest('MD5', data), () => keyOf(data, { ...hmac, length: 8 }),
+      () => subtle.importKey('raw', data, 'HKDF', true, ['deriveBits']), () => subtle.deriveBits(how, base, null),
+      () => subtle.deriveBits({ ...how, salt: 'text' }, base, 8), () => subtle.deriveBits({ ...how, iterations: 0 }, base, 8),
+      ...[new Uint8Array(65537), new Float32Array(1), new BigUint64Array(1)].map((array) => () => crypto.getRandomValues(array)),
+      ...[{}, { kty: 'RSA' }, { alg: 'HS512' }, { use: 'enc' }, { ext: false }, { key_ops: ['verify'] }].map((fields) =>
+        () => subtle.importKey('jwk', { kty: 'oct', k: 'a2V5', ...fields }, hmac, true, ['sign']))]) log(await outcome(work));
+    const key = await keyOf(data), shared = new Uint8Array(new SharedArrayBuffer(1));
+    for (const other of [data, Buffer.from('other')])
+      log(util.isDeepStrictEqual(key, await keyOf(other)), util.isDeepStrictEqual(crypto.createSecretKey(data), crypto.createSecretKey(other)));
+    structuredClone(shared)[0] = 1;
+    log(subtle instanceof SubtleCrypto, crypto.createHmac('md5', structuredClone(key)).digest(), shared[0]);`,
   'crypto.subtle hashes, signs and derives': `
     const { subtle } = globalThis.crypto, data = Buffer.from('data'), hmac = { name: 'hmac', hash: 'sha-384' };
     const bytes = async (result) => new Uint8Array(await result), nameOf = (result) => result.catch(({ name }) => name);

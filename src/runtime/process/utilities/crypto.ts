@@ -4,9 +4,10 @@ import { Buffer } from 'buffer';
 import type { CHash } from '@noble/hashes/utils';
 import { Transform, type TransformCallback, type TransformOptions } from 'stream';
 import { failure } from '../node-errors';
+import { timerFunctions } from '../timers';
 import { rejectApi, rejectOptions } from '../unsupported';
 import { bytesOf } from './buffer';
-import { deliver, randomFunctions } from './random';
+import { randomFunctions } from './random';
 
 type State = ReturnType<CHash['create']>;
 
@@ -33,30 +34,33 @@ function encoded(bytes: Uint8Array, encoding?: string): Buffer | string {
   return encoding && Buffer.isEncoding(encoding) ? buffer.toString(encoding) : buffer;
 }
 
+/** The bytes of a key. It is an enumerable property, so that `assert.deepStrictEqual` compares it. */
+export const SECRET = Symbol('secret');
+
 class KeyObject {
   readonly type = 'secret';
-  readonly #bytes: Buffer;
+  readonly [SECRET]: Buffer;
 
   constructor(bytes: Uint8Array) {
-    this.#bytes = Buffer.from(bytes);
+    this[SECRET] = Buffer.from(bytes);
   }
 
   get symmetricKeySize(): number {
-    return this.#bytes.length;
+    return this[SECRET].length;
   }
 
   export(options?: { format?: string }): unknown {
-    if (options?.format !== 'jwk') return Buffer.from(this.#bytes);
-    return { kty: 'oct', k: this.#bytes.toString('base64url') };
+    if (options?.format !== 'jwk') return Buffer.from(this[SECRET]);
+    return { kty: 'oct', k: this[SECRET].toString('base64url') };
   }
 
   equals(other: KeyObject): boolean {
-    return this.#bytes.equals(other.#bytes);
+    return this[SECRET].equals(other[SECRET]);
   }
 }
 
 const keyBytes = (key: unknown, encoding?: BufferEncoding) =>
-  bytesOf(key instanceof KeyObject ? key.export() : key, 'key', encoding);
+  bytesOf(Reflect.get(Object(key) as object, SECRET) ?? key, 'key', encoding);
 
 /** Libraries tell a secret from an asymmetric key by trying to parse it as one. */
 const keyParser = (name: string) => (key: unknown) => {
@@ -119,6 +123,11 @@ class Hmac extends Digest {
   }
 }
 
+/** Node.js computes in another thread. Without a delay, no request could race with that work. */
+export function afterComputing(callback: unknown, ...results: unknown[]): void {
+  timerFunctions.setTimeout(callback as () => void, 1, ...results);
+}
+
 const DERIVATIONS = {
   pbkdf2: (password: unknown, salt: unknown, c: number, dkLen: number, hash: string) =>
     encoded(noble.pbkdf2()(algorithmOf(hash), keyBytes(password), keyBytes(salt), { c, dkLen })),
@@ -153,6 +162,6 @@ export const nodeCrypto: Record<string, unknown> = {
 for (const [name, derive] of Object.entries(DERIVATIONS)) {
   nodeCrypto[`${name}Sync`] = derive;
   nodeCrypto[name] = (...args: unknown[]) => {
-    deliver(Reflect.apply(derive, undefined, args), args.at(-1));
+    afterComputing(args.at(-1), null, Reflect.apply(derive, undefined, args));
   };
 }

@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { host } from '../current-realm';
+import { noteInstantWork } from '../differences';
 import { callHost, spend } from '../execution';
 import { nextTick } from '../jobs';
 import { outOfRange } from '../node-errors';
@@ -9,6 +10,7 @@ import { bytesOf } from './buffer';
 
 /** One draw has 32 bits. */
 const RANDOM_VALUES = 0x1_0000_0000;
+const RANDOM_VALUES_BYTES_MAX = 65_536;
 
 export function random(): number {
   spend(1);
@@ -28,8 +30,9 @@ function fill<T extends ArrayBufferView | ArrayBuffer>(target: T, offset = 0, si
 }
 
 /** Returns a value, or passes it to the callback if there is one. */
-export function deliver<T>(value: T, callback: unknown): T | undefined {
+function deliver<T>(value: T, callback: unknown): T | undefined {
   if (typeof callback !== 'function') return value;
+  noteInstantWork('random bytes');
   nextTick(callback as () => void, null, value);
   return undefined;
 }
@@ -50,8 +53,17 @@ function randomInt(...args: unknown[]): number | undefined {
   return deliver(min + Math.min(Math.floor(share * range), range - 1), args.at(-1));
 }
 
+function getRandomValues(array: ArrayBufferView): ArrayBufferView {
+  const refusal = (name: string, message: string) => Object.assign(new Error(message), { name });
+  if (!/Int/i.test(String(Reflect.get(array, Symbol.toStringTag))))
+    throw refusal('TypeMismatchError', 'The data argument must be an integer-type TypedArray');
+  if (array.byteLength > RANDOM_VALUES_BYTES_MAX)
+    throw refusal('QuotaExceededError', 'The requested length exceeds 65,536 bytes');
+  return fill(array);
+}
+
 export const randomFunctions = {
-  getRandomValues: fill,
+  getRandomValues,
   randomFillSync: fill,
   randomFill(...args: [ArrayBuffer, ...number[]]): void {
     const callback = args.pop();

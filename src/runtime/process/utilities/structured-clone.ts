@@ -19,6 +19,9 @@ export function structuredClone(root: unknown, options?: { transfer?: unknown[] 
       throw new DOMException(`${typeof value} could not be cloned.`, 'DataCloneError');
     if (!isObject(value) || copies.has(value)) return copies.get(value) ?? value;
     const keep = <T extends object>(copy: T) => (copies.set(value, copy), copy);
+    // Keys never change, and a shared buffer is not copied.
+    const tag = String(Reflect.get(value, Symbol.toStringTag));
+    if (/^(CryptoKey|KeyObject)$/.test(tag) || value instanceof SharedArrayBuffer) return value;
     if (value instanceof Map) {
       const copy = keep(new Map());
       for (const [key, item] of value) copy.set(clone(key), clone(item));

@@ -1,103 +1,44 @@
 /** `crypto.subtle`, for the algorithms that the module `crypto` has: SHA, HMAC, PBKDF2 and HKDF. */
 
-import { Buffer } from 'buffer';
+import type { Buffer } from 'buffer';
 import type * as NodeCrypto from 'node:crypto';
 import { partialApi } from '../complete-api';
 import { refuse } from '../execution';
-import { timerFunctions } from '../timers';
 import { DOMException } from './abort';
-import { bytesOf } from './buffer';
-import { nodeCrypto } from './crypto';
+import { afterComputing, nodeCrypto, SECRET } from './crypto';
+import {
+  type Algorithm,
+  algorithmOf,
+  BLOCK_BITS,
+  copyOf,
+  type CryptoKey,
+  fromJwk,
+  type Given,
+  hashOf,
+  type KeySettings,
+  newKey,
+  secretOf,
+  toJwk,
+} from './crypto-key';
 
-interface Algorithm {
-  readonly name: string;
-  readonly hash?: Algorithm | string;
-  readonly length?: number;
-  readonly salt?: unknown;
-  readonly info?: unknown;
-  readonly iterations?: number;
-}
-type Given = Algorithm | string;
+export { CryptoKey } from './crypto-key';
 
 const crypto = nodeCrypto as unknown as typeof NodeCrypto;
 
-/** The size of each hash function's block, which is also that of a generated key. */
-const BLOCK_BITS: Record<string, number> = {
-  'SHA-1': 512,
-  'SHA-256': 512,
-  'SHA-384': 1024,
-  'SHA-512': 1024,
-};
-const DERIVING = ['deriveKey', 'deriveBits'];
-const USAGES: Record<string, string[]> = {
-  HMAC: ['sign', 'verify'],
-  PBKDF2: DERIVING,
-  HKDF: DERIVING,
-};
-
-const keys = new WeakMap<object, Record<string, unknown> & { readonly secret: Buffer }>();
-
-export class CryptoKey {
-  declare readonly algorithm: Algorithm;
-  declare readonly extractable: boolean;
-  declare readonly usages: readonly string[];
-
-  static {
-    for (const name of ['type', 'algorithm', 'extractable', 'usages'])
-      Object.defineProperty(this.prototype, name, {
-        get(this: object) {
-          return keys.get(this)?.[name];
-        },
-      });
-    Object.defineProperty(this.prototype, Symbol.toStringTag, { value: 'CryptoKey' });
-  }
-}
-
-const copyOf = (data: unknown) => Buffer.from(bytesOf(data, 'data'));
-const toArrayBuffer = (bytes: Uint8Array | ArrayBuffer) => new Uint8Array(copyOf(bytes)).buffer;
-
-function algorithmOf(given: Given, known: object): Algorithm {
-  const algorithm = typeof given === 'string' ? { name: given } : given;
-  const name = algorithm.name.toUpperCase();
-  if (!(name in known))
-    refuse(`the algorithm ${algorithm.name} of crypto.subtle is not available in the simulation`);
-  return { ...algorithm, name };
-}
-
-const hashOf = ({ hash }: Algorithm) => algorithmOf(hash!, BLOCK_BITS).name;
-
-function newKey(secret: Buffer, given: Given, extractable: boolean, usages: string[]): CryptoKey {
-  const algorithm = algorithmOf(given, USAGES);
-  const { name } = algorithm;
-  if (usages.length === 0 || !usages.every((usage) => USAGES[name]!.includes(usage)))
-    throw new DOMException(`Unsupported key usage for a ${name} key`, 'SyntaxError');
-  if (name === 'HMAC' && secret.length === 0)
-    throw new DOMException('Zero-length key is not supported', 'DataError');
-  const fields = name === 'HMAC' && {
-    hash: { name: hashOf(algorithm) },
-    length: secret.length * 8,
-  };
-  const key = new CryptoKey();
-  keys.set(key, { type: 'secret', algorithm: { name, ...fields }, extractable, usages, secret });
-  return key;
-}
-
-function secretOf(key: CryptoKey, given: Given, usage: string): Buffer {
-  if (algorithmOf(given, USAGES).name === key.algorithm.name && key.usages.includes(usage))
-    return keys.get(key)!.secret;
-  throw new DOMException(`Unable to use this key to ${usage}`, 'InvalidAccessError');
-}
+const toArrayBuffer = (bytes: Uint8Array) => new Uint8Array(bytes).buffer;
 
 function mac(given: Given, key: CryptoKey, data: unknown, usage: string): Buffer {
   const secret = secretOf(key, given, usage);
   return crypto.createHmac(hashOf(key.algorithm), secret).update(copyOf(data)).digest();
 }
 
-function derive(algorithm: Algorithm, key: CryptoKey, bits: number, usage: string): Buffer {
+function derive(algorithm: Algorithm, key: CryptoKey, bits: number | null, usage: string): Buffer {
   const [secret, hash] = [secretOf(key, algorithm, usage), hashOf(algorithm)];
-  if (bits % 8 !== 0) throw new DOMException('length must be a multiple of 8', 'OperationError');
   const { salt, info, iterations } = algorithm;
-  return key.algorithm.name === 'HKDF'
+  const isHkdf = key.algorithm.name === 'HKDF';
+  if (bits === null || bits % 8 !== 0 || (!isHkdf && iterations === 0))
+    throw new DOMException('Invalid length or number of iterations', 'OperationError');
+  return isHkdf
     ? copyOf(crypto.hkdfSync(hash, secret, copyOf(salt), copyOf(info), bits / 8))
     : crypto.pbkdf2Sync(secret, copyOf(salt), iterations!, bits / 8, hash);
 }
@@ -107,51 +48,48 @@ function keyBitsOf(given: Given): number {
   return algorithm.length ?? BLOCK_BITS[hashOf(algorithm)]!;
 }
 
-function checkFormat(format: string): void {
+function isJwk(format: string): boolean {
   if (format !== 'raw' && format !== 'jwk')
     refuse(`the key format ${format} of crypto.subtle is not available in the simulation`);
+  return format === 'jwk';
 }
-
-type KeySettings = [algorithm: Given, extractable: boolean, usages: string[]];
 
 const METHODS = {
   digest: (given: Given, data: unknown) =>
     toArrayBuffer(crypto.hash(algorithmOf(given, BLOCK_BITS).name, copyOf(data), 'buffer')),
   generateKey: (...settings: KeySettings) =>
     newKey(crypto.randomBytes(keyBitsOf(settings[0]) / 8), ...settings),
-  importKey(format: string, data: { k?: string }, ...settings: KeySettings): CryptoKey {
-    checkFormat(format);
-    const secret = format === 'jwk' ? Buffer.from(data.k ?? '', 'base64url') : copyOf(data);
-    return newKey(secret, ...settings);
-  },
+  importKey: (format: string, data: object, ...settings: KeySettings) =>
+    isJwk(format) ? fromJwk(data, ...settings) : newKey(copyOf(data), ...settings),
   exportKey(format: string, key: CryptoKey): object {
-    checkFormat(format);
+    if (key.extractable) return isJwk(format) ? toJwk(key) : toArrayBuffer(key[SECRET]);
     // Node.js 20 deviates from the standard with this name.
-    if (!key.extractable)
-      throw new DOMException('key is not extractable', 'InvalidAccessException');
-    const secret = keys.get(key)!.secret;
-    if (format === 'raw') return toArrayBuffer(secret);
-    const alg = hashOf(key.algorithm).replace('SHA-', 'HS');
-    return { key_ops: key.usages, ext: true, kty: 'oct', k: secret.toString('base64url'), alg };
+    throw new DOMException('key is not extractable', 'InvalidAccessException');
   },
   sign: (given: Given, key: CryptoKey, data: unknown) =>
     toArrayBuffer(mac(given, key, data, 'sign')),
   verify: (given: Given, key: CryptoKey, signature: unknown, data: unknown) =>
     mac(given, key, data, 'verify').equals(copyOf(signature)),
-  deriveBits: (algorithm: Algorithm, key: CryptoKey, bits: number) =>
+  deriveBits: (algorithm: Algorithm, key: CryptoKey, bits: number | null) =>
     toArrayBuffer(derive(algorithm, key, bits, 'deriveBits')),
   deriveKey: (algorithm: Algorithm, key: CryptoKey, ...settings: KeySettings) =>
     newKey(derive(algorithm, key, keyBitsOf(settings[0]), 'deriveKey'), ...settings),
 };
 
-/** Node.js computes in another thread, so other callbacks can run before the result arrives. */
-function asynchronous(method: (...args: never[]) => unknown) {
-  return (...args: never[]) =>
-    new Promise((resolve) => timerFunctions.setImmediate(resolve, method(...args)));
+export class SubtleCrypto {
+  static {
+    for (const [name, method] of Object.entries<(...args: never[]) => unknown>(METHODS)) {
+      const isImmediate = name === 'importKey' || name === 'exportKey';
+      const value = (...args: never[]) =>
+        new Promise((resolve) => {
+          if (isImmediate) resolve(method(...args));
+          else afterComputing(resolve, method(...args));
+        });
+      Object.defineProperty(this.prototype, name, { value, writable: true, configurable: true });
+    }
+    const shape = { members: 'encrypt decrypt wrapKey unwrapKey', tag: 'SubtleCrypto' };
+    partialApi('SubtleCrypto.prototype', this.prototype, shape);
+  }
 }
 
-export const subtle = partialApi(
-  'crypto.subtle',
-  Object.fromEntries(Object.entries(METHODS).map(([name, each]) => [name, asynchronous(each)])),
-  { members: 'encrypt decrypt wrapKey unwrapKey', tag: 'SubtleCrypto' },
-);
+export const subtle = new SubtleCrypto();

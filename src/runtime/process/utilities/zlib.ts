@@ -3,6 +3,7 @@
 import { Buffer } from 'buffer';
 import { Transform, type TransformCallback } from 'stream';
 import { partialApi } from '../complete-api';
+import { noteInstantWork } from '../differences';
 import { nextTick } from '../jobs';
 import { failure } from '../node-errors';
 import { rejectOptions, withOptional } from '../unsupported';
@@ -159,6 +160,7 @@ for (const format of Object.keys(FORMATS) as (keyof typeof FORMATS)[]) {
   api[`${name}Sync`] = convert;
   api[name] = (data: string, ...args: unknown[]) => {
     const done = args.pop() as TransformCallback;
+    noteInstantWork('zlib');
     deliver(() => convert(data, args[0] as Options), done);
   };
 }
