@@ -77,6 +77,10 @@ const METHODS = {
 };
 
 export class SubtleCrypto {
+  get [Symbol.toStringTag](): string {
+    return 'SubtleCrypto';
+  }
+
   static {
     for (const [name, method] of Object.entries<(...args: never[]) => unknown>(METHODS)) {
       const isImmediate = name === 'importKey' || name === 'exportKey';
@@ -87,7 +91,7 @@ export class SubtleCrypto {
         });
       Object.defineProperty(this.prototype, name, { value, writable: true, configurable: true });
     }
-    const shape = { members: 'encrypt decrypt wrapKey unwrapKey', tag: 'SubtleCrypto' };
+    const shape = { members: 'encrypt decrypt wrapKey unwrapKey' };
     partialApi('SubtleCrypto.prototype', this.prototype, shape);
   }
 }
