@@ -3,6 +3,7 @@
 import type { Address } from '../host/base/address';
 import type { EventSink, ViewFor } from '../host/base/events';
 import type { Segment } from '../host/base/segment';
+import { DEFAULT_TICK_MICROS } from '../plugins/running/plugin-time';
 import type { CallFaults, Lan, LanDriver } from '../runtime/machine/lan';
 import type { Kernel } from '../simulation/kernel';
 import type { Scenario } from '../scenario/model/scenario';
@@ -19,7 +20,7 @@ type Sent = readonly [from: Address, to: Address, segment: Segment];
 export interface LanContext {
   readonly kernel: Kernel;
   readonly scenario: Scenario;
-  readonly interrupts: CallFaults | undefined;
+  readonly interrupts: CallFaults;
   readonly send: Kernel['send'];
 }
 
@@ -44,7 +45,7 @@ export class SimulatedLan implements EventSink {
     create: (driver: LanDriver) => Lan,
   ) {
     const { kernel, scenario, interrupts } = context;
-    const { schedule, tickMicros = 1000 } = scenario;
+    const { schedule, tickMicros = DEFAULT_TICK_MICROS } = scenario;
     const isStepped = schedule !== undefined && isUntimed(schedule);
     this.kernel = kernel;
     this.lan = create({

@@ -25,7 +25,7 @@ export function compileAsyncPlugin(file: string): CompiledProgram {
 }
 
 /** Replaces the `create` of an async definition with that of the compiled module. */
-export function compileImported(imported: unknown): unknown {
+export function loadImported(imported: unknown): unknown {
   if (!isAsync(imported)) return imported;
   const { definition: original = imported, module: url } = originOf(imported) ?? {};
   const name = String(original['name']);

@@ -19,7 +19,7 @@ import { chooseLoader } from './choose-loader';
 import { compileModule, PACKAGE_FILE } from './compile-module';
 import { describeSystemError } from '../../common/system-error';
 
-export { compileImported as loadImported } from './async-plugin';
+export { loadImported } from './async-plugin';
 
 // A plug-in that lacks `async: true` has the real module. A socket binds before it sends.
 forbidInRuns(Socket.prototype, 'dgram.Socket.', ['bind']);

@@ -32,11 +32,10 @@ export class Calls {
   ): T {
     const { observer, tracer, options } = this.lan;
     if ((observer ?? tracer) === undefined && options.faults?.isArmed !== true) return perform();
-    const { self: host, boot } = this.hardware;
-    const call = { host, boot, name, site: this.caller.site(), ...describe() };
+    const call = { host: this.hardware.self, name, site: this.caller.site(), ...describe() };
     const onResult = tracer?.onCall(call);
     const result = perform(this.inject(options.faults?.atCall(call, 'call'), reset));
-    observer?.(call, result);
+    observer?.(call);
     onResult?.(result);
     this.inject(options.faults?.atCall(call, 'return'), reset);
     return result;

@@ -70,7 +70,7 @@ export interface Stack {
 export class Lan {
   readonly stacks = new Map<Address, Stack>();
   /** Sees each system call once it has taken effect. */
-  observer: ((call: SystemCall, result: unknown) => void) | undefined;
+  observer: ((call: SystemCall) => void) | undefined;
   tracer: Tracer | undefined;
   /** Whether any machine has reached another, and why attempts to connect have failed. */
   hasConnected = false;

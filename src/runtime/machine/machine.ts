@@ -135,6 +135,7 @@ export class Machine implements SystemCalls {
     });
   }
 
+  /** Returns the oldest `done` of `awaitDisk`, which the caller then runs without waiting. */
   skipDiskWait(): (() => void) | undefined {
     if (this.diskSteps.length > 0) this.skippedWaits++;
     return this.diskSteps.shift();

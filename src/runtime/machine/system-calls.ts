@@ -24,8 +24,6 @@ export interface SystemCalls {
   ): { readonly value: ReturnType<FileCalls[Name]> } | FileFailure;
   /** Calls `done` after the time that an operation of the disk takes. */
   awaitDisk(operation: DiskError, done: () => void): void;
-  /** Returns the oldest `done` of `awaitDisk`, which the caller then runs without waiting. */
-  skipDiskWait(): (() => void) | undefined;
   /** Ends the process as a crash, if a fault has made one of its calls fail. */
   crashIfInjected(): void;
   /** Makes a search report that the current line could behave differently in production. */
@@ -57,7 +55,6 @@ export type CallName = (typeof CALL_NAMES)[number];
 
 export interface SystemCall {
   readonly host: Address;
-  readonly boot: number;
   readonly name: CallName;
   readonly site: SourceSite | undefined;
   /** A path, a local port, or the other end of a socket, as in `n2:7000`. */
