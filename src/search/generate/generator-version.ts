@@ -3,8 +3,7 @@
  * changes, so that saved searches never mix the seeds of two generators.
  */
 
-import { pluginsIn } from '../../scenario/model/cluster-plugins';
-import { hasPrograms } from '../../scenario/model/machines';
+import { makesSystemCalls, pluginsIn } from '../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
@@ -14,10 +13,8 @@ const VERSIONS = { libraries: 11, systemCalls: 12 };
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 
 export function generatorVersionOf(scenario: Scenario): number {
-  const plugins = pluginsIn(scenario.cluster);
-  if (hasPrograms(scenario) || plugins.some(({ makesSystemCalls }) => makesSystemCalls))
-    return VERSIONS.systemCalls;
-  return plugins.some(({ libraryBytes }) => libraryBytes > 0)
+  if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
+  return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries
     : GENERATOR_VERSION;
 }

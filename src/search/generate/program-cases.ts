@@ -5,11 +5,8 @@ import { omitUndefined } from '../../common/omit-undefined';
 import type { Address } from '../../host/base/address';
 import type { CallName } from '../../runtime/machine/system-calls';
 import type { Interrupt } from '../../scenario/model/fault-plan';
-import { appMachines } from '../../scenario/model/machines';
-import type { Scenario } from '../../scenario/model/scenario';
-import { mustFinish } from '../../scenario/parts/apps';
 import type { CallLine } from './call-lines';
-import { type ProgramProbe, writersOf } from './program-probe';
+import type { ProgramProbe } from './program-probe';
 
 /** One fault at one line. */
 export interface Case {
@@ -101,23 +98,19 @@ export function lateTicksOf({ timeouts }: ProgramProbe): number {
   return Math.ceil(1.25 * (timeout ?? DEFAULT_TIMEOUT_TICKS));
 }
 
-export function casesOf(scenario: Scenario, probe: ProgramProbe): Case[] {
-  // A client gets only network faults.
-  const servers = appMachines(scenario).flatMap(({ address, app }) =>
-    mustFinish(app) ? [] : address,
-  );
-  const [writers, lateTicks] = [writersOf(probe), lateTicksOf(probe)];
+/** The machines that are not among `servers` get only network faults. */
+export function casesOf(probe: ProgramProbe, servers: readonly Address[]): Case[] {
+  const lateTicks = lateTicksOf(probe);
   const applies = ({ needs, fault }: Row, { example, fanOut }: CallLine) => {
     const isPossible =
       'connection' in example ||
       fault.interrupt === 'crash' ||
       !['send', 'receive'].includes(example.name);
-    const isServer = servers.includes(example.host);
     const met = {
       broadcast: example.isRequest === true && fanOut > 2,
       request: example.isRequest === true,
-      server: isServer,
-      disk: isServer && writers.includes(example.host),
+      server: servers.includes(example.host),
+      disk: probe.writers.includes(example.host),
     };
     return isPossible && (needs === undefined || met[needs]);
   };

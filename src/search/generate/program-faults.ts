@@ -12,7 +12,7 @@ import { mustFinish } from '../../scenario/parts/apps';
 import type { RandomRoot, Stream } from '../../simulation/random';
 import { auditTickOf, mayHandleSigterm } from './app-faults';
 import { type Case, casesOf, lateTicksOf } from './program-cases';
-import { type ProgramProbe, programProbeOf, writersOf } from './program-probe';
+import { type ProgramProbe, programProbeOf } from './program-probe';
 import { jitterOf, type ProgramTargets, TIMED_KINDS } from './program-timed-kinds';
 import { logUniform, oneOf, someOf } from './random-choice';
 
@@ -47,10 +47,10 @@ export function generateProgramFaults(
 ): ProgramFaults {
   const probe = programProbeOf(scenario);
   const isNamed = ({ name }: { readonly name: FaultKindName }) => named?.includes(name) !== false;
-  const cases = casesOf(scenario, probe).filter(
+  const targets = targetsOf(scenario, probe);
+  const cases = casesOf(probe, targets.servers).filter(
     (each) => isNamed(each) && (!each.followsCrash || isNamed({ name: 'restart' })),
   );
-  const targets = targetsOf(scenario, probe);
   // Programs that make no call while faults are allowed cannot notice any.
   const isActive = probe.lines.length + probe.commands.length > 0;
   const timed = TIMED_KINDS.filter(
@@ -94,7 +94,7 @@ function targetsOf(scenario: Scenario, probe: ProgramProbe): ProgramTargets {
   return {
     hosts: addresses(machines),
     servers: addresses(servers),
-    writers: addresses(servers).filter((server) => writersOf(probe).includes(server)),
+    writers: addresses(servers).filter((server) => probe.writers.includes(server)),
     graceful: addresses(servers.filter(({ app }) => mayHandleSigterm(app))),
     nodes: allNodes(scenario.cluster.nodes),
   };

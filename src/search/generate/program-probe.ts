@@ -26,6 +26,8 @@ export interface ProgramProbe {
   readonly lines: readonly CallLine[];
   /** The further lines that use files when a server starts again after a crash. */
   readonly restartLines: readonly CallLine[];
+  /** The servers that write files. */
+  readonly writers: readonly Address[];
   readonly commands: readonly CommandLine[];
   /** The length of the time in which faults may fall. */
   readonly ticks: number;
@@ -60,7 +62,7 @@ function probe(scenario: Scenario): ProgramProbe {
   const on = (event: EventView<'appFaults' | 'appCalled'>) => {
     const { node: host, time } = event;
     if (event.kind === 'appFaults') {
-      if (!hasClient(scenario) || event.data.phase !== 'entered') return;
+      if (event.data.phase !== 'entered') return;
       [first, last] = [Math.min(first, time), Infinity];
       // `withFaults` returns only later, once the servers have recovered.
       application.apps!.window.whenClosed(() => (last = application.now));
@@ -88,12 +90,14 @@ function probe(scenario: Scenario): ProgramProbe {
   runProbe(application);
   const ticks = Math.max(1, Math.min(last, application.now) - first);
   const lines = calls.list();
-  const writers = writersOf({ lines }).filter((host) => !mustFinish(programs.get(host)!));
+  const writing = lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []));
+  const writers = [...new Set(writing)].filter((host) => !mustFinish(programs.get(host)!));
   const restarted = new CallLines(groupOf);
   if (writers.length > 0) probeRestart(scenario, writers, first + (ticks >> 1), restarted);
   return {
     lines,
     restartLines: restarted.list().filter(({ example }) => !origins.has(originOf(example))),
+    writers,
     commands: [...commands.values()],
     ticks,
     timeouts: timeouts.list(),
@@ -110,13 +114,6 @@ function lastFaultTickOf(scenario: Scenario): number {
   return Math.floor(
     Math.min(0.75 * scenario.durationTicks, 0.75 * auditTickOf(scenario) - restartTicks),
   );
-}
-
-/** Returns the machines that write files. */
-export function writersOf({ lines }: Pick<ProgramProbe, 'lines'>): Address[] {
-  return [
-    ...new Set(lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []))),
-  ];
 }
 
 /** Code that recovers from files runs only after a crash, so a second run has one. */
