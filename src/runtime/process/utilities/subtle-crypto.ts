@@ -77,9 +77,7 @@ const METHODS = {
 };
 
 export class SubtleCrypto {
-  get [Symbol.toStringTag](): string {
-    return 'SubtleCrypto';
-  }
+  readonly [Symbol.toStringTag] = 'SubtleCrypto';
 
   static {
     for (const [name, method] of Object.entries<(...args: never[]) => unknown>(METHODS)) {
