@@ -223,6 +223,24 @@ describe('a search', () => {
     expect((await search('--seeds=4', '--fault-kinds=pause')).code).toBe(0);
   });
 
+  test('does not offer to replay the seeds of an earlier generator', async () => {
+    load(
+      `fs.writeFileSync('a', '');`,
+      '',
+      `tolerates: ['restart'], invariants: { fails: () => false }`,
+    );
+    await search('--seeds=1', '--no-shrink', '--out=new.json');
+    const saved = JSON.parse(a.here.read('new.json')) as { search: object };
+    a.here.write(
+      'old.json',
+      JSON.stringify({ ...saved, search: { ...saved.search, generator: 11 } }),
+    );
+    const merge = async (file: string) =>
+      (await runCli(a.here, 'search', '--merge', file, '--no-shrink')).stdout;
+    expect(await merge('new.json')).toContain('--seed 1');
+    expect(await merge('old.json')).not.toContain('--seed 1');
+  });
+
   const LOCAL = (host: string) => `
     net.createServer((socket) => socket.on('error', () => {}).end(String(host.self))).listen(7000 + host.self, 'localhost');
     setInterval(() => net.connect(7003 - host.self, ${host}).on('error', () => {}).on('data', (data) => note(String(data))), 600);`;

@@ -25,7 +25,7 @@ import {
 } from '../../../search/saved-search';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
-import { pluginsIn } from '../../../scenario/model/cluster-plugins';
+import { makesSystemCalls, pluginsIn } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { GENERATOR_VERSION, generatorVersionOf } from '../../../search/generate/generator-version';
 import { FAULT_KINDS_FLAG, parseFaultMode } from '../../flags/fault-flags';
@@ -72,7 +72,7 @@ export const search = command({
 const STORED_FLAGS = ['seeds', 'faults', 'fault-kinds', 'beyond', ...PLUGIN_KINDS];
 const SEEDS = '1000';
 /** The releases in which a seed means the same as in this one, if the fault generator is the same. */
-const RESUMABLE_VERSIONS = [VERSION, '0.6.0', '0.2.0'];
+const RESUMABLE_VERSIONS = [VERSION, '0.7.0', '0.6.0', '0.2.0'];
 const JOBS_MAX = 256;
 const OUT_OF_TIME = 'Stopped at the time limit,';
 
@@ -265,11 +265,16 @@ async function mergeCommand(
   const { seeds } = whole.search;
   const bytes = readUnchangedScenario(whole.search);
   const scenarioFor = await createScenarioFactory({ ...whole.search, bytes });
-  if (!isJson) printTitle(scenarioFor(String(seeds.first)), formatSeedRange(seeds));
+  const scenario = scenarioFor(String(seeds.first));
+  if (!isJson) printTitle(scenario, formatSeedRange(seeds));
+  // A generator that still serves other scenarios may have been replaced for this one.
+  const isReplaced =
+    makesSystemCalls(scenario) && whole.search.generator !== generatorVersionOf(scenario);
+  const search = isReplaced ? { ...whole.search, generator: undefined } : whole.search;
   const signal = interceptNextSignal();
   const shrinking = shrinks ? { signal } : undefined;
   const seedsLeft = countOf(seeds) - whole.found.runs;
-  const code = await printSearch({ ...whole, scenarioFor, shrinking, seedsLeft }, isJson);
+  const code = await printSearch({ ...whole, search, scenarioFor, shrinking, seedsLeft }, isJson);
   return signal.aborted ? (signal.reason as number) : code;
 }
 
