@@ -4,6 +4,7 @@ import { Session } from 'node:inspector';
 import { readScenarioFile } from '../../src/io/load-scenario';
 import { Explorer } from '../../src/search/order/explorer';
 import { scheduleSourceOf } from '../../src/search/order/schedule-source';
+import { withLeakGuard } from '../../src/simulation/leak-guard';
 import { timed } from '../cpu-time';
 
 const { SCENARIO = '', STEPS, JEST_WORKER_ID } = process.env;
@@ -36,8 +37,11 @@ function printSpeed(): void {
   const explorer = new Explorer(source.scenario, '1', source);
   const explore = () => {
     const start = explorer.steps;
-    while (explorer.steps < start + Number(STEPS))
-      if (explorer.explore()) throw new Error(`${SCENARIO} failed`);
+    // A search also runs the explorer inside the guard, which prepares Jest's globals once.
+    withLeakGuard(() => {
+      while (explorer.steps < start + Number(STEPS))
+        if (explorer.explore()) throw new Error(`${SCENARIO} failed`);
+    });
     return explorer.steps - start;
   };
   // This warms up the JIT compiler.
