@@ -78,6 +78,12 @@ export interface Probes {
   readonly beginEval: (code: unknown) => () => unknown;
   /** Returns `owner` or a stand-in, unless its method is a built-in one that cannot be simulated. */
   readonly checkMethod: (owner: unknown, method: string) => unknown;
+  /** Names a difference from Node.js at the current line, and returns `value`. */
+  readonly differs: (value: unknown, difference: string) => unknown;
+  /** Wraps an object whose `buffer` is read without its `byteOffset`. */
+  readonly unpooled: (view: unknown) => unknown;
+  /** Wraps the object of a `with` statement. */
+  readonly scope: (object: unknown) => unknown;
   /** Wraps a feature that a package tests for. Returns undefined for a stand-in. */
   readonly optional: (value: unknown) => unknown;
   /** Wraps the object of `key in object`. Returns an empty object if that global is a stand-in. */

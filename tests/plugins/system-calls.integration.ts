@@ -289,9 +289,28 @@ describe('a search', () => {
     [`require('crypto').randomBytes(1, () => {});\n`.repeat(4), 'mine.js:9 waits for random bytes'],
     [`Error.prepareStackTrace = (_, frames) => frames;`, 'mine.js:6 sets Error.prepareStackTrace'],
     [`process.getActiveResourcesInfo();`, 'mine.js:6 calls process.getActiveResourcesInfo'],
+    [`new DataView(Buffer.from('abcd').buffer);`, "mine.js:6 uses a Buffer's buffer"],
+    [`new (Buffer.from('a').buffer.constructor)(1);`, "mine.js:6 uses a Buffer's buffer"],
+    [`require('util').inspect(new Map());`, 'mine.js:6 gives an object to util.inspect'],
+    [`require('util').format('%o', []);`, 'mine.js:6 gives an object to util.format'],
+    [`require.resolve('./mine.js');`, 'mine.js:6 calls require.resolve'],
+    [`module.parent?.filename;`, 'mine.js:6 reads module.parent'],
+    [`process.once('uncaughtException', () => {});`, 'mine.js:6 listens to process'],
   ])('names code that can behave differently in production: %#', async (body, expected) => {
     load(body, '', PASSES);
     expect((await search('--seeds=1')).text.replace(/\s+/g, ' ')).toContain(expected);
+  });
+
+  test('names no code that behaves the same in production', async () => {
+    const body = `const bytes = Buffer.from('abcd'), { format, inspect } = require('util');
+      new DataView(bytes.buffer, bytes.byteOffset, 4);
+      (() => [new Uint8Array(1).buffer, Buffer.alloc(5000).buffer, host.absent?.bytes.buffer])();
+      format('%d', 1), inspect('a', { depth: 1 }), require.resolve('fs'), !module.parent, __dirname;
+      process.stdout.on('error', () => {}), console.log(new Map());`;
+    load(body, '', PASSES);
+    const { text } = await search('--seeds=1');
+    expect(text).toContain('met the expectations');
+    expect(text).not.toContain('behave differently');
   });
 
   test('lets a property, which is on no machine, format a date with a locale', async () => {

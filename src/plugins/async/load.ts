@@ -3,6 +3,7 @@
 import { APPS_EPOCH_MS } from '../../runtime/process-types';
 import type { PluginLoader } from './loader';
 import { share } from '../../runtime/process/built-in-changes';
+import { noteInOwnCode } from '../../runtime/process/differences';
 import { host, program, realm } from '../../runtime/process/current-realm';
 import { events } from '../../runtime/process/utilities/events';
 import { callHost, unsupported } from '../../runtime/process/execution';
@@ -49,7 +50,11 @@ function followCurrentBoot(): void {
   // A node gets no signals, and a listener must neither hide an error nor outlive its boot.
   for (const emitter of [virtualProcess, virtualProcess.stdout, virtualProcess.stderr])
     for (const name of ['on', 'addListener', 'prependListener', 'setMaxListeners'])
-      Reflect.set(emitter, name, () => emitter);
+      Reflect.set(emitter, name, () => {
+        if (emitter === virtualProcess && name !== 'setMaxListeners')
+          noteInOwnCode('listens to process, but a plug-in gets no events from it');
+        return emitter;
+      });
   // A snapshot cannot restore an accessor's value. The limit only causes warnings.
   Reflect.set(events, 'defaultMaxListeners', Infinity);
   Object.defineProperty(events, 'defaultMaxListeners', { value: 10, writable: true });

@@ -3,13 +3,15 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
+import type { Program } from 'acorn';
 import type { BuildFailure, BuildOptions, Message } from 'esbuild';
 import { replaceAdvice } from '../process-types';
-import { buildInMemory } from './esbuild';
+import { buildInMemory, type Built } from './esbuild';
 import { TYPESCRIPT } from './external-imports';
 import { REQUIRE_MAIN, RESERVED_NAMES } from './instrument';
 import { SIMULATED_MODULES, simulatedModulePath } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
+import { disguised } from './sloppy-syntax';
 import { aroundTestFile, testAliases } from './test-file';
 import { hasDeclarations } from './typescript';
 
@@ -30,7 +32,7 @@ export function bundleProgram(
   isPlugin: boolean,
   given: Record<string, string> = {},
   isTest = false,
-) {
+): Built {
   const simulated = SIMULATED_MODULES.map(
     (name) => [`ringsim/${name}`, simulatedModulePath(name)] as const,
   );
@@ -51,13 +53,16 @@ export function bundleProgram(
     const errors = (error as Partial<BuildFailure>).errors ?? [];
     const absent = errors.filter(({ text }) => ABSENT_DIRECTORY.test(text));
     const fatal = errors.filter((each) => !absent.includes(each) && !missingAtRunTime(each)[0]);
+    const sloppy = disguisedFiles(fatal, given);
+    if (Object.keys(sloppy).length > 0)
+      return bundleProgram(entry, base, replacements, isPlugin, { ...given, ...sloppy }, isTest);
     if (errors.length > 0 && fatal.length === 0)
       return build(errors.flatMap(missingAtRunTime), withFailingImports(absent, given));
     errors.splice(0, Infinity, ...fatal);
     for (const each of errors) {
       each.text = each.text.replace(
         /with the "esm" output format due to strict mode$/,
-        'in the simulation; name the object, as in `object.name` or `delete globalThis.name`',
+        'in the simulation; rename the variable',
       );
       const [, name] =
         /^Could not resolve "([^./][^"]*)"/.exec(each.text) ??
@@ -68,6 +73,18 @@ export function bundleProgram(
     }
     throw error;
   }
+}
+
+/** Returns a new text for each file whose errors may only be those of strict mode. */
+function disguisedFiles(errors: readonly Message[], given: Record<string, string>) {
+  const texts: Record<string, string> = {};
+  for (const file of new Set(errors.map(({ location }) => resolve(location?.file ?? '<none>')))) {
+    if (file in given || !existsSync(file)) continue;
+    const source = readFileSync(file, 'utf8');
+    const program = isSloppy(file, source) ? parseCommonJs(source) : undefined;
+    if (program) texts[file] = disguised(source, program);
+  }
+  return texts;
 }
 
 /** Returns the module that an error is about, if only running the code shows whether it matters. */
@@ -127,13 +144,13 @@ export function installedPackages(files: readonly string[]): string[] {
   return [...directories].flatMap(namesIn);
 }
 
-function isCommonJs(source: string): boolean {
+function parseCommonJs(source: string): Program | undefined {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
   const { parse } = require('acorn') as typeof import('acorn');
   try {
-    return Boolean(parse(source, { ecmaVersion: 'latest', sourceType: 'commonjs' }));
+    return parse(source, { ecmaVersion: 'latest', sourceType: 'commonjs' });
   } catch {
-    return false;
+    return undefined;
   }
 }
 
@@ -153,7 +170,7 @@ function bundleOptions(
   // The bundler would take an imported file that exports nothing for an ES module, which is strict.
   const start = isPlugin
     ? exported
-    : isSloppy(entry, source) && isCommonJs(source)
+    : isSloppy(entry, source) && parseCommonJs(source)
       ? `require(${file})`
       : `import ${file}`;
   const prelude = hasPrelude ? `import ${JSON.stringify(`./${basename(entry)}${PRELUDE}`)};` : '';

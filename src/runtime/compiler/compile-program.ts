@@ -23,6 +23,7 @@ import { accepted, COMPUTED_LOAD, namedIn } from './named-files';
 import { projectFiles } from './project-files';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
+import { undisguise } from './sloppy-syntax';
 import { compilesToCommonJs, nearest, withDecoratorMetadata } from './typescript';
 
 /** Matches `fetch` unless it is a method, a key or a string. The bundler renames local ones. */
@@ -30,9 +31,6 @@ const GLOBAL_FETCH = /\b(globalThis|global|self)\.fetch\b|(?<![\w$.'"])fetch\b(?
 
 /** Matches the directory of the installed package that a path is in. */
 const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
-
-/** Matches a declaration that cannot be read before it runs. */
-const LEXICAL = /^(export\s+(default\s+)?)?(const(?!\s+enum\b)|let|class)\b/;
 
 const REPLACEABLE = /^(?!ringsim([/:]|$))[@#]?\w[\w.:-]*(\/[\w.-]+)*$/;
 
@@ -86,7 +84,7 @@ export function compileProgram(
     if (known?.version !== versionOf(first, known?.inputs ?? [])) {
       const { built, inputs } = completed(first, bundle, entry, base, isPlugin);
       if (!isPlugin && !isTest) rejectSimulator(built.metafile, base);
-      const program = compile(built, entry, base, replacements, isPlugin);
+      const program = compile(built, entry, base, replacements, isPlugin, isTest);
       known = { program, inputs, version: versionOf(first, inputs) };
     }
   } catch (error) {
@@ -187,6 +185,7 @@ function compile(
   base: string,
   replacements: Replacements,
   isPlugin: boolean,
+  isTest: boolean,
 ): CompiledProgram {
   // Only an ES module can have a top-level await, and only a function's await can be lowered.
   // The program is therefore bundled first, and lowered once it is a function.
@@ -211,10 +210,14 @@ function compile(
       : isSloppy(file, readFileSync(file, 'utf8'))
         ? 'sloppy'
         : undefined;
+  // Test runners give every file the variables of CommonJS, and `tsc` may do so.
+  const modules = Object.entries(metafile.inputs).flatMap(([file, { format }]) =>
+    format === 'esm' && !isTest && !compilesToCommonJs(resolve(file)) ? resolve(file) : [],
+  );
   const { code, sites, assertions, libraryBytes } = cached(lower, {
     text: marked.join('') + marker(''),
     sources: userSources(map, entry, base, isPlugin),
-    ...{ map, owners, entry, base, checking, libraries, dialects, isPlugin },
+    ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin },
   });
   const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
     imports.map(({ path }) => path),
@@ -262,6 +265,7 @@ interface Bundle {
   readonly checking: readonly string[];
   readonly libraries: readonly string[];
   readonly dialects: Record<string, Origin['dialect']>;
+  readonly modules: readonly string[];
   readonly isPlugin: boolean;
 }
 
@@ -274,7 +278,7 @@ function lower(bundle: Bundle) {
     legalComments: 'inline',
     logLevel: 'silent',
   });
-  return { code, sites, ...facts };
+  return { code: undisguise(code), sites, ...facts };
 }
 
 function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
@@ -338,6 +342,7 @@ function locator(bundle: Bundle, sites: SourceSite[]) {
   const trace = new TraceMap(map as never);
   const sources = bundle.sources.map((source) => source && { ...source, ids: [] as number[] });
   const origins: Record<string, Origin> = {};
+  const modules = new Set(bundle.modules);
   return (line: number, column: number): Origin | undefined => {
     const owner = owners[line - 1];
     if (owner === undefined) return undefined;
@@ -353,7 +358,8 @@ function locator(bundle: Bundle, sites: SourceSite[]) {
     if (sources[source] === undefined) return origin;
     const { file, lines, ids } = sources[source];
     const site = () => (ids[row] ??= sites.push({ file, line: row + 1 }) - 1);
-    return { ...origin, site, isLexical: LEXICAL.test(lines[row]?.slice(offset) ?? '') };
+    const rest = lines[row]?.slice(offset) ?? '';
+    return { ...origin, site, source: { rest, isModule: modules.has(owner) } };
   };
 }
 

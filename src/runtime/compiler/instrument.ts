@@ -15,12 +15,14 @@ import type {
 import { changedObjects } from '../changed-objects';
 import { rewriteAsync } from './async-syntax';
 import { Closures } from './closures';
+import { rewriteDifference, type UserSource } from './differences';
 import type { Editor } from './editor';
 import { ExternalImports } from './external-imports';
 import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
 import { awaits, childrenOf, ModuleScope } from './module-variables';
 import { SloppyModules } from './sloppy-modules';
+import { isDisguise, parseBundle, rewriteScope } from './sloppy-syntax';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
@@ -37,8 +39,7 @@ export interface Origin {
   readonly hasChecks: boolean;
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
   readonly site?: () => number;
-  /** Whether the user's file has `const`, `let` or `class` at the position. */
-  readonly isLexical?: boolean;
+  readonly source?: UserSource;
 }
 
 type Locate = (line: number, column: number) => Origin | undefined;
@@ -55,6 +56,9 @@ const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
 
 /** Built-in methods that depend on the locale or return a native promise. */
 const CHECKED_METHOD = /^(localeCompare|toLocale(String|LowerCase|UpperCase)|fromAsync)$/;
+
+/** Matches a declaration that cannot be read before it runs. */
+const LEXICAL = /^(export\s+(default\s+)?)?(const(?!\s+enum\b)|let|class)\b/;
 
 const PLAIN_CALL = /^(\w+) = (\w+|Date\.now)\(\)$/;
 
@@ -87,13 +91,11 @@ const { Promise, Buffer } = globalThis;`;
  * the sites of the assertions that should be reached, and the size of the code that a boot may skip.
  */
 export function instrument(
-  code: string,
+  bundle: string,
   locate: Locate,
   isPlugin: boolean,
 ): { script: string; assertions: number[]; libraryBytes: number } {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
-  const { parse } = require('acorn') as typeof import('acorn');
-  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', locations: true });
+  const { code, program } = parseBundle(bundle);
   const libraries = libraryStatements(program, locate);
   const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
   rewriter.visit(program);
@@ -202,7 +204,8 @@ class Rewriter implements Editor {
     if (isExecutor) this.insert(node.start, '$sim.watchPromise(');
     const closers = rewriteAsync(this, node, parent, this.functions.at(-1));
     closers.unshift(...this.names.rewrite(node, parent));
-    const close = namingOf(node) ? undefined : this.rewrite(node, parent);
+    const isKept = namingOf(node) !== undefined || isDisguise(node, this.code);
+    const close = isKept ? undefined : this.rewrite(node, parent);
     // The children of a node that was replaced are gone.
     const isReplaced = this.edits
       .slice(editsBefore)
@@ -256,7 +259,11 @@ class Rewriter implements Editor {
     if (typeof value !== 'object' || value === null || !('type' in value)) return;
     const node = value as AnyNode;
     const close = rewriteFeatureProbe(this, node, parent, this.isInPackage);
+    const closeNote = rewriteDifference(this, node, parent, this.functions.at(-1), this.sourceOf);
+    const closeScope = rewriteScope(this, node, parent);
     this.visit(node, parent);
+    closeScope?.();
+    closeNote?.();
     close?.();
   }
 
@@ -307,7 +314,8 @@ class Rewriter implements Editor {
       }
       case 'VariableDeclaration':
         // The bundler declares all top-level variables with `var`, which can be read too early.
-        if (parent?.type === 'Program' && node.kind === 'var' && this.originOf(node)?.isLexical)
+        if (parent?.type !== 'Program' || node.kind !== 'var') return undefined;
+        if (LEXICAL.test(this.sourceOf(node)?.rest ?? ''))
           this.replace({ start: node.start, end: node.start + 'var'.length }, 'let');
         return undefined;
       case 'VariableDeclarator': {
@@ -495,6 +503,8 @@ class Rewriter implements Editor {
   }
 
   private readonly isInPackage = (node: AnyNode) => Boolean(this.originOf(node)?.packageName);
+
+  private readonly sourceOf = (node: AnyNode) => this.originOf(node)?.source;
 
   private siteOf(node: AnyNode): number | undefined {
     return this.originOf(node)?.site?.();

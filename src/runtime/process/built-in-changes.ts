@@ -12,9 +12,8 @@ import {
   propertyOf,
   setProperty,
 } from '../built-ins';
-import { latest } from './advice';
 import { program, realm } from './current-realm';
-import { noteDifference } from './differences';
+import { noteInOwnCode } from './differences';
 import { isObject, refuse } from './execution';
 
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
@@ -91,8 +90,8 @@ export function changing<T>(target: T, key?: PropertyKey): T {
 
 function keep(target: object, key: PropertyKey, original: PropertyDescriptor | undefined): void {
   // Packages that read frames also raise `stackTraceLimit`, or do without them.
-  if (key === 'prepareStackTrace' && latest.package === '')
-    noteDifference('sets Error.prepareStackTrace, which gets no frames');
+  if (key === 'prepareStackTrace')
+    noteInOwnCode('sets Error.prepareStackTrace, which gets no frames');
   if (PER_TURN.includes(key) || inactive.get(target)?.has(key)) return;
   inactive.set(target, (inactive.get(target) ?? (new Map() as Properties)).set(key, original));
 }

@@ -12,7 +12,12 @@ export function noteDifference(difference: string): void {
   });
 }
 
+/** For a difference that rarely matters to the packages that meet it. */
+export function noteInOwnCode(difference: string): void {
+  if (latest.package === '') noteDifference(difference);
+}
+
 /** For work that Node.js does in another thread. Packages use it only within a longer exchange. */
 export function noteInstantWork(what: string): void {
-  if (latest.package === '') noteDifference(`waits for ${what}, during which nothing else can run`);
+  noteInOwnCode(`waits for ${what}, during which nothing else can run`);
 }

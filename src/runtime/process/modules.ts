@@ -9,7 +9,7 @@ import { bufferFunctions } from './utilities/buffer';
 import { partialApi } from './complete-api';
 import { os } from './utilities/os';
 import { host, program } from './current-realm';
-import { noteDifference } from './differences';
+import { noteInOwnCode } from './differences';
 import { dnsPromises, lookup } from './net/dns';
 import { keepAlive, turn } from './event-loop';
 import { events } from './utilities/events';
@@ -201,14 +201,16 @@ export function throwNotFound(name: string, code = 'MODULE_NOT_FOUND'): never {
   throw Object.assign(new Error(`Cannot find module '${name}'`), { code });
 }
 
-requireModule.resolve = (name: string) => resolveModule(name);
+requireModule.resolve = (name: string) => {
+  if (!isBuiltIn(name)) noteInOwnCode('calls require.resolve, which does not look for files');
+  return resolveModule(name);
+};
 requireModule.main = moduleFields(program.file);
 
 const cache = {};
 function useCache(): object {
   // Packages such as fastify read it only to improve their messages.
-  if (latest.package === '')
-    noteDifference('uses require.cache, which neither lists nor replaces modules');
+  noteInOwnCode('uses require.cache, which neither lists nor replaces modules');
   return share(cache, 'require.cache');
 }
 const CACHE_PROPERTY = { cache: { get: useCache, set: useCache } };

@@ -1,5 +1,6 @@
 /** The functions that the compiler's instrumentation calls. */
 
+import { Buffer } from 'buffer';
 import type { Probes } from '../realm';
 import { latest } from './advice';
 import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './language/async-iteration';
@@ -7,6 +8,7 @@ import { changing } from './built-in-changes';
 import { changeCase, localeCompare } from './language/collation';
 import { commandCreated, commandEncoded } from './redis/command-sites';
 import { commandSent } from './redis/dropped-commands';
+import { noteDifference } from './differences';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
 import { beginEval, declareGlobals } from './language/function';
 import {
@@ -29,6 +31,9 @@ import {
   rejectApi,
   stopIfFailedProbe,
 } from './unsupported';
+
+/** Node.js puts a shorter Buffer in a pool. */
+const POOLED_BYTES = 4096;
 
 export const probes: Probes = {
   at(site, value) {
@@ -80,6 +85,20 @@ export const probes: Probes = {
     if (isBuiltIn)
       refuseFeature(`${method} depends on the machine's locale; use a method that does not`);
     return owner;
+  },
+  differs(value, difference) {
+    noteDifference(difference);
+    return value;
+  },
+  unpooled(view) {
+    if (Buffer.isBuffer(view) && view.buffer.byteLength < POOLED_BYTES)
+      noteDifference("uses a Buffer's buffer without byteOffset, but Node.js may put it in a pool");
+    return view;
+  },
+  scope(object) {
+    if (isObject(object) && '$sim' in object)
+      refuseFeature('the object of `with` claims every name; run such code in `new Function`');
+    return object;
   },
   growing(prototype) {
     // Redis clients add hundreds of methods in a loop, which takes most of a boot. V8 does it 40

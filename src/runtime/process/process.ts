@@ -47,7 +47,7 @@ function kill(pid: unknown, signal: unknown = 'SIGTERM'): true {
   return true;
 }
 
-function emitWarning(given: unknown, second?: unknown, third?: unknown): void {
+export function emitWarning(given: unknown, second?: unknown, third?: unknown): void {
   if (typeof given !== 'string' && !(given instanceof Error))
     throw invalidType('warning', 'string or an instance of Error');
   const options = typeof second === 'string' ? { type: second, code: third } : second;
@@ -57,6 +57,14 @@ function emitWarning(given: unknown, second?: unknown, third?: unknown): void {
   );
   const warning =
     given instanceof Error ? given : Object.assign(new Error(given), Object.fromEntries(fields));
+  const flags = processEvents as { noDeprecation?: unknown; throwDeprecation?: unknown };
+  if (warning.name === 'DeprecationWarning' && flags.noDeprecation) return;
+  if (warning.name === 'DeprecationWarning' && flags.throwDeprecation) {
+    nextTick(() => {
+      throw warning;
+    });
+    return;
+  }
   virtualConsole.warn('Warning: %s', warning.message);
   if (processEvents.listenerCount('warning') > 0)
     nextTick(() => processEvents.emit('warning', warning));

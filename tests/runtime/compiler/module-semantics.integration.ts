@@ -1,6 +1,13 @@
 import { join } from 'node:path';
 import { loadScenario, runScenario } from '../../../src/index';
-import { compile, expectSameAsNode, outputOf, run, writeFiles } from '../process/test-machine';
+import {
+  compile,
+  EXITED,
+  expectSameAsNode,
+  outputOf,
+  run,
+  writeFiles,
+} from '../process/test-machine';
 
 const MODE = '(function () { return this === undefined ? "strict" : this === globalThis; })()';
 
@@ -35,10 +42,45 @@ describe('CommonJS without "use strict"', () => {
       expect(name in globalThis).toBe(false);
   });
 
-  test.each(['with ({ a: 1 }) a;', 'a = 1; delete a;'])('says how to avoid %s', (code) => {
-    expect(() => compile({ 'main.js': code })).toThrow(
-      /cannot be used in the simulation; name the object/,
-    );
+  const SCOPES = `var name = 'outer', kept = 1, self = { name: 'inner', exports: 5, own() { return this === self; } };
+    with (self) { console.log(name, exports, own(), typeof absent, require('./names.js')); name = 'set'; var added = name; }
+    if (!kept) with (self) console.log('never'); else console.log(name, self.name, added);
+    for (const each of [{ n: 1 }, { n: 2 }]) with (Math) with (each) { if (n > 1) break; console.log(max(n, 0)); }
+    made = 1; with (self) console.log(delete name, delete kept, delete (made), typeof made, name); made = 2;
+    try { require('not-installed'); } catch ({ code }) { console.log('é', code, delete code); }
+    (async () => { with ({ late: 3 }) { await null; console.log(late, (() => late)()); } })();`;
+  // The bundler would rename the variables that have the name of another file's.
+  const NAMES = `with ({ a: 1 }) module.exports = typeof name + typeof self.x + a; var self;`;
+
+  test.each<Record<string, string>>([
+    { 'main.js': SCOPES },
+    { 'main.js': SCOPES, 'tsconfig.json': '{ "compilerOptions": { "strict": true } }' },
+    {
+      'main.mjs': `import './old.js'; const name = 1, added = 2; console.log(name, added);`,
+      'old.js': SCOPES,
+    },
+  ])('can use with, and delete a variable: %#', (files) => {
+    expectSameAsNode({ ...files, 'names.js': `var self = {}; ${NAMES}` });
+    expect('made' in globalThis).toBe(false);
+  });
+
+  test.each<Record<string, string>>([
+    { 'main.js': `'use strict'; with ({}) 1;` },
+    { 'main.js': `function f(a) { 'use strict'; delete a; }` },
+    { 'main.mjs': 'with ({}) 1;' },
+  ])('strict code cannot: %j', (files) => {
+    expect(() => compile(files)).toThrow('cannot be used');
+  });
+
+  test('can use the other syntax that strict mode forbids, except for two names', () => {
+    expectSameAsNode({
+      'main.js': `var package = 0755, static = 08, let = '\\033'.length; for (var i = 1 in {});
+        if (1) function twice(a, a) { return a; }
+        var { await = 4, public } = { public: 5 }; yield: for (;;) break yield;
+        console.log(JSON.stringify({ await, public }), { static: 6 }.static);
+        console.log(package, static, let, i, twice(1, 2)); return; console.log('never');`,
+    });
+    expect(() => compile({ 'main.js': 'function f(eval) {}' })).toThrow('rename the variable');
   });
 
   test("keeps a plug-in's undeclared variables on their node", () => {
@@ -173,4 +215,74 @@ test('an ES module has no process.mainModule, and a process hears of warnings an
       for (const rest of [[], ['Own', 'C1'], [{ type: 'Other', detail: 'more' }]]) process.emitWarning('text', ...rest);
       process.emitWarning(new RangeError('error'));`,
   });
+});
+
+test('console counts, indents and draws tables', () => {
+  expectSameAsNode({
+    'main.js': `console.count(); console.count('a'); console.count(); console.countReset(); console.count();
+      console.group('outer', 1); console.groupCollapsed(); console.log('two\\nlines');
+      console.groupEnd(); console.table([{ a: 1, b: 'x' }, { c: null, 0: [1] }, 5]); console.groupEnd(); console.groupEnd();
+      for (const data of [7, [], { x: { a: 1 }, y: true }, new Map([['k', 1]]), new Set(['v']), [[1, 2], [3]]]) console.table(data);
+      console.table([{ a: 1, b: 2 }], ['b', 'absent']);`,
+  });
+});
+
+test('console measures simulated time', () => {
+  const main = `console.time(); console.time('b');
+    setTimeout(() => { console.timeLog('b', 'so far'); console.timeEnd(); console.timeEnd(); }, 25);`;
+  expect(outputOf(main)).toEqual([
+    'b: 25ms so far',
+    'default: 25ms',
+    expect.stringContaining("No such label 'default'"),
+  ]);
+});
+
+test('a deprecated function warns once, as the flags of process say', () => {
+  expectSameAsNode({
+    'main.js': `const { deprecate } = require('util');
+      process.stderr.write = () => true;
+      for (const event of ['warning', 'uncaughtException']) process.on(event, ({ name, message, code }) => console.log(event, name, message, code));
+      const add = deprecate(function (n) { return this.base + n; }, 'old', 'D1');
+      const Old = deprecate(class { static kind = 'k'; constructor(n) { this.n = n; } }, 'older');
+      console.log(add.call({ base: 1 }, 2), add.call({ base: 2 }, 2), new Old(3).n, new Old() instanceof Old, Old.kind);
+      setTimeout(() => { process.noDeprecation = true; deprecate(() => {}, 'hidden')(); process.emitWarning('shown'); }, 1);
+      setTimeout(() => { process.noDeprecation = false; process.throwDeprecation = true; deprecate(() => {}, 'thrown')(); }, 20);`,
+  });
+});
+
+test('debuglog follows NODE_DEBUG', () => {
+  const main = `import { debuglog } from 'util';
+    process.env.NODE_DEBUG = 'db*,a.b';
+    for (const name of ['db-pool', 'web', 'axb']) debuglog(name, (log) => console.log(log.enabled))('%d open', 2);`;
+  expect(outputOf(main)).toEqual(['true', 'DB-POOL 7: 2 open', 'false', 'false']);
+});
+
+test('a proxy that claims every name stops a with statement', () => {
+  const { end } = run({ 'main.js': 'with (new Proxy({}, { has: () => true })) a;' });
+  expect(end).toMatchObject({
+    kind: 'unsupported',
+    message: expect.stringContaining('claims every name') as unknown,
+  });
+});
+
+test.each<[Record<string, string>, string[]]>([
+  [{ 'main.mjs': `\nconsole.log(__dirname);` }, ['main.mjs:2 uses __dirname']],
+  [
+    { 'main.mjs': `require('fs');\nrequire('./a.cjs');`, 'a.cjs': 'exports.a = __filename;' },
+    ['main.mjs:1 uses require', 'main.mjs:2 uses require'],
+  ],
+  [{ 'main.ts': `import 'fs'; require('os'); console.log(__dirname);` }, []],
+  [
+    {
+      'main.mjs': `import { createRequire } from 'module'; import './a.cjs';
+        const require = createRequire(import.meta.url), __dirname = import.meta.dirname;
+        console.log(require('os').EOL, __dirname);`,
+      'a.cjs': `require('os');`,
+    },
+    [],
+  ],
+])('only an ES module is told that it uses the variables of CommonJS: %#', (files, expected) => {
+  const { end, lan } = run(files);
+  expect(end).toEqual(EXITED);
+  expect([...lan.differences].map((each) => each.split(',')[0])).toEqual(expected);
 });

@@ -56,6 +56,7 @@ export class TestMachine implements ProcessHost {
   readonly hostname = 'c1';
   readonly pid = 7;
   readonly services = undefined;
+  readonly lan = lanOf(1, { splitReads: false }, { hasTcp: true, seed: 0, send: () => undefined });
   readonly machine: Machine;
   readonly process: VirtualProcess;
   readonly output: string[] = [];
@@ -82,7 +83,7 @@ export class TestMachine implements ProcessHost {
         isClientOnly: true,
         ...{ setTimer: () => ignore, disk: () => disk, connect: this.connect.bind(this) },
       },
-      lanOf(1, { splitReads: false }, { hasTcp: true, seed: 0, send: ignore }),
+      this.lan,
     );
     this.process = withLeakGuard(() => createProcess(program, this));
     this.deliveries.push(() => {

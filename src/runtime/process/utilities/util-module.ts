@@ -1,8 +1,12 @@
 /** The module `util`. The packages behind it are slow to evaluate, so they load on first use. */
 
 import type * as NodeUtil from 'node:util';
+import { privately, share } from '../built-in-changes';
 import { realm } from '../current-realm';
+import { noteInOwnCode } from '../differences';
+import { isObject } from '../execution';
 import { failure } from '../node-errors';
+import { emitWarning, virtualProcess } from '../process';
 import { rejectOptions } from '../unsupported';
 import { format, inspect, promisify } from './util';
 
@@ -29,19 +33,60 @@ export const types = () => ({
   isExternal: () => false,
 });
 
-const debuglog = () => Object.assign(() => undefined, { enabled: false });
+function debuglog(section: string, onFirstUse?: (log: unknown) => void) {
+  const patterns = (virtualProcess.env['NODE_DEBUG'] ?? '').split(',');
+  const enabled = patterns.some((each) =>
+    new RegExp(`^${each.replace(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`, 'i').test(section),
+  );
+  const log = (...args: unknown[]) => {
+    const callback = onFirstUse;
+    onFirstUse = undefined;
+    callback?.(log);
+    if (!enabled) return;
+    const prefix = `${section.toUpperCase()} ${virtualProcess.pid}`;
+    virtualProcess.stderr.write(`${prefix}: ${format(...args)}\n`);
+  };
+  return Object.assign(log, { enabled });
+}
+
+/** The codes, or else the messages, that this boot has warned of. */
+const warned = share(privately<Record<string, true>>({}), 'util.deprecate');
+
+function deprecate(original: AnyFunction, message: string, code?: string): AnyFunction {
+  function deprecated(this: unknown, ...args: unknown[]): unknown {
+    if (!Object.hasOwn(warned, code ?? message)) {
+      warned[code ?? message] = true;
+      emitWarning(message, 'DeprecationWarning', code);
+    }
+    const target = new.target as AnyFunction | undefined;
+    return target ? Reflect.construct(original, args, target) : original.apply(this, args);
+  }
+  deprecated.prototype = original.prototype as object;
+  return Object.setPrototypeOf(deprecated, original) as AnyFunction;
+}
+
+/** Unlike what it prints, a program can depend on a text that it gets. */
+function noted<Result>(name: string, show: (...args: never[]) => Result, valuesMax = Infinity) {
+  return (...args: never[]) => {
+    if (args.slice(0, valuesMax).some(isObject))
+      noteInOwnCode(`gives an object to util.${name}, whose notation differs`);
+    return show(...args);
+  };
+}
 
 export const util = {
-  ...{ format, inspect, promisify, debuglog, debug: debuglog, TextDecoder, TextEncoder },
+  ...{ promisify, deprecate, debuglog, debug: debuglog, TextDecoder, TextEncoder },
+  format: noted('format', format),
+  inspect: Object.assign(noted('inspect', inspect, 1), { custom: inspect.custom }),
   ...Object.fromEntries(
     FROM_PACKAGE.map((name) => [name, (value: unknown) => packaged()[name]!(value)]),
   ),
-  formatWithOptions: (_options: object, ...args: unknown[]) => format(...args),
+  formatWithOptions: (_options: object, ...args: unknown[]) =>
+    noted('formatWithOptions', format)(...(args as never[])),
   inherits(child: AnyFunction, parent: AnyFunction): void {
     Object.setPrototypeOf(child.prototype, parent.prototype as object);
     Object.assign(child, { super_: parent });
   },
-  deprecate: (original: unknown) => original,
   isBuffer: (value: unknown) => Buffer.isBuffer(value),
   isDeepStrictEqual(actual: unknown, expected: unknown): boolean {
     const { comparisons } = require('./assert') as typeof import('./assert');
