@@ -13,7 +13,7 @@ import { SuspendedError, withinCpuTime } from '../process/time-limit';
  */
 const MANY_TASKS = 100;
 
-/** The CPU time for which the main thread tries the first task. */
+/** The CPU time for which the main thread tries the first task, if that keeps other tasks waiting. */
 const TRIAL_MS = 1500;
 
 /** Runs one task. The result must depend only on the task number, not on the thread. */
@@ -63,7 +63,9 @@ export async function* runTasks<Data, Result>(
 ): AsyncGenerator<Result> {
   if (threads > 1 || (IS_BUNDLE && (work.handlesInterrupts === true || taskCount >= MANY_TASKS))) {
     const result = triesFirst
-      ? await withinCpuTime(TRIAL_MS, async () => (await work.begin(data))(0))
+      ? await withinCpuTime(threads > 1 ? TRIAL_MS : Infinity, async () =>
+          (await work.begin(data))(0),
+        )
       : undefined;
     if (result !== undefined) yield result;
     const first = result === undefined ? 0 : 1;

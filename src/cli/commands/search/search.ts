@@ -318,9 +318,11 @@ async function searchSeeds(
     return performance.now() < deadline ? undefined : OUT_OF_TIME;
   };
   // The first seed of a server with libraries would be abandoned, and then run again in a worker.
-  const isSlow = pluginsIn(scenario.cluster).some(
-    ({ makesSystemCalls, libraryBytes }) => makesSystemCalls && libraryBytes > 0,
-  );
+  const isSlow =
+    threads > 1 &&
+    pluginsIn(scenario.cluster).some(
+      ({ makesSystemCalls, libraryBytes }) => makesSystemCalls && libraryBytes > 0,
+    );
   const triesFirst = failFast && left > 0 && describePlugins(scenario) !== undefined && !isSlow;
   const batch = { left, threads, signal, triesFirst, stopAfter };
   const findings = await collectFindings(searched, begun.found, batch);
