@@ -290,7 +290,12 @@ describe('a search', () => {
     [`Error.prepareStackTrace = (_, frames) => frames;`, 'mine.js:6 sets Error.prepareStackTrace'],
     [`process.getActiveResourcesInfo();`, 'mine.js:6 calls process.getActiveResourcesInfo'],
     [`new DataView(Buffer.from('abcd').buffer);`, "mine.js:6 uses a Buffer's buffer"],
-    [`new (Buffer.from('a').buffer.constructor)(1);`, "mine.js:6 uses a Buffer's buffer"],
+    [`Buffer.from('a').buffer.slice(0, 1);`, "mine.js:6 uses a Buffer's buffer"],
+    [`const { buffer } = Buffer.allocUnsafe(1);`, "mine.js:6 uses a Buffer's buffer"],
+    [
+      `const { filename } = module.parent ?? {}, same = module.parent;`,
+      'mine.js:6 reads module.parent',
+    ],
     [`require('util').inspect(new Map());`, 'mine.js:6 gives an object to util.inspect'],
     [`require('util').format('%o', []);`, 'mine.js:6 gives an object to util.format'],
     [`require.resolve('./mine.js');`, 'mine.js:6 calls require.resolve'],
@@ -304,8 +309,9 @@ describe('a search', () => {
   test('names no code that behaves the same in production', async () => {
     const body = `const bytes = Buffer.from('abcd'), { format, inspect } = require('util');
       new DataView(bytes.buffer, bytes.byteOffset, 4);
-      (() => [new Uint8Array(1).buffer, Buffer.alloc(5000).buffer, host.absent?.bytes.buffer])();
-      format('%d', 1), inspect('a', { depth: 1 }), require.resolve('fs'), !module.parent, __dirname;
+      (() => Array.of(new Uint8Array(1).buffer, Buffer.allocUnsafe(5000).buffer, host.absent?.bytes.buffer))();
+      (() => Array.of(Buffer.alloc(8).buffer, Buffer.from(new ArrayBuffer(8)).buffer))();
+      format('%d %j', 1, {}), inspect('a', { depth: 1 }), require.resolve('fs'), !module.parent, __dirname;
       process.stdout.on('error', () => {}), console.log(new Map());`;
     load(body, '', PASSES);
     const { text } = await search('--seeds=1');

@@ -9,10 +9,10 @@ import { childrenOf } from './module-variables';
 
 const MARK = 'eval("$sim")';
 const RESERVED = /^(await|implements|interface|let|package|private|protected|public|static|yield)$/;
+/** The disguise of a variable that has a reserved name. */
+const SUFFIX = '$ringsimReserved';
 
-const isReserved = (node: AnyNode) => node.type === 'Identifier' && RESERVED.test(node.name);
-
-/** Also renames the variables that have a reserved name. No line moves. */
+/** No line moves. The added `module` makes the bundler treat the file as CommonJS. */
 export function disguised(source: string, program: Program): string {
   const characters = source.split('');
   const prepend = ({ start }: AnyNode, text: string) =>
@@ -21,9 +21,7 @@ export function disguised(source: string, program: Program): string {
     (characters[end - 1] = characters[end - 1]! + text);
   const visit = (node: AnyNode) => {
     childrenOf(node).forEach(visit);
-    if (isReserved(node)) append(node, '$');
-    else if (node.type === 'Property' && node.shorthand && isReserved(node.key))
-      prepend(node, `${source.slice(node.start, node.key.end)}: `);
+    if (node.type === 'Identifier' && RESERVED.test(node.name)) append(node, SUFFIX);
     else if (node.type === 'WithStatement')
       characters.fill('', node.start, node.start + 'with'.length)[node.start] =
         `while (${MARK}) while`;
@@ -37,10 +35,10 @@ export function disguised(source: string, program: Program): string {
     }
   };
   visit(program);
-  return characters.join('');
+  return `${characters.join('')}\n;void module;`;
 }
 
-/** esbuild lets a repeated parameter through. Only the last one counts, so the others are renamed. */
+/** esbuild lets undeclared reserved names through, and repeated parameters, of which the last counts. */
 export function parseBundle(code: string): { code: string; program: Program } {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
   const { parse } = require('acorn') as typeof import('acorn');
@@ -49,6 +47,9 @@ export function parseBundle(code: string): { code: string; program: Program } {
     return { code, program: parse(code, options) };
   } catch (error) {
     const { message, pos } = error as Error & { pos: number };
+    const [, word] = /^The keyword '(\w+)' is reserved/.exec(message) ?? [];
+    if (word)
+      return parseBundle(code.slice(0, pos) + word + SUFFIX + code.slice(pos + word.length));
     if (!message.startsWith('Argument name clash')) throw error;
     const [start, end] = [code.lastIndexOf('(', pos) + 1, code.indexOf(')', pos)];
     const names = code.slice(start, end).split(', ');
@@ -77,6 +78,7 @@ export function rewriteScope(
 /** A deleted global is declared again, or else an assignment would reach the simulator's globals. */
 export function undisguise(minified: string): string {
   return minified
+    .replaceAll(SUFFIX, '')
     .replaceAll(`while(${MARK})while(`, 'with(')
     .replace(/delete eval\("\$sim"\)\[(.+?)\]/g, '(delete $1&&!$$sim.declareGlobals(["$1"]))');
 }

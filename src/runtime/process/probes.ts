@@ -1,6 +1,5 @@
 /** The functions that the compiler's instrumentation calls. */
 
-import { Buffer } from 'buffer';
 import type { Probes } from '../realm';
 import { latest } from './advice';
 import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './language/async-iteration';
@@ -31,9 +30,7 @@ import {
   rejectApi,
   stopIfFailedProbe,
 } from './unsupported';
-
-/** Node.js puts a shorter Buffer in a pool. */
-const POOLED_BYTES = 4096;
+import { mayBePooled } from './utilities/buffer';
 
 export const probes: Probes = {
   at(site, value) {
@@ -91,7 +88,7 @@ export const probes: Probes = {
     return value;
   },
   unpooled(view) {
-    if (Buffer.isBuffer(view) && view.buffer.byteLength < POOLED_BYTES)
+    if (mayBePooled(view))
       noteDifference("uses a Buffer's buffer without byteOffset, but Node.js may put it in a pool");
     return view;
   },

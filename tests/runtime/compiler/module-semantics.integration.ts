@@ -80,6 +80,12 @@ describe('CommonJS without "use strict"', () => {
         console.log(JSON.stringify({ await, public }), { static: 6 }.static);
         console.log(package, static, let, i, twice(1, 2)); return; console.log('never');`,
     });
+    expectSameAsNode({
+      'main.mjs': `import './declared.js'; import './undeclared.cjs';`,
+      'declared.js': `var static = 'outer', object = { static: 'inner' }; function public() {}
+        with (object) console.log(static, public.name); console.log(eval('static'));`,
+      'undeclared.cjs': `console.log(typeof package); interface = 3; console.log({ interface }, globalThis.interface);`,
+    });
     expect(() => compile({ 'main.js': 'function f(eval) {}' })).toThrow('rename the variable');
   });
 
@@ -257,6 +263,15 @@ test('debuglog follows NODE_DEBUG', () => {
   expect(outputOf(main)).toEqual(['true', 'DB-POOL 7: 2 open', 'false', 'false']);
 });
 
+test('a property named buffer behaves as any other', () => {
+  expectSameAsNode({
+    'main.js': `const queue = { buffer: [] }, strict = new Proxy(queue, { get: (_, key) => queue[key].slice() });
+      try { queue.buffer.add(1); } catch ({ message }) { console.log(message); }
+      ({ a: queue.buffer } = { a: [strict.buffer] }); queue.buffer = queue.buffer.slice();
+      const { buffer } = queue, read = () => queue.buffer; console.log(buffer.length, read().length);`,
+  });
+});
+
 test('a proxy that claims every name stops a with statement', () => {
   const { end } = run({ 'main.js': 'with (new Proxy({}, { has: () => true })) a;' });
   expect(end).toMatchObject({
@@ -271,6 +286,7 @@ test.each<[Record<string, string>, string[]]>([
     { 'main.mjs': `require('fs');\nrequire('./a.cjs');`, 'a.cjs': 'exports.a = __filename;' },
     ['main.mjs:1 uses require', 'main.mjs:2 uses require'],
   ],
+  [{ 'main.mjs': `if (require.main === module) console.log(1);` }, ['main.mjs:1 uses require']],
   [{ 'main.ts': `import 'fs'; require('os'); console.log(__dirname);` }, []],
   [
     {

@@ -15,6 +15,17 @@ export function bytesOf(data: unknown, name: string, encoding?: BufferEncoding):
   throw invalidType(name, 'string or an instance of Buffer, TypedArray, or DataView');
 }
 
+/** Node.js copies fewer bytes than this into a shared pool. */
+const POOLED_BYTES = 4096;
+/** The Buffers that Node.js never takes from its pool, whatever its size. */
+const unpooled = new WeakSet();
+
+export function mayBePooled(view: unknown): boolean {
+  if (!(view instanceof Buffer)) return false;
+  const { buffer } = view as Buffer;
+  return buffer.byteLength < POOLED_BYTES && !unpooled.has(view);
+}
+
 export function completeBuffer(): void {
   const statics = Buffer as unknown as Record<string, Method>;
   const prototype = Buffer.prototype as Record<string, Method>;
@@ -29,6 +40,14 @@ export function completeBuffer(): void {
       );
     };
   for (const name of ['from', 'byteLength']) statics[name] = withBase64Url(statics[name]!);
+  for (const name of ['from', 'alloc', 'allocUnsafeSlow']) {
+    const create = statics[name]!;
+    statics[name] = function (...args) {
+      const made = create.apply(this, args) as Buffer;
+      if (name !== 'from' || args[0] instanceof ArrayBuffer) unpooled.add(made);
+      return made;
+    };
+  }
   prototype['write'] = withBase64Url(prototype['write']!);
   const [isEncoding, toString] = [statics['isEncoding']!, Reflect.get(prototype, 'toString')];
   statics['isEncoding'] = function (name) {

@@ -4,11 +4,10 @@ import type * as NodeUtil from 'node:util';
 import { privately, share } from '../built-in-changes';
 import { realm } from '../current-realm';
 import { noteInOwnCode } from '../differences';
-import { isObject } from '../execution';
 import { failure } from '../node-errors';
 import { emitWarning, virtualProcess } from '../process';
 import { rejectOptions } from '../unsupported';
-import { format, inspect, promisify } from './util';
+import { format, inspect, inspected, promisify } from './util';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -66,23 +65,25 @@ function deprecate(original: AnyFunction, message: string, code?: string): AnyFu
 }
 
 /** Unlike what it prints, a program can depend on a text that it gets. */
-function noted<Result>(name: string, show: (...args: never[]) => Result, valuesMax = Infinity) {
-  return (...args: never[]) => {
-    if (args.slice(0, valuesMax).some(isObject))
+function noted(name: string, show: (...args: never[]) => string) {
+  return (...args: unknown[]) => {
+    const before = inspected.objects;
+    const text = show(...(args as never[]));
+    if (inspected.objects > before)
       noteInOwnCode(`gives an object to util.${name}, whose notation differs`);
-    return show(...args);
+    return text;
   };
 }
 
 export const util = {
   ...{ promisify, deprecate, debuglog, debug: debuglog, TextDecoder, TextEncoder },
   format: noted('format', format),
-  inspect: Object.assign(noted('inspect', inspect, 1), { custom: inspect.custom }),
+  inspect: Object.assign(noted('inspect', inspect), { custom: inspect.custom }),
   ...Object.fromEntries(
     FROM_PACKAGE.map((name) => [name, (value: unknown) => packaged()[name]!(value)]),
   ),
   formatWithOptions: (_options: object, ...args: unknown[]) =>
-    noted('formatWithOptions', format)(...(args as never[])),
+    noted('formatWithOptions', format)(...args),
   inherits(child: AnyFunction, parent: AnyFunction): void {
     Object.setPrototypeOf(child.prototype, parent.prototype as object);
     Object.assign(child, { super_: parent });

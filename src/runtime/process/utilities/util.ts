@@ -1,14 +1,19 @@
 /** The functions of `util` that the runtime itself needs. */
 
+import { isObject } from '../execution';
 import { invalidType } from '../node-errors';
 
 type AnyFunction = (this: unknown, ...args: unknown[]) => unknown;
 
 const CUSTOM_PROMISIFY = Symbol.for('nodejs.util.promisify.custom');
 
+/** Counts the objects that were shown in a notation other than that of Node.js. */
+export const inspected = { objects: 0 };
+
 /** Prints on one line, and with less detail than Node.js does. */
 export function inspect(value: unknown, options?: { depth?: number | null }): string {
   if (value instanceof Date && !Number.isNaN(value.getTime())) return value.toISOString();
+  if (isObject(value)) inspected.objects++;
   const depth = options?.depth === null ? Infinity : (options?.depth ?? 2) + 1;
   return (require('object-inspect') as (value: unknown, options: object) => string)(value, {
     depth,
