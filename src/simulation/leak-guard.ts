@@ -57,7 +57,8 @@ const CALLS = [
   'setImmediate',
   'queueMicrotask',
 ];
-const MACHINE = ['nextTick', 'hrtime', 'uptime', 'cwd', 'memoryUsage', 'cpuUsage'];
+/** `exit` would end the simulator, with a code that can look like a pass. */
+const MACHINE = ['exit', 'nextTick', 'hrtime', 'uptime', 'cwd', 'memoryUsage', 'cpuUsage'];
 const LOCALE = ['localeCompare', 'toLocaleLowerCase', 'toLocaleUpperCase'];
 
 /** In Jest's sandbox, every use of a global is slow. */

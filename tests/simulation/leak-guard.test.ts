@@ -30,6 +30,7 @@ const LEAKS: readonly (readonly [string, () => unknown])[] = [
   ],
   ['process.hrtime', () => process.hrtime()],
   ['process.uptime', () => process.uptime()],
+  ['process.exit', () => process.exit(3)],
   ['process.cwd', () => process.cwd()],
   ['process.memoryUsage', () => process.memoryUsage()],
   ['process.cpuUsage', () => process.cpuUsage()],

@@ -177,6 +177,8 @@ const ENDED = 3;
 
 /** The exit code after Ctrl-C. */
 const INTERRUPTED = 130;
+/** An aborted run leaves its guard in place, which forbids `process.exit`. */
+const exit = process.exit.bind(process);
 
 let shared: WatchdogState | undefined;
 
@@ -208,7 +210,7 @@ function withWatchdog<T>(work: (beginNext: () => void) => T, limitMs: number): T
   } catch (error) {
     if (codeOf(error) !== 'ERR_SCRIPT_EXECUTION_INTERRUPTED') throw error;
     if (Atomics.load(numbers, PIECE) === piece + ENDED) throw new TimeLimitError(limitMs);
-    if (abandonAtMs === undefined) process.exit(INTERRUPTED);
+    if (abandonAtMs === undefined) exit(INTERRUPTED);
     Atomics.store(numbers, PIECE, piece + (piece % 2) * DONE);
     throw new InterruptedError();
   }
