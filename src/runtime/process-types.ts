@@ -15,6 +15,23 @@ export function formatSite(site: SourceSite | undefined): string {
   return site === undefined ? '' : `${site.file}:${site.line}`;
 }
 
+/** One outcome of a decision in the user's own files. The position is that of the decision. */
+export interface Branch extends SourceSite {
+  /** Starts at 1. */
+  readonly column: number;
+  /** `default` is a default value, or the right side of an assignment such as `??=`. */
+  readonly kind: 'if' | '?:' | '&&' | '||' | '??' | 'case' | 'catch' | 'default';
+  /** False if the condition was false, or if the right operand was skipped. */
+  readonly isTaken: boolean;
+  /** The first line of the code that it leads to, if there is any. */
+  readonly targetLine?: number;
+}
+
+/** Identifies a branch in every program that includes its file. */
+export function branchKey({ file, line, column, kind, isTaken }: Branch): string {
+  return `${file}:${line}:${column} ${kind} ${String(isTaken)}`;
+}
+
 /** The path of the file that takes the place of each module. */
 export type Replacements = Readonly<Record<string, string>>;
 
@@ -69,6 +86,7 @@ export interface CompiledProgram {
   /** The paths have the form of `SourceSite.file`. */
   readonly replace: Replacements;
   readonly sites: readonly SourceSite[];
+  readonly branches: readonly Branch[];
   /** The text of each file that has a site, for the viewer. */
   readonly sources: Readonly<Record<string, string>>;
   /** The calls of `ringsim/check` that some run should reach. */

@@ -62,6 +62,12 @@ export interface Probes {
   readonly awaiting: <T>(site: number, caller: number, value: T) => T;
   /** Returns the number that a function adds to its sites to record its callers. */
   readonly frameOf: (caller: number) => number;
+  /** Reports a branch, by its index in `CompiledProgram.branches`. */
+  readonly taken: (branch: number) => void;
+  /** These report `branch` if `value` is truthy, falsy or nullish, or else the next. They return it. */
+  readonly when: <T>(branch: number, value: T) => T;
+  readonly unless: <T>(branch: number, value: T) => T;
+  readonly whenNullish: <T>(branch: number, value: T) => T;
   /** Notes where an error came from, and returns it. */
   readonly thrown: (error: unknown) => unknown;
   /** A Redis client has created a command, which it may send much later, or more than once. */

@@ -71,6 +71,8 @@ export class Boot implements TimerQueue {
   /** Present in the explorer, if the plug-in has libraries. */
   libraryCache: LibraryCache | undefined;
   onLine: (() => void) | undefined;
+  /** The boots share `execution`, so each turn installs its boot's observer. */
+  private onBranch: typeof execution.onBranch;
   private readonly changes: Changes = new Map();
   private ownMachine: Machine | undefined;
 
@@ -94,6 +96,7 @@ export class Boot implements TimerQueue {
     if (this.ownMachine === undefined) {
       this.ownMachine = create();
       this.ownMachine.attach(callerOf(this.turn.bind(this)));
+      this.onBranch = execution.onBranch;
     }
     return this.ownMachine;
   }
@@ -170,6 +173,7 @@ export class Boot implements TimerQueue {
     timers.queue = current = this;
     execution.site = site;
     execution.onLine = this.onLine;
+    execution.onBranch = this.onBranch;
     latest.calls = 0;
     resetSteps();
     resetImmediates();

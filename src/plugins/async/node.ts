@@ -123,7 +123,7 @@ export function synchronousNode(
     else onReply(message as Envelope);
   };
   const inspect = () => {
-    execution.onLine = undefined;
+    execution.onLine = execution.onBranch = undefined;
     return node.inspect?.();
   };
   const handle = (work: () => unknown) => void boot.turn(work);

@@ -214,7 +214,7 @@ function compile(
   const modules = Object.entries(metafile.inputs).flatMap(([file, { format }]) =>
     format === 'esm' && !isTest && !compilesToCommonJs(resolve(file)) ? resolve(file) : [],
   );
-  const { code, sites, assertions, libraryBytes } = cached(lower, {
+  const { code, sites, branches, assertions, libraryBytes } = cached(lower, {
     text: marked.join('') + marker(''),
     sources: userSources(map, entry, base, isPlugin),
     ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin },
@@ -244,6 +244,7 @@ return $main; //# sourceURL=${PROGRAM_URL}`,
     isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
     replace: mapReplacements(replacements, (file) => displayPath(base, file)),
     sites,
+    branches,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
     runtime: runtimeCode(),
@@ -354,12 +355,13 @@ function locator(bundle: Bundle, sites: SourceSite[]) {
       dialect: bundle.dialects[owner],
       hasChecks: checking.includes(owner),
     });
-    const [, source = -1, row = 0, offset] = traceSegment(trace, line - 1, column) ?? [];
+    const [, source = -1, row = 0, offset = 0] = traceSegment(trace, line - 1, column) ?? [];
     if (sources[source] === undefined) return origin;
     const { file, lines, ids } = sources[source];
     const site = () => (ids[row] ??= sites.push({ file, line: row + 1 }) - 1);
     const rest = lines[row]?.slice(offset) ?? '';
-    return { ...origin, site, source: { rest, isModule: modules.has(owner) } };
+    const position = { file, line: row + 1, column: offset + 1 };
+    return { ...origin, site, source: { ...position, rest, isModule: modules.has(owner) } };
   };
 }
 

@@ -1,6 +1,7 @@
 /** Makes the user's code report the differences from Node.js that only its syntax shows. */
 
 import type { AnyNode } from 'acorn';
+import type { SourceSite } from '../process-types';
 import type { Editor } from './editor';
 
 /** What the bundler makes of `require`, `__dirname` and `__filename`. */
@@ -8,7 +9,9 @@ const OF_COMMON_JS =
   /^(__require[(.]|require_\w+\(|\$sim\.require\.main|import\.meta\.(dir|file)name$)/;
 
 /** Describes a position in one of the user's files. */
-export interface UserSource {
+export interface UserSource extends SourceSite {
+  /** Starts at 1. */
+  readonly column: number;
   /** The rest of the line. */
   readonly rest: string;
   /** Whether Node.js would run the file as an ES module. */

@@ -13,7 +13,9 @@ import type {
   Program,
 } from 'acorn';
 import { changedObjects } from '../changed-objects';
+import type { Branch } from '../process-types';
 import { rewriteAsync } from './async-syntax';
+import { Branches } from './branches';
 import { Closures } from './closures';
 import { rewriteDifference, type UserSource } from './differences';
 import type { Editor } from './editor';
@@ -88,13 +90,14 @@ const { Promise, Buffer } = globalThis;`;
 
 /**
  * Returns a script whose function `$main` runs the program, and which is async only if it must be,
- * the sites of the assertions that should be reached, and the size of the code that a boot may skip.
+ * its branches, the sites of the assertions that should be reached, and the size of the code that a
+ * boot may skip.
  */
 export function instrument(
   bundle: string,
   locate: Locate,
   isPlugin: boolean,
-): { script: string; assertions: number[]; libraryBytes: number } {
+): { script: string; branches: Branch[]; assertions: number[]; libraryBytes: number } {
   const { code, program } = parseBundle(bundle);
   const libraries = libraryStatements(program, locate);
   const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
@@ -108,18 +111,15 @@ export function instrument(
   const main = (head: string, body: string) =>
     `${hasTopLevelAwait ? 'async ' : ''}function $main() {'use strict';\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
   const libraryBytes = libraries.reduce((sum, { start, end }) => sum + end - start, 0);
+  const facts = { branches: rewriter.branches.found, assertions, libraryBytes };
   if (libraryBytes === 0)
-    return {
-      script: `${PROLOGUE}\n${main(imports, runs.join(''))}${moved}`,
-      assertions,
-      libraryBytes,
-    };
+    return { script: `${PROLOGUE}\n${main(imports, runs.join(''))}${moved}`, ...facts };
   // The user's code is nested in the scope of the libraries, so that it can run again without them.
   const own = runs.map((run, i) => (i % 2 === 0 ? '$load();' : run)).join('');
   const loads = runs.map((run, i) => (i % 2 === 0 ? run : '\nyield;')).join('');
   const generator = `function* ($load) {'use strict'; yield ${main('', own)};\n${imports}\n${loads}\n}`;
   const script = `${PROLOGUE}\nvar { Proxy } = $sim.libraries; function $main() { return $sim.libraries.run(${generator}) }${moved}`;
-  return { script, assertions, libraryBytes };
+  return { script, ...facts };
 }
 
 /** Returns the top-level statements that later boots may skip, with the bundler's helpers. */
@@ -132,6 +132,7 @@ function libraryStatements({ body }: Program, locate: Locate): AnyNode[] {
 
 class Rewriter implements Editor {
   readonly imports = new ExternalImports(this);
+  readonly branches = new Branches(this, (node) => this.sourceOf(node));
   readonly assertions: number[] = [];
   hasTopLevelAwait = false;
   private readonly functions: FunctionNode[] = [];
@@ -258,6 +259,7 @@ class Rewriter implements Editor {
   private visitChild(value: unknown, parent: AnyNode): void {
     if (typeof value !== 'object' || value === null || !('type' in value)) return;
     const node = value as AnyNode;
+    const closeBranch = this.branches.rewrite(node, parent);
     const close = rewriteFeatureProbe(this, node, parent, this.isInPackage);
     const closeNote = rewriteDifference(this, node, parent, this.functions.at(-1), this.sourceOf);
     const closeScope = rewriteScope(this, node, parent);
@@ -265,6 +267,7 @@ class Rewriter implements Editor {
     closeScope?.();
     closeNote?.();
     close?.();
+    closeBranch?.();
   }
 
   private markStatement(node: AnyNode, { type }: AnyNode): void {

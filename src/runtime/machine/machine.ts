@@ -55,6 +55,8 @@ export class Machine implements SystemCalls {
 
   attach(caller: Caller): void {
     this.calls.caller = caller;
+    const { tracer } = this.lan;
+    if (tracer !== undefined) caller.followBranches(tracer.onBranch.bind(tracer));
   }
 
   /** Handles what the network has delivered. */

@@ -2,7 +2,7 @@
 
 import type { Address } from '../../host/base/address';
 import type { DiskError } from '../../simulation/disk';
-import type { SourceSite } from '../process-types';
+import type { Branch, SourceSite } from '../process-types';
 
 /**
  * The machine of one boot of an app or a plug-in. The functions that a process passes here only
@@ -44,6 +44,8 @@ export interface Caller {
   unsupported(message: string): never;
   /** Reports each line that an app runs. `isWaiting` is given for an `await` that has to wait. */
   followLines(onLine: (site: SourceSite, isWaiting?: () => boolean) => void): void;
+  /** Reports each branch that the user's code takes from now on. */
+  followBranches(onBranch: (branch: Branch) => void): void;
 }
 
 export const CALL_NAMES = [
@@ -80,6 +82,8 @@ export type SocketChange = 'closed' | 'ended' | Parameters<SocketEvents['failed'
 export interface Tracer {
   /** @param losses what the last power failure discarded */
   onAppBoot(caller: Caller, losses: readonly string[]): void;
+  /** The process whose turn is running has taken a branch. */
+  onBranch(branch: Branch): void;
   /** The returned function gets the result, unless the process crashes before the call. */
   onCall(call: SystemCall): (result: unknown) => void;
   onSocket(change: SocketChange, socket: Pick<SystemCall, 'target' | 'site' | 'connection'>): void;

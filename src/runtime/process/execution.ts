@@ -26,6 +26,8 @@ export const execution = {
    * with what that line awaits. Only the replay for a report sets it.
    */
   onLine: undefined as ((next?: number, awaited?: unknown) => void) | undefined,
+  /** Called with the index of each branch that the user's code takes, if a run records them. */
+  onBranch: undefined as ((branch: number) => void) | undefined,
 };
 
 /** Unwinds the stack of a stopped process. A `catch` gains nothing, because every step rethrows it. */

@@ -57,6 +57,21 @@ export const probes: Probes = {
     execution.onLine?.();
     execution.site = site;
   },
+  taken(branch) {
+    execution.onBranch?.(branch);
+  },
+  when(branch, value) {
+    execution.onBranch?.(value ? branch : branch + 1);
+    return value;
+  },
+  unless(branch, value) {
+    execution.onBranch?.(value ? branch + 1 : branch);
+    return value;
+  },
+  whenNullish(branch, value) {
+    execution.onBranch?.(value === undefined || value === null ? branch : branch + 1);
+    return value;
+  },
   thrown(error) {
     originOf(error, execution.site);
     return error;

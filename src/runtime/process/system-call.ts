@@ -1,7 +1,7 @@
 /** The process's side of its system calls. */
 
 import type { Caller, SystemCalls } from '../machine/system-calls';
-import { host } from './current-realm';
+import { host, program } from './current-realm';
 import type { SourceSite } from '../process-types';
 import { callHost, execution, siteWithCallers, unsupported } from './execution';
 import { isPending } from './language/promise';
@@ -32,6 +32,11 @@ export function callerOf(turn: (callback: () => void) => void): Caller {
         if (next === undefined) return;
         if (!sites.has(next)) sites.set(next, siteWithCallers(next)!);
         onLine(sites.get(next)!, isPending(awaited) ? () => isPending(awaited) : undefined);
+      };
+    },
+    followBranches(onBranch) {
+      execution.onBranch = (index) => {
+        onBranch(program.branches[index]!);
       };
     },
   };

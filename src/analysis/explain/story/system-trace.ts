@@ -12,7 +12,7 @@ import {
   type SystemCall,
   type Tracer,
 } from '../../../runtime/machine/system-calls';
-import { formatSite, type SourceSite } from '../../../runtime/process-types';
+import { type Branch, formatSite, type SourceSite } from '../../../runtime/process-types';
 import { type Framing, framingAfter } from '../format/payload';
 import { Helpers } from './helpers';
 
@@ -21,6 +21,8 @@ export interface Turn extends Pick<EventView, 'id' | 'time' | 'node' | 'kind' | 
   readonly acts: Act[];
   /** For an app, the lines that ran, in the order of their last execution. */
   readonly lines: Set<SourceSite>;
+  /** The branches that the user's code took, in the order of their first execution. */
+  readonly branches: Set<Branch>;
   /** For an app, the `await`s at which its functions stopped. */
   readonly waits: { readonly site: SourceSite; readonly isWaiting: () => boolean }[];
   isRestart?: boolean;
@@ -123,7 +125,7 @@ export class SystemTrace implements PluginSink, Tracer {
     }
     this.turn = this.isOver(id)
       ? undefined
-      : { id, time, node, kind, cause, acts: [], lines: new Set(), waits: [] };
+      : { id, time, node, kind, cause, acts: [], lines: new Set(), branches: new Set(), waits: [] };
     if (this.turn === undefined || (kind !== 'started' && kind !== 'clientStarted')) return;
     this.turn.isRestart = this.boots.has(node);
     this.boots.set(node, id);
@@ -147,6 +149,10 @@ export class SystemTrace implements PluginSink, Tracer {
       turn.lines.add(site);
       if (isWaiting) turn.waits.push({ site, isWaiting });
     });
+  }
+
+  onBranch(branch: Branch): void {
+    this.turn?.branches.add(branch);
   }
 
   onCall(call: SystemCall): (result: unknown) => void {
