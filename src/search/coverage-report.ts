@@ -2,8 +2,8 @@
 
 import type { CallCount, Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
-import { APP_KINDS } from './generate/app-faults';
-import { GENERATED_KINDS } from './generate/fault-schedule';
+import { APP_KINDS } from './generate/programs/redis-faults';
+import { GENERATED_KINDS } from './generate/cluster/fault-schedule';
 import { exploredLines } from './order/explored';
 import { pluralize } from '../common/pluralize';
 

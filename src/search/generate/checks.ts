@@ -5,7 +5,7 @@ import { canonicalJson } from '../../history/canonical-json';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import { promisesAvailability, type RunShape } from './run-shape';
+import { promisesAvailability, type RunShape } from './cluster/run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
 import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
 import { lastingFaultsOf } from '../lasting-faults';

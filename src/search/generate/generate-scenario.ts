@@ -13,22 +13,22 @@ import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { hasPrograms } from '../../scenario/model/machines';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
 import { RandomRoot } from '../../simulation/random';
-import { generateActions } from './actions';
-import { auditTickOf, generateAppFaults } from './app-faults';
-import { withGeneratedCache } from './cache';
+import { generateActions } from './plugins/actions';
+import { auditTickOf, generateAppFaults } from './programs/redis-faults';
+import { withGeneratedCache } from './cluster/cache';
 import { checksOf, skippedChecks, withAvailabilityChecks } from './checks';
-import { isClockJump, withTtls } from './clock-jump';
-import { promisesAvailability, type RunShape, runShapeOf } from './run-shape';
-import { withGeneratedWorkload, withLibraryClient } from './workload';
-import { type GeneratedFaults, generateFaults, mainFaultsOf } from './fault-schedule';
-import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './fault-targets';
-import { withEpisodes } from './episodes';
-import { maxClockSkew } from './clock-skew';
-import { fillsMemory, withMemoryLimit, withoutRetention } from './memory-pressure';
+import { isClockJump, withTtls } from './cluster/clock-jump';
+import { promisesAvailability, type RunShape, runShapeOf } from './cluster/run-shape';
+import { withGeneratedWorkload, withLibraryClient } from './cluster/workload';
+import { type GeneratedFaults, generateFaults, mainFaultsOf } from './cluster/fault-schedule';
+import { faultTargetsOf, roundTripTicksOf, withOutsiders } from './cluster/fault-targets';
+import { withEpisodes } from './cluster/episodes';
+import { maxClockSkew } from './cluster/clock-skew';
+import { fillsMemory, withMemoryLimit, withoutRetention } from './cluster/memory-pressure';
 import { oneOf } from './random-choice';
-import { withFastBackgroundWork, withOverlapKeys } from './overlap';
-import { withSmallLimits } from './small-limits';
-import { withoutRepair } from './disable-repair';
+import { withFastBackgroundWork, withOverlapKeys } from './cluster/overlap';
+import { withSmallLimits } from './cluster/small-limits';
+import { withoutRepair } from './cluster/disable-repair';
 import {
   exceedsTolerance,
   FAULT_CLASSES,
@@ -38,7 +38,7 @@ import {
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
 import { noticeTicksOf, ownerOf, pluginsIn } from '../../scenario/model/cluster-plugins';
-import { generateProgramFaults, type ProgramFaults } from './program-faults';
+import { generateProgramFaults, type ProgramFaults } from './programs/program-faults';
 
 export interface GenerateOptions {
   /** Whether to also generate faults that the cluster's settings are not guaranteed to tolerate. */

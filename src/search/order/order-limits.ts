@@ -10,8 +10,8 @@ import type { ClientsOptions } from '../../scenario/parts/clients';
 import type { RandomRoot } from '../../simulation/random';
 import { assumptionsRestrictOrder } from '../assumption-scope';
 import { type FaultTolerance, isTolerated } from '../fault-tolerance';
-import { faultTargetsOf } from '../generate/fault-targets';
-import { withGeneratedWorkload } from '../generate/workload';
+import { faultTargetsOf } from '../generate/cluster/fault-targets';
+import { withGeneratedWorkload } from '../generate/cluster/workload';
 
 /** In a larger cluster, a few hundred steps achieve nothing. */
 const NODES_MAX = 16;

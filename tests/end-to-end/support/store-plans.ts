@@ -14,7 +14,7 @@ import { DISK_ERRORS, type DiskError } from '../../../src/simulation/disk';
 import { cluster } from '../../../src/scenario/builder/cluster';
 import type { Scenario } from '../../../src/scenario/model/scenario';
 import { guaranteedChecks } from '../../../src/search/guaranteed-checks';
-import { maxClockSkew } from '../../../src/search/generate/clock-skew';
+import { maxClockSkew } from '../../../src/search/generate/cluster/clock-skew';
 import type { StorageInput } from '../../../src/scenario/builder/storage';
 import { FaultBudget } from './fault-budget';
 

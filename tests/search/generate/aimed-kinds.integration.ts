@@ -1,6 +1,6 @@
 import { cluster, type FaultKindName } from '../../../src';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
-import { AIMED_KINDS } from '../../../src/search/generate/aimed-kinds';
+import { AIMED_KINDS } from '../../../src/search/generate/cluster/aimed-kinds';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { auditCheck } from '../../support/audit-explanation';
 import { runGenerated } from '../run-generated';

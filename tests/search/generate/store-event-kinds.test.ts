@@ -2,7 +2,7 @@ import { loadScenario } from 'ringsim';
 import store from '../../../examples/raft-store';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { generate } from '../../../src/search/generate/generate-scenario';
-import { STORE_EVENT_KINDS } from '../../../src/search/generate/store-event-kinds';
+import { STORE_EVENT_KINDS } from '../../../src/search/generate/cluster/store-event-kinds';
 
 test("faults aimed at a store's events are generated, are valid, and end in time", () => {
   const raft = loadScenario('examples/raft.yaml', { store });

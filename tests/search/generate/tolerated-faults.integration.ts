@@ -4,7 +4,7 @@ import {
   type GenerateOptions,
   generateScenario,
 } from '../../../src/search/generate/generate-scenario';
-import { promisesAvailability } from '../../../src/search/generate/run-shape';
+import { promisesAvailability } from '../../../src/search/generate/cluster/run-shape';
 import { scenarioOf } from '../../support/yaml-files';
 
 function production(settings: string, retries = 0, faults = '') {

@@ -1,5 +1,5 @@
 import type { Script } from '../../../src/scenario/parts/workload';
-import { withGeneratedWorkload } from '../../../src/search/generate/workload';
+import { withGeneratedWorkload } from '../../../src/search/generate/cluster/workload';
 import { RandomRoot } from '../../../src/simulation/random';
 import { scenarioOf } from '../../support/yaml-files';
 

@@ -1,28 +1,28 @@
 /** Determines which nodes, keys and messages the generated faults of a run can target. */
 
-import { settleTicksOf } from '../../analysis/checks/settle-time';
-import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
-import { healthyBandwidthOf } from '../../analysis/state/impairments';
-import { hasWal } from '../../hash-table/storage/storage-options';
-import { storeBehind } from '../../plugins/running/attached-store';
-import { protocolOf } from '../../membership/protocols';
-import type { Address } from '../../host/base/address';
-import { storeMessages } from '../../hash-table/messages/store-messages';
-import { atomicMessages } from '../../hash-table/requests/linearizable/messages';
-import { ringOf } from '../../hash-table/ring/placement/initial-ring';
-import { appMachines } from '../../scenario/model/machines';
-import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
-import { hasEffect, takesDown } from '../../scenario/model/fault-traits';
-import { clientsOf } from '../../scenario/parts/clients';
-import type { Script } from '../../scenario/parts/workload';
-import { typicalTicks } from '../../simulation/network/delay';
-import type { RandomRoot } from '../../simulation/random';
-import type { FaultTolerance } from '../fault-tolerance';
-import { lastingFaultsOf } from '../lasting-faults';
+import { settleTicksOf } from '../../../analysis/checks/settle-time';
+import { spareRoundTripTicks } from '../../../analysis/state/cluster-health';
+import { healthyBandwidthOf } from '../../../analysis/state/impairments';
+import { hasWal } from '../../../hash-table/storage/storage-options';
+import { storeBehind } from '../../../plugins/running/attached-store';
+import { protocolOf } from '../../../membership/protocols';
+import type { Address } from '../../../host/base/address';
+import { storeMessages } from '../../../hash-table/messages/store-messages';
+import { atomicMessages } from '../../../hash-table/requests/linearizable/messages';
+import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
+import { appMachines } from '../../../scenario/model/machines';
+import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import { hasEffect, takesDown } from '../../../scenario/model/fault-traits';
+import { clientsOf } from '../../../scenario/parts/clients';
+import type { Script } from '../../../scenario/parts/workload';
+import { typicalTicks } from '../../../simulation/network/delay';
+import type { RandomRoot } from '../../../simulation/random';
+import type { FaultTolerance } from '../../fault-tolerance';
+import { lastingFaultsOf } from '../../lasting-faults';
 import { survivesClockJumps } from './clock-jump';
 import type { FaultTargets } from './fault-kind';
-import { probeOf, timeoutScaleOf } from './probe';
-import { oneOf, someOf } from './random-choice';
+import { probeOf, timeoutScaleOf } from '../plugins/probe';
+import { oneOf, someOf } from '../random-choice';
 import {
   faultBoundsOf,
   hasPluginDisk,
@@ -31,7 +31,7 @@ import {
   ownerOf,
   pluginEventsOf,
   pluginsIn,
-} from '../../scenario/model/cluster-plugins';
+} from '../../../scenario/model/cluster-plugins';
 
 /**
  * Maximum number of nodes that generated faults can target. This keeps the node lists in fault

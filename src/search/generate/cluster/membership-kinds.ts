@@ -1,8 +1,8 @@
 /** Generated faults that change which nodes belong to the cluster, or disturb failure detection. */
 
-import type { Address } from '../../host/base/address';
-import type { FaultStep, Target } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
+import type { Address } from '../../../host/base/address';
+import type { FaultStep, Target } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
 import {
   type FaultKind,
   type FaultKinds,
@@ -12,7 +12,7 @@ import {
   someNodes,
   type Span,
 } from './fault-kind';
-import { oneOf, someOf } from './random-choice';
+import { oneOf, someOf } from '../random-choice';
 
 /** The kinds that change the ring. A ring change cannot finish while an owner that gains keys is dead. */
 const RING_CHANGES = [

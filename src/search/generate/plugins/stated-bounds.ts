@@ -1,15 +1,15 @@
 /** Sizes clock and disk faults by a plug-in's bounds or timeouts, instead of by the latency. */
 
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
 import {
   type FaultKind,
   type FaultKinds,
   type FaultTargets,
   oneNode,
   someNodes,
-} from './fault-kind';
-import { logUniform, oneOf } from './random-choice';
+} from '../cluster/fault-kind';
+import { logUniform, oneOf } from '../random-choice';
 
 /** Returns kinds that reach the bounds and never exceed them. Without any sizes, nothing changes. */
 export function withinBounds(

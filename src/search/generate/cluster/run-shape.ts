@@ -3,15 +3,15 @@
  * healthy quorum, so some runs restrict the faults in order to test availability.
  */
 
-import { spareRoundTripTicks } from '../../analysis/state/cluster-health';
-import { type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { spareRoundTripTicks } from '../../../analysis/state/cluster-health';
+import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { maxClockSkew } from './clock-skew';
-import type { RandomRoot } from '../../simulation/random';
-import { exceedsTolerance, isSafe, losesData } from '../fault-tolerance';
-import { lastingFaultsOf } from '../lasting-faults';
+import type { RandomRoot } from '../../../simulation/random';
+import { exceedsTolerance, isSafe, losesData } from '../../fault-tolerance';
+import { lastingFaultsOf } from '../../lasting-faults';
 import { roundTripTicksOf } from './fault-targets';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
-import { oneOf } from './random-choice';
+import { oneOf } from '../random-choice';
 import { allowsGeneratedOperations } from './workload';
 
 export type RunShape =

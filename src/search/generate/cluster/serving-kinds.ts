@@ -1,9 +1,9 @@
 /** Generated faults and loads that test whether a production cluster keeps serving. */
 
-import type { FaultKindName } from '../../common/fault-kinds';
-import type { Address } from '../../host/base/address';
-import type { Action, FaultStep } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import type { Address } from '../../../host/base/address';
+import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
 import {
   type FaultKind,
   type FaultKinds,
@@ -13,7 +13,7 @@ import {
   type Span,
 } from './fault-kind';
 import { memoryPressure } from './memory-pressure';
-import { logUniform, oneOf, someOf } from './random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 /** A cluster accepts a step of most clocks as the new time. Steps above 10 s trip the clock guard. */
 const CLOCK_STEP_TICKS = { min: 1_000, max: 3_600_000 };

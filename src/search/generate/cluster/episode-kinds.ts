@@ -1,11 +1,11 @@
 /** The faults of an episode run. Most are drawn again for each wave of episodes. */
 
-import type { Address } from '../../host/base/address';
-import type { FaultStep, Target } from '../../scenario/model/fault-plan';
-import type { LinkSettings } from '../../simulation/network/links';
-import type { Stream } from '../../simulation/random';
+import type { Address } from '../../../host/base/address';
+import type { FaultStep, Target } from '../../../scenario/model/fault-plan';
+import type { LinkSettings } from '../../../simulation/network/links';
+import type { Stream } from '../../../simulation/random';
 import type { FaultKinds, FaultTargets, Span } from './fault-kind';
-import { logUniform, oneOf } from './random-choice';
+import { logUniform, oneOf } from '../random-choice';
 
 /** In a larger cluster, several nodes share their link faults, which bounds the number of steps. */
 const GROUPS_MAX = 6;

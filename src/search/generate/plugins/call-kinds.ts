@@ -1,12 +1,12 @@
 /** The faults that fall at the system calls of a plug-in, also between two calls of one handler. */
 
-import type { FaultKindName } from '../../common/fault-kinds';
-import type { FaultStep, Interrupt } from '../../scenario/model/fault-plan';
-import { CALLS_OF_FAULT, callsOf } from '../../scenario/model/interrupts';
-import type { Stream } from '../../simulation/random';
-import type { FaultKind, FaultKinds, FaultTargets, Span } from './fault-kind';
-import { logUniform, oneOf } from './random-choice';
-import { omitUndefined } from '../../common/omit-undefined';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import type { FaultStep, Interrupt } from '../../../scenario/model/fault-plan';
+import { CALLS_OF_FAULT, callsOf } from '../../../scenario/model/interrupts';
+import type { Stream } from '../../../simulation/random';
+import type { FaultKind, FaultKinds, FaultTargets, Span } from '../cluster/fault-kind';
+import { logUniform, oneOf } from '../random-choice';
+import { omitUndefined } from '../../../common/omit-undefined';
 
 /** The most calls that a fault lets pass, if it can fall at any call or at only a few. */
 const SKIPPED_MAX = { anyCall: 15, someCalls: 2 };

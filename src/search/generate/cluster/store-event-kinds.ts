@@ -3,10 +3,10 @@
  * newly elected leader. They repeat, because many bugs need several interrupted steps in a row.
  */
 
-import type { Action, FaultStep, Target } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
+import type { Action, FaultStep, Target } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
 import type { FaultKind, FaultKinds, FaultTargets, Span } from './fault-kind';
-import { logUniform, oneOf, someOf } from './random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 const TIMES_MAX = 30;
 

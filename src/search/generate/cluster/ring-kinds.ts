@@ -1,8 +1,8 @@
 /** Generated ring changes, and faults that disturb the consensus on them. */
 
-import type { Address } from '../../host/base/address';
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
+import type { Address } from '../../../host/base/address';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
 import {
   type FaultKinds,
   type FaultTargets,
@@ -10,7 +10,7 @@ import {
   someNodes,
   type Span,
 } from './fault-kind';
-import { logUniform, oneOf, someOf } from './random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 const CONSENSUS_MESSAGES = [
   'ringPrepare',

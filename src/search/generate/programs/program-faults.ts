@@ -3,18 +3,18 @@
  * repeat and combine such faults, and add faults that fall at a time.
  */
 
-import type { FaultKindName } from '../../common/fault-kinds';
-import { allNodes } from '../../host/base/address';
-import type { Action, FaultStep } from '../../scenario/model/fault-plan';
-import { appMachines, hasClient } from '../../scenario/model/machines';
-import type { Scenario } from '../../scenario/model/scenario';
-import { mustFinish } from '../../scenario/parts/apps';
-import type { RandomRoot, Stream } from '../../simulation/random';
-import { auditTickOf, mayHandleSigterm } from './app-faults';
-import { type Case, casesOf, lateTicksOf } from './program-cases';
-import { type ProgramProbe, programProbeOf } from './program-probe';
-import { jitterOf, type ProgramTargets, TIMED_KINDS } from './program-timed-kinds';
-import { logUniform, oneOf, someOf } from './random-choice';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import { allNodes } from '../../../host/base/address';
+import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
+import { appMachines, hasClient } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { mustFinish } from '../../../scenario/parts/apps';
+import type { RandomRoot, Stream } from '../../../simulation/random';
+import { auditTickOf, mayHandleSigterm } from './redis-faults';
+import { type Case, casesOf, lateTicksOf } from './cases';
+import { type ProgramProbe, programProbeOf } from './probe';
+import { jitterOf, type ProgramTargets, TIMED_KINDS } from './timed-kinds';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 export interface ProgramFaults {
   readonly steps: readonly FaultStep[];

@@ -1,10 +1,10 @@
 /** Generated network, process, clock and disk faults. */
 
-import type { Address } from '../../host/base/address';
-import type { Action, EventPattern, FaultStep } from '../../scenario/model/fault-plan';
-import type { Faults } from '../../scenario/generated/validators';
-import { DISK_ERRORS } from '../../simulation/disk';
-import type { Stream } from '../../simulation/random';
+import type { Address } from '../../../host/base/address';
+import type { Action, EventPattern, FaultStep } from '../../../scenario/model/fault-plan';
+import type { Faults } from '../../../scenario/generated/validators';
+import { DISK_ERRORS } from '../../../simulation/disk';
+import type { Stream } from '../../../simulation/random';
 import { clockJump } from './clock-jump';
 import {
   type FaultKinds,
@@ -15,7 +15,7 @@ import {
   someNodes,
   type Span,
 } from './fault-kind';
-import { logUniform, oneOf, someOf } from './random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 /** Maximum number of on/off cycles of an intermittent fault. */
 const CYCLES_MAX = 16;

@@ -1,11 +1,11 @@
 /** The faults of programs that fall at a time, and not at a call. */
 
-import type { FaultKindName } from '../../common/fault-kinds';
-import type { Address } from '../../host/base/address';
-import type { Action } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
-import { isolating, links, oneNode, someNodes } from './fault-kind';
-import { logUniform, oneOf } from './random-choice';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import type { Address } from '../../../host/base/address';
+import type { Action } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
+import { isolating, links, oneNode, someNodes } from '../cluster/fault-kind';
+import { logUniform, oneOf } from '../random-choice';
 
 export interface ProgramTargets {
   /** The machines of all programs, and those of them that are not clients. */

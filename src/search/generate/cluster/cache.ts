@@ -1,9 +1,9 @@
 /** Varies the settings of the clients' caches that do not affect a policy's guarantee. */
 
-import { PREFETCH_MODES } from '../../node/client/cache/cache-options';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { RandomRoot } from '../../simulation/random';
-import { oneOf } from './random-choice';
+import { PREFETCH_MODES } from '../../../node/client/cache/cache-options';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { RandomRoot } from '../../../simulation/random';
+import { oneOf } from '../random-choice';
 
 /** Randomizes prefetching, the cache size, the key order and whether written values expire. */
 export function withGeneratedCache(scenario: Scenario, random: RandomRoot): Scenario {

@@ -3,14 +3,14 @@
  * background work at once. Here, each takes less than a wave, and keys are purged all the time.
  */
 
-import { type Scenario, startingNodes } from '../../scenario/model/scenario';
-import { expectedOperationCount } from '../../scenario/parts/clients';
-import { numberIn, withNumbers } from '../../scenario/parts/field-ranges';
-import type { OperationStep, Script } from '../../scenario/parts/workload';
-import type { RandomRoot } from '../../simulation/random';
+import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import { expectedOperationCount } from '../../../scenario/parts/clients';
+import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
+import type { OperationStep, Script } from '../../../scenario/parts/workload';
+import type { RandomRoot } from '../../../simulation/random';
 import type { Period } from './fault-kind';
 import { roundTripTicksOf } from './fault-targets';
-import { logUniform, oneOf } from './random-choice';
+import { logUniform, oneOf } from '../random-choice';
 
 export const OVERLAP_WAVE_ROUND_TRIPS = { min: 32, max: 63 };
 const KEYS = 160;

@@ -3,9 +3,9 @@
  * the loss, but quorum guarantees must hold without it.
  */
 
-import type { Scenario } from '../../scenario/model/scenario';
-import type { RandomRoot } from '../../simulation/random';
-import { isSafe } from '../fault-tolerance';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { RandomRoot } from '../../../simulation/random';
+import { isSafe } from '../../fault-tolerance';
 
 /**
  * Disables hinted handoff, anti-entropy and read repair in a third of the runs, if the settings

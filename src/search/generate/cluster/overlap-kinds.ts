@@ -3,12 +3,12 @@
  * draw on the messages and events that the run has had so far, so new protocol steps need no entry here.
  */
 
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Stream } from '../../simulation/random';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { Stream } from '../../../simulation/random';
 import { BASIC_KINDS } from './basic-kinds';
 import { type FaultKind, type FaultKinds, type FaultTargets, type Span } from './fault-kind';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
-import { logUniform, oneOf, someOf } from './random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 import { RING_KINDS } from './ring-kinds';
 
 const SKEWED_MAX = 3;

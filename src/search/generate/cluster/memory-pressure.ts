@@ -1,11 +1,11 @@
 /** Fills the memory of a node. Every real node has a memory limit, but few scenarios set one. */
 
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { Script } from '../../scenario/parts/workload';
-import type { RandomRoot } from '../../simulation/random';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { Script } from '../../../scenario/parts/workload';
+import type { RandomRoot } from '../../../simulation/random';
 import type { FaultKind } from './fault-kind';
-import { someOf } from './random-choice';
+import { someOf } from '../random-choice';
 
 const VALUES = 4;
 const VALUE_BYTES = 262_144;

@@ -1,12 +1,12 @@
 /** Reduces timeouts and limits at random, so that normally rare code paths run often. */
 
-import { hasWal } from '../../hash-table/storage/storage-options';
-import { type MembershipOptions, parameterOf } from '../../membership/core/parameters';
-import { protocolOf } from '../../membership/protocols';
-import { numberIn, withNumbers } from '../../scenario/parts/field-ranges';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { RandomRoot } from '../../simulation/random';
-import { logUniform } from './random-choice';
+import { hasWal } from '../../../hash-table/storage/storage-options';
+import { type MembershipOptions, parameterOf } from '../../../membership/core/parameters';
+import { protocolOf } from '../../../membership/protocols';
+import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { RandomRoot } from '../../../simulation/random';
+import { logUniform } from '../random-choice';
 import type { RunShape } from './run-shape';
 
 /** How many consecutive failure detections a run should have time for. */

@@ -1,17 +1,17 @@
 /** Runs programs without generated faults, to learn where and for how long faults can fall. */
 
-import { createApplication } from '../../application/create-application';
-import type { Address } from '../../host/base/address';
-import type { EventView } from '../../host/base/events';
-import type { SystemCall } from '../../runtime/machine/system-calls';
-import { programOf } from '../../scenario/builder/programs';
-import { originOf } from '../../scenario/model/interrupts';
-import { appMachines, hasClient } from '../../scenario/model/machines';
-import type { Scenario } from '../../scenario/model/scenario';
-import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
-import { auditTickOf } from './app-faults';
-import { type CallLine, CallLines } from './call-lines';
-import { PROBE_SEED, runProbe } from './probe';
+import { createApplication } from '../../../application/create-application';
+import type { Address } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import type { SystemCall } from '../../../runtime/machine/system-calls';
+import { programOf } from '../../../scenario/builder/programs';
+import { originOf } from '../../../scenario/model/interrupts';
+import { appMachines, hasClient } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { mustFinish, restartDelayOf } from '../../../scenario/parts/apps';
+import { auditTickOf } from './redis-faults';
+import { type CallLine, CallLines } from '../call-lines';
+import { PROBE_SEED, runProbe } from '../plugins/probe';
 
 /** The calls of one Redis command from one line. */
 export interface CommandLine {

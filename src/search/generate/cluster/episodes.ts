@@ -4,16 +4,16 @@
  * come in waves, and each wave has its own faults.
  */
 
-import type { Address } from '../../host/base/address';
-import { ATOMIC_OPERATIONS, type OperationName } from '../../hash-table/messages/store-messages';
-import { ringOf } from '../../hash-table/ring/placement/initial-ring';
-import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
-import type { ClientsOptions } from '../../scenario/parts/clients';
-import { isWithoutValue, type OperationStep, type Script } from '../../scenario/parts/workload';
-import type { RandomRoot, Stream } from '../../simulation/random';
+import type { Address } from '../../../host/base/address';
+import { ATOMIC_OPERATIONS, type OperationName } from '../../../hash-table/messages/store-messages';
+import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
+import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import type { ClientsOptions } from '../../../scenario/parts/clients';
+import { isWithoutValue, type OperationStep, type Script } from '../../../scenario/parts/workload';
+import type { RandomRoot, Stream } from '../../../simulation/random';
 import type { FaultTargets, Period } from './fault-kind';
 import { roundTripTicksOf } from './fault-targets';
-import { logUniform, oneOf, someOf } from './random-choice';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 const EPISODES = 200;
 const EPISODES_PER_WAVE_MAX = 50;

@@ -1,15 +1,15 @@
 /** Varies the client workload by seed. */
 
-import { ATOMIC_OPERATIONS } from '../../hash-table/messages/store-messages';
+import { ATOMIC_OPERATIONS } from '../../../hash-table/messages/store-messages';
 import {
   type ClientsOptions,
   COMMAND_KINDS,
   expectedOperationCount,
-} from '../../scenario/parts/clients';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { RandomRoot } from '../../simulation/random';
-import { oneOf } from './random-choice';
-import { storeBehind } from '../../plugins/running/attached-store';
+} from '../../../scenario/parts/clients';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { RandomRoot } from '../../../simulation/random';
+import { oneOf } from '../random-choice';
+import { storeBehind } from '../../../plugins/running/attached-store';
 
 /**
  * The fraction of reads in a write-heavy workload. Some reads remain so that read consistency can

@@ -1,14 +1,14 @@
 /** Generates the faults that are aimed at the calls of users' programs. */
 
-import type { FaultKindName } from '../../common/fault-kinds';
-import { programOf } from '../../scenario/builder/programs';
-import type { FaultStep, Interrupt } from '../../scenario/model/fault-plan';
-import { appMachines } from '../../scenario/model/machines';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { AppOptions } from '../../scenario/parts/apps';
-import type { RandomRoot, Stream } from '../../simulation/random';
-import type { GeneratedFaults } from './fault-schedule';
-import { logUniform, oneOf, someOf } from './random-choice';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import { programOf } from '../../../scenario/builder/programs';
+import type { FaultStep, Interrupt } from '../../../scenario/model/fault-plan';
+import { appMachines } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { AppOptions } from '../../../scenario/parts/apps';
+import type { RandomRoot, Stream } from '../../../simulation/random';
+import type { GeneratedFaults } from '../cluster/fault-schedule';
+import { logUniform, oneOf, someOf } from '../random-choice';
 
 interface AppFaultKind {
   /** The name by which users select the kind. */

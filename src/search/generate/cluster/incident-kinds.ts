@@ -3,9 +3,9 @@
  * the production preset.
  */
 
-import type { FaultStep, Target } from '../../scenario/model/fault-plan';
+import type { FaultStep, Target } from '../../../scenario/model/fault-plan';
 import { type FaultKinds, someNodes, type Span } from './fault-kind';
-import { oneOf } from './random-choice';
+import { oneOf } from '../random-choice';
 
 /**
  * The latest tick at which a generated backup is taken. Backups are taken early so that restoring

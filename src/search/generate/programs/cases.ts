@@ -1,12 +1,12 @@
 /** Lists each fault that applies at each line of some programs. */
 
-import type { FaultKindName } from '../../common/fault-kinds';
-import { omitUndefined } from '../../common/omit-undefined';
-import type { Address } from '../../host/base/address';
-import type { CallName } from '../../runtime/machine/system-calls';
-import type { Interrupt } from '../../scenario/model/fault-plan';
-import type { CallLine } from './call-lines';
-import type { ProgramProbe } from './program-probe';
+import type { FaultKindName } from '../../../common/fault-kinds';
+import { omitUndefined } from '../../../common/omit-undefined';
+import type { Address } from '../../../host/base/address';
+import type { CallName } from '../../../runtime/machine/system-calls';
+import type { Interrupt } from '../../../scenario/model/fault-plan';
+import type { CallLine } from '../call-lines';
+import type { ProgramProbe } from './probe';
 
 /** One fault at one line. */
 export interface Case {

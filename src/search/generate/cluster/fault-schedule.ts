@@ -1,8 +1,8 @@
 /** Chooses the fault kinds of a run, their frequency and their duration. */
 
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import { type FaultClass, hasEffect } from '../../scenario/model/fault-traits';
-import type { RandomRoot, Stream } from '../../simulation/random';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import { type FaultClass, hasEffect } from '../../../scenario/model/fault-traits';
+import type { RandomRoot, Stream } from '../../../simulation/random';
 import {
   type FaultKind,
   type FaultKinds,
@@ -20,14 +20,14 @@ import { INCIDENT_KINDS } from './incident-kinds';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
-import { logUniform, oneOf } from './random-choice';
+import { logUniform, oneOf } from '../random-choice';
 import { RING_KINDS } from './ring-kinds';
-import { withinBounds } from './stated-bounds';
+import { withinBounds } from '../plugins/stated-bounds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
 import { LASTING_FAULTS, SERVING_KINDS, SINGLE_FAULT_LOADS, SINGLE_FAULTS } from './serving-kinds';
-import { type FaultTolerance, isTolerated } from '../fault-tolerance';
-import { CALL_KINDS, withRestart } from './call-kinds';
+import { type FaultTolerance, isTolerated } from '../../fault-tolerance';
+import { CALL_KINDS, withRestart } from '../plugins/call-kinds';
 
 const KINDS: FaultKinds = {
   ...BASIC_KINDS,

@@ -3,11 +3,11 @@
  * later corrected, while keys have TTLs.
  */
 
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { RandomRoot, Stream } from '../../simulation/random';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { RandomRoot, Stream } from '../../../simulation/random';
 import type { FaultTargets, Span } from './fault-kind';
-import { logUniform, oneOf } from './random-choice';
+import { logUniform, oneOf } from '../random-choice';
 
 /**
  * The TTL of generated writes: one hour at 1 ms per tick. No value expires during a run unless a

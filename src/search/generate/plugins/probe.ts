@@ -1,14 +1,14 @@
 /** Runs a plug-in without faults, to learn its timeouts and the lines that make system calls. */
 
-import { createApplication } from '../../application/create-application';
-import { pluginSourcesOf, withFreshModules } from '../../scenario/builder/plugins';
-import { actionsOf, noticeTicksOf, pluginsIn } from '../../scenario/model/cluster-plugins';
-import type { Scenario } from '../../scenario/model/scenario';
-import { ReactorError } from '../../simulation/execution-context';
-import { HangError } from '../../simulation/hang-error';
-import { silenceConsole, withLeakGuard } from '../../simulation/leak-guard';
-import { type CallLine, CallLines } from './call-lines';
-import type { Application } from '../../application/application';
+import { createApplication } from '../../../application/create-application';
+import { pluginSourcesOf, withFreshModules } from '../../../scenario/builder/plugins';
+import { actionsOf, noticeTicksOf, pluginsIn } from '../../../scenario/model/cluster-plugins';
+import type { Scenario } from '../../../scenario/model/scenario';
+import { ReactorError } from '../../../simulation/execution-context';
+import { HangError } from '../../../simulation/hang-error';
+import { silenceConsole, withLeakGuard } from '../../../simulation/leak-guard';
+import { type CallLine, CallLines } from '../call-lines';
+import type { Application } from '../../../application/application';
 
 /** A fault must be able to outlast a timeout, and the retry that follows it. */
 const TIMEOUTS = 2;

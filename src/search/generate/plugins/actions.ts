@@ -1,11 +1,11 @@
 /** Chooses when a timed run performs a protocol's actions. */
 
-import { actionsOf } from '../../scenario/model/cluster-plugins';
-import type { FaultStep } from '../../scenario/model/fault-plan';
-import type { Scenario } from '../../scenario/model/scenario';
-import type { RandomRoot } from '../../simulation/random';
-import { roundTripTicksOf } from './fault-targets';
-import { logUniform, oneOf } from './random-choice';
+import { actionsOf } from '../../../scenario/model/cluster-plugins';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { RandomRoot } from '../../../simulation/random';
+import { roundTripTicksOf } from '../cluster/fault-targets';
+import { logUniform, oneOf } from '../random-choice';
 
 /** Many actions conflict, whereas few leave the damage of one visible. */
 const ACTIONS_PER_RUN = [4, 127] as const;
