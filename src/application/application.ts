@@ -128,6 +128,7 @@ export class Application {
     const interrupts = extensions?.interrupts();
     const known = { nodes, introducers, ring, deployment, apps, assumptions, actions, interrupts };
     this.faults = new FaultInjector(this.kernel, known, this.timeline.faults);
+    if (apps) apps.injected.schedule = this.addFault.bind(this);
     this.script = new ScriptRunner(this.kernel, this.timeline, {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
       sendsSeenTime: hasHybridTime(store),

@@ -108,8 +108,12 @@ export class Extensions implements RunExtensions {
   }
 
   interrupts(): Interrupts {
-    const { kernel, monitors } = this.application;
-    return (this.ownInterrupts ??= new Interrupts(kernel, monitors?.judge.bind(monitors)));
+    const { kernel, scenario, monitors } = this.application;
+    return (this.ownInterrupts ??= new Interrupts(
+      kernel,
+      scenario,
+      monitors?.judge.bind(monitors),
+    ));
   }
 
   deploy(): Deployment | undefined {

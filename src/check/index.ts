@@ -8,6 +8,8 @@
 
 import type { Model } from '../analysis/linearizability/model';
 import { type CallInput, createRecorder, type Recorder } from './recorder';
+import type { ActionSpec } from '../scenario/generated/input-types';
+import type { NodeName } from '../host/base/address';
 
 export { eventually } from './eventually';
 export type { CallInput, Recorder };
@@ -35,6 +37,27 @@ export const exclusively: <T>(name: string, work: () => T | PromiseLike<T>) => P
  * and every server is up. Under plain Node.js, it only runs `work`.
  */
 export const withFaults: <T>(work: () => T | PromiseLike<T>) => Promise<T> = async (work) => work();
+
+/** Allows a host name wherever a type has a node's name. */
+export type WithHostNames<T> = T extends NodeName
+  ? string
+  : T extends object
+    ? { [K in keyof T]: WithHostNames<T[K]> }
+    : T;
+
+/** A fault step without a trigger. A later `heal` can name its `id`. */
+export type InjectedStep = { readonly id?: string } & {
+  [K in keyof ActionSpec]: WithHostNames<Pick<ActionSpec, K>>;
+}[keyof ActionSpec];
+
+/**
+ * Runs a fault step now, as in `await inject({ crash: 'db-1' })`. Only a client can call it, inside
+ * or outside `withFaults`. An invalid step stops the run.
+ * @throws Error under plain Node.js, where a test would otherwise pass without its fault
+ */
+export const inject: (step: InjectedStep) => Promise<void> = () => {
+  throw new Error('inject works only in a simulation; use test.simulate or "ringsim run"');
+};
 
 /**
  * Returns a function that records calls, which must be linearizable for each `input.key` when the

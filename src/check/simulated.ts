@@ -44,7 +44,15 @@ export const withFaults: typeof Check.withFaults = async (work) => {
   }
 };
 
+export const inject: typeof Check.inject = (step: unknown) =>
+  untilDone(link.services.inject.bind(link.services, JSON.stringify(step ?? null), link.site()));
+
 function changeFaults(phase: 'entered' | 'left', site: SourceSite | undefined): Promise<void> {
+  return untilDone(link.services.faults.bind(link.services, phase, site));
+}
+
+/** Calls the simulator, and keeps the process alive until it calls back. */
+function untilDone(call: (done: () => void) => void): Promise<void> {
   const release = link.keepAlive();
   return new Promise((resolve) => {
     const done = link.asTurn(() => {
@@ -52,7 +60,7 @@ function changeFaults(phase: 'entered' | 'left', site: SourceSite | undefined): 
       resolve();
     });
     link.callHost(() => {
-      link.services.faults(phase, site, done);
+      call(done);
     });
   });
 }

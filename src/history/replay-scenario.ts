@@ -8,6 +8,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import type { OperationStep } from '../scenario/parts/workload';
 import { isScheduled } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
+import { INJECTED } from '../scenario/model/step-ids';
 
 /**
  * Returns a scenario that lists the run's executed faults and operations as explicit steps.
@@ -30,7 +31,10 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
   // The steps of programs stay as written, because they depend on `withFaults` and on restarts.
   const kept = hasPrograms(scenario) ? scenario.faults : [];
   const isOfKept = ({ id }: FaultStep) => kept.some((step) => `${id} `.startsWith(`${step.id} `));
-  const executed = plan.faults.filter((step) => isListed(step) && !isOfKept(step));
+  const isInjected = ({ id }: FaultStep) => hasPrograms(scenario) && id.startsWith(INJECTED);
+  const executed = plan.faults.filter(
+    (step) => isListed(step) && !isOfKept(step) && !isInjected(step),
+  );
   const faults = [...kept, ...executed.map(({ rule: _rule, ...step }): FaultStep => step)];
   return {
     ...scenario,

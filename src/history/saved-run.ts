@@ -128,6 +128,7 @@ const verdict = object<Verdict>({
   assertions: optional(list(object({ source: text, wasReached: flag }))),
   milestones: optional(list(object({ name: text, wasReached: flag }))),
   waiting: optional(list(text)),
+  knownFailures: optional(list(object({ text, hasMatched: flag }))),
   isSampled: optional(flag),
 });
 const anything: Validator = () => undefined;

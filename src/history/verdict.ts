@@ -21,6 +21,8 @@ export interface Verdict {
   readonly milestones?: readonly { readonly name: string; readonly wasReached: boolean }[];
   /** For `appsPass`, where programs were still waiting at the end, as `file:line`, if any. */
   readonly waiting?: readonly string[];
+  /** For `appsPass`, each entry of the scenario's `knownFailures`, if any. */
+  readonly knownFailures?: readonly { readonly text: string; readonly hasMatched: boolean }[];
   /** For `eventually`, true if clients never rested long enough for more than samples of a pass. */
   readonly isSampled?: boolean;
 }

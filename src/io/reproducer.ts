@@ -13,6 +13,7 @@ import { type NeededFaults, neededFaults, type ShrunkFailure } from '../search/n
 import { minimalYaml } from '../search/shrink/default-settings';
 import { withPathsFrom } from './app-programs';
 import { describeSystemError } from '../common/system-error';
+import { withAnchors } from '../scenario/builder/step-lines';
 
 const DIRECTORY = 'shrunk';
 /** A scenario with more lines than this is not printed. */
@@ -43,7 +44,7 @@ export function reproducerYaml({ scenario, seed }: SeededScenario, directory: st
   });
   const unquoted = /^[1-9]\d{0,14}$/.test(seed) ? Number(seed) : seed;
   const runKeys = { seed: unquoted, ...Object.fromEntries(modules) };
-  return minimalYaml(withPathsFrom(directory, scenario), runKeys);
+  return minimalYaml(withPathsFrom(directory, withAnchors(scenario)), runKeys);
 }
 
 /**

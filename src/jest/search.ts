@@ -36,6 +36,8 @@ import {
 import type { Report } from './shrink-failure';
 import { runningScript, type RunningTest } from './test-command';
 import { NOTHING_ASSERTED, watchAssertion } from './watch-assertion';
+import { replaySeed } from './replay-seed';
+import { requireKnownFailures } from '../scenario/model/known-failures';
 
 /** The largest timeout. Vitest's default would fail a search that passed after more than 5 s. */
 export const NO_TIMEOUT_MS = 0x7fff_ffff;
@@ -48,6 +50,8 @@ export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'ev
   readonly shrink?: boolean;
   /** The real time after which no more seeds start, such as `'30s'`. Default: no limit. */
   readonly maxTime?: Duration;
+  /** Replaces the scenario's `knownFailures`. */
+  readonly knownFailures?: readonly string[];
 }
 
 /** Adds `search` to `test`, `test.only`, `test.skip` and `test.failing`. */
@@ -102,8 +106,16 @@ export function prepareSearch(
   running: () => RunningTest,
   ...[given, options, third]: Parameters<typeof searchScenario>
 ) {
-  requireOptions(options, ['seeds', 'faults', 'beyond', 'shrink', 'maxTime', 'events']);
-  const { shrink = true, events = 'outcomes' } = options;
+  requireOptions(options, [
+    'seeds',
+    'faults',
+    'beyond',
+    'shrink',
+    'maxTime',
+    'events',
+    'knownFailures',
+  ]);
+  const { shrink = true, events = 'outcomes', knownFailures } = options;
   if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
   // `test` takes a timeout here, which a search does not need.
   const assertion = typeof third === 'number' ? undefined : third;
@@ -113,10 +125,16 @@ export function prepareSearch(
   const watched = assertion && watchAssertion(assertion, running);
   const maxMs = parseMaxTime('maxTime', options.maxTime);
   const list = seedsOf(options.seeds);
-  const scenarioFor = (context: SeedContext) =>
-    resolveSeed(typeof given === 'function' ? given(context) : given, context.seed).scenario;
+  const scenarioFor = (context: SeedContext): Scenario => {
+    const { scenario } = resolveSeed(
+      typeof given === 'function' ? given(context) : given,
+      context.seed,
+    );
+    return knownFailures === undefined ? scenario : { ...scenario, knownFailures };
+  };
   // A replay selects the test by its name, which must therefore not depend on the replayed seed.
   const first = scenarioFor({ seed: listOf(options.seeds)[0]! });
+  requireKnownFailures(first);
   const { name, expect, expectFailure } = first;
   const mode = faultModeOf(options, first);
   if (hasAssertion && Array.isArray(mode) && mode.includes('load'))
@@ -143,7 +161,11 @@ export function prepareSearch(
       return found;
     };
     const seedOptions = { assert: watched && assert, checksAll: true };
-    const run = runSeedSync({ scenario: written, seed }, mode, seedOptions);
+    const run = (isReplay() ? replaySeed : runSeedSync)(
+      { scenario: written, seed },
+      mode,
+      seedOptions,
+    );
     if (run.result.failure === undefined) return run.result;
     const original = run.asserted?.failure;
     if (original === undefined) {
@@ -225,6 +247,7 @@ function summarize(
   const verdict = verdictOf(found, ifMissed, (index) => seeds[index]!);
   const { result, goalLines, problems, faults } = verdict;
   const notes = [
+    ...verdict.knownLines,
     ...verdict.notes,
     ...exploredLines(found.coverage.explored),
     ...boundsLines(found.bounds, tickMicros),

@@ -66,6 +66,9 @@ export function simulatingTest(
         prepared = prepareSearch(site, running, ...searchOf(name, given, running().testPath!));
         prepared.search();
       } catch (error) {
+        // The test runner shows the source at the top of the stack, which must be the user's call.
+        if (error instanceof InputError)
+          error.stack = site.stack.replace(/.*/, () => String(error));
         if (!isFailing || prepared?.hasFailed() === true) throw error;
         // Any error would satisfy `failing`, so a broken or empty test must not throw.
         console.error(`${name}: found no failure: ${(error as Error).message}`);

@@ -22,6 +22,8 @@ export interface Services {
   assert(assertion: Assertion, site: SourceSite | undefined): void;
   /** Enters or leaves `withFaults`, and calls `done` once the faults have begun or ended. */
   faults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void): void;
+  /** Runs a fault step, given as JSON in the syntax of a scenario file, and then calls `done`. */
+  inject(json: string, site: SourceSite | undefined, done: () => void): void;
   /** Reports a call of `ringsim/client`, before any of its messages is sent. */
   called(request: number, call: CallDescription, site: SourceSite | undefined): void;
   replied(request: number, reply: string, isError: boolean): void;

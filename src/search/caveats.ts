@@ -23,6 +23,9 @@ export const CAVEAT_KINDS = [
   'connected',
   'refused',
   'unlikeLinux',
+  'knownFailure',
+  'unfiredLine',
+  'onlyInjected',
 ] as const;
 export type CaveatKind = (typeof CAVEAT_KINDS)[number];
 
@@ -61,6 +64,9 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...line('Failures in the explorer that the simulator did not confirm', 'unconfirmed'),
     ...line(`Checks that only took samples (${FOR_CHANGES})`, 'sampled', all),
     ...line('Code that can behave differently outside the simulation', 'unlikeLinux'),
+    ...(caveats.some(({ kind }) => kind === 'onlyInjected')
+      ? ['No faults were generated, because the client called inject but not withFaults.']
+      : []),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(
@@ -69,6 +75,16 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
       all,
     ),
   ];
+}
+
+/** Returns one line for each entry of `knownFailures`. */
+export function knownFailureLines(caveats: readonly Caveat[], all: number): string[] {
+  return caveats
+    .filter(({ kind }) => kind === 'knownFailure')
+    .map(({ subject, runs }) => {
+      const count = runs === 0 ? 'matched nothing' : `occurred in ${runs} of ${all} runs`;
+      return `The known failure ${JSON.stringify(subject)} ${count}.`;
+    });
 }
 
 /** Returns what the networks of a run have noticed. */

@@ -8,7 +8,9 @@ import { exploredLines } from './order/explored';
 import { pluralize } from '../common/pluralize';
 
 /** The kinds that apply to a cluster's nodes. */
-const CLUSTER_KINDS = FAULT_KINDS.filter((name) => name !== 'reset' && name !== 'split-read');
+const CLUSTER_KINDS = FAULT_KINDS.filter(
+  (name) => !['reset', 'split-read', 'upgrade'].includes(name),
+);
 
 /** The most untried faults that a report names. `--json` has them all. */
 const UNTRIED_MAX = 5;

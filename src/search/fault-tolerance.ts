@@ -47,6 +47,7 @@ const CLASS_OF: Readonly<Record<FaultKindName, FaultClass | undefined>> = {
   load: undefined,
   reset: undefined,
   'split-read': undefined,
+  upgrade: undefined,
 };
 
 /** Whether every part of a generated fault is both selected and tolerated. */

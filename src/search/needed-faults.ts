@@ -89,6 +89,7 @@ export function kindsIn(
     clock: has('clock') || injects('clock'),
     reset: injects('reset'),
     'split-read': injects('split-read'),
+    upgrade: has('upgrade'),
     membership: has('leave') || faults.some((step) => hasEffect(step, 'ring')),
   };
   return FAULT_KINDS.filter((kind) => isInjected[kind]);

@@ -110,10 +110,17 @@ export function seedResultOf(
   });
   const waiting = expected.flatMap(({ verdict }) => verdict.waiting ?? []);
   const sampled = expected.flatMap(({ verdict }) => (verdict.isSampled ? verdict.check : []));
+  const known = expected
+    .flatMap(({ verdict }) => verdict.knownFailures ?? [])
+    .map(({ text, hasMatched }): Caveat => ({
+      kind: 'knownFailure',
+      subject: text,
+      runs: Number(hasMatched),
+    }));
   const caveats =
     expected.length === 0
       ? caveatsOf('noChecks')
-      : [...caveatsOf('waiting', waiting), ...caveatsOf('sampled', sampled)];
+      : [...caveatsOf('waiting', waiting), ...caveatsOf('sampled', sampled), ...known];
   const failed = unmet.find(({ isUndecided }) => !isUndecided);
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
   const open = unmet.filter((each) => each.isUndecided && failureOf(each).code !== UNREACHED);
@@ -155,7 +162,9 @@ export function combineResults(runs: readonly SeedResult[]): SeedResult {
     // One run is enough to leave a check undecided, or to reach a goal.
     decided: distinct([...decided, ...decided.filter((each) => !each.runs)], ({ kind }) => kind),
     goals: distinct([...goals, ...goals.filter((each) => each.runs)], ({ goal }) => goal),
-    caveats: distinct(caveats, caveatKey).filter(({ kind }) => kind !== 'noChecks' || !hasChecks),
+    caveats: distinct([...caveats, ...caveats.filter((each) => each.runs)], caveatKey).filter(
+      ({ kind }) => kind !== 'noChecks' || !hasChecks,
+    ),
     bounds: runs.reduce((all, { bounds }) => mergeBounds(all, bounds), NO_BOUNDS),
     coverage: runs.reduce<Coverage | undefined>(
       (all, { coverage }) => (coverage ? { ...all, ...coverage } : all),

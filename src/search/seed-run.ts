@@ -22,6 +22,7 @@ import { PropertyCoverage } from './property-coverage';
 import { combineResults, hasNothingToCheck, type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
+import type { EventSink } from '../host/base/events';
 
 export interface SeedOptions {
   /** Runs a scenario, and evaluates the test's assertion on it. */
@@ -164,11 +165,15 @@ function runWithFaults(seed: Seed, options: GenerateOptions, counts?: Counts): S
   return runConfirmed(seed, create, counts);
 }
 
-/** Runs a seed with the library's time limit. */
+/**
+ * Runs a seed with the library's time limit.
+ * @param observe returns a further sink for each of the seed's runs
+ */
 export function runSeedSync(
   seeded: SeededScenario,
   mode: FaultMode,
   options?: SeedOptions,
+  observe?: (scenario: Scenario) => EventSink,
 ): SeedRun {
   const steps = seedSteps({ ...seeded, mode, ...options });
   let next = steps.next();
@@ -177,7 +182,9 @@ export function runSeedSync(
     try {
       if ('tick' in step) step.application.advanceTo(step.tick);
       if ('repeat' in step) repeatUserCode(step.repeat);
-      next = steps.next('start' in step ? createApplication(...step.start) : undefined);
+      const application = 'start' in step ? createApplication(...step.start) : undefined;
+      if (observe) application?.subscribe(observe(application.scenario));
+      next = steps.next(application);
     } catch (error) {
       next = steps.throw(error);
     }

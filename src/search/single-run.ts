@@ -19,6 +19,7 @@ import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
 import { type SeedResult, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
+import { describeUnfiredLines } from '../scenario/builder/step-lines';
 
 /** One seed of a search, with the scenario as the user wrote it. */
 export interface Seed extends SeededScenario {
@@ -116,17 +117,24 @@ export function* runOnce(
       ...scenario.faults.map(({ id }) => id),
       ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),
     ];
-    const idle = application.idleSteps().flatMap(({ id }) => (steps.includes(id) ? id : []));
+    const allIdle = application.idleSteps().map(({ id }) => id);
+    const idle = allIdle.filter((id) => steps.includes(id));
     const isIdle = mode === 'none' && idle.length > 0 && idle.length === steps.length;
     const allowsNoFaults =
       mode !== 'none' && hasClient(scenario) && !application.apps!.window.hasOpened;
+    const record = application.run();
+    const injected = application.apps?.injected.ids ?? [];
+    const hasFired = (id: string): boolean => !allIdle.includes(id);
+    // A user who names kinds of fault expects the search to generate them.
+    const isOnlyInjected = injected.length > 0 && typeof mode === 'string';
     const caveats = [
       ...result.caveats!,
       ...caveatsOf('unevaluated', run.dropped ?? []),
-      ...caveatsOf('idleStep', idle),
+      ...caveatsOf('idleStep', [...idle, ...injected.filter((id) => !hasFired(id))]),
+      ...caveatsOf('unfiredLine', describeUnfiredLines(record, hasFired)),
       ...networkCaveats(application.lans),
       ...(isIdle ? caveatsOf('noSteps') : []),
-      ...(allowsNoFaults ? caveatsOf('noWithFaults') : []),
+      ...(allowsNoFaults ? caveatsOf(isOnlyInjected ? 'onlyInjected' : 'noWithFaults') : []),
     ];
     const { kernel } = application;
     const oversized = [...kernel.net.oversized.values()];
@@ -136,7 +144,7 @@ export function* runOnce(
       evaluation: next.value,
       events: kernel.log.count,
       result: { ...result, caveats, bounds, coverage: run.coverage?.(application) },
-      ...(hasFingerprint && { fingerprint: application.run().fingerprint }),
+      ...(hasFingerprint && { fingerprint: record.fingerprint }),
     };
   } catch (error) {
     if (error instanceof UnsupportedError) throw error;

@@ -2,7 +2,7 @@
 
 import { describeFailedRuns, type RunEvaluation } from '../application/run-evaluator';
 import { NOTHING_TO_CHECK } from '../history/verdict';
-import { type CaveatKind, caveatLines, connectionWarnings } from './caveats';
+import { type CaveatKind, caveatLines, connectionWarnings, knownFailureLines } from './caveats';
 import { describeInjected, injectedKinds } from './coverage-report';
 import { vacuityWarnings } from './property-reads';
 import type { Goal, SearchResults } from './results';
@@ -13,6 +13,8 @@ export interface SearchVerdict extends Pick<SearchResults, 'unknown' | 'undecide
   readonly passed: number;
   /** One line for each `sometimes` condition and each assertion that no run reached. */
   readonly goalLines: readonly string[];
+  /** One line for each entry of `knownFailures`. */
+  readonly knownLines: readonly string[];
   /** One line for each kind of caveat. */
   readonly notes: readonly string[];
   /** One for each property that may have tested nothing. Empty if a run failed. */
@@ -50,18 +52,21 @@ export function verdictOf(
   const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'pass';
   const unreached = goals.filter((goal) => goal.runs === 0 && !goal.isCondition);
   const injected = injectedKinds(coverage);
-  const isVacuous = injected?.length === 0 && failed === 0;
+  const isOnlyInjected = caveats.some(({ kind }) => kind === 'onlyInjected');
+  const isVacuous = injected?.length === 0 && failed === 0 && !isOnlyInjected;
   const hasFailed = failed > 0 || missed === 'fail';
   const always = (kind: CaveatKind) =>
     ifMissed !== 'pass' &&
     !hasFailed &&
     caveats.some((each) => each.kind === kind && each.runs === runs);
+  const unfired = caveats.filter((each) => each.kind === 'unfiredLine' && each.runs === runs);
   const gaps = [
     unreached.length > 0 && !hasFailed && 'part of the test was never reached',
     always('noChecks') && 'it evaluated no check; list some under expect',
     always('noWithFaults') &&
       'the client never allowed faults; run its work inside withFaults from ringsim/check',
-    always('noSteps') && 'none of its fault steps had an effect',
+    always('noSteps') && unfired.length === 0 && 'none of its fault steps had an effect',
+    ...unfired.map(({ subject }) => !hasFailed && subject),
   ].filter((gap) => gap !== false);
   const isUndecided = unknown > 0 || isVacuous || gaps.length > 0;
   const problems = [
@@ -82,6 +87,7 @@ export function verdictOf(
       ...conditions.map((goal) => goalLine(goal, runs)),
       ...unreached.map(({ goal }) => `No run reached ${goal}`),
     ],
+    knownLines: knownFailureLines(caveats, runs),
     notes: [
       ...caveatLines(caveats, runs),
       ...excused.map(

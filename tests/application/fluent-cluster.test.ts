@@ -100,6 +100,8 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
   interrupt: [],
   // This one needs a protocol, so tests/plugins/actions.integration.ts covers it.
   act: [],
+  // This step needs servers, so tests/application/apps covers it.
+  upgrade: [],
   crash: [
     [(to) => to.at('1s').crash('n3'), '{ at: 1s, crash: n3 }'],
     [(to) => to.at('1s').crash(['n3', '2:0']), '{ at: 1s, crash: [n3, n2] }'],

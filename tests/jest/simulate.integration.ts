@@ -38,6 +38,14 @@ describe('with a hook', () => {
   beforeEach(() => {});
   test.simulate('needs it', plain, counts);
 });
+const lost = { at: '0s', interrupt: { with: 'crash', call: 'send', line: 'server.js:1' } };
+test.simulate('has a lost line', { ...plain, faults: [lost] }, counts);
+test.simulate('has a bad step', { ...plain, faults: [{ at: '0s', crash: 'id' }] }, counts);
+test.simulate('injects', { apps, seeds: 2, knownFailures: ['fixed'] }, async () => {
+  console.log('first ID', await next());
+  await inject({ crash: 'ids' });
+  await expect(next()).rejects.toThrow();
+});
 test.simulate('twice', plain, counts);
 test.simulate('twice', plain, counts);
 `;
@@ -48,7 +56,7 @@ const RUNNERS = {
     command: 'jest/bin/jest.js -i --json',
     source: `require('ringsim/jest');
 const { cluster } = require('ringsim');
-const { withFaults } = require('ringsim/check');
+const { inject, withFaults } = require('ringsim/check');
 ${SHARED.replaceAll('FAILING', 'test.failing').replace('MOCKS', 'jest')}`,
   },
   vitest: {
@@ -57,7 +65,7 @@ ${SHARED.replaceAll('FAILING', 'test.failing').replace('MOCKS', 'jest')}`,
     source: `import { beforeEach, describe, expect, vi } from 'vitest';
 import { test } from 'ringsim/vitest';
 import { cluster } from 'ringsim';
-import { withFaults } from 'ringsim/check';
+import { inject, withFaults } from 'ringsim/check';
 const unused: number = await Promise.resolve(1);
 ${SHARED.replaceAll('FAILING', 'test.fails').replace('MOCKS', 'vi')}`,
   },
@@ -87,7 +95,7 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     results = report.testResults[0]!.assertionResults;
   }, 300_000);
 
-  test.each(['ordinary', 'passes 1', 'is found by a search'])('"%s" passes', (name) => {
+  test.each(['ordinary', 'passes 1', 'is found by a search', 'injects'])('"%s" passes', (name) => {
     expect(resultOf(name)).toMatchObject({ status: 'passed' });
   });
 
@@ -101,10 +109,21 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     ['uses a mock', /(jest|vi)\.fn does not work in test.simulate/],
     ['uses a snapshot', /toMatchSnapshot does not work in test.simulate/],
     ['needs it', /beforeEach \(test\/.*:\d+\) does not work in test.simulate/],
+    ['has a lost line', /undecided, because the fault at server.js:1 never fired/],
+    ['has a bad step', /did you mean ids\? at (\S+ \()?\S*(a\.test\.js|b\.spec\.ts):/],
     ['twice', /two tests of test.simulate are named "twice"/],
   ])('"%s" gets a clear error', (name, message) => {
     expect(messageOf(name)).toMatch(message);
   });
+
+  test('the replay of one seed prints the console output once', () => {
+    const verbose = command.replace(/ --(json|reporter=json|silent)/g, '');
+    const { stdout } = here.shell(
+      `RINGSIM_SEED=2 '${process.execPath}' node_modules/${verbose} -t injects 2>&1`,
+    );
+    expect(stdout.match(/0\.\d+ s +client +first ID 1/g)).toHaveLength(1);
+    expect(stdout).toContain('The known failure "fixed" matched nothing.');
+  }, 120_000);
 
   test('a failure names its line, and its reproducer replays and opens in the viewer', () => {
     const line = source.split('\n').findIndex((each) => each.includes('stringMatching')) + 1;

@@ -17,6 +17,7 @@ import { programsOf } from '../../scenario/builder/programs';
 import {
   type AppAsserted,
   type AppCalled,
+  type AppExited,
   errorClassOf,
   errorLineOf,
   formatAssertion,
@@ -25,11 +26,12 @@ import {
 } from '../../scenario/model/app-events';
 import { appMachines, hasPrograms, hostNamesOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
-import { mustFinish } from '../../scenario/parts/apps';
+import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
 import { SystemActivity } from './apps/system-activity';
 import { formatTime } from '../../common/time-format';
+import { KnownFailures } from './apps/known-failures';
 
 const CHECK = 'appsPass';
 /** The number of calls that the verdict names for a program that did not finish. */
@@ -73,6 +75,7 @@ export class AppsPass implements EventSink {
   private readonly activity: ProgramActivity;
   /** Undefined unless the scenario has servers or a client. */
   private readonly system: SystemActivity | undefined;
+  private readonly known: KnownFailures;
   private readonly differences = new RedisDifferences();
   /** Describes the first long wait at each line. */
   private readonly waits = new Map<string, string>();
@@ -95,6 +98,7 @@ export class AppsPass implements EventSink {
     this.activity = new ProgramActivity(scenario);
     this.system = hasPrograms(scenario) ? new SystemActivity(scenario) : undefined;
     this.nameOf = hostNamesOf(scenario);
+    this.known = new KnownFailures(scenario);
     for (const { address, app, name } of appMachines(scenario))
       if (mustFinish(app))
         this.unfinished.set(address, { name, run: app.run, event: 0, calls: [] });
@@ -113,7 +117,9 @@ export class AppsPass implements EventSink {
       return;
     }
     this.activity.on(node, event);
-    this.system?.on(node, event);
+    // A violated assertion, which may be a known failure, does not count as a test that ran.
+    if (event.kind !== 'appAsserted' || event.holds) this.system?.on(node, event);
+    this.known.on(this.nameOf(node), event);
     if (this.failures.size === 0) this.differences.on(node, event);
     if (event.kind === 'appServed' || event.kind === 'appDisconnected') return;
     const waiting = this.unfinished.get(node);
@@ -132,16 +138,18 @@ export class AppsPass implements EventSink {
         this.lastErrors.set(node, { time, site: locate(event), text: this.errorOutput! });
       }
       const bug = loggedBug(event);
-      if (bug === undefined) return;
+      if (bug === undefined || this.known.match([bug], event.source) !== undefined) return;
       const what = `${this.nameOf(node)} logged ${JSON.stringify(bug)} at ${formatTime(time, this.scenario.tickMicros)}`;
       this.fail(id, 'logged', locate(event), what + inParentheses(event.source));
     } else if (event.kind === 'appDropped' && event.command === '') {
       const what = `never settles the promise around a call${inParentheses(event.source)}`;
       const why = `no reply or timer is left at ${formatTime(time, this.scenario.tickMicros)}; resolve or reject it on every path`;
+      if (this.isStoppedByKnown(what, event.source)) return;
       this.fail(id, 'stuck', locate(event), `${this.nameOf(node)} ${what}: ${why}`);
     } else if (event.kind === 'appDropped') {
       const what = `waits forever for ${event.command}${inParentheses(event.source)}`;
       const why = `ioredis reconnected at ${formatTime(time, this.scenario.tickMicros)} without resending or rejecting it; set its commandTimeout`;
+      if (this.isStoppedByKnown(what, event.source)) return;
       this.fail(id, 'dropped', locate(event), `${this.nameOf(node)} ${what}: ${why}`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
@@ -151,10 +159,14 @@ export class AppsPass implements EventSink {
       // One handler often prints every error and exits, so the printed error identifies the failure.
       const last = this.lastErrors.get(node);
       const printed = error === '' && last?.time === time ? last : undefined;
-      this.hasServerFailed ||= waiting === undefined;
       const logged = printed && this.system ? `logged ${JSON.stringify(printed.text)} and ` : '';
       const what =
         error === '' ? `${logged}exited with code ${code}` : `threw "${errorLineOf(event)}"`;
+      if (
+        this.isKnownExit(node, event, [error, printed?.text ?? '', `${this.nameOf(node)} ${what}`])
+      )
+        return;
+      this.hasServerFailed ||= waiting === undefined;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
       const description = `${this.nameOf(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
       const site = printed?.site ?? locate(event);
@@ -166,7 +178,7 @@ export class AppsPass implements EventSink {
   verdict(now: number): RawVerdict {
     const sometimes = Array.from(this.reached, ([name, hasHeld]) => ({ name, hasHeld }));
     const assertions = Array.from(this.sources, ([source, wasReached]) => ({ source, wasReached }));
-    const judged = this.judge(now);
+    const judged = this.known.addTo(this.judge(now));
     return {
       ...judged,
       reason: judged.reason + (judged.verdict === 'fail' ? '' : [...this.waits.values()].join('')),
@@ -179,7 +191,11 @@ export class AppsPass implements EventSink {
 
   private judge(now: number): RawVerdict {
     const { durationTicks } = this.scenario;
-    const waiting = now < durationTicks ? [] : [...this.unfinished.values()];
+    const waiting = (now < durationTicks ? [] : [...this.unfinished.values()]).filter(
+      (app) =>
+        !this.isStoppedByKnown(describeUnfinished(app).description, '') &&
+        !this.known.excusesClient(),
+    );
     if (this.failures.size + waiting.length > 0) {
       const problems = [...this.failures.values(), ...waiting.map(describeUnfinished)];
       const evidence = [...this.evidence, ...waiting.flatMap(({ event }) => event || [])];
@@ -188,6 +204,10 @@ export class AppsPass implements EventSink {
       const cause = this.hasServerFailed ? undefined : this.system?.whyRejected();
       const note = cause === undefined ? '' : `; ${cause}`;
       return { ...failed, reason: failed.reason + note + this.differences.describe() };
+    }
+    if (this.known.stoppedBy !== undefined) {
+      const reason = `the run did not get past the known failure ${JSON.stringify(this.known.stoppedBy)}`;
+      return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, reason);
     }
     if (this.unfinished.size > 0) {
       const problems = [...this.unfinished.values()].map(describeUnfinished);
@@ -255,11 +275,32 @@ export class AppsPass implements EventSink {
       this.openHistory = `linearizable (${source}) is undecided: ${detail}`;
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
-      const what = `${this.nameOf(node)} violated ${formatAssertion(event)} at ${formatTime(time, this.scenario.tickMicros)}`;
+      const message = `${this.nameOf(node)} violated ${formatAssertion(event)}`;
+      const entry = this.known.match([message, name, detail], source);
+      // `linearizable` judges a whole history at once, so its first conflict hides all others.
+      if (assertion === 'linearizable') this.known.stoppedBy ??= entry;
+      if (entry !== undefined) return;
+      const what = `${message} at ${formatTime(time, this.scenario.tickMicros)}`;
       const description = `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`;
       // The other assertions name a resource, such as the lock of one key, which varies by seed.
       this.fail(id, assertion, assertion === 'always' ? name : locate(event), description);
     }
+  }
+
+  /** For a failure after which the program cannot go on. */
+  private isStoppedByKnown(message: string, source: string): boolean {
+    const entry = this.known.match([message], source);
+    this.known.stoppedBy ??= entry;
+    return entry !== undefined;
+  }
+
+  private isKnownExit(node: Address, { error, source }: AppExited, messages: string[]): boolean {
+    const { app, name } = appMachines(this.scenario).find(({ address }) => address === node)!;
+    const entry = this.known.match(messages, source);
+    if (entry !== undefined) this.known.onExited(name, entry, restartDelayOf(app) !== undefined);
+    // A false assertion may be another bug, whatever else is wrong.
+    const mayBeSymptom = app.client === true && !/assert|expect/i.test(error);
+    return entry !== undefined || (mayBeSymptom && this.known.excusesClient());
   }
 
   private fail(event: number, code: string, site: string, description: string): void {

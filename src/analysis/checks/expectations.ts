@@ -3,10 +3,19 @@
 import type { RunRecord } from '../../history/run';
 import type { Expectation } from '../../scenario/model/expectation';
 import type { Scenario } from '../../scenario/model/scenario';
-import type { EventSink } from '../../host/base/events';
+import type { EventSink, EventView } from '../../host/base/events';
 import { SinkRegistry } from './sink-registry';
 import { type CheckEvaluator, createEvaluator } from './evaluators';
-import { finalizeVerdict, type ExpectationResult, type Problem } from '../../history/verdict';
+import {
+  finalizeVerdict,
+  type ExpectationResult,
+  type Problem,
+  reportProblems,
+} from '../../history/verdict';
+import { pluginsIn } from '../../scenario/model/cluster-plugins';
+import { withoutRepetition } from '../../scenario/model/step-ids';
+import { describeUnfiredLines } from '../../scenario/builder/step-lines';
+import { UNREACHED } from './apps-pass';
 
 export type EvaluatedCheck = readonly [ExpectationResult, readonly Problem[]];
 
@@ -20,6 +29,8 @@ export class Expectations {
   /** The event listeners that must be attached to the run before it starts. */
   readonly sinks: readonly EventSink[];
   private readonly all: readonly RegisteredCheck[];
+  /** The IDs of the `interrupt` steps that have hit a call, with and without their repetition. */
+  private readonly fired = new Set<string>();
 
   constructor(private readonly scenario: Scenario) {
     const { cluster, expect, expectFailure } = scenario;
@@ -28,7 +39,11 @@ export class Expectations {
       return { expectation, isToFail, evaluate: createEvaluator(expectation, scenario, registry) };
     };
     this.all = [...expect.map(register(false)), ...expectFailure.map(register(true))];
-    this.sinks = registry.sinks;
+    const on = ({ data: { step } }: EventView<'appInterrupted'>): void => {
+      this.fired.add(step).add(withoutRepetition(step));
+    };
+    const hasCalls = scenario.apps !== undefined || pluginsIn(cluster).length > 0;
+    this.sinks = hasCalls ? [...registry.sinks, { kinds: ['appInterrupted'], on }] : registry.sinks;
   }
 
   /**
@@ -52,8 +67,15 @@ export class Expectations {
 
   /** Like `finish`, with the problems behind each verdict. */
   evaluate(run: RunRecord, now = this.scenario.durationTicks): EvaluatedCheck[] {
+    const unfired = describeUnfiredLines(run, (id) => this.fired.has(id));
     return this.all.map(({ expectation, isToFail, evaluate }) => {
-      const raw = evaluate(run, Math.min(now, run.counts.ticks ?? now));
+      let raw = evaluate(run, Math.min(now, run.counts.ticks ?? now));
+      if (raw.verdict === 'pass' && unfired.length > 0) {
+        // Another seed of a search may fire the step, but each seed must show an expected failure.
+        const code = isToFail ? 'unfiredLine' : UNREACHED;
+        const problems = unfired.map((description) => ({ code, description }));
+        raw = { ...raw, ...reportProblems(raw.check, 'unknown', problems, []) };
+      }
       const verdict = finalizeVerdict(raw, this.scenario.tickMicros);
       const opposite = verdict.verdict === 'pass' ? 'fail' : 'pass';
       const isOpen = !isToFail || verdict.verdict === 'unknown';

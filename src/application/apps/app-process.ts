@@ -35,12 +35,12 @@ import type { FaultWindow } from '../faults/fault-window';
 import { ProgramMachine } from './program-machine';
 import { Files } from '../../simulation/file-system';
 import { isBeforeCall } from '../../scenario/model/interrupts';
+import { projectOf } from './app-project';
+import { InputError } from '../../common/input-error';
 
 const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
 const CUT_SHORT = 'withFaults never returned: its work called process.exit, or can never settle';
-/** The disk of an app that is neither a server nor a client has only its working directory. */
-const NO_PROJECT = { known: { '/': 'app/', '/app/': '' }, read: undefined };
 
 /** What the processes of a run share. */
 export interface ProcessContext {
@@ -53,6 +53,8 @@ export interface ProcessContext {
   readonly assertions: Assertions;
   /** Beside servers or clients, the verdict also counts the requests and assertions of other apps. */
   readonly hasPrograms: boolean;
+  /** Runs a step of `inject`, and then calls `done`. Throws an InputError if the step is invalid. */
+  readonly inject: (step: unknown, done: () => void) => void;
   calls: number;
   onTimer?: (machine: Address, delayMs: number) => void;
   /** The process whose turn is in progress. */
@@ -93,6 +95,8 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     private readonly host: Host,
     { app, index, name }: AppMachine,
     private readonly context: ProcessContext,
+    /** The entry as this boot runs it, which differs from `app` after an upgrade. */
+    private readonly version: AppOptions,
   ) {
     this.address = host.self;
     [this.app, this.index, this.name] = [app, index, name];
@@ -100,7 +104,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     this.machine = context.hasPrograms
       ? new ProgramMachine(this.hardware(), context.lan, this.record.bind(this))
       : new Machine(this.hardware(), context.lan);
-    this.process = createProcess(programOf(app), this.processHost());
+    this.process = createProcess(programOf(version), this.processHost());
   }
 
   /** The number of ports that a server or a client has begun to listen on. */
@@ -109,7 +113,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   start(): void {
-    this.record({ kind: 'appStarted', run: this.app.run });
+    this.record({ kind: 'appStarted', run: this.version.run });
     this.turn(this.process.start.bind(this.process));
   }
 
@@ -121,7 +125,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
 
   replace(): void {
     this.isReplaced = true;
-    this.leave();
+    if (!this.isTerminating) this.leave();
   }
 
   get isHeld(): boolean {
@@ -149,7 +153,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   inspect(): unknown {
-    return { run: this.app.run };
+    return { run: this.version.run };
   }
 
   kill(): void {
@@ -255,7 +259,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const disk = isProgram(app)
       ? programDisk(host, context.kernel.machineOf(host.self).disk, 'app', this.diskSteps)
       : { files: new Files(), isReadOnly: true };
-    const project = isProgram(app) ? programOf(app).project : NO_PROJECT;
+    const project = projectOf(app);
     return {
       ...{ self: host.self, boot: host.boot, random: host.random, project },
       isClientOnly: !isServer(app),
@@ -316,6 +320,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       test: this.app.test,
       assert: this.assert.bind(this),
       faults: this.changeFaults.bind(this),
+      inject: this.inject.bind(this),
       called: (request, description, site) => {
         const call = this.onCall(description, site);
         this.libraryCalls.set(request, call);
@@ -360,6 +365,22 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       if (this.isOver) return;
       if (phase === 'left') this.record(event);
       this.later(done);
+    });
+  }
+
+  private inject(json: string, site: SourceSite | undefined, done: () => void): void {
+    const { kernel, inject } = this.context;
+    if (this.app.client !== true) this.unsupported('inject needs an app with `client: true`', site);
+    // A step may stop this very process, so it cannot run inside its turn.
+    kernel.at(kernel.now, 'faults', () => {
+      try {
+        inject(JSON.parse(json), () => {
+          if (!this.isOver) this.later(done);
+        });
+      } catch (error) {
+        if (!(error instanceof InputError)) throw error;
+        this.unsupported(`inject: ${error.message}`, site);
+      }
     });
   }
 

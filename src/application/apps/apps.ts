@@ -23,6 +23,8 @@ import type { Interrupts } from '../faults/interrupts';
 import { FaultWindow } from '../faults/fault-window';
 import { appLanOf } from './app-network';
 import type { Lan } from '../../runtime/machine/lan';
+import { versionsOf } from '../../scenario/builder/programs';
+import { InjectedSteps } from '../faults/injected-steps';
 
 const READY_POLL_TICKS = 10;
 /** A client may wait forever for a server that fails at every boot, and the run has failed anyway. */
@@ -32,6 +34,7 @@ const PATIENCE_TICKS = { boot: 10_000, recovery: 60_000 };
 
 export class Apps {
   readonly window: FaultWindow;
+  readonly injected: InjectedSteps;
   readonly machines: readonly Address[];
   private readonly placed: readonly AppMachine[];
   private readonly context: ProcessContext;
@@ -41,6 +44,7 @@ export class Apps {
   private readonly processes = new Map<Address, AppProcess>();
   /** The most ports that an earlier boot on each machine has listened on. */
   private readonly ports = new Map<Address, number>();
+  private readonly upgraded = new Set<Address>();
   private failures = 0;
 
   constructor(
@@ -55,6 +59,7 @@ export class Apps {
     this.unfinished = new Set(this.machines.filter((_, i) => mustFinish(this.placed[i]!.app)));
     interrupts.processOf = (machine) => this.processes.get(machine);
     this.window = new FaultWindow(kernel, this.recover.bind(this));
+    this.injected = new InjectedSteps(kernel, scenario);
     this.context = {
       kernel,
       cluster: deployment && new ClusterAddresses(kernel, deployment, nodes),
@@ -66,6 +71,7 @@ export class Apps {
         this.placed.filter(({ app }) => app.client === true).length,
       ),
       hasPrograms: hasPrograms(scenario),
+      inject: this.injected.run.bind(this.injected),
       calls: 0,
     };
     for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])
@@ -84,7 +90,8 @@ export class Apps {
   createReactor(host: Host): Reactor | undefined {
     const machine = this.placed.find(({ address }) => address === host.self);
     if (machine === undefined) return undefined;
-    const process = new AppProcess(host, machine, this.context);
+    const version = versionsOf(machine.app)[this.upgraded.has(host.self) ? 1 : 0]!;
+    const process = new AppProcess(host, machine, this.context, version);
     this.processes.set(host.self, process);
     return process;
   }
@@ -106,6 +113,21 @@ export class Apps {
   /** Sends SIGTERM to a running process. */
   terminate(machine: Address): void {
     this.processes.get(machine)!.leave();
+  }
+
+  /** Whether a server has a next version that it does not run yet. */
+  canUpgrade(machine: Address): boolean {
+    const { app } = this.placed.find(({ address }) => address === machine) ?? {};
+    return app?.upgrade !== undefined && !this.upgraded.has(machine);
+  }
+
+  /** Makes a server's later boots run its next version, and asks the current one to exit. */
+  upgrade(machine: Address, restartAfter: number): void {
+    this.upgraded.add(machine);
+    const process = this.processes.get(machine);
+    if (process === undefined || !this.kernel.isUp(machine)) return;
+    process.restartAfter = restartAfter;
+    process.replace();
   }
 
   /** Keeps a server from restarting by itself after the crash that a step is about to cause. */
@@ -200,7 +222,8 @@ export class Apps {
       this.startAt(time + process.restartAfter, node, process);
     if (kind !== 'appExited' || !hasClient(this.scenario)) return;
     this.unfinished.delete(node);
-    if (process.ending === 'failed') this.failures++;
+    // A known failure must not cut the run short, however often it recurs.
+    if (process.ending === 'failed' && this.scenario.knownFailures === undefined) this.failures++;
     kernel.isOver =
       this.unfinished.size === 0 || this.failures >= FAILURES_MAX * this.machines.length;
   }

@@ -41,6 +41,8 @@ interface Supervisor {
   readonly window: FaultWindow;
   readonly machines: readonly Address[];
   terminate(machine: Address): void;
+  canUpgrade(machine: Address): boolean;
+  upgrade(machine: Address, restartAfter: number): void;
   leaveRestartToStep(machine: Address): void;
   upServers(): Address[];
 }
@@ -60,6 +62,8 @@ export interface InjectorContext {
   readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
 }
 
+/** How long an old version may take to exit after SIGTERM, as with `docker stop`. */
+const UPGRADE_GRACE_TICKS = 10_000;
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 
 /**
@@ -404,6 +408,24 @@ export class FaultInjector {
     return { stop: { nodes } };
   }
 
+  private upgrade(step: StepOf<'upgrade'>, { id }: Occurrence): Action {
+    const { kernel } = this;
+    const apps = this.cluster.apps!;
+    // `random` chooses among the servers that still run the old version.
+    const old = apps.machines.filter((machine) => apps.canUpgrade(machine));
+    const nodes = this.nodesOf(step.upgrade, step.id, old).filter((node) => old.includes(node));
+    for (const node of nodes) {
+      const boot = kernel.bootOf(node);
+      kernel.changed(node, id, 'upgrade');
+      apps.upgrade(node, step.restartAfter ?? 0);
+      if (!kernel.isUp(node)) kernel.start(node);
+      kernel.at(kernel.now + UPGRADE_GRACE_TICKS, 'faults', () => {
+        if (kernel.isUp(node) && kernel.bootOf(node) === boot) this.crashNode(node);
+      });
+    }
+    return { upgrade: { nodes }, ...omitUndefined({ restartAfter: step.restartAfter }) };
+  }
+
   private burst(step: StepOf<'burst'>): Action {
     this.bursts ??= new BurstRunner(this.kernel, this.cluster.deployment!);
     this.bursts.begin(step);
@@ -606,10 +628,10 @@ export class FaultInjector {
     return { by };
   }
 
-  private nodesOf(target: Target, id: string): Address[] {
+  private nodesOf(target: Target, id: string, candidates?: Address[]): Address[] {
     const { kernel, coordinators } = this;
     const { nodes, introducers } = this.cluster;
-    const up = nodes === 0 ? this.cluster.apps!.upServers() : kernel.upNodes();
+    const up = candidates ?? (nodes === 0 ? this.cluster.apps!.upServers() : kernel.upNodes());
     return nodesOf(target, {
       nodes,
       introducers,

@@ -12,6 +12,8 @@ import { Aborted } from '../../simulation/execution-context';
 import { type AppOptions, mustFinish } from '../../scenario/parts/apps';
 import type { Kernel } from '../../simulation/kernel';
 import type { AppInterrupted } from '../../scenario/model/app-events';
+import type { Scenario } from '../../scenario/model/scenario';
+import { linesOf } from '../../scenario/builder/step-lines';
 
 /** Identifies a Redis command in events. */
 export interface Call {
@@ -51,6 +53,8 @@ interface Waiting extends ArmedInterrupt {
   readonly lastTick: number;
   /** For a `distinct` step, the calls and source lines that it has matched. */
   readonly seen: Set<string>;
+  /** Where the step's `line` is in the current code. */
+  readonly lines: readonly string[] | undefined;
   skip: number;
   /** Asks the plug-ins' assumptions about a fault on the node that is running. */
   isAllowed?: (() => boolean) | undefined;
@@ -76,6 +80,7 @@ export class Interrupts implements CallFaults {
   /** @param judge evaluates the assumptions now, and returns a function that applies the result */
   constructor(
     private readonly kernel: Kernel,
+    private readonly scenario: Scenario,
     private readonly judge?: (fault: ProposedFault) => () => boolean,
   ) {}
 
@@ -85,7 +90,14 @@ export class Interrupts implements CallFaults {
 
   arm(armed: ArmedInterrupt): void {
     const { skip = 0, withinTicks = Infinity } = armed.step;
-    this.waiting.add({ ...armed, skip, seen: new Set(), lastTick: this.kernel.now + withinTicks });
+    const lines = linesOf(armed.step, this.scenario);
+    this.waiting.add({
+      ...armed,
+      skip,
+      lines,
+      seen: new Set(),
+      lastTick: this.kernel.now + withinTicks,
+    });
     if (this.judge === undefined || this.isJudging) return;
     this.isJudging = true;
     this.kernel.subscribe({ kinds: HANDLERS, on: this.judgeAll.bind(this) });
@@ -116,9 +128,10 @@ export class Interrupts implements CallFaults {
     if (name === 'send' && before === 'call')
       for (const each of this.deferred)
         if (each.request !== undefined && each.request === requestOf(call)) this.release(each);
-    const hit = this.take(host, before === 'call', originOf(call), (step) => {
-      const { key = target, line } = step;
-      const isAtLine = line === undefined || [site, ...(site?.callers ?? [])].some(isAt(line));
+    const hit = this.take(host, before === 'call', originOf(call), (step, lines) => {
+      const { key = target } = step;
+      const isAtLine =
+        lines?.some((line) => [site, ...(site?.callers ?? [])].some(isAt(line))) ?? true;
       // Only TCP has connections to reset, and reads to split.
       const isPossible =
         !['reset', 'split-read', 'delay', 'hold'].includes(step.interrupt) || 'connection' in call;
@@ -220,7 +233,7 @@ export class Interrupts implements CallFaults {
     machine: Address,
     isBefore: boolean,
     origin: string,
-    matches: (step: Interrupt) => boolean,
+    matches: (step: Interrupt, lines: Waiting['lines']) => boolean,
   ): Waiting | undefined {
     let hit: Waiting | undefined;
     for (const waiting of this.waiting) {
@@ -230,7 +243,7 @@ export class Interrupts implements CallFaults {
         isBeforeCall(step) === isBefore &&
         waiting.isActive() &&
         this.isTarget(machine, step) &&
-        matches(step) &&
+        matches(step, waiting.lines) &&
         isCounted(waiting, origin) &&
         waiting.skip-- <= 0 &&
         hit === undefined

@@ -35,7 +35,10 @@ export function openRunDirectory(
   scenario: Scenario,
   inputs: readonly string[],
 ): OutputFiles {
-  if (directory === undefined) return new OutputFiles('.', []);
+  // The course's logs describe only the nodes of a cluster.
+  const logs = scenario.cluster.nodes === 0 ? [] : LOGS;
+  if (directory === undefined || (logs.length === 0 && !directory.isSaved))
+    return new OutputFiles('.', []);
   const { path, isSaved } = directory;
   const { rubric } = scenario;
   const flag = `${isSaved ? '--save' : '--out'} ${path}`;
@@ -47,7 +50,7 @@ export function openRunDirectory(
     );
   }
   warnIfLogIsLarge(scenario);
-  const names = [...LOGS, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isSaved ? kept : [])];
+  const names = [...logs, ...(rubric === undefined ? [] : [COURSE_LOG]), ...(isSaved ? kept : [])];
   const outdated = rubric === undefined ? [COURSE_LOG] : [];
   return new OutputFiles(path, names, flag, inputs, outdated);
 }

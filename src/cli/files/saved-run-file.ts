@@ -7,7 +7,7 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
 import { unreadable } from '../../common/system-error';
 import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
-import { mapApps, withProgram } from '../../scenario/builder/programs';
+import { mapApps, withPrograms } from '../../scenario/builder/programs';
 import { programLoader } from '../../io/app-programs';
 import { VERSION } from '../terminal/cli-name';
 import { warn } from '../terminal/terminal';
@@ -43,7 +43,7 @@ export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): 
   const directory = dirname(file);
   const saved = readSavedRun(file, decodeText(file, readBytes(file)), plugins);
   const load = programLoader(directory);
-  const scenario = mapApps(saved.scenario, (app) => withProgram(app, load(app)));
+  const scenario = mapApps(saved.scenario, (app) => withPrograms(app, load));
   const changed = (scenario.apps ?? []).filter(
     ({ digest }, i) => digest !== saved.scenario.apps![i]!.digest,
   );

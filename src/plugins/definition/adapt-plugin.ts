@@ -37,6 +37,7 @@ const KINDS_MAX = 32;
 
 /** The compiler adds these facts to the `create` of an async plug-in. */
 type Create = AdaptedPlugin['create'] & {
+  readonly sources?: AdaptedPlugin['sources'];
   readonly sourceBytes?: number;
   readonly libraryBytes?: number;
   readonly fileUse?: AdaptedPlugin['fileUse'];
@@ -78,6 +79,7 @@ export function adaptPlugin(
   const { fileUse = 'none', importsTcp = false, importsDgram = false } = code.create;
   const plugin: AdaptedPlugin = {
     ...{ kind, name: name as string, path, ownsNode, usesPluginHost, ...times },
+    sources: code.create.sources ?? {},
     bootBytes: code.create.sourceBytes ?? 0,
     libraryBytes: code.create.libraryBytes ?? 0,
     isAsync: isAsync(members),

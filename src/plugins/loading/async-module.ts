@@ -83,7 +83,9 @@ export function asyncDefinition(
   if (typeof result['actions'] === 'object' && result['actions'] !== null)
     result['actions'] = actionsOnNodes(declared, imported && originOf(imported)?.members);
   if (typeof result['create'] === 'function')
-    result['create'] = Object.assign(create.bind(undefined, declared), program.plugin);
+    result['create'] = Object.assign(create.bind(undefined, declared), program.plugin, {
+      sources: program.sources,
+    });
   return result;
 }
 

@@ -34,6 +34,8 @@ export interface AdaptedPlugin {
   readonly isAsync: boolean;
   /** The size of the source code that each boot evaluates, without libraries; 0 unless the plug-in is async. */
   readonly bootBytes: number;
+  /** The text of an async plug-in's own files, by their paths. */
+  readonly sources: Readonly<Record<string, string>>;
   /** The size of an async plug-in's libraries, which the explorer's boots reuse. */
   readonly libraryBytes: number;
   /** Whether it has records, or may write files. */

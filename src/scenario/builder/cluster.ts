@@ -52,6 +52,7 @@ import { requireCustomStore, requireSoleOwner } from '../validate/custom-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 import { TICKS_MAX } from '../../common/quantities';
 import { pluginsIn, propertiesOf } from '../model/cluster-plugins';
+import { requireKnownFailures } from '../model/known-failures';
 
 /** Options for `cluster`, with all times in whole ticks. */
 export interface ClusterOptions {
@@ -142,7 +143,7 @@ const LAST_START_TICK = 40;
 export function cluster(
   options: ClusterOptions &
     Pick<Scenario['cluster'], 'preset'> &
-    Pick<Scenario, 'apps' | 'schedule'>,
+    Pick<Scenario, 'apps' | 'schedule' | 'knownFailures'>,
   plugins: Plugins = NO_PLUGINS,
 ): Scenario {
   const { name = 'cluster', nodes, durationTicks = DURATION_TICKS, apps = [] } = options;
@@ -194,6 +195,7 @@ export function cluster(
     ...(options.schedule && { schedule: options.schedule }),
     expect: options.expect ?? [],
     expectFailure: options.expectFailure ?? [],
+    ...(options.knownFailures && { knownFailures: options.knownFailures }),
     rubric: undefined,
   };
   const scenario = { ...written, expect: withImpliedChecks(written) };
@@ -285,6 +287,7 @@ export function validateScenario(scenario: Scenario): void {
   }
   requireNodes('later', built.later, built.nodes);
   requireApps(scenario);
+  requireKnownFailures(scenario);
   requireSchedule(scenario);
   requireFaults(faults, {
     preset: built.preset,

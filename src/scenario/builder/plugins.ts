@@ -12,7 +12,7 @@ import type { Scenario } from '../model/scenario';
 import { adaptProtocol, type ProtocolDefinition } from '../../plugins/definition/custom-protocol';
 import { fieldAt } from '../../common/field-location';
 import { type AdaptedStore, referenceTo, storeBehind } from '../../plugins/running/attached-store';
-import { type ProgramLoader, programOf } from './programs';
+import { type ProgramLoader, programOf, versionsOf } from './programs';
 import { adaptStore, type CustomStore } from '../../plugins/definition/custom-store';
 import type { CustomProtocol } from '../../plugins/definition/legacy-protocol';
 import {
@@ -124,9 +124,9 @@ export function pluginsOf(scenario: Scenario): Plugins {
   const protocols =
     custom === undefined ? PROTOCOLS : new Map([...PROTOCOLS, [membership.protocol, custom]]);
   const loadProgram: ProgramLoader = ({ run, replace }) => {
-    const app = scenario.apps?.find(
-      (each) => each.run === run && JSON.stringify(each.replace) === JSON.stringify(replace),
-    );
+    const app = scenario.apps
+      ?.flatMap(versionsOf)
+      .find((each) => each.run === run && JSON.stringify(each.replace) === JSON.stringify(replace));
     if (app === undefined) throw new InputError(run, 'is not a program of the scenario');
     return programOf(app);
   };

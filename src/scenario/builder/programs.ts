@@ -7,19 +7,42 @@ import type { AppOptions } from '../parts/apps';
 
 /** Registered, because `jest.resetModules` loads a second copy of the library. */
 const PROGRAM = Symbol.for('ringsim.program');
+const UPGRADE = Symbol.for('ringsim.upgrade');
 
 /** Compiles the program of an entry. Throws an InputError if it cannot. */
 export type ProgramLoader = (app: AppOptions) => CompiledProgram;
 
-export function withProgram(app: AppOptions, program: CompiledProgram): AppOptions {
+function withProgram(app: AppOptions, program: CompiledProgram): AppOptions {
   const attached = { ...app, run: program.file, digest: program.digest, [PROGRAM]: program };
   return app.replace === undefined ? attached : { ...attached, replace: program.replace };
 }
 
-/** Changes the path of an entry's program and those of its replacements. */
+/** Compiles the program of an entry, and its next version if it has one. */
+export function withPrograms(app: AppOptions, load: ProgramLoader): AppOptions {
+  const first = withProgram(app, load(app));
+  return app.upgrade === undefined ? first : withUpgrade(first, load({ ...app, run: app.upgrade }));
+}
+
+function withUpgrade(app: AppOptions, next: CompiledProgram): AppOptions {
+  const digest = `${app.digest!} ${next.digest}`;
+  return { ...app, ...{ upgrade: next.file, digest, [UPGRADE]: next } };
+}
+
+/** Returns an entry as written and, if it has an `upgrade`, as it runs after that. */
+export function versionsOf(app: AppOptions): AppOptions[] {
+  const next = (app as { readonly [UPGRADE]?: CompiledProgram })[UPGRADE];
+  return next === undefined ? [app] : [app, withProgram(app, next)];
+}
+
+/** Changes the paths of an entry's programs and those of its replacements. */
 export function mapPaths(app: AppOptions, map: (path: string) => string): AppOptions {
-  const { run, replace } = app;
-  return { ...app, run: map(run), ...(replace && { replace: mapReplacements(replace, map) }) };
+  const { run, upgrade, replace } = app;
+  return {
+    ...app,
+    run: map(run),
+    ...(upgrade !== undefined && { upgrade: map(upgrade) }),
+    ...(replace && { replace: mapReplacements(replace, map) }),
+  };
 }
 
 /** @throws InputError if the entry has lost its program, as it does in JSON */
@@ -29,14 +52,18 @@ export function programOf(app: AppOptions): CompiledProgram {
   throw new InputError(app.run, 'is not compiled: build the scenario with loadScenario or cluster');
 }
 
-/** Returns the programs of a scenario as plain data, one for each entry of `apps`. */
+/** Returns the programs of a scenario as plain data: one for each entry of `apps`, then their upgrades. */
 export function programsOf({ apps = [] }: Scenario): CompiledProgram[] {
-  return apps.map(programOf);
+  return [...apps, ...apps.flatMap((app) => versionsOf(app).slice(1))].map(programOf);
 }
 
 /** The inverse of `programsOf`, for a scenario that was serialized. */
 export function attachPrograms(scenario: Scenario, programs: readonly CompiledProgram[]): Scenario {
-  return mapApps(scenario, (app, i) => withProgram(app, programs[i]!));
+  const upgrades = programs.slice(scenario.apps?.length);
+  return mapApps(scenario, (app, i) => {
+    const first = withProgram(app, programs[i]!);
+    return app.upgrade === undefined ? first : withUpgrade(first, upgrades.shift()!);
+  });
 }
 
 export function mapApps(

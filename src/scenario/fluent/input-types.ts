@@ -79,6 +79,11 @@ export interface ScenarioSpec extends ClusterSpec {
   readonly expect?: readonly ExpectationSpec[];
   /** Checks that must fail. */
   readonly expectFailure?: readonly ExpectationSpec[];
+  /**
+   * Bugs of `apps` that are not fixed yet. A failure whose message or source line contains one of
+   * these texts is counted, and does not fail the run.
+   */
+  readonly knownFailures?: readonly string[];
   /** Whether to add the check `eventually` if a plug-in has eventual properties. Default: true. */
   readonly addEventually?: boolean;
 }

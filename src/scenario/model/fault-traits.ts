@@ -64,6 +64,7 @@ const TRAITS = {
   changeAddress: { effect: 'admin', event: 'changed', on: 'nodes', preset: true, risk: 'outages' },
   burst: { effect: 'traffic', event: 'none', on: 'hosts', preset: true, risk: 'none' },
   interrupt: { effect: 'traffic', event: 'none', on: 'hosts', preset: false, risk: 'none' },
+  upgrade: { effect: 'up', event: 'changed', on: 'apps', preset: false, risk: 'none' },
   act: { effect: 'traffic', event: 'none', on: 'nodes', preset: false, risk: 'none' },
 } as const satisfies Record<keyof Faults, FaultTraits>;
 

@@ -94,6 +94,8 @@ export interface Scenario {
   readonly expect: readonly Expectation[];
   /** Checks that must fail, for scenarios that demonstrate an anomaly. */
   readonly expectFailure: readonly Expectation[];
+  /** Failures of `apps` whose message or source line contains one of these texts do not fail a run. */
+  readonly knownFailures?: readonly string[];
   /** The course's grading criteria, or undefined if this is not one of the course's scenarios. */
   readonly rubric: Rubric | undefined;
 }

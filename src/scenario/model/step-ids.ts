@@ -6,6 +6,9 @@
 
 import type { FaultStep } from './fault-plan';
 
+/** The start of the id of each step that a client passes to `inject`, as in `inject crash #1`. */
+export const INJECTED = 'inject ';
+
 /**
  * Returns the ids by which a `heal` step can refer to a partition or link change. For `cut #2`,
  * these are `cut #2` and `cut`.

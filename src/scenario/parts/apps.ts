@@ -12,6 +12,8 @@ export interface AppOptions {
   readonly test?: string;
   /** Path of the program. A relative path starts at the working directory. */
   readonly run: string;
+  /** Path of the server's next version, in the form of `run`. */
+  readonly upgrade?: string;
   /** Number of machines that run the program. */
   readonly copies: number;
   readonly args?: readonly string[];

@@ -6,7 +6,7 @@
 import type { MembershipInput } from '../../membership/protocols';
 import { clientsOf } from '../parts/clients';
 import { cluster, type ClusterOptions } from '../builder/cluster';
-import { withProgram } from '../builder/programs';
+import { withPrograms } from '../builder/programs';
 import { InputError } from '../../common/input-error';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
 import { type AppOptions, isProgram, placeApps } from '../parts/apps';
@@ -104,7 +104,8 @@ export function buildScenario(
   };
   const compiled = apps.map((app, i) => compileApp(app, i, values, plugins));
   if (values.problems.length > 0) return undefined;
-  const scenario = cluster({ ...options, ...more, ...schedule, apps: compiled }, plugins);
+  const known = omitUndefined({ knownFailures: document.knownFailures });
+  const scenario = cluster({ ...options, ...more, ...schedule, ...known, apps: compiled }, plugins);
   for (const { index, action, problem } of findRejectedOwnerChanges(scenario)) {
     values.warn(['faults', index, action], problem);
   }
@@ -127,11 +128,16 @@ function compileApp(
   values: ValueResolver,
   { loadProgram }: Plugins,
 ): AppOptions {
+  if (loadProgram === undefined) return app;
+  let key = 'run';
   try {
-    return loadProgram === undefined ? app : withProgram(app, loadProgram(app));
+    return withPrograms(app, (version) => {
+      if (version.run !== app.run) key = 'upgrade';
+      return loadProgram(version);
+    });
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    for (const line of error.message.split('\n')) values.report(['apps', index, 'run'], line);
+    for (const line of error.message.split('\n')) values.report(['apps', index, key], line);
     return app;
   }
 }

@@ -48,6 +48,13 @@ function schemaOf(protocols: Protocols, store: AdaptedStore | undefined, hasProg
       list(expectationSchema),
       'Checks that must fail, for scenarios that demonstrate an anomaly.',
     ),
+    knownFailures: withDescription(
+      list(
+        text('Part of a message, a location such as `server.js:20`, or part of the code there.')
+          .schema,
+      ),
+      'Bugs of `apps` that are not fixed yet. A failure whose message or source line contains one of these texts is counted, and does not fail the run.',
+    ),
     addEventually: flag(
       'Whether to add the check `eventually` if a plug-in has eventual properties.',
       { implicitDefault: true },

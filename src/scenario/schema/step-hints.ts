@@ -36,6 +36,8 @@ export function describeUnknownStepKey(
     const example = `${home}: { ${keysIn(actions[home]!)[0]!}: ..., ${key}: ... }`;
     return `unknown key ${quoteInput(key)}, it belongs inside \`${home}\`: ${example}`;
   }
+  if (key === 'for' && 'crash' in step)
+    return 'unknown key "for", did you mean crash: { nodes: ..., restartAfter: ... }?';
   const alias = ALIASES.get(key);
   if (alias !== undefined) return `unknown action ${quoteInput(key)}, did you mean ${alias}?`;
   if (lacks(trigger) && nearestWord(key, trigger.keys) !== undefined) {

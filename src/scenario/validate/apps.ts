@@ -6,7 +6,7 @@ import { suggestName } from '../../common/nearest-word';
 import { CLIENTS_MAX } from '../../host/base/address';
 import { appMachines, hasClient, workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
-import { APP_VARIABLES, expandVariables, isProgram } from '../parts/apps';
+import { APP_VARIABLES, expandVariables, isProgram, isServer } from '../parts/apps';
 import { pluginsIn } from '../model/cluster-plugins';
 import { requireInteger } from '../../common/validators';
 import { TICKS_MAX } from '../../common/quantities';
@@ -70,6 +70,13 @@ function requireNoCluster({ tickMicros, cluster, expect, expectFailure }: Scenar
 function requirePrograms(scenario: Scenario): void {
   const stray = scenario.apps?.findIndex(({ test, client }) => test !== undefined && !client) ?? -1;
   if (stray >= 0) throw new InputError(fieldAt('apps', stray, 'test'), 'needs `client: true`');
+  const fixed =
+    scenario.apps?.findIndex((app) => app.upgrade !== undefined && !isServer(app)) ?? -1;
+  if (fixed >= 0)
+    throw new InputError(
+      fieldAt('apps', fixed, 'upgrade'),
+      'applies only to a server, which has a `name`',
+    );
   const taken = new Set<string>();
   for (const { app, name } of appMachines(scenario).filter(({ app }) => isProgram(app))) {
     const place = (key: string) => fieldAt('apps', scenario.apps!.indexOf(app), key);

@@ -180,11 +180,20 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   else if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
   else if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
   else if ('act' in step) requireActionName(withDetail(place, 'act'), step.act, actionsOf(limits));
+  else if ('upgrade' in step) requireUpgradable(place, step.upgrade, limits);
   else if ('partition' in step) requireGroups(place, step.partition);
   else if ('link' in step)
     requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
   else if (!hasEffect(step, 'up', 'pause', 'resume', 'heal', 'admin'))
     kindOf(step) satisfies 'leave' | 'stop' | 'clock' | 'burst' | 'interrupt';
+}
+
+function requireUpgradable(place: ErrorLocation, target: Target, limits: Limits): void {
+  const { programs = [] } = limits;
+  const ready = programs.flatMap(({ app, address }) => (app.upgrade === undefined ? [] : address));
+  const named = 'nodes' in target ? target.nodes : [];
+  if (ready.length > 0 && named.every((host) => ready.includes(host))) return;
+  throw new InputError(place, '`upgrade` applies only to servers whose app has an `upgrade` file');
 }
 
 export function requireActionName(place: ErrorLocation, name: string, known: string[]): void {

@@ -21,9 +21,10 @@ export function requireInterrupt(
     ['for', step.for, ['pause', 'delay', 'hold'].includes(fault), 'pause`, `delay` or `hold'],
     ['step', step.stepTicks, fault === 'clock', 'clock'],
   ] as const;
+  const hint = fault === 'crash' && step.for !== undefined ? '; a crash takes `restartAfter`' : '';
   for (const [key, value, isNeeded, faults] of options) {
     if (value !== undefined && !isNeeded)
-      throw new InputError(place, `\`${key}\` applies only with \`with: ${faults}\``);
+      throw new InputError(place, `\`${key}\` applies only with \`with: ${faults}\`${hint}`);
     if (value === undefined && isNeeded)
       throw new InputError(place, `\`with: ${fault}\` needs \`${key}\``);
   }
@@ -61,6 +62,8 @@ function requireHosts(place: ErrorLocation, step: Interrupt, scenario: Scenario)
 function requireCall(place: ErrorLocation, step: Interrupt): void {
   const { interrupt: fault, call, line } = step;
   const changesCall = fault !== 'reset' && fault in CALLS_OF_FAULT;
+  if (step.anchor !== undefined && line === undefined)
+    throw new InputError(place, '`anchor` needs `line`, which names its file');
   if (call === undefined) {
     const key = (['line', 'nodes', 'unsynced'] as const).find((each) => step[each] !== undefined);
     if (key !== undefined || changesCall)

@@ -185,5 +185,6 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
     schedule: optional(object(schedule)),
     expect: expectations,
     expectFailure: expectations,
+    knownFailures: optional(list(text)),
     rubric: optional(dynamic((value, place) => selectByTag(RUBRICS, 'part', value, place))),
   });

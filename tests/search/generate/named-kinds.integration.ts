@@ -70,8 +70,8 @@ test('a declaration replaces the default, and named kinds replace both', () => {
   expect(() => withStore(['partitions' as FaultKindName])).toThrow('tolerates: unknown fault kind');
 });
 
-// Resets and split reads need the sockets of a user's code.
-test.each(FAULT_KINDS.filter((kind) => kind !== 'reset' && kind !== 'split-read'))(
+// Resets and split reads need the sockets of a user's code, and upgrades need its next version.
+test.each(FAULT_KINDS.filter((kind) => !['reset', 'split-read', 'upgrade'].includes(kind)))(
   '%s alone generates valid faults for a production cluster',
   (kind) => {
     const runs = SEEDS.slice(0, 8).map(

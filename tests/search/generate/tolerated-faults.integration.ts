@@ -38,8 +38,8 @@ test.each([
 
 test('every kind of step is generated, unless there is a reason not to', () => {
   const generated = new Set(generatedSteps(production('')).map(kindOf));
-  // `for` and `loss` replace the first three. A forced removal loses writes, and the last two need users' code.
-  const exempt = ['resume', 'heal', 'lose', 'forceRemove', 'interrupt', 'act'];
+  // `for` and `loss` replace the first three. A forced removal loses writes, and the last three need users' code.
+  const exempt = ['resume', 'heal', 'lose', 'forceRemove', 'interrupt', 'upgrade', 'act'];
   expect(FAULT_NAMES.filter((kind) => !generated.has(kind))).toEqual(exempt);
 });
 

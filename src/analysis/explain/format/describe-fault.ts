@@ -27,6 +27,7 @@ export function describeFault(step: ResolvedFault, tickMicros?: number): string 
   if ('disk' in step)
     return `disk on ${describeTarget(step.disk)} ${describeDiskFault(step, duration)}`;
   if ('stop' in step) return `SIGTERM sent to ${describeTarget(step.stop)}`;
+  if ('upgrade' in step) return `upgrade of ${describeTarget(step.upgrade)}`;
   if ('backup' in step) return `backup of ${describeTarget(step.backup)} taken`;
   if ('restore' in step) return `${describeTarget(step.restore)} restored from backup`;
   if ('clone' in step) return `clone of ${describeTarget(step.clone)} started`;

@@ -49,6 +49,7 @@ import {
 import type { PluginPaths } from '../../../scenario/builder/plugins';
 import { formatFaultFlag } from '../../flags/fault-flags';
 import type { FaultMode } from '../../../search/saved-search';
+import { consoleSink } from '../../../analysis/summary/console-output';
 
 /** A story takes several replays, so a longer run leaves it to `explain`. */
 const TOLD_EVENTS_MAX = 1_000_000;
@@ -234,6 +235,8 @@ async function record(
   const counted = counts === undefined ? [] : [counts];
   const collectors = [operations, ...measuring.sinks, ...counted];
   const sinks = [...evaluator.sinks, ...collectors, output, ...(saver?.sinks ?? [])];
+  if (isShown && scenario.apps)
+    sinks.push(consoleSink(scenario, (line) => (printed += `${line}\n`)));
   const application = await runner.start(scenario, seed, sinks);
   const progress = new RunProgress(scenario, isShown);
   try {
@@ -249,6 +252,8 @@ async function record(
     }
   } finally {
     progress.stop();
+    // The last lines before an error are the ones that explain it.
+    if (isShown && scenario.apps && printed !== '') print(printed);
   }
   for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
   const run = application.run();

@@ -87,7 +87,7 @@ export async function printSearch(
   const ifMissed =
     runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
   const { result, passed, unknown, undecided, ...lines } = verdictOf(found, ifMissed);
-  const { goalLines, notes, warnings, problems, faults } = lines;
+  const { goalLines, knownLines, notes, warnings, problems, faults } = lines;
   const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'pass']);
   if (isJson) {
     const withCommands = [];
@@ -141,6 +141,7 @@ export async function printSearch(
     : [...notes, ...coverageLines(coverage), ...bounds])
     printProse(escapeControlCharacters(line));
   for (const line of needed ? [] : goalLines) printLine(escapeControlCharacters(line));
+  for (const line of knownLines) printProse(escapeControlCharacters(line));
   for (const range of missing) printLine(`Not run: ${formatSeedRange(range)}`);
   if (answer !== undefined) {
     const { reproducerLines } = await import('../../../io/reproducer.js');

@@ -69,6 +69,7 @@ export function toFileObject(scenario: Scenario): object {
     schedule: scenario.schedule && scheduleOf(scenario.schedule, ticks),
     expect: scenario.expect.map((each) => writeExpectation(each, ticks)),
     expectFailure: scenario.expectFailure.map((each) => writeExpectation(each, ticks)),
+    knownFailures: scenario.knownFailures,
     addEventually: omitsEventually(scenario) ? false : undefined,
   });
 }

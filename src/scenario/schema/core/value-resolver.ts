@@ -236,8 +236,11 @@ export class ValueResolver {
       const { programs = [], clients } = hosts;
       const usable = programs.filter(({ address }) => clients.includes(address));
       const names = usable.map(({ name }) => name);
+      const fix = path.includes('interrupt')
+        ? '; to name a program, write `apps` instead of `nodes`'
+        : '';
       const hint =
-        names.length === 0 ? ': expected a node such as n3' : this.hintOf(hostName, names);
+        names.length === 0 ? `: expected a node such as n3${fix}` : this.hintOf(hostName, names);
       if (!names.includes(hostName)) this.report(path, `cannot be ${quoteInput(hostName)}${hint}`);
       return usable[names.indexOf(hostName)]?.address ?? NaN;
     }

@@ -98,7 +98,7 @@ function isNotMapIssue({ code, path = [] }: z.core.$ZodRawIssue): boolean {
  * Finds the groups of mutually exclusive keys that require one key but have none in `input`, and
  * returns the last such group.
  */
-function findMissingGroup(
+export function findMissingGroup(
   input: object,
   groups: readonly ExclusiveKeys[],
 ): ExclusiveKeys | undefined {

@@ -15,6 +15,9 @@ export const app = map(
       'Makes the program a client, which starts once the servers listen and must finish. The run ends when all clients have.',
     ),
     test: text('For a client whose `run` is a test file, the name of the `test.simulate` to run.'),
+    upgrade: text(
+      "Path of a server's next version. An `upgrade` step restarts the server with it, and a search generates rolling upgrades.",
+    ),
     copies: count('Number of machines that run the program.', {
       min: 1,
       max: CLIENTS_MAX,

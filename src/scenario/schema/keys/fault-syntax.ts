@@ -1,7 +1,12 @@
 /** Helpers that declare the file syntax of a fault action. */
 
 import * as z from 'zod';
-import { withDescription, map as schemaOf } from '../core/zod-containers';
+import {
+  describeUnknownKey,
+  findMissingGroup,
+  withDescription,
+  map as schemaOf,
+} from '../core/zod-containers';
 import type { ValueForm, MapKey, ValueKind } from '../core/value-kind';
 import { type KeyKinds, keysOf, map, schemasOf } from '../core/container-kinds';
 import { ONE_TARGET, TARGET_SHORTHANDS, TARGET_KEYS } from './target';
@@ -32,6 +37,9 @@ interface FaultRequirements {
   readonly at?: string;
 }
 
+/** The keys that say how long a fault lasts. Users mistake one for another. */
+const DURATION_KEYS = ['for', 'restartAfter', 'duration'];
+
 /** An action on nodes, written as a target shorthand or as a map of target keys and options. */
 export function nodeFault(
   subject: ValueKind,
@@ -39,7 +47,19 @@ export function nodeFault(
   needs: FaultRequirements = {},
 ): FaultSyntax {
   const { description } = subject;
-  const full = schemaOf({}, { ...TARGET_KEYS, ...schemasOf(options) }, [ONE_TARGET]);
+  const full = schemaOf(
+    {},
+    { ...TARGET_KEYS, ...schemasOf(options) },
+    [ONE_TARGET],
+    (key, input, known) => {
+      // The `restartAfter` of a step that changes settings is not its duration.
+      const meant =
+        needs.changes === undefined ? DURATION_KEYS.find((each) => each in options) : undefined;
+      if (meant !== undefined && DURATION_KEYS.includes(key))
+        return `unknown key "${key}", did you mean ${meant}?`;
+      return describeUnknownKey(key, known, findMissingGroup(input, [ONE_TARGET]));
+    },
+  );
   const keys = keysOf(options, false);
   const form: ValueForm = { keys, shorthandType: 'TargetSpec', baseType: 'TargetMap' };
   return {

@@ -276,6 +276,15 @@ export const FAULTS = {
       line: text(
         'Match only system calls that this line, such as `server.js:20`, makes or leads to.',
       ),
+      anchor: map(
+        'The code of `line`, by which the step finds it after an edit. A search saves it in each reproducer. Only names, numbers and the words of strings are compared.',
+        { code: text('The code of the line.') },
+        {
+          above: text('The code before it, which tells equal lines apart.'),
+          below: text('The code after it.'),
+          repeated: flag('The code alone is not enough, because its file had it more than once.'),
+        },
+      ),
       command: text('Match only this Redis command or method of `ringsim/client`.'),
       key: text(
         'Match only calls on this key, path or peer, or with this name, such as `POST /vote`.',
@@ -300,6 +309,20 @@ export const FAULTS = {
         'torn',
       ]),
       step: shift('Amount by which `clock` moves the wall clock.', { field: 'stepTicks' }),
+    },
+  ),
+  upgrade: nodeFault(
+    nodeTarget(
+      "Restarts servers with their app's `upgrade` file, on the same disk. A server gets SIGTERM, and is killed if it still runs 10s later.",
+      ({ apps = [] }) => apps,
+    ),
+    {
+      restartAfter: duration(
+        'Delay between the exit of the old version and the start of the new.',
+        {
+          implicitDefault: 'none',
+        },
+      ),
     },
   ),
   act: keyedFaultWithShorthand(

@@ -518,6 +518,7 @@ const WRONG: readonly (readonly [string, string])[] = [
     'faults[0].disk.fails: expected a list, such as [sync]',
   ],
   ['faults: [^crash]', 'faults[0]: expected a map with the keys id, at'],
+  ['faults: [{ at: 5s, ^for: 5s, crash: n1 }]', 'crash: { nodes: ..., restartAfter: ... }'],
   ['faults: [^{ at: 5s }]', 'faults[0]: has no action: add one of crash, start, leave'],
   ['faults: [^{ crash: n1 }]', 'faults[0]: has no trigger: add one of at, every, when'],
   [
@@ -623,7 +624,7 @@ const WRONG: readonly (readonly [string, string])[] = [
     'unknown key "restartAfter", it belongs inside `crash`: crash: { nodes: ..., restartAfter: ... }',
   ],
   [
-    'faults: [{ at: 5s, ^for: 5s, crash: n1 }]',
+    'faults: [{ at: 5s, ^for: 5s, leave: n1 }]',
     'faults[0].for: unknown key "for", valid only inside pause, partition, link',
   ],
   ['faults: [{ at: 5s, ^fr: n1 }]', 'unknown action "fr", expected one of crash, start'],

@@ -1,0 +1,61 @@
+/** Reads a single fault step for a scenario that is already running. */
+
+import { InputError } from '../../../common/input-error';
+import { validateScenario } from '../../builder/cluster';
+import type { Action } from '../../model/fault-plan';
+import { appMachines, clientMachines } from '../../model/machines';
+import type { Scenario } from '../../model/scenario';
+import { isProgram } from '../../parts/apps';
+import { buildAction } from '../../schema/actions';
+import type { Problem } from '../../schema/core/tree';
+import { formatKeyPath, seededSampler, ValueResolver } from '../../schema/core/value-resolver';
+import { problemsOf } from '../../schema/core/zod-problems';
+import { stepSchema } from '../../schema/step-schema';
+import { toFileProblem } from './error-mapping';
+import { treeOf } from './plain-tree';
+import { withHostNames } from './programs';
+
+const TIMING_KEYS = ['at', 'every', 'when', 'during', 'from', 'to', 'after', 'times'];
+
+/**
+ * @param given a step without a trigger, in the syntax of a scenario file
+ * @param seed samples the step's ranges
+ * @throws InputError for the first problem
+ */
+export function readStep(
+  given: unknown,
+  scenario: Scenario,
+  seed: string,
+): { readonly id: string | undefined; readonly action: Action } {
+  if (typeof given !== 'object' || given === null || Array.isArray(given))
+    throw new InputError('step', "must be an object such as { crash: 'db-1' }");
+  const timing = TIMING_KEYS.find((key) => key in given);
+  if (timing !== undefined)
+    throw new InputError(timing, 'does not apply, because the step runs now');
+  const parsed = stepSchema.safeParse(withHostNames(treeOf({ ...given, at: '0s' }, [])));
+  rejectAny(problemsOf(parsed.error?.issues ?? []));
+  const { cluster, durationTicks, tickMicros } = scenario;
+  const values = new ValueResolver(tickMicros, seededSampler(seed));
+  const machines = appMachines(scenario);
+  const action = buildAction(parsed.data!, [], {
+    ...{ values, durationTicks, nodes: cluster.nodes, ringPreset: undefined },
+    hasStore: cluster.store !== undefined,
+    clients: clientMachines(scenario),
+    apps: machines.map(({ address }) => address),
+    programs: machines.filter(({ app }) => isProgram(app)),
+  });
+  // A file only warns of a step that cannot have an effect.
+  rejectAny([...values.problems, ...values.warnings]);
+  try {
+    validateScenario({ ...scenario, faults: [{ id: 'step', at: 0, ...action }] });
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    const { path, text } = toFileProblem(error);
+    rejectAny([{ path: path.slice(2), text }]);
+  }
+  return { id: parsed.data!.id, action };
+}
+
+function rejectAny([first]: readonly Problem[]): void {
+  if (first !== undefined) throw new InputError(formatKeyPath(first.path) || 'step', first.text);
+}

@@ -1,0 +1,20 @@
+/** The `knownFailures` of a scenario: bugs of its programs that a search counts and looks past. */
+
+import { InputError } from '../../common/input-error';
+import type { Scenario } from './scenario';
+
+/** @throws InputError if an entry would match every failure, or the list could match none */
+export function requireKnownFailures({ knownFailures, apps }: Scenario): void {
+  if (knownFailures === undefined) return;
+  const isText = (entry: unknown): boolean => typeof entry === 'string' && entry.trim() !== '';
+  if (!Array.isArray(knownFailures) || !knownFailures.every(isText))
+    throw new InputError('knownFailures', 'must be a list of texts, none of which is empty');
+  if (apps === undefined)
+    throw new InputError('knownFailures', 'needs `apps`; list another check under `expectFailure`');
+}
+
+/** Whether a text contains an entry. The entry `server.js:4` does not match `server.js:42`. */
+export function containsEntry(text: string, entry: string): boolean {
+  const [, ...rests] = text.split(entry);
+  return rests.some((rest) => !(/:\d+$/.test(entry) && /^\d/.test(rest)));
+}

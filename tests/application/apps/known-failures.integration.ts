@@ -1,0 +1,91 @@
+/** `knownFailures` hides the failures that it names, and no others. */
+
+import { type AppSpec, cluster } from '../../../src';
+import { ResultAccumulator } from '../../../src/search/results';
+import { runSeedSync } from '../../../src/search/seed-run';
+import { verdictOf as searchVerdictOf } from '../../../src/search/verdict';
+import { verdictOf } from '../../support/app-runs';
+import { client, runPrograms, server } from '../../support/programs';
+
+const BROKEN = server(`import { createServer } from 'node:http';
+createServer((request, response) => {
+  if (request.url === '/report') throw new Error('reports ' + 'are broken');
+  if (request.url === '/other') throw new Error('another bug');
+  response.end('ok');
+}).listen(80);`);
+const NO_BOOT = server(`throw new Error('reports are broken');`);
+const visiting = (...paths: string[]) =>
+  client(`for (const path of ${JSON.stringify(paths)}) {
+  await call('store/' + path).catch(() => {});
+  assert.equal(await eventually(() => call('store')), 'ok');
+}`);
+const KNOWN = ['reports are broken'];
+const judge = (apps: AppSpec[], knownFailures = KNOWN) =>
+  verdictOf(runPrograms(apps, { knownFailures }));
+
+test.each([
+  ['reports are broken', 'pass'],
+  ['app.mjs:3', 'pass'],
+  ["=== '/report'", 'pass'],
+  ['app.mjs:4', 'fail'],
+  // The report gives the time of the failure in milliseconds.
+  [' ms', 'fail'],
+])('with the entry %j, the result is %s', (entry, result) => {
+  expect(judge([BROKEN, visiting('report')], [entry])).toMatch(new RegExp(`^${result}`));
+});
+
+test('a location does not match a longer line number', () => {
+  const late = client(`${'\n'.repeat(45)}throw new Error('x');`);
+  expect(judge([BROKEN, late], ['app.mjs:5'])).toMatch(/^fail.*app.mjs:50/);
+});
+
+test('a server restarts after each known failure, and its next bug fails the run', () => {
+  const reports = Array<string>(25).fill('report');
+  expect(judge([BROKEN, visiting(...reports, 'other')])).toMatch(/^fail.*another bug.*occurred/);
+});
+
+test.each([
+  [
+    'the client',
+    [BROKEN, client(`assert.ok(await call('store')); assert.fail('reports are broken');`)],
+  ],
+  ['every boot of a server', [NO_BOOT, visiting('report')]],
+])('a run is undecided if a known failure ends %s', (_, apps) => {
+  expect(judge(apps)).toMatch(/^unknown.*did not get past the known failure/);
+});
+
+test('a false assertion fails a run even while a server cannot boot', () => {
+  const asserting = client(`await call('store').catch(() => {}); assert.equal(1, 2);`);
+  expect(judge([NO_BOOT, asserting])).toMatch(/^fail/);
+});
+
+test('an assertion that only ever fails in a known way tests nothing', () => {
+  const asserting = client(`await call('store'); always(false, 'reports are broken');`);
+  expect(judge([BROKEN, asserting])).toMatch(/^unknown/);
+});
+
+function search(source: string) {
+  const scenario = cluster({ apps: [BROKEN, client(source)], knownFailures: [...KNOWN, 'fixed'] });
+  const results = new ResultAccumulator();
+  for (let seed = 1; seed <= 8; seed++)
+    results.add(seed, runSeedSync({ scenario, seed: String(seed) }, 'none').result);
+  return searchVerdictOf(results.results(), 'fail');
+}
+
+test('a search counts each entry, and passes only if some run got past them', () => {
+  const failing = (share: number) => `assert.ok(await call('store'));
+assert.ok(Math.random() >= ${share}, 'reports are broken');`;
+  expect(search(failing(0.5))).toMatchObject({
+    result: 'pass',
+    knownLines: [
+      expect.stringMatching(/"reports are broken" occurred in [1-7] of 8 runs/),
+      'The known failure "fixed" matched nothing.',
+    ],
+  });
+  expect(search(failing(1)).result).toBe('unknown');
+});
+
+test('a list that would match everything or nothing is rejected', () => {
+  expect(() => cluster({ apps: [BROKEN, visiting()], knownFailures: [' '] })).toThrow(/empty/);
+  expect(() => cluster({ nodes: 3, duration: '1s', knownFailures: KNOWN })).toThrow(/needs `apps`/);
+});

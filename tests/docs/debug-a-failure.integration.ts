@@ -1,0 +1,47 @@
+/** Follows the guide "Debug a failure" in a project that has ringsim and Jest installed. */
+
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { codeBlocksOf } from '../support/documents';
+
+const a = tempDirectoryPerTest();
+const BLOCKS = codeBlocksOf('docs/guides/debug-a-failure.md');
+const blockWith = (text: string) => BLOCKS.find(({ content }) => content.includes(text))!.content;
+
+function run(text: string): { code: number | null; stdout: string } {
+  const commands = blockWith(text).replaceAll('npx ', 'node_modules/.bin/');
+  return a.here.shell(`(${commands}) 2>&1`);
+}
+
+/** Applies the diff that contains a text. */
+function patch(file: string, text: string): void {
+  const lines = blockWith(text).trimEnd().split('\n');
+  const without = (mark: string) =>
+    lines.flatMap((line) => (line.startsWith(mark) ? [] : line.slice(1))).join('\n');
+  expect(a.here.read(file)).toContain(without('+'));
+  a.here.write(file, a.here.read(file).replace(without('+'), without('-')));
+}
+
+test('a failed search becomes a regression test that survives edits', () => {
+  mkdirSync(a.here.at('node_modules/.bin'), { recursive: true });
+  symlinkSync(ROOT, a.here.at('node_modules/ringsim'));
+  symlinkSync(join(ROOT, 'Application'), a.here.at('node_modules/.bin/ringsim'));
+  symlinkSync(join(ROOT, 'node_modules/.bin/jest'), a.here.at('node_modules/.bin/jest'));
+  a.here.write('jest.config.json', '{ "transform": {} }');
+  expect(run('ringsim search').code).toBe(1);
+  expect(run('mv shrunk').code).toBe(0);
+
+  patch('server.js', 'console.log');
+  const { stdout } = run('npx ringsim run');
+  expect(stdout).toMatch(/PUT (\S+) failed.* s {2}store-\d +set \1 (\d)\n.*set \1 (?!\2).*set \1 \2\n/s);
+  expect(stdout).toContain('failed as expected');
+
+  patch('regressions/repeated-write.yaml', 'expectFailure');
+  a.here.write('regressions.test.js', blockWith('loadScenario'));
+  expect(run('npx jest').stdout).toMatch(/violated linearizable.*^Tests: +1 failed/ms);
+  patch('server.js', 'attempts');
+  expect(run('npx jest').stdout).toMatch(/^Tests: +1 passed/m);
+  a.here.write('server.js', a.here.read('server.js').replace('reply = await fetch', 'reply = await globalThis.fetch'));
+  expect(run('npx jest').stdout).toMatch(/never\s+fired.*^Tests: +1 failed/ms);
+}, 300_000);
