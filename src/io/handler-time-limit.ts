@@ -2,6 +2,7 @@
 
 import { createContext, Script } from 'node:vm';
 import { runLimits } from '../application/run-limits';
+import { isInspected } from '../common/inspector';
 import { HangError } from '../simulation/hang-error';
 import { isHeapFull } from './heap-limit';
 
@@ -14,7 +15,6 @@ const uptime = process.uptime.bind(process);
 export function limitHandlerTime(limitMs = 60_000): void {
   const script = new Script('turn()');
   let context: object | undefined;
-  let inspector: typeof import('node:inspector') | undefined;
   runLimits.handlerMs = limitMs;
   runLimits.isHeapFull = isHeapFull;
   runLimits.repeat = (slice, timeout) => {
@@ -24,10 +24,8 @@ export function limitHandlerTime(limitMs = 60_000): void {
       return true;
     };
     context = Object.assign(context ?? createContext(), { turn });
-    // eslint-disable-next-line @typescript-eslint/no-require-imports -- it would slow the start of every program
-    inspector ??= require('node:inspector') as NonNullable<typeof inspector>;
     // A handler may wait at a breakpoint for any time.
-    const isLimited = timeout < Infinity && inspector.url() === undefined;
+    const isLimited = timeout < Infinity && !isInspected();
     const options = { displayErrors: false, ...(isLimited && { timeout }) };
     try {
       while (script.runInContext(context, options) === false);

@@ -56,6 +56,7 @@ const scripts = new Map<string, Script>();
 const SCRIPTS_MAX = 64;
 
 let sharedObjects: Map<object, string> | undefined;
+const stackMaps: Realm['stackMaps'] = new WeakMap();
 const builtIns = new SharedObjects();
 
 /** Creates one boot of a program. None of the program's code runs before `start`. */
@@ -95,6 +96,8 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     workMeter,
     SharedObjects,
     builtIns,
+    stackMaps,
+    isNew: !scripts.has(program.code),
     evaluate,
   };
   workMeter.bootBytes += program.runtime.length + program.code.length;

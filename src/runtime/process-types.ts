@@ -73,6 +73,17 @@ export interface LibraryCache {
   jobs: number;
 }
 
+/** Gives the file, the line and the function of each position in `CompiledProgram.code`. */
+export interface StackMap {
+  /** Those of a source map, whose sources are `files` and whose names are those of functions. */
+  readonly mappings: string;
+  /** Relative to `WORKING_DIRECTORY`. Empty for the files that stacks omit. */
+  readonly files: readonly string[];
+  readonly names: readonly string[];
+  /** The function of each site that has an `await`. */
+  readonly awaiters: Readonly<Record<number, { readonly file: string; readonly name: string }>>;
+}
+
 /** A program with its dependencies. It is plain data, so it can be sent to a worker or a page. */
 export interface CompiledProgram {
   /** Path of the entry file, in the form of `SourceSite.file`. */
@@ -87,6 +98,7 @@ export interface CompiledProgram {
   readonly replace: Replacements;
   readonly sites: readonly SourceSite[];
   readonly branches: readonly Branch[];
+  readonly stackMap: StackMap;
   /** The text of each file that has a site, for the viewer. */
   readonly sources: Readonly<Record<string, string>>;
   /** The calls of `ringsim/check` that some run should reach. */

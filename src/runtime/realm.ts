@@ -37,6 +37,10 @@ export interface Realm {
   readonly SharedObjects: typeof SharedObjects;
   /** Watches `sharedObjects`. */
   readonly builtIns: SharedObjects;
+  /** The decoded `stackMap` of each program, which its boots share. */
+  readonly stackMaps: WeakMap<CompiledProgram, object>;
+  /** Whether this thread has not evaluated the program before. */
+  isNew: boolean;
   /** Runs a function body with the process's globals and one more variable. See `SLOPPY_PROLOGUE`. */
   evaluate(code: string, name: string, value: unknown): unknown;
 }
@@ -118,6 +122,8 @@ export interface Probes {
   ) => object;
   /** Each function of a package sets this when it starts. */
   readonly latest: { package: string; calls: number };
+  /** Returns true once for each program and thread. */
+  readonly isFirstBoot: () => boolean;
   readonly loading: { isPackage: boolean };
   /** Makes a lowered function, or the method `key` of `target`, look async. Returns `target`. */
   readonly tagAsync: (target: object, isGenerator: boolean, key?: string) => object;

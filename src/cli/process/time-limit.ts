@@ -6,6 +6,7 @@
 
 import { createContext, type RunningScriptOptions, Script } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
+import { isInspected } from '../../common/inspector';
 import { yieldToEventLoop } from '../terminal/terminal';
 
 /** Work that runs longer than this is assumed to be in an infinite loop. */
@@ -40,6 +41,12 @@ const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
  * @throws TimeLimitError if the limit is exceeded; `catch` and `finally` blocks in `work` do not run
  */
 export function withTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): T {
+  return limited(work, limitMs);
+}
+
+function limited<T>(work: (beginNext?: () => void) => T, limitMs: number): T {
+  // A debugger may stop and step through the work for any time.
+  if (isInspected()) return work();
   return CAN_BE_INTERRUPTED ? withWatchdog(work, limitMs) : withWallClockLimit(work, limitMs);
 }
 
@@ -87,7 +94,7 @@ export function runSlicesWithTimeLimit<T>(
       beginNext?.();
     }
   };
-  return CAN_BE_INTERRUPTED ? withWatchdog(turn, limitMs) : withWallClockLimit(turn, limitMs);
+  return limited(turn, limitMs);
 }
 
 /**

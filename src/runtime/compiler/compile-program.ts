@@ -2,7 +2,8 @@
 
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
-import { relative, resolve, sep } from 'node:path';
+import { dirname, relative, resolve, sep } from 'node:path';
+import type { TraceMap } from '@jridgewell/trace-mapping';
 import type { Metafile } from 'esbuild';
 import {
   type CompiledProgram,
@@ -13,9 +14,11 @@ import {
 import { NAMED_FILES, PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { SLOPPY_PROLOGUE } from '../sloppy-mode';
 import { InputError } from '../../common/input-error';
+import { isInspected } from '../../common/inspector';
 import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { bundleProgram, installedPackages, PRELUDE } from './bundle-program';
+import { breakOnStart, debuggerComments, RUNTIME_COMMENT } from './debugger';
 import { cached, sha256 } from './disk-cache';
 import { TYPESCRIPT } from './external-imports';
 import { instrument, type Origin } from './instrument';
@@ -24,6 +27,7 @@ import { projectFiles } from './project-files';
 import { LOWERED, OWN_DIRECTORY, runtimeCode } from './runtime-bundles';
 import { isSloppy } from './sloppy-modules';
 import { undisguise } from './sloppy-syntax';
+import { debuggerMappings, loadTraceMapping, removeAnchors, stackMappings } from './source-map';
 import { compilesToCommonJs, nearest, withDecoratorMetadata } from './typescript';
 
 /** Matches `fetch` unless it is a method, a key or a string. The bundler renames local ones. */
@@ -40,6 +44,7 @@ const CREATES_FILES =
 
 interface SourceMap {
   readonly sources: string[];
+  readonly names: string[];
 }
 
 interface Compilation {
@@ -214,11 +219,22 @@ function compile(
   const modules = Object.entries(metafile.inputs).flatMap(([file, { format }]) =>
     format === 'esm' && !isTest && !compilesToCommonJs(resolve(file)) ? resolve(file) : [],
   );
-  const { code, sites, branches, assertions, libraryBytes } = cached(lower, {
+  const debugging = isInspected() ? { first: breakOnStart() } : undefined;
+  const { code, sites, branches, assertions, libraryBytes, ...maps } = cached(lower, {
     text: marked.join('') + marker(''),
     sources: userSources(map, entry, base, isPlugin),
-    ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin },
+    ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
   });
+  const paths = map.sources.map((source) => resolve(base, decodeURIComponent(source)));
+  const root = dirname(nearest('package.json', entry) ?? entry);
+  const inStack = (path: string) => stackPath(path, root, entry);
+  const awaiters = Object.entries(maps.awaiters).map(
+    ([site, name]) => [site, { file: inStack(resolve(base, sites[+site]!.file)), name }] as const,
+  );
+  const comments =
+    maps.forDebugger === undefined
+      ? `//# sourceURL=${PROGRAM_URL}`
+      : debuggerComments(code, { paths, names: map.names, mappings: maps.forDebugger }, isOwn);
   const imported = Object.values(metafile.outputs).flatMap(({ imports }) =>
     imports.map(({ path }) => path),
   );
@@ -238,16 +254,18 @@ function compile(
   return {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
-    code: `${SLOPPY_PROLOGUE}Object.assign($sim.externals, ${externals});${code}
+    code: `${SLOPPY_PROLOGUE}Object.assign($sim.externals, ${externals});
+${code}
 var { __async, __await, __asyncGenerator, __yieldStar } = $sim.asyncHelpers;
-return $main; //# sourceURL=${PROGRAM_URL}`,
+return $main; ${comments}`,
     isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
     replace: mapReplacements(replacements, (file) => displayPath(base, file)),
     sites,
     branches,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
-    runtime: runtimeCode(),
+    stackMap: { ...maps.forStacks, files: paths.map(inStack), awaiters: Object.fromEntries(awaiters) },
+    runtime: runtimeCode() + (debugging ? RUNTIME_COMMENT : ''),
     project,
     ...(isPlugin && {
       plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse },
@@ -268,18 +286,33 @@ interface Bundle {
   readonly dialects: Record<string, Origin['dialect']>;
   readonly modules: readonly string[];
   readonly isPlugin: boolean;
+  readonly debugging: { readonly first: string } | undefined;
 }
 
 function lower(bundle: Bundle) {
   const sites: SourceSite[] = [];
-  const { script, ...facts } = instrument(bundle.text, locator(bundle, sites), bundle.isPlugin);
-  const { code } = loadEsbuild().transformSync(script, {
+  const { TraceMap } = loadTraceMapping();
+  const bundling = new TraceMap(bundle.map as never);
+  const { text, isPlugin, debugging } = bundle;
+  const edited = instrument(text, locator(bundle, bundling, sites), isPlugin, debugging?.first ?? '');
+  const { branches, ranges, assertions, libraryBytes } = edited;
+  const { script, inBundle } = removeAnchors(edited.script);
+  const { code, map } = loadEsbuild().transformSync(script, {
     supported: LOWERED,
     minifyWhitespace: true,
     legalComments: 'inline',
+    sourcemap: 'external',
+    sourcesContent: false,
     logLevel: 'silent',
   });
-  return { code: undisguise(code), sites, ...facts };
+  const lowering = new TraceMap(map);
+  const steps = { script, inBundle, bundle: edited.bundle, bundling, lowering };
+  return {
+    ...{ code: undisguise(code), sites, branches, assertions, libraryBytes },
+    forStacks: stackMappings(steps, ranges.starts),
+    forDebugger: debugging && debuggerMappings(steps),
+    awaiters: ranges.awaiters,
+  };
 }
 
 function readSources(sites: readonly SourceSite[], base: string): Record<string, string> {
@@ -335,12 +368,9 @@ function userSources(map: SourceMap, entry: string, base: string, isPlugin: bool
 }
 
 /** Returns a function that maps positions in the bundle to files, and adds sites on demand. */
-function locator(bundle: Bundle, sites: SourceSite[]) {
-  const { map, owners, entry, base, checking, libraries, isPlugin } = bundle;
-  const { TraceMap, traceSegment } =
-    // eslint-disable-next-line @typescript-eslint/no-require-imports -- only programs need it
-    require('@jridgewell/trace-mapping') as typeof import('@jridgewell/trace-mapping');
-  const trace = new TraceMap(map as never);
+function locator(bundle: Bundle, trace: TraceMap, sites: SourceSite[]) {
+  const { owners, entry, base, checking, libraries, isPlugin } = bundle;
+  const { traceSegment } = loadTraceMapping();
   const sources = bundle.sources.map((source) => source && { ...source, ids: [] as number[] });
   const origins: Record<string, Origin> = {};
   const modules = new Set(bundle.modules);
@@ -363,6 +393,17 @@ function locator(bundle: Bundle, sites: SourceSite[]) {
     const position = { file, line: row + 1, column: offset + 1 };
     return { ...origin, site, source: { ...position, rest, isModule: modules.has(owner) } };
   };
+}
+
+/**
+ * Returns the name of a file in stack traces, or an empty string for ringsim's own. It depends on
+ * neither the working directory nor the place where a package is installed.
+ */
+function stackPath(path: string, root: string, entry: string): string {
+  if (isOwn(path) || path.endsWith('<stdin>') || path.endsWith(PRELUDE)) return '';
+  const name = packageOf(path, entry);
+  if (name === '') return displayPath(root, path).replace(/^(\.\.\/)+/, '');
+  return `node_modules/${name}/${displayPath(PACKAGE.exec(path)![0], path)}`;
 }
 
 function isOwn(path: string): boolean {

@@ -13,7 +13,6 @@ import type {
   Program,
 } from 'acorn';
 import { changedObjects } from '../changed-objects';
-import type { Branch } from '../process-types';
 import { rewriteAsync } from './async-syntax';
 import { Branches } from './branches';
 import { Closures } from './closures';
@@ -22,9 +21,11 @@ import type { Editor } from './editor';
 import { ExternalImports } from './external-imports';
 import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
+import { FunctionRanges } from './function-ranges';
 import { awaits, childrenOf, ModuleScope } from './module-variables';
 import { SloppyModules } from './sloppy-modules';
 import { isDisguise, parseBundle, rewriteScope } from './sloppy-syntax';
+import { anchor } from './source-map';
 
 /** Where a node of the bundle came from. */
 export interface Origin {
@@ -90,19 +91,22 @@ const { Promise, Buffer } = globalThis;`;
 
 /**
  * Returns a script whose function `$main` runs the program, and which is async only if it must be,
- * its branches, the sites of the assertions that should be reached, and the size of the code that a
- * boot may skip.
+ * with the anchors of `source-map.ts`. Also returns its branches, its functions, the sites of the
+ * assertions that should be reached, and the size of the code that a boot may skip.
+ * @param first statements that precede the user's own
  */
 export function instrument(
   bundle: string,
   locate: Locate,
   isPlugin: boolean,
-): { script: string; branches: Branch[]; assertions: number[]; libraryBytes: number } {
+  first: string,
+) {
   const { code, program } = parseBundle(bundle);
   const libraries = libraryStatements(program, locate);
   const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
+  rewriter.startWith(program, first);
   rewriter.visit(program);
-  const { hasTopLevelAwait, assertions } = rewriter;
+  const { hasTopLevelAwait, assertions, branches, ranges } = rewriter;
   const { runs, moved } = rewriter.result();
   const imports = Array.from(
     rewriter.imports.statements.values(),
@@ -111,7 +115,7 @@ export function instrument(
   const main = (head: string, body: string) =>
     `${hasTopLevelAwait ? 'async ' : ''}function $main() {'use strict';\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
   const libraryBytes = libraries.reduce((sum, { start, end }) => sum + end - start, 0);
-  const facts = { branches: rewriter.branches.found, assertions, libraryBytes };
+  const facts = { bundle: code, branches: branches.found, ranges, assertions, libraryBytes };
   if (libraryBytes === 0)
     return { script: `${PROLOGUE}\n${main(imports, runs.join(''))}${moved}`, ...facts };
   // The user's code is nested in the scope of the libraries, so that it can run again without them.
@@ -133,6 +137,7 @@ function libraryStatements({ body }: Program, locate: Locate): AnyNode[] {
 class Rewriter implements Editor {
   readonly imports = new ExternalImports(this);
   readonly branches = new Branches(this, (node) => this.sourceOf(node));
+  readonly ranges = new FunctionRanges((node) => this.sourceOf(node));
   readonly assertions: number[] = [];
   hasTopLevelAwait = false;
   private readonly functions: FunctionNode[] = [];
@@ -172,12 +177,22 @@ class Rewriter implements Editor {
     const runs: string[] = [];
     let [text, other, position] = ['', '', 0];
     for (const edit of this.edits.sort((a, b) => a.start - b.start || a.end - b.end)) {
-      text += this.code.slice(position, edit.start) + edit.text;
+      text += this.copy(position, edit.start) + edit.text;
       position = edit.end;
       if (edit.ends === 'run') text = (runs.push(text), '');
       if (edit.ends === 'part') [text, other] = [other, text];
     }
-    return { runs: [...runs, text + this.code.slice(position)], moved: other };
+    return { runs: [...runs, text + this.copy(position, this.code.length)], moved: other };
+  }
+
+  private copy(start: number, end: number): string {
+    return anchor(Math.min(start, end), end) + this.code.slice(start, end);
+  }
+
+  /** Inserts statements before the first line of the user's code. */
+  startWith({ body }: Program, statements: string): void {
+    const first = body.find(this.sourceOf);
+    if (first !== undefined) this.insert(first.start, statements);
   }
 
   visit(node: AnyNode, parent?: AnyNode): void {
@@ -259,6 +274,7 @@ class Rewriter implements Editor {
   private visitChild(value: unknown, parent: AnyNode): void {
     if (typeof value !== 'object' || value === null || !('type' in value)) return;
     const node = value as AnyNode;
+    const leave = this.ranges.enter(node, parent);
     const closeBranch = this.branches.rewrite(node, parent);
     const close = rewriteFeatureProbe(this, node, parent, this.isInPackage);
     const closeNote = rewriteDifference(this, node, parent, this.functions.at(-1), this.sourceOf);
@@ -268,6 +284,7 @@ class Rewriter implements Editor {
     closeNote?.();
     close?.();
     closeBranch?.();
+    leave?.();
   }
 
   private markStatement(node: AnyNode, { type }: AnyNode): void {
@@ -344,6 +361,7 @@ class Rewriter implements Editor {
         if (this.functions.length === 0) this.hasTopLevelAwait = true;
         const site = this.siteOf(node);
         if (site === undefined) return undefined;
+        this.ranges.noteAwait(site);
         // The caller continues while this function waits, so it gets its site back.
         const caller = this.functions.length === 0 ? site : '$caller';
         this.insert(node.start, `$at($frame + ${site}, `);

@@ -8,6 +8,7 @@ import type { Editor } from './editor';
 import { childrenOf } from './module-variables';
 
 const MARK = 'eval("$sim")';
+const WITH = `while(${MARK})while(`;
 const RESERVED = /^(await|implements|interface|let|package|private|protected|public|static|yield)$/;
 /** The disguise of a variable that has a reserved name. */
 const SUFFIX = '$ringsimReserved';
@@ -75,10 +76,13 @@ export function rewriteScope(
   return editor.wrap(node.test.start, node.test.end, '$sim.scope((', '))');
 }
 
-/** A deleted global is declared again, or else an assignment would reach the simulator's globals. */
+/**
+ * A deleted global is declared again, or else an assignment would reach the simulator's globals.
+ * Spaces keep the columns that the source map gives.
+ */
 export function undisguise(minified: string): string {
   return minified
-    .replaceAll(SUFFIX, '')
-    .replaceAll(`while(${MARK})while(`, 'with(')
+    .replace(new RegExp(`\\${SUFFIX}("?)`, 'g'), `$1${' '.repeat(SUFFIX.length)}`)
+    .replaceAll(WITH, 'with('.padStart(WITH.length))
     .replace(/delete eval\("\$sim"\)\[(.+?)\]/g, '(delete $1&&!$$sim.declareGlobals(["$1"]))');
 }

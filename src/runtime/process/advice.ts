@@ -1,4 +1,4 @@
-/** Names the package behind a refusal. Stack traces differ between engines, so programs see none. */
+/** Names the package behind a refusal. */
 
 import { replaceAdvice } from '../process-types';
 import { PACKAGE_MARKER, PROGRAM_URL } from '../realm';
@@ -19,6 +19,9 @@ const NEEDS: readonly (readonly [RegExp, string])[] = [
   [/^worker_threads$/, 'The simulation has no threads.'],
 ];
 
+/** Its stack keeps the engine's frames. */
+export class NativeTrace extends Error {}
+
 /**
  * Captures the stack. The result, which is much slower, adds the cause and any fix to a problem.
  * @param isMissingApi whether a replacement of the calling package or the module would avoid it
@@ -26,7 +29,7 @@ const NEEDS: readonly (readonly [RegExp, string])[] = [
 export function captureAdvice(isMissingApi = false): (problem: string) => string {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = 100;
-  const [trace, last] = [new Error(), latest.package];
+  const [trace, last] = [new NativeTrace(), latest.package];
   Error.stackTraceLimit = limit;
   return (problem) => {
     const packages = packagesIn(String(trace.stack));

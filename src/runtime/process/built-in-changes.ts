@@ -13,8 +13,8 @@ import {
   setProperty,
 } from '../built-ins';
 import { program, realm } from './current-realm';
-import { noteInOwnCode } from './differences';
 import { isObject, refuse } from './execution';
+import { interceptStackHook } from './stack';
 
 const { getOwnPropertyDescriptor, ownKeys } = Reflect;
 const sharedObjects = program.plugin ? new Map(realm.sharedObjects) : realm.sharedObjects;
@@ -83,15 +83,13 @@ export function changing<T>(target: T, key?: PropertyKey): T {
   const object = target as object;
   watchers.byObject?.get(object)?.();
   if (!isShared(object) || touched.has(object)) return target;
+  if (object === Error) interceptStackHook();
   if (key === undefined) touched.set(object, propertiesOf(object));
   else keep(object, key, propertyOf(object, key));
   return target;
 }
 
 function keep(target: object, key: PropertyKey, original: PropertyDescriptor | undefined): void {
-  // Packages that read frames also raise `stackTraceLimit`, or do without them.
-  if (key === 'prepareStackTrace')
-    noteInOwnCode('sets Error.prepareStackTrace, which gets no frames');
   if (PER_TURN.includes(key) || inactive.get(target)?.has(key)) return;
   inactive.set(target, (inactive.get(target) ?? (new Map() as Properties)).set(key, original));
 }

@@ -17,6 +17,7 @@ import { lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
+import { ENGINE_FRAMES_MAX, formatStack, releaseStackHook } from './stack';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
 import { stopIfFailedProbe } from './unsupported';
 import { format } from './utilities/util';
@@ -77,10 +78,6 @@ export function turn(callback: () => void, site: number): void {
 const errorHooks = Error as { stackTraceLimit: number; prepareStackTrace?: unknown };
 const functionPrototype = VirtualFunction.prototype as { constructor: unknown };
 
-/** A program's own `Error.prepareStackTrace` may call the one that it replaces. */
-const formatStack = (error: Error, frames: unknown[]) =>
-  [Error.prototype.toString.call(error), ...frames].join('\n    at ');
-
 /** Replaces the simulator's built-ins until `endTurn`. */
 export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   watchSharedObjects();
@@ -90,11 +87,12 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   restore = () => {
     undoBuiltInChanges();
     useSort('native');
+    releaseStackHook();
     setErrorHooks(stackTraceLimit, prepareStackTrace);
     if (!hadHook && 'prepareStackTrace' in errorHooks) delete errorHooks.prepareStackTrace;
     functionPrototype.constructor = constructor;
   };
-  setErrorHooks(0, formatStack);
+  setErrorHooks(ENGINE_FRAMES_MAX, formatStack);
   // An error may have ended the last turn, which can belong to another boot.
   active.context = undefined;
   // Any function leads to this constructor, whose code would see the real globals.

@@ -60,6 +60,12 @@ export function siteWithCallers(site = execution.site): SourceSite | undefined {
   return line && { ...line, callers: [BASE, BASE * BASE].flatMap(callerAt) };
 }
 
+/** Returns the indexes of a site's line and of its callers, innermost first. */
+export function callersOf(site: number): number[] {
+  const callers = [BASE, BASE * BASE].map((unit) => (Math.floor(site / unit) % BASE) - 1);
+  return [site % BASE, ...callers].filter((index) => index >= 0);
+}
+
 let grantedSteps = STEPS_PER_TURN;
 
 /** Sets the remaining steps, and reports those that have been spent. */
@@ -112,20 +118,13 @@ export function spend(steps: number): void {
   );
 }
 
-/** The simulator's stack depth. A process has none, because stack traces differ between machines. */
-const STACK_TRACE_LIMIT = Error.stackTraceLimit;
-
 /** Calls the simulator. Its errors must not reach the program, which could swallow them. */
 export function callHost<T>(call: () => T): T {
   spend(HEAVY_STEPS);
-  const limit = Error.stackTraceLimit;
-  Error.stackTraceLimit = STACK_TRACE_LIMIT;
   try {
     return call();
   } catch (error) {
     return stop({ kind: 'host error', error, site: execution.site });
-  } finally {
-    Error.stackTraceLimit = limit;
   }
 }
 

@@ -5,6 +5,7 @@ import { latest } from './advice';
 import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './language/async-iteration';
 import { changing } from './built-in-changes';
 import { changeCase, localeCompare } from './language/collation';
+import { realm } from './current-realm';
 import { commandCreated, commandEncoded } from './redis/command-sites';
 import { commandSent } from './redis/dropped-commands';
 import { noteDifference } from './differences';
@@ -151,5 +152,10 @@ export const probes: Probes = {
       }
     },
   }),
+  isFirstBoot() {
+    const { isNew } = realm;
+    realm.isNew = false;
+    return isNew;
+  },
   ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, externals },
 };

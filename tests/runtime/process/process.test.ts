@@ -90,11 +90,11 @@ test('each boot starts afresh, and its randomness depends only on the host', () 
   const program = compile(`import { randomBytes, randomInt } from 'crypto';
     globalThis.boots = (globalThis.boots ?? 0) + 1;
     console.log(boots, Math.random(), crypto.randomUUID(), randomBytes(4).toString('hex'), randomInt(5, 9));
-    console.log(new Error('no frames').stack);`);
+    console.log(new Error('here').stack);`);
   const boot = (seed: string) => new TestMachine(program, undefined, seed).run().output;
   const first = boot('1');
   expect(first[0]).toMatch(/^1 0\.\d+ \w{8}-\w{4}-4\w{3}-[89ab]\w{3}-\w{12} \w{8} [5-8]$/);
-  expect(first[1]).toBe('Error: no frames');
+  expect(first[1]).toBe('Error: here\n    at /app/main.mjs:4:1');
   expect(boot('2')).not.toEqual(first);
   jest.useFakeTimers();
   try {
