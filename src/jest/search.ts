@@ -21,6 +21,7 @@ import type { SeedRun } from '../search/single-run';
 import { describeSubject } from '../search/subject';
 import { verdictOf } from '../search/verdict';
 import { withoutConsole } from '../simulation/leak-guard';
+import { CoverageFile } from './coverage-file';
 import { requireOptions } from './observation';
 import {
   type AddTest,
@@ -52,6 +53,11 @@ export interface SearchOptions extends FaultOptions, Pick<SimulationOptions, 'ev
   readonly maxTime?: Duration;
   /** Replaces the scenario's `knownFailures`. */
   readonly knownFailures?: readonly string[];
+  /**
+   * A file, relative to the working directory, that receives the lines and branches of the apps that
+   * the search ran, in LCOV format. Searches of one test file that name the same file add up.
+   */
+  readonly coverage?: string;
 }
 
 /** Adds `search` to `test`, `test.only`, `test.skip` and `test.failing`. */
@@ -114,6 +120,7 @@ export function prepareSearch(
     'maxTime',
     'events',
     'knownFailures',
+    'coverage',
   ]);
   const { shrink = true, events = 'outcomes', knownFailures } = options;
   if (typeof shrink !== 'boolean') throw new InputError('shrink', 'must be true or false');
@@ -144,6 +151,8 @@ export function prepareSearch(
       `a search requires checks or an assertion, but ${name} has no expect or expectFailure`,
     );
   }
+  const lcov =
+    options.coverage === undefined ? undefined : new CoverageFile(options.coverage, first);
   // The test runner shows the source at the top of the stack, which must be the user's call.
   const errorOf = (lines: readonly string[]) => {
     const error = new Error(lines.join('\n'));
@@ -160,13 +169,19 @@ export function prepareSearch(
       if (found.failure === undefined) repeatPass = () => assert(scenario);
       return found;
     };
-    const seedOptions = { assert: watched && assert, checksAll: true };
+    const seedOptions = {
+      assert: watched && assert,
+      checksAll: true,
+      measuresCode: lcov !== undefined,
+    };
     const run = (isReplay() ? replaySeed : runSeedSync)(
       { scenario: written, seed },
       mode,
       seedOptions,
     );
+    lcov?.add(run.result);
     if (run.result.failure === undefined) return run.result;
+    lcov?.write();
     const original = run.asserted?.failure;
     if (original === undefined) {
       report = withoutConsole(() => reportFailure(written, run, seed, shrink, running()));
@@ -199,6 +214,7 @@ export function prepareSearch(
       results.add(index, isReplay() ? run() : withoutConsole(run));
       if (process.uptime() >= deadline) break;
     }
+    lcov?.write();
     const { hasPassed, lines } = summarize(first, results.results(), list, running());
     if (!hasPassed) throw errorOf(lines);
     if (watched?.isVacuous() === true && !isReplay()) throw errorOf(prose(NOTHING_ASSERTED));

@@ -17,7 +17,7 @@ const SEEDS = 100;
 export interface SimulateOptions
   extends
     Omit<ProgramOptions, 'name' | 'faults'>,
-    Pick<SearchOptions, 'beyond' | 'shrink' | 'maxTime' | 'events'> {
+    Pick<SearchOptions, 'beyond' | 'shrink' | 'maxTime' | 'events' | 'coverage'> {
   /** The servers. Their paths are relative to the test file. */
   readonly apps: readonly AppSpec[];
   /** A list of seeds, or a count N for the seeds '1' to 'N'. Default: 100. */
@@ -79,7 +79,17 @@ export function simulatingTest(
 }
 
 function searchOf(name: string, options: SimulateOptions, testPath: string) {
-  const { seeds = SEEDS, faults = true, beyond, shrink, maxTime, events, apps, ...keys } = options;
+  const {
+    seeds = SEEDS,
+    faults = true,
+    beyond,
+    shrink,
+    maxTime,
+    events,
+    coverage,
+    apps,
+    ...keys
+  } = options;
   const locate = (path: string) => resolve(dirname(testPath), path);
   const servers = apps.map((app) => ({
     ...app,
@@ -97,6 +107,6 @@ function searchOf(name: string, options: SimulateOptions, testPath: string) {
   const generated = !hasSteps && (faults as NonNullable<SearchOptions['faults']>);
   return [
     scenario,
-    { seeds, faults: generated, ...omitUndefined({ beyond, shrink, maxTime, events }) },
+    { seeds, faults: generated, ...omitUndefined({ beyond, shrink, maxTime, events, coverage }) },
   ] as const;
 }

@@ -1,7 +1,14 @@
 /** The boundary between a user's program, which runs as a virtual process, and the simulator. */
 
 import type { SystemCalls } from './machine/system-calls';
-import type { EndCall, ProcessEnd, SourceSite } from './process-types';
+import type { CompiledProgram, EndCall, ProcessEnd, SourceSite } from './process-types';
+
+/** Has 1 at the index of each branch and site of a program that has run. */
+export interface Hits {
+  readonly branches: Uint8Array;
+  /** If it is undefined, `branches` need be right only for `catch` blocks. */
+  readonly sites: Uint8Array | undefined;
+}
 
 /**
  * What the simulator provides to one boot of a program. A method must not call back into the
@@ -33,6 +40,8 @@ export interface ProcessHost {
   kindOfDatagram?(bytes: Buffer): string | undefined;
   /** Sees each timer that the program starts. Only a search's first run sets it. */
   readonly onTimer?: ((delayMs: number) => void) | undefined;
+  /** Returns where to record the code that runs. Only a search sets it. */
+  readonly hitsOf?: ((program: CompiledProgram) => Hits) | undefined;
   /** Announces an HTTP request. Returns undefined unless a report is being written. */
   onRequest?: (host: string, label: string, site?: SourceSite) => EndCall | undefined;
   /** Reports that the user's own code has called `assert`. Only servers and clients have it. */

@@ -97,6 +97,8 @@ export interface CompiledProgram {
   /** The paths have the form of `SourceSite.file`. */
   readonly replace: Replacements;
   readonly sites: readonly SourceSite[];
+  /** The indexes of the sites that report when they run. The head of a function does not. */
+  readonly probedSites: readonly number[];
   readonly branches: readonly Branch[];
   readonly stackMap: StackMap;
   /** The text of each file that has a site, for the viewer. */

@@ -10,6 +10,7 @@ import { nodeName } from '../host/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import { type Bounds, mergeBounds, NO_BOUNDS } from './bounds';
 import { type Caveat, caveatsOf } from './caveats';
+import { type CodeCoverage, mergeCoverage } from './code-coverage';
 import type { CallCount, Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
@@ -39,7 +40,7 @@ interface Finding extends Failure {
   readonly isAsWritten?: boolean | undefined;
 }
 
-export interface SeedResult {
+export interface SeedResult extends CodeCoverage {
   /** The run's first failure, if any. */
   readonly failure?: Finding | undefined;
   /** The first undecided check, if no check failed. */
@@ -64,7 +65,7 @@ export interface FailureGroup extends Finding {
   readonly example?: string | undefined;
 }
 
-export interface SearchResults {
+export interface SearchResults extends CodeCoverage {
   readonly runs: number;
   readonly unknown: number;
   /** The groups of failed runs, ordered by their lowest seed. */
@@ -223,6 +224,7 @@ export class ResultAccumulator {
   private calls: Map<string, CallCount> | undefined;
   private explored: Explored | undefined;
   private reads: PropertyReads[] = [];
+  private code: CodeCoverage = {};
   private bounds = NO_BOUNDS;
 
   constructor(before: SearchResults = NO_RESULTS) {
@@ -244,6 +246,8 @@ export class ResultAccumulator {
       caveats,
       coverage: result.coverage ?? NO_RESULTS.coverage,
       reads: result.reads,
+      catches: result.catches,
+      code: result.code,
       bounds: result.bounds ?? NO_BOUNDS,
     });
   }
@@ -271,6 +275,7 @@ export class ResultAccumulator {
     if (coverage.explored)
       this.explored = mergeExplored(this.explored ?? NOTHING_EXPLORED, coverage.explored);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
+    this.code = mergeCoverage(this.code, found);
     if (found.reads) this.reads = mergeReads([...this.reads, ...found.reads]);
   }
 
@@ -285,6 +290,7 @@ export class ResultAccumulator {
       goals: [...this.goals.values()],
       caveats: [...this.caveats.values()],
       ...(this.reads.length > 0 && { reads: this.reads }),
+      ...this.code,
       bounds: this.bounds,
       coverage: {
         faults: [...this.faults.values()],

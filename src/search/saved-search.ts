@@ -17,6 +17,7 @@ import {
 import type { Oversized } from '../simulation/network/emulnet';
 import type { Bounds } from './bounds';
 import { type Caveat, CAVEAT_KINDS } from './caveats';
+import type { CodeCount, CodeCounts } from './code-coverage';
 import type { CallCount, Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSIONS } from './generate/generator-version';
 import type { Explored } from './order/explored';
@@ -102,6 +103,18 @@ const groups = list(
   }),
 );
 const kinds = list(object<KindCount>({ kind: text, runs: count }));
+const codeCounts = object<CodeCounts>({
+  runs: count,
+  counts: list(
+    object<CodeCount>({
+      file: text,
+      line: count,
+      decision: optional(text),
+      isElse: optional(flag),
+      runs: count,
+    }),
+  ),
+});
 const faultMode: ValidatorOf<FaultMode> = (value, place) => {
   (Array.isArray(value) ? list(oneOf(...FAULT_KINDS)) : oneOf('none', 'survivable', 'beyond'))(
     value,
@@ -147,6 +160,8 @@ const validateSearchFile = object<SearchFile>({
         }),
       ),
     }),
+    catches: optional(codeCounts),
+    code: optional(codeCounts),
     reads: optional(
       list(
         object<PropertyReads>({

@@ -7,6 +7,7 @@ import { repeatUserCode } from '../application/run-limits';
 import type { SeededScenario } from '../scenario/model/seeding';
 import type { AssertionResult, MatchedCheck } from './assertion';
 import { caveatsOf } from './caveats';
+import { CodeRecorder } from './code-coverage';
 import { untestedSyncs } from './fault-tolerance';
 import {
   checksOf,
@@ -29,6 +30,8 @@ export interface SeedOptions {
   readonly assert?: ((scenario: Scenario) => AssertionResult) | undefined;
   /** Whether to add what a replay omits: the run without generated faults, and property coverage. */
   readonly checksAll?: boolean;
+  /** Whether to record every line and branch of the apps. It needs `checksAll`. */
+  readonly measuresCode?: boolean | undefined;
 }
 
 type SearchSeed = Seed & SeedOptions;
@@ -46,14 +49,16 @@ const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => Optiona
 /** Returns the seed's result, with the run that explains it. Stops at the first failure. */
 export function* seedSteps(given: SearchSeed): Steps {
   const properties = given.checksAll === true ? PropertyCoverage.of(given.scenario) : undefined;
-  const seed = { ...given, properties, scenario: withNamedSplits(given) };
+  const hasCode = given.checksAll === true && given.scenario.apps !== undefined;
+  const code = hasCode ? new CodeRecorder(given.measuresCode === true) : undefined;
+  const seed = { ...given, properties, code, scenario: withNamedSplits(given) };
   const runs: SeedRun[] = [];
   for (const perform of RUNS) {
     const run = yield* perform(seed, runs);
     if (run !== undefined) runs.push(run);
     if (run?.result.failure !== undefined) break;
   }
-  const result = combineResults(runs.map((run) => run.result));
+  const result = { ...combineResults(runs.map((run) => run.result)), ...code?.coverage() };
   const decisive = runs.find(
     (run) => run.result.failure === result.failure && run.result.undecided === result.undecided,
   );

@@ -14,6 +14,7 @@ import { UnsupportedError } from '../simulation/execution-context';
 import type { AssertionResult } from './assertion';
 import { NO_BOUNDS } from './bounds';
 import { caveatsOf, networkCaveats } from './caveats';
+import type { CodeRecorder } from './code-coverage';
 import { crashOf, NONDETERMINISM } from './failure-identity';
 import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
@@ -26,6 +27,7 @@ export interface Seed extends SeededScenario {
   readonly mode: FaultMode;
   /** Shared by all runs of the seed. Undefined outside a search. */
   readonly properties?: PropertyCoverage | undefined;
+  readonly code?: CodeRecorder | undefined;
   /** Recognizes the error of the caller's own time limit. */
   readonly isHang?: (error: unknown) => boolean;
 }
@@ -95,7 +97,7 @@ function* runTraced(seed: Seed, create: () => Director, counts?: Counts): Steps 
 
 /** An exception becomes the run's failure. */
 export function* runOnce(
-  { scenario, seed, mode, isHang, properties }: Seed,
+  { scenario, seed, mode, isHang, properties, code }: Seed,
   run: Director,
   counts?: Counts,
   tracesReads = false,
@@ -105,6 +107,7 @@ export function* runOnce(
   try {
     application = (yield { start: [run.scenario, seed, run.sinks, { hasFingerprint }] })!;
     application.trackHandlers();
+    if (code !== undefined) application.apps?.recordHits(code.hitsOf);
     for (const monitor of application.monitors?.all ?? []) {
       properties?.countReached(monitor);
       if (tracesReads) properties?.trace(monitor);

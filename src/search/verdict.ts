@@ -3,6 +3,7 @@
 import { describeFailedRuns, type RunEvaluation } from '../application/run-evaluator';
 import { NOTHING_TO_CHECK } from '../history/verdict';
 import { type CaveatKind, caveatLines, connectionWarnings, knownFailureLines } from './caveats';
+import { unusedCatchLines } from './code-coverage';
 import { describeInjected, injectedKinds } from './coverage-report';
 import { vacuityWarnings } from './property-reads';
 import type { Goal, SearchResults } from './results';
@@ -90,6 +91,7 @@ export function verdictOf(
     knownLines: knownFailureLines(caveats, runs),
     notes: [
       ...caveatLines(caveats, runs),
+      ...(hasFailed || isUndecided ? [] : unusedCatchLines(found)),
       ...excused.map(
         ({ check, reason }) =>
           `${check} was decided in ${formatShare(runsDeciding(check), runs)}. In others: ${reason}`,

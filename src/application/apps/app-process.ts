@@ -5,8 +5,13 @@ import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
 import type { SocketEvents } from '../../runtime/machine/system-calls';
-import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
-import { formatSite, type ProcessEnd, type SourceSite } from '../../runtime/process-types';
+import type { Hits, ProcessHost, VirtualProcess } from '../../runtime/process-host';
+import {
+  type CompiledProgram,
+  formatSite,
+  type ProcessEnd,
+  type SourceSite,
+} from '../../runtime/process-types';
 import type { Assertion, CallDescription, Services } from '../../runtime/services';
 import { type Address, clientNumber } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
@@ -57,6 +62,7 @@ export interface ProcessContext {
   readonly inject: (step: unknown, done: () => void) => void;
   calls: number;
   onTimer?: (machine: Address, delayMs: number) => void;
+  hitsOf?: (app: AppOptions, program: CompiledProgram) => Hits;
   /** The process whose turn is in progress. */
   running?: AppProcess | undefined;
 }
@@ -291,6 +297,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       monotonicMs: () => host.monotonicNow(),
       random: () => random.between(0, 1),
       onTimer: context.onTimer?.bind(undefined, host.self),
+      hitsOf: context.hitsOf?.bind(undefined, app),
       wakeAfter: (delayMs) => {
         if (this.timer !== undefined) host.cancel(this.timer);
         this.timer = this.later(() => {

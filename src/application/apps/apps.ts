@@ -105,6 +105,11 @@ export class Apps {
     this.context.onTimer = observer;
   }
 
+  /** Records the code that runs in the processes that start from now on. */
+  recordHits(hitsOf: NonNullable<ProcessContext['hitsOf']>): void {
+    this.context.hitsOf = hitsOf;
+  }
+
   /** Whether an `interrupt` has stopped a process in the middle of reading its replies. */
   isHeld(machine: Address): boolean {
     return this.processes.get(machine)?.isHeld === true;

@@ -220,7 +220,7 @@ function compile(
     format === 'esm' && !isTest && !compilesToCommonJs(resolve(file)) ? resolve(file) : [],
   );
   const debugging = isInspected() ? { first: breakOnStart() } : undefined;
-  const { code, sites, branches, assertions, libraryBytes, ...maps } = cached(lower, {
+  const { code, sites, probedSites, branches, assertions, libraryBytes, ...maps } = cached(lower, {
     text: marked.join('') + marker(''),
     sources: userSources(map, entry, base, isPlugin),
     ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
@@ -261,10 +261,15 @@ return $main; ${comments}`,
     isModule: metafile.inputs[displayPath(process.cwd(), entry)]?.format === 'esm',
     replace: mapReplacements(replacements, (file) => displayPath(base, file)),
     sites,
+    probedSites,
     branches,
     sources: readSources(sites, base),
     assertions: assertions.map((site) => sites[site]!),
-    stackMap: { ...maps.forStacks, files: paths.map(inStack), awaiters: Object.fromEntries(awaiters) },
+    stackMap: {
+      ...maps.forStacks,
+      files: paths.map(inStack),
+      awaiters: Object.fromEntries(awaiters),
+    },
     runtime: runtimeCode() + (debugging ? RUNTIME_COMMENT : ''),
     project,
     ...(isPlugin && {
@@ -294,8 +299,13 @@ function lower(bundle: Bundle) {
   const { TraceMap } = loadTraceMapping();
   const bundling = new TraceMap(bundle.map as never);
   const { text, isPlugin, debugging } = bundle;
-  const edited = instrument(text, locator(bundle, bundling, sites), isPlugin, debugging?.first ?? '');
-  const { branches, ranges, assertions, libraryBytes } = edited;
+  const edited = instrument(
+    text,
+    locator(bundle, bundling, sites),
+    isPlugin,
+    debugging?.first ?? '',
+  );
+  const { probedSites, branches, ranges, assertions, libraryBytes } = edited;
   const { script, inBundle } = removeAnchors(edited.script);
   const { code, map } = loadEsbuild().transformSync(script, {
     supported: LOWERED,
@@ -308,7 +318,7 @@ function lower(bundle: Bundle) {
   const lowering = new TraceMap(map);
   const steps = { script, inBundle, bundle: edited.bundle, bundling, lowering };
   return {
-    ...{ code: undisguise(code), sites, branches, assertions, libraryBytes },
+    ...{ code: undisguise(code), sites, probedSites, branches, assertions, libraryBytes },
     forStacks: stackMappings(steps, ranges.starts),
     forDebugger: debugging && debuggerMappings(steps),
     awaiters: ranges.awaiters,

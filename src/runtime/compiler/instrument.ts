@@ -95,12 +95,7 @@ const { Promise, Buffer } = globalThis;`;
  * assertions that should be reached, and the size of the code that a boot may skip.
  * @param first statements that precede the user's own
  */
-export function instrument(
-  bundle: string,
-  locate: Locate,
-  isPlugin: boolean,
-  first: string,
-) {
+export function instrument(bundle: string, locate: Locate, isPlugin: boolean, first: string) {
   const { code, program } = parseBundle(bundle);
   const libraries = libraryStatements(program, locate);
   const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
@@ -115,7 +110,16 @@ export function instrument(
   const main = (head: string, body: string) =>
     `${hasTopLevelAwait ? 'async ' : ''}function $main() {'use strict';\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
   const libraryBytes = libraries.reduce((sum, { start, end }) => sum + end - start, 0);
-  const facts = { bundle: code, branches: branches.found, ranges, assertions, libraryBytes };
+  const probes = (runs.join('') + moved).matchAll(/\(\$frame \+ (\d+)/g);
+  const probedSites = [...new Set(Array.from(probes, ([, site]) => Number(site)))];
+  const facts = {
+    bundle: code,
+    probedSites,
+    branches: branches.found,
+    ranges,
+    assertions,
+    libraryBytes,
+  };
   if (libraryBytes === 0)
     return { script: `${PROLOGUE}\n${main(imports, runs.join(''))}${moved}`, ...facts };
   // The user's code is nested in the scope of the libraries, so that it can run again without them.

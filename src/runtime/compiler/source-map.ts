@@ -49,7 +49,10 @@ export interface Steps extends ReturnType<typeof removeAnchors> {
  * Returns the encoded mappings for stack traces, which have a segment only where the line or the
  * function changes. Their names are those of the functions.
  */
-export function stackMappings(steps: Steps, ranges: FunctionRanges['starts']): { mappings: string; names: string[] } {
+export function stackMappings(
+  steps: Steps,
+  ranges: FunctionRanges['starts'],
+): { mappings: string; names: string[] } {
   const functions = ranges.toSorted((a, b) => a[0] - b[0]);
   const starts = functions.map(([offset]) => offset);
   const names = ['', ...functions.map(([, name]) => name)];

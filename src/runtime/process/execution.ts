@@ -23,7 +23,7 @@ export const execution = {
   stop: undefined as Stop | undefined,
   /**
    * Called before the user's code leaves `site`, with the next line unless a function returns, and
-   * with what that line awaits. Only the replay for a report sets it.
+   * with what that line awaits. Only coverage and the replay for a report set it.
    */
   onLine: undefined as ((next?: number, awaited?: unknown) => void) | undefined,
   /** Called with the index of each branch that the user's code takes, if a run records them. */
@@ -60,10 +60,15 @@ export function siteWithCallers(site = execution.site): SourceSite | undefined {
   return line && { ...line, callers: [BASE, BASE * BASE].flatMap(callerAt) };
 }
 
+/** Returns the index of a site's line in `CompiledProgram.sites`. */
+export function indexOf(site: number): number {
+  return site % BASE;
+}
+
 /** Returns the indexes of a site's line and of its callers, innermost first. */
 export function callersOf(site: number): number[] {
   const callers = [BASE, BASE * BASE].map((unit) => (Math.floor(site / unit) % BASE) - 1);
-  return [site % BASE, ...callers].filter((index) => index >= 0);
+  return [indexOf(site), ...callers].filter((index) => index >= 0);
 }
 
 let grantedSteps = STEPS_PER_TURN;

@@ -10,6 +10,7 @@ import { commandCreated, commandEncoded } from './redis/command-sites';
 import { commandSent } from './redis/dropped-commands';
 import { noteDifference } from './differences';
 import { execution, frameOf, isObject, originOf, spend } from './execution';
+import { hits } from './hits';
 import { beginEval, declareGlobals } from './language/function';
 import {
   externals,
@@ -59,6 +60,7 @@ export const probes: Probes = {
     execution.site = site;
   },
   taken(branch) {
+    if (hits !== undefined) hits.branches[branch] = 1;
     execution.onBranch?.(branch);
   },
   when(branch, value) {

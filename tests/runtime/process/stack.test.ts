@@ -7,8 +7,8 @@ import { outputOf, TestMachine, writeFiles } from './test-machine';
 function framesIn(text: string, directory: string): string[] {
   return text.split('\n').flatMap((line) => {
     const [, name = '', file] = /^ +at (.*?) ?\(?(?:file:\/\/)?(\/.*:\d+):\d+\)?$/.exec(line) ?? [];
+    if (/node:|\(<anonymous>\)/.test(line)) return [];
     if (file === undefined) return line;
-    if (line.includes('node:')) return [];
     return `${name.replace(/^(Object\.(<anonymous>)?|Timeout._onTimeout)/, '')} ${file.replace(directory, '')}`;
   });
 }
@@ -83,7 +83,9 @@ test('a stack has the lines of TypeScript and of packages, in any working direct
 });
 
 test("a program's hook gets the same frames, and never those of the simulator", () => {
-  const { prepareStackTrace, stackTraceLimit } = Error as { [K in keyof ErrorConstructor]: unknown };
+  const { prepareStackTrace, stackTraceLimit } = Error as {
+    [K in keyof ErrorConstructor]: unknown;
+  };
   const output = outputOf(`function callers() {
       const before = Error.prepareStackTrace;
       Error.prepareStackTrace = (_, frames) => frames;
@@ -101,6 +103,8 @@ test("a program's hook gets the same frames, and never those of the simulator", 
     'Error: reset\n    at /app/main.mjs:10:1',
     'Error: none',
   ]);
-  expect(Object.getOwnPropertyDescriptor(Error, 'prepareStackTrace')?.value).toBe(prepareStackTrace);
+  expect(Object.getOwnPropertyDescriptor(Error, 'prepareStackTrace')?.value).toBe(
+    prepareStackTrace,
+  );
   expect(Error.stackTraceLimit).toBe(stackTraceLimit);
 });

@@ -5,6 +5,7 @@ import { exitCodeOf } from '../../../application/run-evaluator';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { boundsLines } from '../../../search/bounds';
+import { unusedCatches } from '../../../search/code-coverage';
 import type { FailureGroup } from '../../../search/results';
 import { formatShare, verdictOf } from '../../../search/verdict';
 import { NONDETERMINISM } from '../../../search/failure-identity';
@@ -105,7 +106,8 @@ export async function printSearch(
     const tested = { decided, goals, missing, skipped, caveats, warnings, injected };
     const limits = { bounds: found.bounds, seedsLeft: report.seedsLeft };
     const all = { runs, passed, unknown, ...groups, ...tested, ...limits };
-    printLine(formatJson({ ...all, coverage: { ...coverage, explored } }));
+    const catches = found.catches && { unusedCatches: unusedCatches(found) };
+    printLine(formatJson({ ...all, ...catches, coverage: { ...coverage, explored } }));
     return code;
   }
   let answer: Reproducer | undefined;

@@ -20,6 +20,7 @@ export interface SearchJobData extends PluginPaths {
   readonly bytes: Uint8Array;
   readonly faults: FaultMode;
   readonly firstSeed: number;
+  readonly measuresCode?: boolean;
 }
 
 /** A failed run. It omits the written cluster and apps, whose code cannot be sent between threads. */
@@ -39,7 +40,10 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
       try {
         const seeded = { scenario: scenarioFor(seed), seed };
         const { result, scenario } = await withoutConsoleAsync(() =>
-          runSeed(seeded, searched.faults, { checksAll: true }),
+          runSeed(seeded, searched.faults, {
+            checksAll: true,
+            measuresCode: searched.measuresCode,
+          }),
         );
         const { cluster, apps, ...failedRun } = scenario;
         const isOrderRun = scenario.schedule !== undefined && !seeded.scenario.schedule;

@@ -23,6 +23,7 @@ import {
   searchFile,
   type SeedRange,
 } from '../../../search/saved-search';
+import { formatLcov, requireApps } from '../../../search/lcov';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
 import { makesSystemCalls, pluginsIn } from '../../../scenario/model/cluster-plugins';
@@ -120,6 +121,9 @@ function searchFlags(flags: Argv) {
         conflicts: [...STORED_FLAGS, 'shard', 'out', 'jobs', 'fail-fast', 'max-time'],
         describe: 'Combine the result files of several shards into one report',
       } as const,
+      coverage: textFlag(
+        'Write the lines and branches of the apps that the search ran to this file, in LCOV format',
+      ),
       json: switchFlag('Print the results as one JSON document'),
     })
     .example('$0 search testcases/loss.yaml --seeds 10000', 'Search 10,000 seeds for failures')
@@ -130,11 +134,31 @@ function searchFlags(flags: Argv) {
 type Flags = ReturnType<typeof searchFlags> extends Argv<infer F> ? F : never;
 
 async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
+  const words = collectPositionals(flags.files, flags._, 'search');
+  const inputs = [
+    ...words,
+    ...[flags.out, flags.resume].flatMap((path) => (path ? resolveSearchFile(path) : [])),
+  ];
+  const lcov =
+    flags.coverage === undefined
+      ? undefined
+      : new SingleOutputFile('--coverage', flags.coverage, inputs);
+  try {
+    return await searchOrMerge(words, flags, lcov);
+  } finally {
+    lcov?.discard();
+  }
+}
+
+async function searchOrMerge(
+  words: readonly string[],
+  flags: ArgumentsCamelCase<Flags>,
+  lcov: SingleOutputFile | undefined,
+): Promise<number> {
   const { resume, out, json, failFast = false } = flags;
   const shrinks = flags.noShrink !== true;
   const maxMs = parseMaxTime('--max-time', flags.maxTime);
-  const words = collectPositionals(flags.files, flags._, 'search');
-  if (flags.merge === true) return mergeCommand(words, json, shrinks);
+  if (flags.merge === true) return mergeCommand(words, json, shrinks, lcov);
   const begun = resume === undefined ? createSearch(words, flags) : resumeSearch(words, resume);
   const { file } = begun.search;
   const path = resume ?? out;
@@ -151,6 +175,7 @@ async function searchCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> 
       jobs: parseJobs(flags.jobs),
       isJson: json,
       kept,
+      lcov,
       directory,
       shrinks,
       failFast,
@@ -258,6 +283,7 @@ async function mergeCommand(
   files: readonly string[],
   isJson: boolean,
   shrinks: boolean,
+  lcov: SingleOutputFile | undefined,
 ): Promise<number> {
   const example = `${CLI_NAME} search --merge 1.json 2.json`;
   const given = requirePositionals(files, 'search result file', example);
@@ -266,6 +292,8 @@ async function mergeCommand(
   const bytes = readUnchangedScenario(whole.search);
   const scenarioFor = await createScenarioFactory({ ...whole.search, bytes });
   const scenario = scenarioFor(String(seeds.first));
+  if (lcov !== undefined) requireMeasured(scenario, whole.found);
+  lcov?.write(formatLcov(whole.found.code?.counts ?? []));
   if (!isJson) printTitle(scenario, formatSeedRange(seeds));
   // A generator that still serves other scenarios may have been replaced for this one.
   const isReplaced =
@@ -276,6 +304,16 @@ async function mergeCommand(
   const seedsLeft = countOf(seeds) - whole.found.runs;
   const code = await printSearch({ ...whole, search, scenarioFor, shrinking, seedsLeft }, isJson);
   return signal.aborted ? (signal.reason as number) : code;
+}
+
+/** @throws InputError unless coverage can include all the seeds that have run */
+function requireMeasured(scenario: Scenario, { runs, code }: SearchResults): void {
+  requireApps('--coverage', scenario);
+  if ((code?.runs ?? 0) === runs) return;
+  throw new InputError(
+    '--coverage',
+    'some of the saved seeds ran without it; start the search, or each shard, with --coverage',
+  );
 }
 
 function printTitle(scenario: Scenario, seeds: string): void {
@@ -290,19 +328,23 @@ interface SearchRunOptions {
   readonly maxMs: number;
   /** The result file. */
   readonly kept: SingleOutputFile | undefined;
+  /** The file of `--coverage`. */
+  readonly lcov: SingleOutputFile | undefined;
   /** The directory in which each failure gets a subdirectory with its shrunk scenario. */
   readonly directory: string | undefined;
 }
 
 async function searchSeeds(
   begun: SavedSearch,
-  { jobs, isJson, kept, directory, shrinks, failFast, maxMs }: SearchRunOptions,
+  { jobs, isJson, kept, lcov, directory, shrinks, failFast, maxMs }: SearchRunOptions,
 ): Promise<number> {
   const { search, part } = begun;
   const firstSeed = part.first + begun.found.runs;
-  const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed };
+  const measuresCode = lcov !== undefined || begun.found.code !== undefined;
+  const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed, measuresCode };
   const scenarioFor = await createScenarioFactory(searched);
   const scenario = scenarioFor(String(firstSeed));
+  if (lcov !== undefined) requireMeasured(scenario, begun.found);
   const saved =
     kept === undefined ? search : withGenerator(begun, withCodeDigest(search, scenario), scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
@@ -328,6 +370,7 @@ async function searchSeeds(
   const findings = await collectFindings(searched, begun.found, batch);
   const { found, cause = 'Interrupted' } = findings;
   kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
+  lcov?.write(formatLcov(found.code?.counts ?? []));
   const seedsLeft = countOf(part) - found.runs;
   const next = seedsLeft > 0 ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrinking = shrinks ? { directory, signal } : undefined;

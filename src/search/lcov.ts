@@ -1,0 +1,45 @@
+/** Writes coverage in the tracefile format of LCOV, which `genhtml` and most editors read. */
+
+import { InputError } from '../common/input-error';
+import type { Scenario } from '../scenario/model/scenario';
+import type { CodeCount } from './code-coverage';
+
+/** @throws InputError if the scenario has no code that can be measured */
+export function requireApps(place: string, { name, apps }: Scenario): void {
+  if (apps !== undefined) return;
+  throw new InputError(place, `measures only the files of \`apps\`, and ${name} has none`);
+}
+
+export function formatLcov(counts: readonly CodeCount[]): string {
+  const byFile = new Map(counts.map(({ file }) => [file, [] as CodeCount[]]));
+  for (const each of counts.toSorted((a, b) => a.line - b.line)) byFile.get(each.file)!.push(each);
+  return [...byFile.keys()]
+    .sort()
+    .map((file) => formatRecord(file, byFile.get(file)!))
+    .join('');
+}
+
+function formatRecord(file: string, counts: readonly CodeCount[]): string {
+  const lines = counts.filter(({ decision }) => decision === undefined);
+  const branches = counts.filter(({ decision }) => decision !== undefined);
+  const reached = new Set(lines.flatMap(({ line, runs }) => (runs > 0 ? line : [])));
+  /** Numbers the decisions of each line. */
+  const blocks = new Map<number, (string | undefined)[]>();
+  const formatBranch = ({ line, decision, isElse, runs }: CodeCount) => {
+    const known = blocks.get(line) ?? [];
+    if (!known.includes(decision)) blocks.set(line, known).get(line)!.push(decision);
+    const taken = reached.has(line) ? runs : '-';
+    return `BRDA:${line},${known.indexOf(decision)},${Number(isElse)},${taken}`;
+  };
+  return [
+    'TN:',
+    `SF:${file}`,
+    ...branches.map(formatBranch),
+    `BRF:${branches.length}`,
+    `BRH:${branches.filter(({ runs }) => runs > 0).length}`,
+    ...lines.map(({ line, runs }) => `DA:${line},${runs}`),
+    `LF:${lines.length}`,
+    `LH:${reached.size}`,
+    'end_of_record\n',
+  ].join('\n');
+}
