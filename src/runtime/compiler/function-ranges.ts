@@ -44,7 +44,8 @@ export class FunctionRanges {
     const known = this.methods.get(node) ?? namingOf(parent)?.name;
     if (known !== undefined) return known;
     if ('id' in node && node.id) return this.written(node.id);
-    if ('key' in parent) return parent.computed ? '' : this.written(parent.key);
+    if ('key' in parent && 'computed' in parent)
+      return parent.computed ? '' : this.written(parent.key);
     const target = parent.type === 'AssignmentExpression' ? parent.left : undefined;
     const isProperty = target?.type === 'MemberExpression' && !target.computed;
     return isProperty ? this.written(target.property) : '';
