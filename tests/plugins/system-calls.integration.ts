@@ -64,6 +64,15 @@ test.each([
   expect(certain.join()).toBe(expected);
 });
 
+test('an anchored line follows its code, and one that never fires leaves a check undecided', () => {
+  const step = `${RESTART}, call: any, line: mine.js:10, anchor: { code: "fs.writeFileSync('/tmp/b'" }`;
+  const resultOf = (body: string) =>
+    runScenario(load(body, interrupt(step), 'invariants: { holds: () => true }')).expected[0]!
+      .result;
+  expect(notesOf(load(`\n\n${SERVER}`, interrupt(step)))).toContain('n1 aaaa,null');
+  expect([resultOf(SERVER), resultOf(SERVER.replaceAll('/b', '/c'))]).toEqual(['pass', 'unknown']);
+});
+
 test('an interrupt can delay a write, and split a read', () => {
   const body = `if (host.self === 2) net.createServer((socket) => socket.on('data', (data) => note(host.monotonicNow() + ' ' + data))).listen(7);
     else setTimeout(() => net.connect(7, 'n2').write('abcd'), 20);`;

@@ -31,7 +31,7 @@ function withUpgrade(app: AppOptions, next: CompiledProgram): AppOptions {
 /** Returns an entry as written and, if it has an `upgrade`, as it runs after that. */
 export function versionsOf(app: AppOptions): AppOptions[] {
   const next = (app as { readonly [UPGRADE]?: CompiledProgram })[UPGRADE];
-  return next === undefined ? [app] : [app, withProgram(app, next)];
+  return next === undefined ? [app] : [app, { ...app, ...{ run: app.upgrade!, [PROGRAM]: next } }];
 }
 
 /** Changes the paths of an entry's programs and those of its replacements. */

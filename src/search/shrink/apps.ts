@@ -25,7 +25,7 @@ export function* namedCalls(trials: Trials): ShrinkStep<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
     if (!('interrupt' in step && 'at' in step) || trials.isExhausted) continue;
     const whole = trials.smallest;
-    if (step.line !== undefined && hasPrograms(whole)) continue;
+    if (step.anchor !== undefined || (step.line !== undefined && hasPrograms(whole))) continue;
     const {
       skip: _skip,
       distinct: _distinct,
