@@ -67,6 +67,11 @@ class Raft implements StoreNode<Message> {
   private leader: Address | undefined;
   private electionAt = 0;
   private commitIndex = 0;
+  /**
+   * Whether this node has campaigned in the current term since it started. A restarted leader may
+   * have lost entries that it sent, so copies of its old votes must not elect it again.
+   */
+  private isCandidate = false;
   /** The votes that this node has won in the current term. */
   private readonly votes = new Set<Address>();
   /** The leader's knowledge of each log: what to send next, and what is known to be durable. */
@@ -170,6 +175,7 @@ class Raft implements StoreNode<Message> {
     if (this.isLeader) this.postponeElection();
     this.save({ kind: 'term', term });
     this.leader = undefined;
+    this.isCandidate = false;
     this.votes.clear();
   }
 
@@ -178,6 +184,7 @@ class Raft implements StoreNode<Message> {
     const lastIndex = this.log.length;
     const lastTerm = this.termAt(lastIndex);
     this.enterTerm(term);
+    this.isCandidate = true;
     this.voteFor(this.host.self);
     this.sendDurably(this.peers, { kind: 'requestVote', term, lastIndex, lastTerm });
   }
@@ -197,7 +204,8 @@ class Raft implements StoreNode<Message> {
   }
 
   private onVote(voter: Address): void {
-    if (this.isLeader || this.votes.add(voter).size < this.majority) return;
+    if (!this.isCandidate || this.votes.add(voter).size < this.majority) return;
+    this.isCandidate = false;
     this.leader = this.host.self;
     this.host.record({ kind: 'elected', term: this.term });
     this.matchIndex.clear();

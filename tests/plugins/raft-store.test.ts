@@ -43,6 +43,32 @@ test('Raft stays linearizable while its leaders lose power and are cut off', () 
   );
 });
 
+test('copies of old votes do not elect a leader that has lost its log', () => {
+  const vote = (from: string) => ({ deliver: 'vote', from, to: 'n1' });
+  const steps = [
+    { wake: 'n1' },
+    ...['n2', 'n3'].map((to) => ({ deliver: 'requestVote', from: 'n1', to })),
+    vote('n1'),
+    { ...vote('n3'), duplicate: true },
+    { stall: 'n1' },
+    { operation: 'read', key: 'k1', to: 'n1' },
+    ...['n2', 'n3'].map((to) => ({ deliver: 'append', from: 'n1', to })),
+    ...['n2', 'n3'].map((from) => ({ deliver: 'appended', from, to: 'n1' })),
+    { restart: 'n1', unsynced: 'lost' },
+    { deliver: 'append', from: 'n1', to: 'n2' },
+    vote('n2'),
+    vote('n3'),
+  ];
+  const schedule = { pause: true, wakeOnly: true, seed: 43273, clientsFrom: '500ms', steps };
+  const settings = { ...IDLE, duration: '509ms', membership: 'swim', schedule };
+  const run = runScenario(cluster(settings as never, { store }), { events: 'messages' });
+  const [restart] = run.events.where({ kind: 'started', boot: 2 });
+  const votes = run.events.where({ kind: 'delivered', type: 'vote' });
+  expect(votes.filter(({ id }) => id > restart!.id)).toHaveLength(2);
+  expect(elections(run)).toHaveLength(1);
+  expect(run).invariants();
+});
+
 describe('events', () => {
   test('have plain fields, in which nodes have names', () => {
     const run = runScenario(cluster(IDLE, { store }));
