@@ -120,7 +120,7 @@ function summaryOf({ reason }: AssertionFailure): string {
 }
 
 function eventLines({ events, plan, scenario }: Run, ids: readonly number[]): string[] {
-  const timed = { ...plan, tickMicros: scenario.tickMicros };
+  const timed = { ...plan, tickMicros: scenario.tickMicros, scenario };
   const selected = events.filter(({ id }) => ids.includes(id));
   const lines = selected.flatMap((event) => wrapLine(`  ${formatHeadline(event, timed)}`));
   return ['Events that the assertion last selected:', ...lines, ''];

@@ -245,7 +245,11 @@ function ringOrder({ cluster }: Scenario): number[] {
 }
 
 function sendEventDetails(index: number, effects: readonly number[]): void {
-  const plan = { faults: run!.plan.faults, tickMicros: run!.scenario.tickMicros };
+  const plan = {
+    faults: run!.plan.faults,
+    tickMicros: run!.scenario.tickMicros,
+    scenario: run!.scenario,
+  };
   const event = history.at(index)!;
   const chain = [];
   for (let cause = history.at(event.cause - 1); cause !== undefined;) {

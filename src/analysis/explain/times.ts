@@ -24,7 +24,10 @@ export function idSuffix(ids: string, { omitsIds }: IdStyle): string {
 }
 
 /** The fault steps and the tick length of a run, which are needed to describe its events. */
-export interface TimedPlan extends TickLength, IdStyle, Pick<RunRecord['plan'], 'faults'> {}
+export interface TimedPlan extends TickLength, IdStyle, Pick<RunRecord['plan'], 'faults'> {
+  /** Tells the initial owners of the ring, on which ring events are based. */
+  readonly scenario?: RunRecord['scenario'] | undefined;
+}
 
 /** The id and tick of an event. */
 export interface Moment {

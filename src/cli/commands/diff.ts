@@ -125,7 +125,11 @@ async function inspectDivergence(
 ): Promise<DivergencePoint> {
   const ancestry = new Ancestry(id, 0);
   const run = await driveRun(seeded, [ancestry, consequences.sinkFor(side, id)]);
-  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
+  const plan = {
+    faults: run.plan.faults,
+    tickMicros: run.scenario.tickMicros,
+    scenario: run.scenario,
+  };
   const { event } = ancestry;
   if (event === undefined) return { event, chain: [], plan };
   const trace = new EventTrace(seeded.scenario, ancestry.chain(), { on: () => undefined });

@@ -257,6 +257,6 @@ async function compareWithSavedEvents(file: string, saved: SavedRun): Promise<Ev
 
 function formatEventLine(line: string | undefined, { plan, scenario }: SavedRun): string {
   const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
-  const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros };
+  const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros, scenario };
   return event === undefined ? 'no more events' : describeEventWithTime(event, timedPlan);
 }

@@ -33,6 +33,10 @@ export class ArrivalWindow {
     this.sumOfSquares += interval * interval;
   }
 
+  get length(): number {
+    return this.count;
+  }
+
   get mean(): number {
     return this.sum / this.count;
   }

@@ -78,7 +78,11 @@ export function* sequenceOf(
   const run = yield* replay(diagram.last, (view) => {
     if (ids.has(view.id)) events.set(view.id, toSimulationEvent(view));
   });
-  const plan = { faults: run.plan.faults, tickMicros: run.scenario.tickMicros };
+  const plan = {
+    faults: run.plan.faults,
+    tickMicros: run.scenario.tickMicros,
+    scenario: run.scenario,
+  };
   const source = { events, plan, diagram, isGeneral: told !== undefined, verdict };
 
   const outages = diagram.disruptions.outages.slice(-DISRUPTIONS_MAX);

@@ -246,5 +246,18 @@ expect: [{ falseSuspicions: { atMost: 0 } }]`,
     const seconds = (pattern: RegExp) => Number(pattern.exec(text)![1]);
     const silence = seconds(/At ([\d.]+) s/) - seconds(/since ([\d.]+) s/);
     expect(seconds(/learned a timeout of ([\d.]+) s/)).toBeCloseTo(silence, 6);
+    expect(text).toMatch(/\(\d+ intervals measured and [12] assumed at the start\)/);
   },
 );
+
+test('says that phi assumed the interval of a member that sent only one heartbeat', () => {
+  const text = explanationOf(
+    `duration: 60s
+cluster: { nodes: 3, later: [n3], membership: phi }
+faults: [{ at: 10s, start: n3 }, { at: 10500ms, crash: n3 }]
+expect: [{ detectionTime: { first: 20s, of: suspicion } }]`,
+    'detectionTime',
+  );
+  expect(text).toContain('so it assumed a mean heartbeat interval of 2 s');
+  expect(text).not.toContain('learned');
+});

@@ -1,3 +1,4 @@
+import { cluster } from '../../../src/index';
 import type { FaultStep } from '../../../src/scenario/model/fault-plan';
 import { describeEvent } from '../../../src/analysis/explain/format/describe-event';
 import { toSimulationEvent } from '../../../src/history/event';
@@ -121,13 +122,14 @@ test('ring events list the pending and queued owner changes', () => {
     { ring: { policy: 'operator', hash: 'murmur3', tokens: 20, pending: 'inflate' } },
   );
   expect(ends(run)).toEqual(['4 nodes 3: ?5 ?2']);
+  const scenario = cluster({ nodes: 5, later: [5] });
   const said = run.of('command', 'moveRefused', 'ringChanged').map((view) => {
-    return describeEvent(toSimulationEvent(view), { faults: run.resolved });
+    return describeEvent(toSimulationEvent(view), { faults: run.resolved, scenario });
   });
   expect(said[0]).toBe('n1 received a command to add n5');
-  expect(said).toContain('n3 switched to ring epoch 2 (adding or removing n5)');
+  expect(said).toContain('n3 switched to ring epoch 2 (adding n5)');
   expect(said).toContain('n1 received a command to remove n2');
-  expect(said).toContain('n3 switched to ring epoch 3 (adding or removing n5, then n2)');
+  expect(said).toContain('n3 switched to ring epoch 3 (adding n5, then removing n2)');
 });
 
 test('a static ring records no changes, and `pending` does not affect the run', () => {

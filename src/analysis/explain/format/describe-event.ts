@@ -11,7 +11,7 @@ import { joinWithAnd } from './join-with-and';
 import { formatStepName, stepOf } from '../../state/fault-steps';
 import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from '../times';
 import { pluralize } from '../../../common/pluralize';
-import { describeRejection } from './describe-ring-change';
+import { describeMove, describeRejection } from './describe-ring-change';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
@@ -132,7 +132,7 @@ const DROP_LABELS: Readonly<Partial<Record<DropReason, string>>> = {
 function describeMemberOrOperationEvent(
   event: SimulationEvent,
   actor: string,
-  style: IdStyle,
+  style: TimedPlan,
 ): Phrase {
   switch (event.kind) {
     case 'joined':
@@ -166,10 +166,8 @@ function describeMemberOrOperationEvent(
       }
       return `received a command to run the ${describeOperation(event, style)}`;
     case 'ringChanged': {
-      const [moving, ...waiting] = listOf(event.moving);
-      const next = waiting.length === 0 ? '' : `, then ${joinWithAnd(waiting)}`;
-      const change = moving === undefined ? '' : ` (adding or removing ${moving}${next})`;
-      return `switched to ring epoch ${event.epoch}${change}`;
+      const moves = listOf(event.moving).map((node) => describeMove(node, event, style.scenario));
+      return `switched to ring epoch ${event.epoch}${moves.length === 0 ? '' : ` (${moves.join(', then ')})`}`;
     }
     case 'moveRefused':
       return `rejected the ring change for ${event.member} (${describeRejection(event.reason)})`;

@@ -1,6 +1,8 @@
 /** Describes rejected and unfinished ring changes, for summaries and explanations. */
 
 import { type Address, nodeName } from '../../../host/base/address';
+import type { RingChangedEvent } from '../../../history/event';
+import { type Scenario, startingNodes } from '../../../scenario/model/scenario';
 import { formatTime } from '../../../common/time-format';
 import { joinWithAnd } from './join-with-and';
 import type { UnfinishedRingChange } from '../../state/ring-progress';
@@ -43,6 +45,24 @@ export function describeRingChange(
   const name = nodeName(member);
   const what = action === 'add' ? `addition of ${name} to` : `removal of ${name} from`;
   return `the ${what} the ring, ${isStarted ? 'started' : 'requested'} at ${formatTime(since, tickMicros)}`;
+}
+
+/**
+ * Returns text such as `removing n4`. An owner can only leave, and any other node can only join.
+ * The event lists the owners as a difference from those of the scenario.
+ */
+export function describeMove(
+  node: string,
+  event: RingChangedEvent,
+  scenario: Scenario | undefined,
+): string {
+  const replaced = event.replacing.find((each) => each.node === node)?.of;
+  if (replaced !== undefined) return `replacing ${replaced} with ${node}`;
+  if (event.added.some((each) => each === node)) return `removing ${node}`;
+  if (event.taken.some((each) => each === node)) return `adding ${node}`;
+  if (scenario === undefined) return `moving the token ranges of ${node}`;
+  const isOwner = startingNodes(scenario.cluster).some((each) => nodeName(each) === node);
+  return `${isOwner ? 'removing' : 'adding'} ${node}`;
 }
 
 /** Returns a clause for a node failure that blocks a ring change. */

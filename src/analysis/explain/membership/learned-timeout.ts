@@ -1,5 +1,6 @@
 /** Rebuilds the heartbeat intervals from which a phi accrual detector derives its timeout. */
 
+import { pluralize } from '../../../common/pluralize';
 import { type Address, nodeName } from '../../../host/base/address';
 import { type EventView, hasKind } from '../../../host/base/events';
 import {
@@ -21,6 +22,8 @@ export class LearnedTimeout {
   /** The member's heartbeats to the observer, by the ID of their `sent` event. */
   private readonly inFlight = new Map<number, BeatMessage>();
   private newest = { incarnation: -1, sequence: 0 };
+  /** Number of intervals measured since the observer added the member. */
+  private measured = 0;
   private heardAt = 0;
   private isSuspected = false;
 
@@ -42,6 +45,7 @@ export class LearnedTimeout {
       this.isSuspected = event.kind === 'suspected';
       if (event.kind !== 'joined' && event.kind !== 'returned') return;
       this.intervals = initialWindow(this.options);
+      this.measured = 0;
       this.heardAt = event.time;
     }
   }
@@ -55,8 +59,17 @@ export class LearnedTimeout {
       options.distribution === 'normal'
         ? ` and a standard deviation of ${format(intervals.deviation)}`
         : '';
+    const [observer, member] = [nodeName(this.observer), nodeName(this.member)];
+    const basis = `a mean heartbeat interval of ${format(intervals.mean)}${deviation}`;
+    if (this.measured === 0)
+      return [
+        `${observer} had not measured a heartbeat interval of ${member}, so it assumed ${basis}, which gives a timeout of ${timeout}.`,
+      ];
+    const measured = Math.min(this.measured, intervals.length);
+    const assumed =
+      measured < intervals.length ? ` and ${intervals.length - measured} assumed at the start` : '';
     return [
-      `${nodeName(this.observer)} had learned a timeout of ${timeout} for ${nodeName(this.member)}, from a mean heartbeat interval of ${format(intervals.mean)}${deviation}.`,
+      `${observer} had learned a timeout of ${timeout} for ${member}, from ${basis} (${pluralize(measured, 'interval')} measured${assumed}).`,
     ];
   }
 
@@ -64,7 +77,10 @@ export class LearnedTimeout {
     const { incarnation, sequence } = this.newest;
     if ((beat.incarnation - incarnation || beat.sequence - sequence) <= 0) return;
     const interval = time - this.heardAt;
-    if (isSample(this.options, interval, this.isSuspected)) this.intervals?.add(interval);
+    if (isSample(this.options, interval, this.isSuspected)) {
+      this.intervals?.add(interval);
+      this.measured++;
+    }
     this.newest = beat;
     this.heardAt = time;
   }
