@@ -145,13 +145,16 @@ schema: $(GENERATED) ## Regenerates the JSON schema and the reference tables
 	node .build/scenario-docs.js
 	$(BIN)/prettier --write --log-level=warn scenario.schema.json docs/reference/*.md
 
-docs: build ## Regenerates the anomalies guide and docs/stale-read.svg
+docs: build ## Regenerates the anomalies guide and the figures in docs
 	$(BIN)/esbuild scripts/docs/anomaly-docs.ts --bundle --platform=node --target=node20 --format=cjs \
 	  --log-level=warning --alias:crypto=./src/simulation/no-entropy.ts $(LAZY) --outfile=.build/anomaly-docs.js
 	node .build/anomaly-docs.js
 	$(BIN)/prettier --write --log-level=warn docs/guides/anomalies.md
 	./Application explain testcases/anomalies/S01-stale-read.fault.yaml --check acknowledgedWritesSurvive \
 	  --svg docs/stale-read.svg > /dev/null
+	./Application compare examples/which-protocol.yaml --vary cluster.membership=heartbeat,phi,swim,lifeguard \
+	  --vary network.loss=0%,10%,20%,30%,40% --measures 'all removed,false removal rate,messages' \
+	  --svg docs/which-protocol.svg > /dev/null
 
 site: build ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js

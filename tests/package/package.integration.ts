@@ -65,6 +65,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/vitest.mjs',
     'docs/stale-read.svg',
     'docs/viewer.png',
+    'docs/which-protocol.svg',
     'entry/built.js',
     'entry/check.js',
     'entry/client.js',

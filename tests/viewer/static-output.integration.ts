@@ -64,7 +64,7 @@ describeInBrowser('in a browser', () => {
         '</svg><script>document.title=1',
       );
       expect(await tab.page.locator('script').count()).toBe(0);
-      const charts = await tab.page.getByRole('row').getByRole('img').all();
+      const charts = await tab.page.locator('tr, section').getByRole('img').all();
       expect(charts.length).toBeGreaterThan(4);
       for (const part of [...charts, tab.page.locator('h1')]) {
         const { x, width } = (await part.boundingBox())!;

@@ -51,7 +51,7 @@ export function* explainCheck(
   name: string,
   about?: Address,
 ): Passes<readonly ExplainedVerdict[] | { readonly names: readonly string[] }> {
-  const checks = new RunChecks(scenario);
+  const checks = new RunChecks(name === 'availability' ? withAvailability(scenario) : scenario);
   const run = yield { sinks: checks.sinks, isEnough: () => false };
   const { verdicts, expected } = checks.finish(run);
   const common = verdicts.map((verdict) => ({ verdict, expectation: undefined }));
@@ -73,6 +73,13 @@ export function* explainCheck(
   return explained;
 }
 
+/** Unanswered operations can be explained even if the scenario sets no limit on them. */
+function withAvailability(scenario: Scenario): Scenario {
+  const { expect, expectFailure } = scenario;
+  if ([...expect, ...expectFailure].some(({ check }) => check === 'availability')) return scenario;
+  return { ...scenario, expect: [{ check: 'availability', atLeast: 0 }], expectFailure: [] };
+}
+
 /**
  * Explains one verdict. Every failure has an explanation: if nothing more specific applies, it
  * lists the disruptions of the whole run.
@@ -87,7 +94,7 @@ export function* explainVerdict(
   about?: Address,
 ): Passes<Explanation> {
   const { check } = verdict;
-  if (verdict.verdict === 'pass')
+  if (verdict.verdict === 'pass' && expectation?.check !== 'availability')
     return ACCEPTS_SIBLINGS.includes(check) ? ((yield* explainSiblings(scenario)) ?? []) : [];
   if (notApplicable(check as Expectation['check'], scenario)) return [];
   const [first, ...others] = new Set(verdict.evidence);
@@ -210,12 +217,12 @@ function* explainAvailability(
   scenario: Scenario,
   options: CheckOptions['availability'],
 ): Passes<Explanation> {
-  const operations = new UnansweredOperations(options);
-  yield { sinks: [operations.sink], isEnough: () => false };
-  const [first] = operations.first;
-  const found = yield* explainEvidence(scenario, first?.id);
-  const lines = operations.lines(scenario);
-  return found ? [...found, { lines }] : [{ lines: ['', ...lines] }];
+  const operations = new UnansweredOperations(scenario, options);
+  yield { sinks: [operations], isEnough: () => false };
+  return [
+    ...operations.sections(),
+    ...((yield* explainEvidence(scenario, operations.first)) ?? []),
+  ];
 }
 
 /** Returns the timeline of the conflicting operations, or nothing if none conflict. */

@@ -3,18 +3,18 @@
 import type { Address } from '../../host/base/address';
 import type { NodeSet } from './node-set';
 
-/** When observers detected a failure. Times are in ticks after the failure. */
+/**
+ * When observers detected a failure. Times are in ticks after the failure. An observer that had
+ * already suspected or removed the node does not affect them, and they are 0 if every observer had.
+ */
 export interface DetectionTimes {
-  /** Number of observers that detected the failure. */
+  /** Number of observers that detected the failure, or had no need to. */
   readonly by: number;
-  /** Number of observers that stayed up but did not detect the failure. */
+  /** Number of observers that knew the node and stayed up, but did not detect the failure. */
   readonly missing: number;
   /** Time of the first detection; undefined if there was none. */
   readonly first: number | undefined;
-  /**
-   * Time of the last detection; undefined until every observer that stayed up has detected the
-   * failure.
-   */
+  /** Time of the last detection; undefined if there was none, or if `missing` is not 0. */
   readonly all: number | undefined;
 }
 
@@ -24,28 +24,26 @@ export class DetectionProgress {
   private last: number | undefined;
 
   /**
-   * @param pending the nodes that are expected to detect the failure; this object modifies the set
+   * @param pending the observers that have reported nothing since the failure; this object modifies the set
+   * @param hasDetected an observer's present opinion, or undefined if it never knew the failed node
    */
   constructor(
     private readonly failedAt: number,
     private readonly pending: NodeSet,
+    private readonly hasDetected: (observer: Address) => boolean | undefined,
   ) {}
-
-  /** True if the observer has not detected the failure yet. */
-  isPending(observer: Address): boolean {
-    return this.pending.has(observer);
-  }
 
   /** Whether every observer has either detected the failure or been dropped. */
   get isComplete(): boolean {
     return this.pending.size === 0;
   }
 
+  /** Call this before `hasDetected` reflects the detection. */
   recordDetection(observer: Address, time: number): void {
     if (!this.pending.delete(observer)) return;
     this.by++;
     this.first ??= time - this.failedAt;
-    this.last = time - this.failedAt;
+    if (this.hasDetected(observer) !== true) this.last = time - this.failedAt;
   }
 
   /** Stops waiting for an observer, for example because it went down. */
@@ -54,7 +52,16 @@ export class DetectionProgress {
   }
 
   times(): DetectionTimes {
-    const { by, first, isComplete, pending } = this;
-    return { by, missing: pending.size, first, all: isComplete ? this.last : undefined };
+    const { first, last } = this;
+    let [by, missing] = [this.by, 0];
+    for (const observer of this.pending) {
+      const hasDetected = this.hasDetected(observer);
+      if (hasDetected === true) by++;
+      else if (hasDetected === false) missing++;
+    }
+    if (missing > 0) return { by, missing, first, all: undefined };
+    return last === undefined && by > 0
+      ? { by, missing, first: 0, all: 0 }
+      : { by, missing, first, all: last };
   }
 }

@@ -2,14 +2,13 @@
  * Measures how quickly failures are detected and how often live nodes are mistaken for failed.
  *
  * The observers of a failure are the nodes that were up when it happened and have stayed up since.
- * Every observer is assumed to have known the failed node, because tracking views would take
- * quadratic memory. An observer that never knew the node, or had already removed it by mistake, is
- * therefore reported as not having detected the failure. A removal without a prior suspicion also
- * counts as a suspicion.
+ * None is awaited that never knew the failed node, or that had already detected its absence, unless
+ * it later takes the node for alive. A removal without a prior suspicion also counts as a suspicion.
  */
 
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
+import { type Detection, MemberStanding } from './member-standing';
 import { NodeSet } from './node-set';
 import { type DetectionTimes, DetectionProgress } from './detection-progress';
 
@@ -29,6 +28,11 @@ export interface MeasuredFailure {
   readonly removed: DetectionTimes;
 }
 
+/** Whether any node removed the crashed node, or stayed up with it in its view. */
+export function hasObservers({ removed }: MeasuredFailure): boolean {
+  return removed.by + removed.missing > 0;
+}
+
 /** A failure whose detection is being measured. The result is frozen when the node restarts. */
 class TrackedFailure {
   readonly suspicion: DetectionProgress;
@@ -40,14 +44,19 @@ class TrackedFailure {
     private readonly node: Address,
     private readonly at: number,
     up: NodeSet,
+    standing: MemberStanding,
   ) {
     this.observers = up.size;
-    this.suspicion = new DetectionProgress(at, up.copy());
-    this.removal = new DetectionProgress(at, up.copy());
+    const progressOf = (what: Detection) =>
+      new DetectionProgress(at, up.copy(), (observer) =>
+        standing.hasDetected(observer, node, what),
+      );
+    this.suspicion = progressOf('suspicion');
+    this.removal = progressOf('removal');
   }
 
   end(returnedAt: number): void {
-    this.ended ??= { ...this.measured(), returnedAt };
+    this.ended = { ...this.measured(), returnedAt };
   }
 
   /** Stops waiting for an observer to detect this failure. */
@@ -71,16 +80,8 @@ class TrackedFailure {
 const TRACKED_MAX = 1000;
 
 export class DetectionTracker implements EventSink {
-  readonly kinds = [
-    'started',
-    'crashed',
-    'stopped',
-    'joined',
-    'returned',
-    'suspected',
-    'removed',
-    'left',
-  ] as const;
+  private readonly standing = new MemberStanding();
+  readonly kinds = this.standing.kinds;
   /**
    * Number of suspicions of live nodes, excluding late suspicions of a node that crashed and has
    * since restarted.
@@ -97,17 +98,20 @@ export class DetectionTracker implements EventSink {
   untracked = 0;
   private readonly up = new NodeSet();
   private readonly crashes: TrackedFailure[] = [];
-  /** The latest failure of each node. */
+  /** The failure of each node that is down. */
   private readonly latest = new Map<Address, TrackedFailure>();
   /** Failures that some observers have not detected yet. */
   private readonly open = new Set<TrackedFailure>();
 
   constructor(private readonly trackedMax = TRACKED_MAX) {}
 
-  on({ kind, node, time, data }: ViewFor<DetectionTracker>): void {
+  on(event: ViewFor<DetectionTracker>): void {
+    const { kind, node, time, data } = event;
     if (kind === 'started') this.onStart(node, time);
     else if (kind === 'crashed' || kind === 'stopped') this.onEnd(node, time, kind === 'crashed');
-    else this.onMember(kind, node, data.member, time);
+    else if (kind === 'suspected' || kind === 'removed' || kind === 'left')
+      this.onDetection(kind, node, data.member, time);
+    this.standing.on(event);
   }
 
   /** The tracked crashes, in chronological order. */
@@ -118,51 +122,40 @@ export class DetectionTracker implements EventSink {
   private onStart(node: Address, time: number): void {
     this.up.add(node);
     this.hadTwoLiveNodes ||= this.up.size > 1;
-    this.latest.get(node)?.end(time);
+    const failure = this.latest.get(node);
+    if (failure === undefined) return;
+    failure.end(time);
+    this.latest.delete(node);
+    this.open.delete(failure);
   }
 
   private onEnd(node: Address, time: number, isCrash: boolean): void {
     this.up.delete(node);
-    this.latest.get(node)?.end(time);
-    this.latest.delete(node);
     for (const failure of this.open) {
       failure.dropObserver(node);
       this.closeIfComplete(failure);
     }
+    if (!isCrash) return;
     if (this.open.size >= this.trackedMax) {
-      if (isCrash) this.untracked++;
+      this.untracked++;
       return;
     }
-    const failure = new TrackedFailure(node, time, this.up);
+    const failure = new TrackedFailure(node, time, this.up, this.standing);
     this.latest.set(node, failure);
     this.open.add(failure);
-    if (isCrash) this.crashes.push(failure);
+    this.crashes.push(failure);
   }
 
-  private onMember(kind: string, observer: Address, member: Address, time: number): void {
+  private onDetection(kind: string, observer: Address, member: Address, time: number): void {
     const failure = this.latest.get(member);
-    if (this.up.has(member)) this.onLive(kind, observer, failure);
-    else if (failure === undefined || kind === 'joined' || kind === 'returned') return;
-    else {
+    if (failure !== undefined) {
       failure.suspicion.recordDetection(observer, time);
       if (kind !== 'suspected') failure.removal.recordDetection(observer, time);
+      this.closeIfComplete(failure);
+    } else if (this.up.has(member) && !this.standing.knowsEarlierBoot(observer, member)) {
+      if (kind === 'suspected') this.falseSuspicions++;
+      else if (kind === 'removed') this.falseRemovals++;
     }
-    if (failure !== undefined) this.closeIfComplete(failure);
-  }
-
-  /**
-   * Handles a membership event about a node that is up, and counts a suspicion or removal as false.
-   * The exception is an observer that is only now detecting a crash from which the node has already
-   * restarted.
-   */
-  private onLive(kind: string, observer: Address, earlier: TrackedFailure | undefined): void {
-    const isEarlier = earlier?.removal.isPending(observer) === true;
-    if (kind === 'suspected') {
-      if (!isEarlier) this.falseSuspicions++;
-      return;
-    }
-    if (kind === 'removed' && !isEarlier) this.falseRemovals++;
-    earlier?.dropObserver(observer);
   }
 
   private closeIfComplete(failure: TrackedFailure): void {

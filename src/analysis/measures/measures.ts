@@ -22,6 +22,13 @@ export interface Measures {
   readonly falseSuspicions: number;
   /** Number of times that a node removed a live node from its view. */
   readonly falseRemovals: number;
+  /**
+   * How often a node wrongly suspects one given peer, per hour in which both are up. Unlike the
+   * count, it can be compared between cluster sizes. A tick without a length counts as a second.
+   */
+  readonly falseSuspicionRate: number;
+  /** The same rate for false removals. */
+  readonly falseRemovalRate: number;
   /** Network traffic per node per second, in total and by message kind. */
   readonly load: MessageLoad;
   /** Measurements of the key-value store; undefined if the scenario has no store. */
@@ -31,6 +38,8 @@ export interface Measures {
   /** What plug-ins passed to `host.measure`, by name; undefined if they measured nothing. */
   readonly custom?: Readonly<Record<string, Measurement>>;
 }
+
+const MICROS_PER_HOUR = 3.6e9;
 
 export class MeasureCollector {
   /** The event listeners to attach to the run. */
@@ -65,11 +74,15 @@ export class MeasureCollector {
   finish(sent: readonly KindCount[], now = this.scenario.durationTicks): Measures {
     const { detection, upTime, store, scenario } = this;
     const custom = this.custom.finish();
+    const pairHours = (upTime.pairTicks(now) * (scenario.tickMicros ?? 1e6)) / MICROS_PER_HOUR;
+    const rateOf = (count: number) => (pairHours === 0 ? 0 : count / pairHours);
     return {
       failures: detection.failures(),
       failuresLeftOut: detection.untracked,
       falseSuspicions: detection.falseSuspicions,
       falseRemovals: detection.falseRemovals,
+      falseSuspicionRate: rateOf(detection.falseSuspicions),
+      falseRemovalRate: rateOf(detection.falseRemovals),
       load: computeMessageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
       ...(store && { store: store.finish() }),
       ...(this.cache && { cache: this.cache.finish() }),

@@ -30,15 +30,17 @@ export interface MessageLoad {
   readonly kinds: readonly (KindCount & { readonly perNodeSecond: PerNodeSecond })[];
 }
 
-/** Sums the uptime of all nodes. */
+/** Sums the uptime of all nodes, and of all pairs of nodes. */
 export class UpTime implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped'] as const;
   private up = 0;
   private ticks = 0;
+  private ofPairs = 0;
   private since = 0;
 
   on({ kind, time }: EventView): void {
     this.ticks = this.nodeTicks(time);
+    this.ofPairs = this.pairTicks(time);
     this.since = time;
     this.up += kind === 'started' ? 1 : -1;
   }
@@ -46,6 +48,11 @@ export class UpTime implements EventSink {
   /** Total uptime of all nodes until `now`, in ticks. */
   nodeTicks(now: number): number {
     return this.ticks + this.up * (now - this.since);
+  }
+
+  /** Total time until `now` for which both nodes were up, over all ordered pairs, in ticks. */
+  pairTicks(now: number): number {
+    return this.ofPairs + this.up * (this.up - 1) * (now - this.since);
   }
 }
 

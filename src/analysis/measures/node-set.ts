@@ -34,6 +34,10 @@ export class NodeSet {
     return true;
   }
 
+  *[Symbol.iterator](): Iterator<Address> {
+    for (let node = 0; node < this.words.length * BITS; node++) if (this.has(node)) yield node;
+  }
+
   copy(): NodeSet {
     const copy = new NodeSet();
     copy.words = this.words.slice();

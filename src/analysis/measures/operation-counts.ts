@@ -8,7 +8,7 @@ import type { Address } from '../../host/base/address';
 import type { Outcome } from '../../hash-table/messages/store-events';
 import type { Reason } from '../../hash-table/messages/store-messages';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import type { OperationEnd } from '../../history/operation-span';
+import { isAnswered, type OperationEnd } from '../../history/operation-span';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {
@@ -38,6 +38,8 @@ export interface OperationCounts {
   readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
   /** Operations with an unknown outcome, including those that never completed. */
   readonly unknown: OutcomeCounts;
+  /** How many operations ended before the run did, and how many of those the store answered. */
+  readonly availability: { readonly answered: number; readonly ended: number };
 }
 
 interface InFlightOperation {
@@ -55,6 +57,7 @@ export class OperationCounter implements EventSink {
   private readonly inFlight = new Map<string, InFlightOperation>();
   /** Number of operations whose coordinator went down before it reported an outcome. */
   private abandoned = 0;
+  private answered = 0;
   /**
    * A latency histogram for each outcome, mapping latency to operation count. The maps stay small,
    * because even a long run has few distinct latencies.
@@ -83,11 +86,17 @@ export class OperationCounter implements EventSink {
       mismatch: this.summarize('mismatch'),
       other: this.summarize('other'),
     };
-    const unknown = this.summarize('unknown');
+    const [ok, fail, unknown] = [
+      this.summarize('ok'),
+      this.summarize('fail'),
+      this.summarize('unknown'),
+    ];
+    const ended = ok.count + fail.count + unknown.count + this.abandoned;
     return {
-      ok: this.summarize('ok'),
-      fail: { ...this.summarize('fail'), byReason },
+      ok,
+      fail: { ...fail, byReason },
       unknown: { ...unknown, count: unknown.count + this.abandoned + this.inFlight.size },
+      availability: { answered: this.answered, ended },
     };
   }
 
@@ -103,6 +112,7 @@ export class OperationCounter implements EventSink {
     this.inFlight.delete(id);
     const ticks = time - operation.since;
     this.record(outcome, ticks);
+    if (isAnswered({ outcome, reason })) this.answered++;
     if (outcome === 'fail') this.record(classifyFailure(reason), ticks);
   }
 

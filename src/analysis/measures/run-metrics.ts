@@ -1,12 +1,13 @@
 /** Reduces a run's measurements to single numbers, for tables that compare many runs. */
 
 import type { Measures } from './measures';
-import type { MeasuredFailure } from './detection';
+import { hasObservers, type MeasuredFailure } from './detection';
 import { medianOf } from './confidence-intervals';
 
 export type MetricUnit =
   | 'ticks'
   | 'times'
+  | 'per pair per hour'
   | 'mean'
   | 'a node and second'
   | '% of operations'
@@ -32,6 +33,16 @@ export const RUN_METRICS = [
   failureMetric('dissemination', disseminationTicks),
   { name: 'false suspicions', unit: 'times', of: (measures) => measures.falseSuspicions },
   { name: 'false removals', unit: 'times', of: (measures) => measures.falseRemovals },
+  {
+    name: 'false suspicion rate',
+    unit: 'per pair per hour',
+    of: (measures) => measures.falseSuspicionRate,
+  },
+  {
+    name: 'false removal rate',
+    unit: 'per pair per hour',
+    of: (measures) => measures.falseRemovalRate,
+  },
   {
     name: 'messages',
     unit: 'a node and second',
@@ -74,7 +85,7 @@ export function disseminationTicks({ removed }: MeasuredFailure): number | undef
 
 /**
  * Defines a metric as the median of `ticksOf` over a run's crashes. Ignores a crash if the node
- * restarted before the crash was detected.
+ * restarted before the crash was detected, or if no node was left to detect it.
  */
 function failureMetric<const Name extends string>(
   name: Name,
@@ -82,7 +93,9 @@ function failureMetric<const Name extends string>(
 ) {
   const of = ({ failures }: Measures): number | undefined => {
     const measurable = failures.filter(
-      (failure) => ticksOf(failure) !== undefined || failure.returnedAt === undefined,
+      (failure) =>
+        ticksOf(failure) !== undefined ||
+        (failure.returnedAt === undefined && hasObservers(failure)),
     );
     if (measurable.length === 0) return undefined;
     const ticks = measurable.map((failure) => ticksOf(failure) ?? Infinity);

@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../../history/run';
 import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
+import { hasObservers } from '../measures/detection';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/model/scenario';
 import { storeRows } from './store-rows';
@@ -50,15 +51,17 @@ function crashRows(measures: Measures, tickMicros: number | undefined): Row[] {
     metric('first suspicion', measures) === undefined &&
     metric('first removal', measures) === undefined
   ) {
-    return [
-      ['crashes', `${length}, ${length === 1 ? 'not' : 'none'} detected before the node restarted`],
-    ];
+    const why = measures.failures.some(hasObservers)
+      ? `${length === 1 ? 'not' : 'none'} detected before the node restarted`
+      : 'with no member left to notice';
+    return [['crashes', `${length}, ${why}`]];
   }
   const span = (what: string, firstName: RunMetricName, lastName: RunMetricName): string => {
     const first = metric(firstName, measures);
     const last = metric(lastName, measures);
     if (first === undefined) return `restarted before being ${what}`;
     if (first === Infinity) return `not ${what}`;
+    if (last === 0) return `already ${what} at the crash`;
     const after = `${what} after ${formatDuration(first, tickMicros)}`;
     if (last === undefined || last === Infinity) return `${after}, but not by all nodes`;
     return last === first
@@ -75,13 +78,20 @@ function metric(name: RunMetricName, measures: Measures): number | undefined {
   return RUN_METRICS.find((each) => each.name === name)!.of(measures);
 }
 
-function falseAlarmRows({ falseSuspicions, falseRemovals }: Measures): Row[] {
+function falseAlarmRows(measures: Measures): Row[] {
+  const { falseSuspicions, falseRemovals, falseSuspicionRate, falseRemovalRate } = measures;
   if (falseSuspicions + falseRemovals === 0) return [];
   const rest =
     falseRemovals === 0
       ? ' of live nodes (normal: none led to a removal)'
       : `, ${pluralize(falseRemovals, 'removal')} of live nodes`;
-  return [['false alarms', pluralize(falseSuspicions, 'suspicion') + rest]];
+  const [suspicions, removals] = [falseSuspicionRate, falseRemovalRate].map((rate) =>
+    Number(rate.toPrecision(3)),
+  );
+  return [
+    ['false alarms', pluralize(falseSuspicions, 'suspicion') + rest],
+    ['alarm rate', `${suspicions!} suspicions, ${removals!} removals per pair of nodes per hour`],
+  ];
 }
 
 /**

@@ -51,6 +51,7 @@ export function summaryLines(
       `${pluralize(count, 'fault')} that would break ${name}`,
     ]),
     ...operationRows(operations, scenario),
+    ...availabilityRows(operations),
     ...(measures === undefined ? [] : measureRows(measures, scenario, faults)),
     ['events', `${counts.events}`],
     ['wall time', `${wallSeconds.toFixed(3)} s`],
@@ -113,6 +114,14 @@ function operationRows(
         latencyTicks === undefined ? 'never completed' : formatLatency(latencyTicks, tickMicros);
       return [name, `${count}, ${latency}`];
     });
+}
+
+function availabilityRows({ availability }: OperationCounts): [string, string][] {
+  const { answered, ended } = availability;
+  if (ended === 0) return [];
+  // Round down, so that 100% means all.
+  const percent = Math.floor((1000 * answered) / ended) / 10;
+  return [['ops answered', `${percent}% (${answered} of ${ended})`]];
 }
 
 /**

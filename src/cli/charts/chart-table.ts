@@ -1,6 +1,5 @@
 /** A table with a chart in each row. On narrow screens, the chart moves to its own line. */
 
-import { escapeControlCharacters } from '../../common/input-error';
 import { type Content, element, type Markup } from './markup';
 import type { ChartScale } from './scale';
 import { axis, STRIP_STYLE } from './strip-chart';
@@ -11,7 +10,6 @@ ${STRIP_STYLE}
 .charts td, .charts th { padding: 2px 0 2px 24px; border: 0; vertical-align: middle; }
 .charts td, .chart ~ th { text-align: end; white-space: nowrap; }
 .charts th:first-child { padding-left: 0; }
-.charts .group { padding: 28px 0 4px; color: var(--ink); font-weight: 600; }
 .charts .chart { width: 60%; padding-block: 0; }
 .legend { display: flex; flex-wrap: wrap; gap: 4px 20px; margin: 16px 0 24px; color: var(--muted); }
 .legend i { display: inline-block; width: 14px; height: 12px; margin-right: 6px; vertical-align: -1px; }
@@ -51,7 +49,6 @@ export interface ChartRow {
 
 /** A group of table rows whose charts share one scale. */
 export interface ChartGroup {
-  readonly title?: string;
   readonly rows: readonly ChartRow[];
   readonly scale: ChartScale;
 }
@@ -66,21 +63,18 @@ export function chartTable(
 ): Markup {
   const head = (name: string) => element('th', { scope: 'col', role: 'columnheader' }, name);
   const chart = element('td', { class: 'chart' });
-  const columns = names.length + 1 + figures.length;
   return element(
     'table',
     { class: 'charts', role: 'table' },
     part('thead', part('tr', names.map(head), chart, figures.map(head))),
-    groups.map((group) => bodyOf(group, names.length, columns)),
+    groups.map((group) => bodyOf(group, names.length)),
   );
 }
 
-function bodyOf({ title, rows, scale }: ChartGroup, names: number, columns: number): Markup {
-  const whole = { class: 'group', scope: 'rowgroup', role: 'rowheader', colspan: columns };
+function bodyOf({ rows, scale }: ChartGroup, names: number): Markup {
   const before = Array.from({ length: names }, () => element('td', {}));
   return part(
     'tbody',
-    title === undefined ? [] : part('tr', element('th', whole, escapeControlCharacters(title))),
     rows.map(rowOf),
     element(
       'tr',

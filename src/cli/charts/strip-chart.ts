@@ -1,9 +1,5 @@
-/**
- * Draws a small chart that fits in a table cell: a histogram overlaid with a marker line and
- * intervals.
- */
+/** Draws a small chart that fits in a table cell: a marker line with intervals. */
 
-import { groups, max, mean } from 'd3-array';
 import { element, type Markup } from './markup';
 import type { ChartScale } from './scale';
 
@@ -11,8 +7,6 @@ import type { ChartScale } from './scale';
  * Height of the SVG viewBox. The viewBox is 100 units wide and is stretched to fit the table cell.
  */
 const HEIGHT = 40;
-/** Width of a histogram bin, as a percentage of the chart's width. */
-const BIN_WIDTH = 1.25;
 const BAR_WIDTH = 1;
 /** The y coordinate of the bars' baseline. */
 const BASELINE = 34;
@@ -33,9 +27,7 @@ export const STRIP_STYLE = `
 type Range = readonly [low: number, high: number];
 
 export interface Strip {
-  /** The samples for the histogram. */
-  readonly bars: readonly number[];
-  /** The value to mark with a vertical line. Infinity is not drawn. */
+  /** The value to mark with a vertical line. */
   readonly mark: number;
   /** An interval to draw as a horizontal line. */
   readonly span: Range | undefined;
@@ -50,7 +42,7 @@ export interface Strip {
  * @param label the text for screen readers
  */
 export function strip(
-  { bars, mark, span, band, before }: Strip,
+  { mark, span, band, before }: Strip,
   scale: ChartScale,
   label: string,
 ): Markup {
@@ -69,28 +61,12 @@ export function strip(
     path('grid', ticks.map((tick) => verticalLine(tick.at)).join('')),
     // Widen the band slightly, so that it is visible even if it is a single value.
     band === undefined ? [] : path('band', box(at(band[0]) - 0.2, at(band[1]) + 0.2)),
-    path('bars', barsOf(bars, scale)),
     before === undefined ? [] : path('bars', barAt(at(before), BARS_HEIGHT)),
     span === undefined
       ? []
       : path('span', `M${rounded(at(span[0]))} ${BASELINE}H${rounded(at(span[1]))}`),
-    mark === Infinity ? [] : path('mark', verticalLine(at(mark))),
+    path('mark', verticalLine(at(mark))),
   );
-}
-
-/**
- * Draws the histogram bars. Each bar is centered on the mean of its bin, and its height is relative
- * to the bin with the most values.
- */
-function barsOf(values: readonly number[], { at }: ChartScale): string {
-  const places = values.filter((value) => value !== Infinity).map(at);
-  const near = groups(places, (place) => Math.round(place / BIN_WIDTH));
-  const most = max(near, ([, group]) => group.length)!;
-  return near
-    .map(([, group]) => {
-      return barAt(mean(group)!, Math.max(3, (BARS_HEIGHT * group.length) / most));
-    })
-    .join('');
 }
 
 function barAt(middle: number, height: number): string {

@@ -49,20 +49,20 @@ test('a passing check has no explanation', () => {
   expect(lines).toEqual([]);
 });
 
-test('availability: explains the first unanswered operation and lists the next', () => {
+test('availability: counts the causes and explains the first unanswered operation', () => {
   const alone: Scenario['faults'] = [
     { id: 'alone', at: 40, partition: [{ nodes: [1] }, { nodes: [2, 3, 4] }] },
   ];
   const scenario = scenarioOf(alone, [{ check: 'availability', atLeast: 0.9 }]);
   const [text] = textOf(scenario, 'availability');
   const { events } = runScenario(scenario, { seed: '1' });
-  const [, next] = events.where({ kind: 'completed' });
-  expect(text).toMatch(/^At .*, n1's create of "k" \(request 1\) ended with outcome unknown/);
+  const [first] = events.where({ kind: 'completed' });
+  expect(text).toMatch(/^At .*, n1's create of "k" \(request 1\) ended with outcome unknown/m);
   expect(text).toContain('was blocked at tick 50 (link cut by step "alone")');
-  expect(text).toContain('2 operations were not answered: 2 at n1.');
   expect(text).toContain(
-    `Next unanswered operations: the create of "k" (request 2) at tick ${next!.time}: --event ${next!.id}`,
+    '2 operations were not answered (2 at n1): partition: 2, from tick 50 to tick 55',
   );
+  expect(text).toContain(`The first: --event ${first!.id}`);
 });
 
 test('availability: an operation rejected by full disks counts as unanswered', () => {
@@ -71,8 +71,8 @@ test('availability: an operation rejected by full disks counts as unanswered', (
     scenarioOf(full, [{ check: 'availability', atLeast: 0.9 }]),
     'availability',
   );
-  expect(text).toMatch(/^At .*, n1's create of "k" \(request 1\) failed/);
-  expect(text).toContain('2 operations were not answered: 2 at n1.');
+  expect(text).toMatch(/^At .*, n1's create of "k" \(request 1\) failed/m);
+  expect(text).toContain('2 operations were not answered (2 at n1): disk full: 2,');
 });
 
 test('availability: a window includes only the operations that began in it', () => {
@@ -81,8 +81,14 @@ test('availability: a window includes only the operations that began in it', () 
   ];
   const late = { check: 'availability', atLeast: 0.9, firstTick: 52 } as const;
   const [text] = textOf(scenarioOf(alone, [late]), 'availability');
-  expect(text).toMatch(/^At .*, n1's create of "k" \(request 2\) ended with outcome unknown/);
-  expect(text).toContain('1 operation was not answered: 1 at n1.');
+  expect(text).toMatch(/^At .*, n1's create of "k" \(request 2\) ended with outcome unknown/m);
+  expect(text).toContain('1 operation was not answered (1 at n1)');
+});
+
+test("availability: counts an operation that its coordinator's crash abandoned", () => {
+  const crash: Scenario['faults'] = [{ id: 'crash', at: 56, crash: { nodes: [1] } }];
+  const [text] = textOf(scenarioOf(crash, []), 'availability');
+  expect(text).toContain('1 operation was not answered (1 at n1): dead node: 1, at tick 55');
 });
 
 test('messageLoad: breaks messages down by type and by sender', () => {

@@ -82,6 +82,26 @@ test('repeated failures of a node are measured separately', () => {
   expect(trace.sink.falseRemovals).toBe(0);
 });
 
+test('an observer that had removed the node is awaited again if it adds the node back', () => {
+  const trace = story().startsTogether(1, 2, 3).at(50).removes(1, 3).at(100).crashes(3);
+  trace.at(110).removes(2, 3);
+  expect(only(trace).removed).toEqual({ by: 2, missing: 0, first: 10, all: 10 });
+  trace.at(115).joins(1, 3);
+  expect(only(trace).removed).toEqual({ by: 1, missing: 1, first: 10, all: undefined });
+  expect(only(trace.at(130).removes(1, 3)).removed.all).toBe(30);
+});
+
+test('an observer that had suspected the node does not delay the suspicion by all', () => {
+  const trace = story().startsTogether(1, 2, 3).at(99).suspects(1, 3).at(100).crashes(3);
+  trace.at(105).suspects(2, 3).at(120).removedBy(3, 1, 2);
+  expect(only(trace).suspected).toEqual({ by: 2, missing: 0, first: 5, all: 5 });
+});
+
+test('a node that never knew the failed node is not awaited', () => {
+  const trace = story().startsTogether(1, 2).starts(3).at(100).crashes(2).at(120).removes(1, 2);
+  expect(only(trace).removed).toEqual({ by: 1, missing: 0, first: 20, all: 20 });
+});
+
 test('a graceful leave is not a failure', () => {
   const trace = story().startsTogether(1, 2).at(9).leaves(2).at(30).suspects(1, 2).removes(1, 2);
   expect(trace.sink.failures()).toEqual([]);
@@ -129,6 +149,8 @@ test('tracks 100 failures among 100,000 nodes in under 8 MB', () => {
   const view = { id: 1, cause: 0, a: 1, b: 0, c: 0, data: undefined };
   for (let node = 1; node <= nodes; node++) {
     feed(detection, { ...view, time: 0, node, kind: 'started' });
+    const data = { kind: 'knewAll', members: nodes };
+    feed(detection, { ...view, time: 0, node, kind: 'knewAll', data });
   }
   const before = process.memoryUsage();
   for (let node = 1; node <= failures; node++) {

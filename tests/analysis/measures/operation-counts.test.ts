@@ -44,6 +44,7 @@ function nearestRank(latencies: readonly number[], percent: number): number {
 
 test('all counts start at zero', () => {
   expect(new OperationCounter().finish()).toEqual({
+    availability: { answered: 0, ended: 0 },
     ok: NONE,
     fail: failures(NONE),
     unknown: NONE,
@@ -120,6 +121,7 @@ test('operations are identified by client and request number', () => {
   tell.answered(1, 10, 'ok', 2);
   tell.answered(1, 10, 'fail', 3);
   expect(outcomes.finish()).toEqual({
+    availability: { answered: 1, ended: 2 },
     ok: { count: 1, latencyTicks: { p50: 5, p95: 5, p99: 5 } },
     fail: failures({ count: 1, latencyTicks: { p50: 1, p95: 1, p99: 1 } }),
     unknown: { count: 1, latencyTicks: undefined },
@@ -140,6 +142,7 @@ test("a client operation counts once, with the client's outcome and latency, reg
   tell.answered(1, 47, 'ok', 2);
   tell.completed(1, 50, 'ok', 2, 2);
   expect(outcomes.finish()).toEqual({
+    availability: { answered: 1, ended: 1 },
     ok: { count: 1, latencyTicks: { p50: 37, p95: 37, p99: 37 } },
     fail: failures(NONE),
     unknown: { count: 0, latencyTicks: undefined },

@@ -25,6 +25,7 @@ test('the summary has one line per figure', () => {
     'virtual time  700 ticks',
     `messages      ${sent} sent, of which 0 lost, 0 dropped`,
     'ops ok        100, p50 2, p95 2, p99 2 ticks',
+    'ops answered  100% (100 of 100)',
     `events        ${run.counts.events}`,
     'wall time     1.235 s',
     'seed          7',
@@ -98,16 +99,23 @@ test('the summary lists missing and existing keys apart from real failures', () 
       'key not found 2, p50 2, p95 2, p99 2 ticks',
       'key exists    1, p50 3, p95 3, p99 3 ticks',
       'ops fail      1, p50 9, p95 9, p99 9 ticks',
+      'ops answered  75% (3 of 4)',
     ],
   );
 });
 
 test('failed comparisons have their own row', () => {
-  expect(operationRows(['mismatch', 2])).toEqual(['cas mismatch  1, p50 2, p95 2, p99 2 ticks']);
+  expect(operationRows(['mismatch', 2])).toEqual([
+    'cas mismatch  1, p50 2, p95 2, p99 2 ticks',
+    'ops answered  100% (1 of 1)',
+  ]);
 });
 
 test('a healthy cluster has no row of failures', () => {
-  expect(operationRows(['no such key', 2])).toEqual(['key not found 1, p50 2, p95 2, p99 2 ticks']);
+  expect(operationRows(['no such key', 2])).toEqual([
+    'key not found 1, p50 2, p95 2, p99 2 ticks',
+    'ops answered  100% (1 of 1)',
+  ]);
 });
 
 test('fail.count still includes every reason', () => {

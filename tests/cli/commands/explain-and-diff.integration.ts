@@ -103,7 +103,7 @@ describe('a saved run', () => {
   });
 
   test.each([
-    [['kept'], 'the explain command requires --event or --check, for example: '],
+    [['testcases/create.conf'], 'the explain command requires --event or --check, for example: '],
     [['kept', '--event', '0'], '--event: must be an integer from 1 to 100000000, got "0"'],
     [['kept', '--event', '99999999'], '--event: there is no event 99999999: the run has 30080'],
     [

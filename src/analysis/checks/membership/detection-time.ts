@@ -1,6 +1,10 @@
 /** Checks how quickly node failures are detected, and how quickly all nodes learn of them. */
 
-import type { DetectionTracker, MeasuredFailure } from '../../measures/detection';
+import {
+  type DetectionTracker,
+  hasObservers,
+  type MeasuredFailure,
+} from '../../measures/detection';
 import { disseminationTicks } from '../../measures/run-metrics';
 import { nodeName } from '../../../host/base/address';
 import type { Expectation } from '../../../scenario/model/expectation';
@@ -66,7 +70,10 @@ function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime):
       },
     ];
   });
-  return deadlines.filter(({ atMost }) => atMost < Infinity);
+  return deadlines.filter(
+    ({ atMost, took, failure }) =>
+      atMost < Infinity && (took !== undefined || hasObservers(failure)),
+  );
 }
 
 /**
@@ -88,12 +95,15 @@ export function disseminationTime(
 }
 
 function disseminationDeadlines(detection: DetectionTracker, atMost: number): Deadline[] {
-  return detection.failures().map((failure): Deadline => {
-    const { first } = failure.removed;
-    const since = first === undefined ? undefined : failure.at + first;
-    const what = 'dissemination of the removal';
-    return { failure, code: 'all', what, atMost, since, took: disseminationTicks(failure) };
-  });
+  return detection
+    .failures()
+    .filter(hasObservers)
+    .map((failure): Deadline => {
+      const { first } = failure.removed;
+      const since = first === undefined ? undefined : failure.at + first;
+      const what = 'dissemination of the removal';
+      return { failure, code: 'all', what, atMost, since, took: disseminationTicks(failure) };
+    });
 }
 
 /** Returns the first crash that missed a time limit, and the tick of its late detection, if any. */

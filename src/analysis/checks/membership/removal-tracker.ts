@@ -17,17 +17,28 @@ export class RemovalTracker implements EventSink {
   ] as const;
   /** The tick at which the tracked node failed; undefined if it never failed or has restarted. */
   failedAt: number | undefined;
-  /** Live nodes that have had the tracked node in their membership views. */
-  readonly observers = new Set<Address>();
   /**
    * The tick at which each observer removed the tracked node from its view, including false
    * removals. The entry is deleted if the observer adds the node back.
    */
   readonly removedAt = new Map<Address, number>();
 
+  /** Live nodes that have had the tracked node in their membership views. */
+  private readonly informed = new Set<Address>();
+  /** Those of them that removed it before it failed, and have not added it back. */
+  private readonly early = new Set<Address>();
   private readonly first = new InitialViews();
 
   constructor(private readonly subject: Address) {}
+
+  /**
+   * The nodes whose removals show that the failure was detected. As in `DetectionTimes`, those that
+   * had already removed the tracked node count only if there are no others.
+   */
+  get observers(): Set<Address> {
+    const others = [...this.informed].filter((node) => !this.early.has(node));
+    return new Set(others.length > 0 ? others : this.informed);
+  }
 
   on({ kind, node, time, data }: ViewFor<RemovalTracker>): void {
     if (kind === 'started' || kind === 'crashed' || kind === 'stopped')
@@ -35,27 +46,25 @@ export class RemovalTracker implements EventSink {
     else if (kind === 'knewAll') {
       for (const observer of this.first.addTo(this.subject, node)) this.onKnown(observer);
     } else if (data.member === this.subject && node !== this.subject) {
-      this.observers.add(node);
+      this.informed.add(node);
+      this.early.delete(node);
       if (kind === 'removed' || kind === 'left') this.removedAt.set(node, time);
       else this.removedAt.delete(node);
     }
   }
 
   private onKnown(observer: Address): void {
-    if (observer !== this.subject) this.observers.add(observer);
+    if (observer !== this.subject) this.informed.add(observer);
   }
 
   private onLifecycle(kind: string, node: Address, time: number): void {
     if (node !== this.subject) {
-      this.observers.delete(node);
+      this.informed.delete(node);
+      this.early.delete(node);
       this.removedAt.delete(node);
       return;
     }
     this.failedAt = kind === 'started' ? undefined : time;
-    // When the tracked node fails, stop waiting for observers that had already removed it by
-    // mistake, because they will not remove it again.
-    if (kind === 'started') return;
-    for (const observer of this.removedAt.keys()) this.observers.delete(observer);
-    this.removedAt.clear();
+    if (kind !== 'started') for (const observer of this.removedAt.keys()) this.early.add(observer);
   }
 }

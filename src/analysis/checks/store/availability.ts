@@ -30,20 +30,17 @@ export class AvailabilityCheck implements EventSink {
   private ended = 0;
   private answered = 0;
 
-  /**
-   * @param onUnanswered called with the final event of each unanswered operation, unless a
-   * coordinator crash abandoned it
-   */
+  /** @param onEnd called for each counted operation, with its result or its coordinator's crash */
   constructor(
     private readonly options: CheckOptions['availability'],
     private readonly tickMicros?: number,
-    private readonly onUnanswered?: (event: EventView<'answered' | 'completed'>) => void,
+    private readonly onEnd?: (id: RequestKey, event: EventView, isAnswered: boolean) => void,
   ) {}
 
   on(event: ViewFor<AvailabilityCheck>): void {
     const { kind, node, data } = event;
     if (kind === 'crashed' || kind === 'stopped') {
-      this.abandon(node);
+      this.abandon(event);
       return;
     }
     const isClientEvent = kind === 'asked' || kind === 'answered';
@@ -56,13 +53,8 @@ export class AvailabilityCheck implements EventSink {
     } else if (this.inFlight.delete(id)) {
       this.ended++;
       if (isAnswered(data)) this.answered++;
-      else this.onUnanswered?.(event);
+      this.onEnd?.(id, event, isAnswered(data));
     }
-  }
-
-  /** The fraction of finished operations that were answered, or undefined if none finished. */
-  share(): number | undefined {
-    return this.ended === 0 ? undefined : this.answered / this.ended;
   }
 
   verdict(): RawVerdict {
@@ -88,11 +80,12 @@ export class AvailabilityCheck implements EventSink {
    * Handles a node going down: counts the operations that the scenario submitted directly to it,
    * and that are still in flight, as unanswered.
    */
-  private abandon(node: Address): void {
+  private abandon(event: EventView): void {
     for (const [id, coordinator] of this.inFlight) {
-      if (coordinator !== node) continue;
+      if (coordinator !== event.node) continue;
       this.inFlight.delete(id);
       this.ended++;
+      this.onEnd?.(id, event, false);
     }
   }
 }

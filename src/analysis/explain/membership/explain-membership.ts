@@ -8,13 +8,14 @@ import {
 } from '../../../history/event';
 import type { Verdict } from '../../../history/verdict';
 import { type Address, nodeName, parseAddress } from '../../../host/base/address';
-import type { EventView, EventName, ViewFor } from '../../../host/base/events';
+import type { EventName, ViewFor } from '../../../host/base/events';
 import { type Expectation, PAIRS_NODES_MAX } from '../../../scenario/model/expectation';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';
 import { ViewTracker } from '../../checks/membership/view-tracker';
 import { SinkRegistry } from '../../checks/sink-registry';
 import { DetectionTracker } from '../../measures/detection';
+import { MemberStanding } from '../../measures/member-standing';
 import { explainWith, firstPass } from '../explain-event';
 import type { Passes } from '../passes';
 import type { Explanation } from '../types';
@@ -130,26 +131,29 @@ function* explainSlowDetection(
   wanted: number | WantedDetection,
 ): Explained {
   const found: { failure?: number; restart?: number; detection?: SimulationEvent } = {};
-  /** The nodes that have been up since the failure and have not detected it. */
-  const unaware = new Set<Address>();
-  const kinds = ['started', 'crashed', 'stopped', 'suspected', 'removed', 'left'] as const;
-  const on = (event: EventView<(typeof kinds)[number]>) => {
+  const standing = new MemberStanding();
+  const what =
+    typeof wanted !== 'number' && wanted.kinds.includes('suspected') ? 'suspicion' : 'removal';
+  /** The nodes that have been up since the failure and have not reported it. */
+  const silent = new Set<Address>();
+  const on = (event: ViewFor<MemberStanding>) => {
     const { kind, id, node, time, data } = event;
     if (kind === 'started') {
-      if (found.failure === undefined) unaware.add(node);
+      if (found.failure === undefined) silent.add(node);
       else if (node === member) found.restart ??= id;
     } else if (kind === 'crashed' || kind === 'stopped') {
-      if (found.restart === undefined) unaware.delete(node);
+      if (found.restart === undefined) silent.delete(node);
       if (node === member && time === failedAt) found.failure = id;
-    } else if (found.failure !== undefined && data.member === member) {
+    } else if (found.failure !== undefined && kind !== 'knewAll' && data.member === member) {
       const isWanted = typeof wanted === 'number' ? id === wanted : wanted.kinds.includes(kind);
-      if (!isWanted) return;
-      if (typeof wanted === 'number' || time === wanted.at)
+      if (isWanted && (typeof wanted === 'number' || time === wanted.at))
         found.detection ??= toSimulationEvent(event);
-      if (found.restart === undefined) unaware.delete(node);
+      if (isWanted && found.restart === undefined) silent.delete(node);
     }
+    if (found.restart === undefined) standing.on(event);
   };
-  const { counts } = yield { sinks: [{ kinds, on }], isEnough: () => false };
+  const { counts } = yield { sinks: [{ kinds: standing.kinds, on }], isEnough: () => false };
+  const unaware = [...silent].filter((node) => standing.hasDetected(node, member, what) === false);
   const { failure, restart, detection } = found;
   const [observer] = detection === undefined ? unaware : [parseAddress(detection.node!)!];
   if (failure === undefined || observer === undefined) return undefined;

@@ -81,7 +81,9 @@ export class UndetectedFailureExplainer implements Explainer {
     const limitTicks = protocolOf(membership).noticeTicks(membership, nodes);
     const elapsed = `${durationOf(end - event.time, context)} had passed`;
     const limit = `the protocol's declared limit of ${durationOf(limitTicks, context)}`;
-    const noticed = this.liveness.statusChanges.findLast(({ id }) => id > event.id);
+    const noticed = this.liveness.statusChanges.findLast(
+      ({ id, kind }, i, all) => id > event.id || (kind === 'suspected' && i === all.length - 1),
+    );
     return [
       `${moment}, ${event.node} was still in ${observer}'s view.`,
       `${elapsed}, which ${end - event.time > limitTicks ? 'exceeds' : 'is within'} ${limit}.`,

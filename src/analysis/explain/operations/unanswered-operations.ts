@@ -1,55 +1,140 @@
-/** Collects the unanswered operations behind a failed `availability` check. */
+/** Counts the operations that were not answered, by cause and by the time at which they began. */
 
-import { type AnsweredEvent, toSimulationEvent, type OutcomeEvent } from '../../../history/event';
-import type { EventView } from '../../../host/base/events';
+import { pluralize } from '../../../common/pluralize';
+import type { RequestKey } from '../../../history/request-key';
+import { type Address, nodeName } from '../../../host/base/address';
+import { type EventSink, type EventView, hasKind } from '../../../host/base/events';
 import type { CheckOptions } from '../../../scenario/generated/validators';
+import type { Scenario } from '../../../scenario/model/scenario';
 import { AvailabilityCheck } from '../../checks/store/availability';
 import { joinWithAnd } from '../format/join-with-and';
-import { type TickLength, timeOf } from '../times';
-import { describeOperation } from '../format/describe-event';
-import type { Line } from '../types';
+import { durationOf, timeOf } from '../times';
+import type { Section } from '../types';
+import { type Cause, UnansweredCauses } from './unanswered-causes';
 
-/** Maximum number of entries in the report's lists of operations and of nodes. */
-const NAMED_MAX = 4;
+/** Maximum number of hosts that a list names. */
+const NAMED_MAX = 6;
+const PERIODS_MAX = 12;
+/** Maximum number of causes in the table, which must fit in 80 columns. */
+const COLUMNS_MAX = 4;
 
-export class UnansweredOperations {
-  /** The event listener to attach to the replay. */
-  readonly sink: AvailabilityCheck;
-  /** The earliest unanswered operations. */
-  readonly first: (AnsweredEvent | OutcomeEvent)[] = [];
-  private count = 0;
-  private readonly byNode = new Map<string, number>();
+interface Tally extends Omit<Cause, 'nodes'> {
+  readonly nodes: Set<Address>;
+  /** ID of the event that ended the first such operation. */
+  readonly event: number;
+  /** When each operation began. */
+  readonly starts: number[];
+}
 
-  constructor(options: CheckOptions['availability']) {
-    this.sink = new AvailabilityCheck(options, undefined, (view) => {
-      this.add(view);
+export class UnansweredOperations implements EventSink {
+  readonly kinds: EventSink['kinds'];
+  private readonly check: AvailabilityCheck;
+  private readonly causes: UnansweredCauses;
+  private readonly tallies = new Map<string, Tally>();
+  private readonly byHost = new Map<Address, number>();
+  /** When each answered operation began. */
+  private readonly answered: number[] = [];
+
+  constructor(
+    private readonly scenario: Scenario,
+    options: CheckOptions['availability'],
+  ) {
+    this.causes = new UnansweredCauses(scenario.cluster);
+    this.check = new AvailabilityCheck(options, undefined, (id, event, isAnswered) => {
+      this.onEnd(id, event, isAnswered);
     });
+    this.kinds = [...new Set([...this.causes.kinds, ...this.check.kinds])];
   }
 
-  /**
-   * Returns report lines that give the number of unanswered operations per node and list the
-   * earliest ones. The very first is omitted, because the caller explains it in full.
-   */
-  lines(tickLength: TickLength): Line[] {
-    if (this.count === 0) return [];
-    const where = [...this.byNode].sort(([, a], [, b]) => b - a);
-    const nodes = where.slice(0, NAMED_MAX).map(([node, count]) => `${count} at ${node}`);
-    const more = where.length > NAMED_MAX ? ['the rest at other nodes'] : [];
-    const next = this.first.slice(1).map((event) => {
-      const owner = event.client === 0 ? 'the' : `client ${event.client}'s`;
-      const before = `  ${owner} ${describeOperation(event)} at ${timeOf(event.time, tickLength)}: `;
-      return { before, event: event.id, after: '' };
-    });
-    return [
-      `${this.count} operation${this.count === 1 ? ' was' : 's were'} not answered: ${joinWithAnd([...nodes, ...more])}.`,
-      ...(next.length === 0 ? [] : ['Next unanswered operations:', ...next]),
-    ];
+  /** ID of the event that ended the first unanswered operation. */
+  get first(): number | undefined {
+    return [...this.tallies.values()][0]?.event;
   }
 
-  private add(view: EventView<'answered' | 'completed'>): void {
-    const event = toSimulationEvent(view);
-    this.count++;
-    this.byNode.set(event.node, (this.byNode.get(event.node) ?? 0) + 1);
-    if (this.first.length < NAMED_MAX) this.first.push(event);
+  on(event: EventView): void {
+    this.causes.on(event);
+    if (hasKind(event, this.check.kinds)) this.check.on(event);
+  }
+
+  sections(): Section[] {
+    const tallies = [...this.tallies.values()].sort((a, b) => b.starts.length - a.starts.length);
+    const count = tallies.reduce((sum, { starts }) => sum + starts.length, 0);
+    if (count === 0) return [];
+    const hosts = [...this.byHost].sort(([, a], [, b]) => b - a);
+    const where = abridge(
+      hosts.map(([host, each]) => `${each} at ${nodeName(host)}`),
+      'the rest at other hosts',
+    );
+    const title = `${pluralize(count, 'operation')} ${count === 1 ? 'was' : 'were'} not answered (${where})`;
+    const lines = tallies.map(({ name, text, nodes, event, starts }) => {
+      const names = [...nodes].sort((a, b) => a - b).map(nodeName);
+      const which = names.length === 0 ? '' : ` (${abridge(names, 'others')})`;
+      const [from, to] = rangeOf(starts).map((tick) => timeOf(tick, this.scenario));
+      const when = from === to ? `at ${from!}` : `from ${from!} to ${to!}`;
+      return {
+        before: `${name}: ${starts.length}, ${when}: ${text}${which}. The first: `,
+        event,
+        after: '',
+      };
+    });
+    return [{ role: 'cause', title, lines }, this.timeline(tallies)];
+  }
+
+  private onEnd(id: RequestKey, event: EventView, isAnswered: boolean): void {
+    const operation = this.causes.take(id);
+    if (isAnswered) {
+      this.answered.push(operation.start);
+      return;
+    }
+    const reason = hasKind(event, ['answered', 'completed']) ? event.data.reason : '';
+    const { name, text, nodes } = this.causes.causeOf(operation, reason);
+    const tally: Tally = this.tallies.get(name) ?? {
+      name,
+      text,
+      nodes: new Set(),
+      event: event.id,
+      starts: [],
+    };
+    this.tallies.set(name, tally);
+    tally.starts.push(operation.start);
+    for (const node of nodes) tally.nodes.add(node);
+    this.byHost.set(event.node, (this.byHost.get(event.node) ?? 0) + 1);
+  }
+
+  /** Returns a table with a row for each period in which an operation began. */
+  private timeline(tallies: readonly Tally[]): Section {
+    const [shown, others] = [tallies.slice(0, COLUMNS_MAX), tallies.slice(COLUMNS_MAX)];
+    const columns = [{ name: 'answered', starts: this.answered }, ...shown];
+    if (others.length > 0)
+      columns.push({ name: 'other', starts: others.flatMap(({ starts }) => starts) });
+    const [first, last] = rangeOf(columns.flatMap(({ starts }) => starts));
+    const period = roundUp((last - first + 1) / (PERIODS_MAX - 1));
+    const rows = [['from', ...columns.map(({ name }) => name)]];
+    for (let from = first - (first % period); from <= last; from += period) {
+      const isInPeriod = (start: number) => start >= from && start < from + period;
+      const counts = columns.map(({ starts }) => starts.filter(isInPeriod).length);
+      if (counts.some(Boolean)) rows.push([timeOf(from, this.scenario), ...counts.map(String)]);
+    }
+    const widths = rows[0]!.map((_, i) => Math.max(...rows.map((row) => row[i]!.length)));
+    return {
+      title: `Operations that began in each period of ${durationOf(period, this.scenario)}`,
+      lines: rows.map((row) => row.map((cell, i) => cell.padStart(widths[i]!)).join('  ')),
+    };
+  }
+}
+
+function abridge(items: readonly string[], rest: string): string {
+  return joinWithAnd(items.length > NAMED_MAX ? [...items.slice(0, NAMED_MAX), rest] : items);
+}
+
+function rangeOf(ticks: readonly number[]): [first: number, last: number] {
+  return [ticks.reduce((a, b) => Math.min(a, b)), ticks.reduce((a, b) => Math.max(a, b))];
+}
+
+/** Returns the next of 1, 2, 5, 10, 20 and so on. */
+function roundUp(ticks: number): number {
+  for (let power = 1; ; power *= 10) {
+    const factor = [1, 2, 5].find((each) => each * power >= ticks);
+    if (factor !== undefined) return factor * power;
   }
 }

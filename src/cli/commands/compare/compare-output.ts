@@ -1,31 +1,59 @@
 /** Formats the results of `compare` as a table, CSV or JSON. */
 
+import { groups } from 'd3-array';
 import { escapeControlCharacters } from '../../../common/input-error';
 import type { CompareRow } from './compare-rows';
 import { type Cell, type Column, formatTable } from '../../terminal/table';
 import { formatMetricValue } from '../../charts/scale';
+import { assignRoles, type Setting } from './setting-roles';
 
-/**
- * Formats the results as a text table. The table omits the traffic breakdown by message type, which
- * only the CSV and JSON outputs include.
- */
+export const STATISTICS = ['median', '95% interval', 'predicted'];
+/** A table with more rows than this has only medians, in a column for each value of the x axis. */
+const FULL_ROWS_MAX = 60;
+const VALUE_COLUMNS_MAX = 8;
+
+/** Formats the results as a text table. */
 export function formatComparisonTable(
-  names: readonly string[],
+  settings: readonly Setting[],
   rows: readonly CompareRow[],
+): string {
+  const { x, lines } = assignRoles(settings);
+  const isFull =
+    rows.length <= FULL_ROWS_MAX || lines === undefined || x.values.length > VALUE_COLUMNS_MAX;
+  if (isFull) return tableOf(settings, STATISTICS, rows, ([row]) => formatStatistics(row!));
+  const mediansOf = (ofLine: readonly CompareRow[]) =>
+    x.values.map((value) => {
+      const row = ofLine.find(({ values }) => values[x.index] === value);
+      return row === undefined ? '-' : formatMetricValue(row.median);
+    });
+  return [
+    escapeControlCharacters(`Medians for each ${x.name}:`),
+    tableOf(settings.toSpliced(x.index, 1), x.values, rows, mediansOf),
+    'For intervals and predictions, use fewer --measures, or --csv, --page or --svg.',
+  ].join('\n');
+}
+
+/** Formats a table with a line for each measure and each combination of `settings`. */
+function tableOf(
+  settings: readonly Setting[],
+  heads: readonly string[],
+  rows: readonly CompareRow[],
+  cellsOf: (rows: readonly CompareRow[]) => string[],
 ): string {
   const columns: Column[] = [
     { head: 'measure', align: 'left' },
-    ...names.map((name) => ({ head: name, align: 'right' }) as const),
-    ...['median', '95% interval', 'predicted'].map((head) => ({ head, align: 'right' }) as const),
+    ...[...settings.map(({ name }) => name), ...heads].map((head): Column => ({
+      head: escapeControlCharacters(head),
+      align: 'right',
+    })),
   ];
+  const valuesOf = ({ values }: CompareRow) => settings.map(({ index }) => values[index]!);
   const cells = groupByMetric(rows).flatMap(({ name, rows: ofOne }) =>
-    ofOne.map((row, i): Cell[] => {
-      return [
-        i === 0 ? name : '',
-        ...row.values.map(escapeControlCharacters),
-        ...formatStatistics(row),
-      ];
-    }),
+    groups(ofOne, (row) => valuesOf(row).join()).map(([, ofLine], i): Cell[] => [
+      i === 0 ? name : '',
+      ...valuesOf(ofLine[0]!).map(escapeControlCharacters),
+      ...cellsOf(ofLine),
+    ]),
   );
   return formatTable(columns, cells);
 }
@@ -36,18 +64,13 @@ export interface MetricRows {
   readonly rows: readonly CompareRow[];
 }
 
-/** Groups the result rows by metric, omitting the traffic breakdown by message type. */
 export function groupByMetric(rows: readonly CompareRow[]): MetricRows[] {
-  const figures = [...new Set(rows.map(({ figure }) => figure))];
-  return figures
-    .filter((figure) => !figure.includes(' of '))
-    .map((figure) => {
-      const ofOne = rows.filter((row) => row.figure === figure);
-      const { unit } = ofOne[0]!;
-      // Reword the unit for display only. JSON and CSV keep the original wording for compatibility.
-      const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
-      return { name: `${figure}, ${shownUnit}`, rows: ofOne };
-    });
+  return groups(rows, ({ figure }) => figure).map(([figure, ofOne]) => {
+    const { unit } = ofOne[0]!;
+    // Reword the unit for display only. JSON and CSV keep the original wording for compatibility.
+    const shownUnit = unit === 'a node and second' ? 'per node per second' : unit;
+    return { name: `${figure}, ${shownUnit}`, rows: ofOne };
+  });
 }
 
 /** Formats a metric's median, its confidence interval and its theoretically predicted range. */
@@ -97,7 +120,7 @@ export function toJsonDocument(
   return {
     file,
     seeds: { first: seeds[0], last: seeds.at(-1), count: seeds.length },
-    rows: rows.map(({ figure, values, sample, median, interval, ...row }) => ({
+    rows: rows.map(({ figure, values, median, interval, ...row }) => ({
       measure: figure,
       settings: Object.fromEntries(names.map((name, i) => [name, values[i]])),
       ...row,

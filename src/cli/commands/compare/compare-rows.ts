@@ -28,11 +28,6 @@ export interface CompareRow {
   readonly values: readonly string[];
   /** Number of runs that measured this metric. */
   readonly runs: number;
-  /**
-   * The metric's value in each run. Empty for aggregate metrics, such as the percentage of runs
-   * that passed.
-   */
-  readonly sample: readonly number[];
   readonly median: number;
   /** 95% confidence interval of the median; undefined if there are too few runs. */
   readonly interval: readonly [low: number, high: number] | undefined;
@@ -76,9 +71,8 @@ function customColumns(compared: readonly ComparedRuns[]): Column[] {
   const names = compared.flatMap(({ runs }) =>
     runs.flatMap(({ custom = {} }) => Object.keys(custom)),
   );
-  const taken = [...figureColumns(), ...OPERATIONS].map(({ figure }) => figure);
   return [...new Set(names)].map((name) => ({
-    figure: taken.includes(name) ? `custom ${name}` : name,
+    figure: BUILT_IN_MEASURES.includes(name) ? `custom ${name}` : name,
     unit: 'mean',
     of: ({ custom }) => custom?.[name]?.mean,
     predictedBy: () => undefined,
@@ -105,6 +99,10 @@ const OPERATIONS: readonly Column[] = [
     predictedBy: () => undefined,
   },
 ];
+
+export const BUILT_IN_MEASURES = [...figureColumns(), ...OPERATIONS].map(({ figure }) => figure);
+/** Matches the names of the measures of one message type. */
+export const TRAFFIC_OF_KIND = /^(messages|bytes) of /;
 
 function latencyColumn(percentile: keyof Latency): Column {
   return {
@@ -146,7 +144,6 @@ function buildRow(
       unit: shown,
       values,
       runs: sample.length,
-      sample: sample.map(scale),
       median: scale(median),
       interval: interval && scaled(interval),
       mean: sum === Infinity ? undefined : scale(sum / sample.length),
@@ -188,7 +185,6 @@ function buildShareRows(
         unit: '% of runs',
         values,
         runs: withExpectations.length,
-        sample: [],
         median: share,
         interval: [100 * low, 100 * high],
         mean: share,

@@ -1,5 +1,6 @@
 /** `compare`: runs one scenario with different settings over many seeds. */
 
+import { resolve } from 'node:path';
 import type { ArgumentsCamelCase, Argv } from 'yargs';
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
@@ -7,7 +8,7 @@ import { parsePath } from '../../../scenario/formats/yaml/parse-path';
 import type { ParsedScenarioFile } from '../../../scenario/formats/yaml/read';
 import { command, requirePositionals, collectPositionals } from '../../flags/command';
 import type { ComparedRun } from './compared-run';
-import { type ComparedRuns, compareRows } from './compare-rows';
+import { type ComparedRuns, compareRows, TRAFFIC_OF_KIND } from './compare-rows';
 import { type Combination, executeComparison, loadComparedPlugins } from './comparison-runs';
 import { csvRows, toJsonDocument, formatComparisonTable } from './compare-output';
 import { formatCsv } from '../../terminal/csv';
@@ -21,7 +22,8 @@ import {
 import { readYamlBytes, parseYamlFile } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { readViewerAsset } from '../../../io/viewer-html';
-import { renderComparisonReport } from './comparison-report';
+import { renderComparisonPage, renderComparisonSvg } from './comparison-report';
+import { parseMeasures, selectRows } from './selected-measures';
 import { CLI_NAME } from '../../terminal/cli-name';
 import { formatCommand, formatFlag, formatPluginFlags } from '../../files/scenario-file';
 import { parseSeeds } from '../../flags/seeds';
@@ -43,7 +45,7 @@ export const compare = command({
 const SEEDS = '20';
 const WORKERS_MAX = 256;
 const RUNS_MAX = 1_000_000;
-/** Maximum number of setting combinations in the HTML page. */
+/** Maximum number of setting combinations in the charts. */
 const SHOWN_MAX = 100;
 
 function compareFlags(flags: Argv) {
@@ -63,6 +65,11 @@ function compareFlags(flags: Argv) {
         { default: SEEDS },
       ),
       workers: textFlag('Number of worker threads (default: one per CPU)', { alias: 'jobs' }),
+      measures: textFlag(
+        'Measures to report, in the form NAME,NAME, such as "all removed,messages" (default: all)',
+        { array: true, nargs: 1 },
+      ),
+      svg: textFlag('Also write charts of the results to this SVG file, as one figure'),
       page: textFlag('Also write charts of the results to this HTML file', { alias: 'html' }),
       csv: {
         type: 'boolean',
@@ -76,8 +83,8 @@ function compareFlags(flags: Argv) {
     })
     .example('$0 compare x.yaml --vary network.loss=1%,5%', 'Compare two message loss rates')
     .example(
-      '$0 compare x.yaml --vary cluster.membership.fail=3s,5s',
-      'Compare two failure detection timeouts',
+      '$0 compare x.yaml --vary cluster.membership.fail=3s,5s --svg x.svg',
+      'Draw the effect of the failure detection timeout',
     )
     .example(
       '$0 compare x.yaml --vary cluster.nodes=5,10 --seeds 50',
@@ -87,21 +94,33 @@ function compareFlags(flags: Argv) {
 
 type Flags = ReturnType<typeof compareFlags> extends Argv<infer F> ? F : never;
 
+const CHART_FLAGS = ['page', 'svg'] as const;
+type ChartFiles = Partial<Record<(typeof CHART_FLAGS)[number], SingleOutputFile>>;
+
 async function compareCommand(flags: ArgumentsCamelCase<Flags>): Promise<number> {
   const file = requireOneFile(flags);
-  const page =
-    flags.page === undefined ? undefined : new SingleOutputFile('--page', flags.page, [file]);
+  const outputs: ChartFiles = {};
   try {
-    return await runComparison(file, flags, page);
+    if (
+      flags.svg !== undefined &&
+      flags.page !== undefined &&
+      resolve(flags.svg) === resolve(flags.page)
+    )
+      throw new InputError('--svg', 'this is also the file of --page; choose a different path');
+    for (const flag of CHART_FLAGS) {
+      const path = flags[flag];
+      if (path !== undefined) outputs[flag] = new SingleOutputFile(`--${flag}`, path, [file]);
+    }
+    return await runComparison(file, flags, outputs);
   } finally {
-    page?.discard();
+    for (const output of Object.values(outputs)) output.discard();
   }
 }
 
 async function runComparison(
   file: string,
   flags: ArgumentsCamelCase<Flags>,
-  page: SingleOutputFile | undefined,
+  outputs: ChartFiles,
 ): Promise<number> {
   const varied = (flags.vary ?? []).map(parseVaryFlag);
   const combinations = combineSettings(varied);
@@ -113,10 +132,11 @@ async function runComparison(
       `the comparison would exceed the limit of ${RUNS_MAX} runs; use fewer seeds or --vary values`,
     );
   }
-  if (page !== undefined && combinations.length > SHOWN_MAX) {
+  const [chartFlag] = Object.keys(outputs);
+  if (chartFlag !== undefined && combinations.length > SHOWN_MAX) {
     throw new InputError(
-      '--page',
-      `the page can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}; use fewer --vary values`,
+      `--${chartFlag}`,
+      `the ${chartFlag === 'page' ? 'page' : 'figure'} can show at most ${SHOWN_MAX} combinations of settings, but there are ${combinations.length}; use fewer --vary values`,
     );
   }
   const threads = chooseThreadCount(count, parseWorkers(flags.workers));
@@ -128,21 +148,28 @@ async function runComparison(
   const readings = readAll(read, names, combinations);
   const scenarios = readings.map(({ scenarioFor }) => scenarioFor(seeds[0]!));
   for (const scenario of scenarios) requireMemory(scenario, threads);
+  const measures = parseMeasures(flags.measures ?? [], scenarios);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
-  const rows = compareRows(
+  const all = compareRows(
     combinations.map((combination, i): ComparedRuns => ({
       values: combination.map(({ text }) => text),
       scenario: scenarios[i]!,
       runs: runs.slice(i * seeds.length, (i + 1) * seeds.length),
     })),
   );
+  const rows = measures.length === 0 ? all : selectRows(all, measures);
+  const shown = rows.filter(({ figure }) => measures.length > 0 || !TRAFFIC_OF_KIND.test(figure));
+  const settings = varied.map(({ name, settings: each }, index) => {
+    return { name, index, values: each.map(({ text }) => text) };
+  });
   const span = `${pluralize(seeds.length, 'seed')}, ${seeds[0]} to ${seeds.at(-1)}`;
   const facts = `${combinations.length} settings, each with ${span}`;
   const title = scenarios[0]!.name;
   const verdict = summarizeRuns(runs, (index) => {
     const combination = Math.floor(index / seeds.length);
-    const settings = combinations[combination]!;
-    const varied = settings.map(({ text }, i) => formatFlag('vary', `${names[i]!}=${text}`));
+    const varied = combinations[combination]!.map(({ text }, i) =>
+      formatFlag('vary', `${names[i]!}=${text}`),
+    );
     const seed = seeds[index % seeds.length]!;
     const words = [
       formatCommand('compare', file),
@@ -151,19 +178,19 @@ async function runComparison(
     ];
     return words.join(' ') + formatPluginFlags(pluginPathsOf(scenarios[combination]!));
   });
-  page?.write(
-    renderComparisonReport(
-      { title, facts, verdict: `${verdict.text}${verdict.next}`, names, rows },
-      readViewerAsset('page.css'),
-    ),
+  const report = { title, facts, seeds: seeds.length, settings, rows: shown };
+  outputs.page?.write(
+    renderComparisonPage(report, verdict.text + verdict.next, readViewerAsset('page.css')),
   );
+  outputs.svg?.write(renderComparisonSvg(report));
   if (flags.json === true) printLine(formatJson(toJsonDocument(file, names, seeds, rows)));
   else if (flags.csv === true) process.stdout.write(formatCsv(csvRows(names, rows)));
   else {
     const color = await loadColors();
     printLine(escapeControlCharacters(`${title}: ${facts}`));
-    printLine(formatComparisonTable(names, rows));
-    if (page !== undefined) printLine(escapeControlCharacters(`Wrote the charts to ${page.path}.`));
+    printLine(formatComparisonTable(settings, shown));
+    for (const { path } of Object.values(outputs))
+      printLine(escapeControlCharacters(`Wrote the charts to ${path}.`));
     printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
   }
   return exitCodeOf(runs.map(({ result }) => result ?? 'pass'));

@@ -1,9 +1,8 @@
 /** Executes one run of a comparison and collects its metrics and check results. */
 
-import { AvailabilityCheck } from '../../../analysis/checks/store/availability';
 import { Expectations } from '../../../analysis/checks/expectations';
 import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
-import { RUN_METRICS } from '../../../analysis/measures/run-metrics';
+import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-metrics';
 import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -29,30 +28,31 @@ export interface ComparedRun {
   readonly unmet: readonly string[];
 }
 
+const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
+
 export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
   const measuring = new MeasureCollector(scenario);
   const expectations = new Expectations(scenario);
   const operations = new OperationCounter();
-  const availability = new AvailabilityCheck({ atLeast: 0 });
-  const sinks = [...measuring.sinks, ...expectations.sinks, operations, availability];
+  const sinks = [...measuring.sinks, ...expectations.sinks, operations];
   const application = await startRun(scenario, seed, sinks);
   await advance(application);
   const measures = measuring.finish(application.sentByKind());
   const expected = expectations.finish(application.run());
   const results = expected.map(({ result }) => result);
   const unmet = expected.filter(({ result }) => result !== 'pass');
-  // Only false alarms are counted in `times`.
+  const { ok, availability } = operations.finish();
   const hasDetector = ownerOf(scenario.cluster) === undefined;
   return {
     figures: RUN_METRICS.map(({ of, unit }) =>
-      unit === 'times' && !hasDetector ? undefined : of(measures),
+      FALSE_ALARM_UNITS.includes(unit) && !hasDetector ? undefined : of(measures),
     ),
     custom: measures.custom,
     load: Object.fromEntries(
       measures.load.kinds.map(({ kind, perNodeSecond }) => [kind, perNodeSecond]),
     ),
-    latencyTicks: operations.finish().ok.latencyTicks,
-    availability: availability.share(),
+    latencyTicks: ok.latencyTicks,
+    availability: availability.ended === 0 ? undefined : availability.answered / availability.ended,
     result: results.length === 0 ? undefined : combineResults(results),
     unmet: [...new Set(unmet.map(({ verdict }) => verdict.check))],
   };

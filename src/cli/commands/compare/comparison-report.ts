@@ -1,73 +1,140 @@
-/** Renders the HTML report of `compare`: a table with a histogram of one metric in each row. */
+/** Draws the results of `compare` as curves, in an HTML page or in one SVG figure. */
 
+import { groups } from 'd3-array';
 import { escapeControlCharacters } from '../../../common/input-error';
-import { formatStatistics, groupByMetric } from './compare-output';
+import { formatStatistics, groupByMetric, type MetricRows, STATISTICS } from './compare-output';
 import type { CompareRow } from './compare-rows';
-import { type ChartRow, chartTable, legend, TABLE_STYLE } from '../../charts/chart-table';
-import { element } from '../../charts/markup';
+import { element, type Markup } from '../../charts/markup';
 import { renderHtmlPage } from '../../charts/html-page';
-import { type ChartScale, formatMetricValue, scaleOf } from '../../charts/scale';
-import { strip } from '../../charts/strip-chart';
+import { scaleOf } from '../../charts/scale';
+import {
+  arrange,
+  captioned,
+  CHART_WIDTH,
+  drawLegend,
+  drawLineChart,
+  LINE_CHART_STYLE,
+  type LineChart,
+  type Picture,
+  type Point,
+  toSvg,
+} from '../../charts/line-chart';
+import { assignRoles, axisOf, type Setting } from './setting-roles';
 
 export interface ComparisonReport {
   readonly title: string;
   readonly facts: string;
-  readonly verdict: string;
-  /** Names of the scenario settings that were varied with `--vary`. */
-  readonly names: readonly string[];
+  /** Number of seeds that ran for each combination of settings. */
+  readonly seeds: number;
+  readonly settings: readonly Setting[];
   readonly rows: readonly CompareRow[];
 }
 
-const VALUE_HEADINGS = ['median', '95% interval', 'predicted'];
+/** Maximum number of charts side by side in a figure. */
+const COLUMNS_MAX = 4;
 
-/**
- * Renders the results of `compare` as an HTML page.
- * @param style the base CSS shared by all pages
- */
-export function renderComparisonReport(comparison: ComparisonReport, style: string): string {
-  const { title, facts, verdict, names, rows } = comparison;
-  const groups = groupByMetric(rows).map(({ name, rows: ofOne }) => {
-    const scale = scaleFor(ofOne);
-    return { title: name, rows: ofOne.map((row) => rowOf(row, scale)), scale };
-  });
-  const isPredicted = rows.some(({ predicted }) => predicted !== undefined);
+const STYLE = `${LINE_CHART_STYLE}
+.key { position: sticky; top: 0; margin: 12px 0; background: var(--paper); }
+.measures { display: flex; flex-wrap: wrap; gap: 24px 0; }
+.measures section { max-width: 100%; }
+.measures h2 { margin: 0 8px; font-size: 14px; }
+.measures details { margin: 0 8px; border: 0; background: none; overflow-x: auto; color: var(--muted); }
+.measures td, .measures th { text-align: end; white-space: nowrap; }
+`;
+
+/** @param style the base CSS shared by all pages */
+export function renderComparisonPage(
+  report: ComparisonReport,
+  verdict: string,
+  style: string,
+): string {
+  const { title, facts, settings } = report;
+  const metrics = groupByMetric(report.rows);
+  const charts = metrics.map((metric) => chartsOf(metric, settings));
+  const shown = (pictures: readonly Picture[], more = '') =>
+    element('div', { class: `pictures ${more}` }, pictures.map(toSvg));
+  const sections = metrics.map(({ name, rows }, i) =>
+    element(
+      'section',
+      {},
+      element('h2', {}, escapeControlCharacters(name)),
+      shown(charts[i]!.map(drawLineChart)),
+      element('details', {}, element('summary', {}, 'Table'), tableOf(rows, settings)),
+    ),
+  );
   const body = [
     element('p', { class: 'verdict' }, escapeControlCharacters(verdict)),
-    legend({
-      bars: 'histogram of runs',
-      mark: 'median with 95% confidence interval',
-      ...(isPredicted && { band: 'theoretical prediction' }),
-    }),
-    chartTable([names, VALUE_HEADINGS], groups),
+    shown(legendOf(settings, charts.flat()), 'key'),
+    element('div', { class: 'measures' }, sections),
   ];
-  return renderHtmlPage({ title, facts, body, style: style + TABLE_STYLE });
+  return renderHtmlPage({ title, facts, body, style: style + STYLE });
 }
 
-/** Returns a scale that covers every plotted value. Percentages always span 0 to 100. */
-function scaleFor(rows: readonly CompareRow[]): ChartScale {
-  const drawn = rows.flatMap(({ unit, sample, median, interval, predicted }) => [
-    ...(unit.startsWith('%') ? [0, 100] : []),
-    ...sample,
+/** A measure that has several panels gets its own row of the figure. */
+export function renderComparisonSvg({ title, seeds, settings, rows }: ComparisonReport): string {
+  const charts = groupByMetric(rows).map((metric) => chartsOf(metric, settings));
+  const { panels, fixed } = assignRoles(settings);
+  const lines = panels.length === 0 ? [charts.flat()] : charts;
+  const longest = Math.max(...lines.map(({ length }) => length));
+  const width = CHART_WIDTH * Math.ceil(longest / Math.ceil(longest / COLUMNS_MAX));
+  const method = seeds === 1 ? 'one seed' : `medians of ${seeds} seeds`;
+  const label = [title, describe(fixed, rows[0]!), method].filter(Boolean).join('; ');
+  const parts = [
+    [captioned(label, undefined, width)],
+    legendOf(settings, charts.flat()),
+    ...lines.map((line) => line.map(drawLineChart)),
+  ];
+  return `${toSvg({ ...arrange(parts, width), label }).source}\n`;
+}
+
+function legendOf(settings: readonly Setting[], charts: readonly LineChart[]): Picture[] {
+  const { lines } = assignRoles(settings);
+  const heading = lines === undefined ? [] : [captioned(`${lines.name}:`)];
+  return [...heading, ...drawLegend(lines?.values ?? [], charts)];
+}
+
+/** Returns one chart for each panel. They share a y axis, which starts at zero. */
+function chartsOf({ name, rows }: MetricRows, settings: readonly Setting[]): LineChart[] {
+  const { x, lines, panels } = assignRoles(settings);
+  const { title: xTitle, ticks: xTicks, isContinuous } = axisOf(x);
+  const drawn = rows.flatMap(({ median, interval, predicted }) => [
     median,
     ...(interval ?? []),
     ...(predicted ?? []),
   ]);
-  return scaleOf(drawn.filter((value) => value !== Infinity));
+  const y = scaleOf([0, ...(drawn.some(isPositive) ? [] : [1]), ...drawn.filter(Number.isFinite)]);
+  const pointOf = (row: CompareRow): Point => ({
+    at: xTicks.find(({ text }) => text === row.values[x.index])!.at,
+    value: row.median,
+    interval: row.interval,
+    predicted: row.predicted,
+    label: `${describe(settings, row)}: ${formatStatistics(row)[0]!}`,
+  });
+  return groups(rows, (row) => describe(panels, row)).map(([title, ofPanel]) => {
+    const ofLines = lines?.values.map((value) =>
+      ofPanel.filter(({ values }) => values[lines.index] === value),
+    ) ?? [ofPanel];
+    const points = ofLines.map((ofLine) => ofLine.map(pointOf).sort((a, b) => a.at - b.at));
+    return { title, xTitle, xTicks, isContinuous, yTitle: name, y, lines: points };
+  });
 }
 
-function rowOf(row: CompareRow, scale: ChartScale): ChartRow {
-  const { values, runs, sample, median, interval, predicted } = row;
-  const rising = sample.filter((value) => value !== Infinity).sort((a, b) => a - b);
-  const never = sample.length - rising.length;
-  const span =
-    rising.length === 0
-      ? ''
-      : `, from ${formatMetricValue(rising[0]!)} to ${formatMetricValue(rising.at(-1)!)}`;
-  const label = `${runs} runs${span}${never === 0 ? '' : `; the event never occurred in ${never} of them`}`;
-  const drawn = { bars: sample, mark: median, span: interval, band: predicted };
-  return {
-    names: values.map(escapeControlCharacters),
-    chart: strip(drawn, scale, label),
-    figures: formatStatistics(row),
-  };
+function isPositive(value: number): boolean {
+  return value > 0 && value < Infinity;
+}
+
+function describe(settings: readonly Setting[], { values }: CompareRow): string {
+  return settings.map(({ name, index }) => `${name} = ${values[index]!}`).join(', ');
+}
+
+function tableOf(rows: readonly CompareRow[], settings: readonly Setting[]): Markup {
+  const rowOf = (tag: string, cells: readonly string[]) =>
+    element(
+      'tr',
+      {},
+      cells.map((cell) => element(tag, {}, escapeControlCharacters(cell))),
+    );
+  const head = rowOf('th', [...settings.map(({ name }) => name), ...STATISTICS]);
+  const body = rows.map((row) => rowOf('td', [...row.values, ...formatStatistics(row)]));
+  return element('table', {}, head, body);
 }

@@ -27,6 +27,7 @@ import { parseIntegerFlag } from '../../flags/integer-flag';
 import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withoutConsoleAsync } from '../../workers/without-console';
+import { OperationCounter } from '../../../analysis/measures/operation-counts';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
 
 export interface ExplainRequest {
@@ -143,14 +144,15 @@ async function printTest(request: ExplainRequest, row: RubricRow): Promise<void>
 }
 
 /**
- * Explains what went wrong in a run: its crash, its first failure, or else its identical siblings.
- * Returns false if there is nothing of the kind.
+ * Explains what went wrong in a run: its crash, its first failure, its identical siblings, or else
+ * its unanswered operations. Returns false if there is nothing of the kind.
  */
 export async function printFirstProblem(request: ExplainRequest): Promise<boolean> {
   const { scenario, runPasses, printTitle, again } = request;
   const last = { handled: 0, hasCrashed: false };
   const on = ({ id }: EventView) => (last.handled = id);
-  const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }]);
+  const operations = new OperationCounter();
+  const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }, operations]);
   const evaluation = await runPasses(passes, () => (last.hasCrashed = true));
   // A shrunk scenario lists its failure under `expectFailure`.
   const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
@@ -161,7 +163,11 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
     const siblings = await runPasses(explainSiblings(scenario));
     if (siblings === undefined) {
       const gone = evaluation.expected?.find(({ isToFail }) => isToFail);
-      if (gone === undefined) return false;
+      if (gone === undefined) {
+        const { answered, ended } = operations.finish().availability;
+        if (answered < ended) await printCheck(request, 'availability');
+        return answered < ended;
+      }
       const line = formatVerdictLine(gone.verdict, scenario);
       throw new InputError(scenario.name, `the run does not reproduce its failure; ${line}`);
     }

@@ -121,7 +121,7 @@ function sectionOf(
   const rows = loads.map((one, i): ChartRow => {
     const { address, place = address } = ring.owners[i]!;
     const mark = 100 * one.primary;
-    const drawn = { bars: [], mark, span: [0, mark], band, before: earlier.get(one.node) } as const;
+    const drawn = { mark, span: [0, mark], band, before: earlier.get(one.node) } as const;
     const figures = loadCells(one, loads.length, replicas);
     const swatch = element('i', { class: 'node', style: nodeColorStyle(address) });
     return {

@@ -67,6 +67,11 @@ test('is undecided if no node failed', () => {
   expect(detected(trace, 200, { firstTicks: 20 }).verdict).toBe('unknown');
 });
 
+test('ignores a failure that no node stayed up to detect', () => {
+  const trace = new HistoryBuilder(new DetectionTracker()).startsTogether(1, 2).crashes(1, 2);
+  expect(detected(trace, 200, { firstTicks: 20 }).reason).toBe('no failures to check');
+});
+
 test('dissemination time is measured from the first removal', () => {
   const of = (trace: HistoryBuilder<DetectionTracker>, now: number, atMost: number) =>
     disseminationTime(trace.sink, now, atMost).verdict;

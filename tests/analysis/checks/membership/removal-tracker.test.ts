@@ -39,7 +39,7 @@ test('a false removal counts until the subject rejoins', () => {
 
 test('a node that falsely removed the subject is not an observer of its later failure', () => {
   const trace = story(3).startsTogether(1, 2, 3).at(90).removes(1, 3).at(100).crashes(3);
-  expect([observers(trace), trace.sink.removedAt.size]).toEqual([[2], 0]);
+  expect([observers(trace), [...trace.sink.removedAt]]).toEqual([[2], [[1, 90]]]);
 });
 
 test('an observer that fails is dropped, even after it restarts', () => {
@@ -68,7 +68,7 @@ test('a restart clears the failure, and earlier removals do not count toward the
   expect([...trace.sink.removedAt]).toEqual([[3, 120]]);
   trace.at(140).crashes(2);
   expect(trace.sink.failedAt).toBe(140);
-  expect([observers(trace), trace.sink.removedAt.size]).toEqual([[1], 0]);
+  expect([observers(trace), trace.sink.removedAt.has(1)]).toEqual([[1], false]);
 });
 
 test('a restart before detection leaves no removals', () => {

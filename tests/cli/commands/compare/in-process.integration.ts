@@ -99,14 +99,53 @@ test('--page contains the same figures as the table', async () => {
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(stdout).toContain('\nWrote the charts to x.html.\nAll 12 runs ');
   const page = a.here.read('x.html');
-  const rows = [...page.matchAll(/<tr role="row">(.*?)<\/tr>/g)].map(([, row = '']) =>
-    [...row.matchAll(/<t[hd][^>]*>([^<]*)</g)]
-      .map(([, text]) => text)
-      .filter((text) => text !== ''),
+  const rows = [...page.matchAll(/<tr>(<td>.*?)<\/tr>/g)].map(([, row = '']) =>
+    [...row.matchAll(/<td>([^<]*)</g)].map(([, text]) => text),
   );
-  const printed = stdout.split('\n').slice(1, -3);
-  const cells = printed.map((line) => line.trim().split(/ {2,}/));
-  expect(rows.flat()).toEqual(cells.flatMap((line, i) => (i === 0 ? line.slice(1) : line)));
+  const printed = stdout.split('\n').slice(2, -3);
+  expect(rows).toEqual(printed.map((line) => line.trim().split(/ {2,}/).slice(-4)));
+  expect(page.match(/class="median"/g)).toHaveLength(rows.length / 2);
+});
+
+test('--measures selects and orders the measures of every output', async () => {
+  const wanted = ['messages of gossip', 'all removed'];
+  const flags = [...VARY, '--seeds', '1', '--measures', wanted.join()];
+  const { stdout } = await compare(...flags, '--svg', 'x.svg', '--page', 'x.html');
+  const { stdout: csv } = await compare(...flags, '--csv');
+  const json = JSON.stringify(await rowsOf(...flags));
+  for (const text of [stdout, csv, json, a.here.read('x.svg'), a.here.read('x.html')])
+    expect([...new Set(text.match(/messages of \w+|all removed|first removal|bytes/g))]).toEqual(
+      wanted,
+    );
+});
+
+test('warns of a selected measure that no run measured', async () => {
+  const { code, stderr } = await compare(
+    ...VARY,
+    '--seeds',
+    '1',
+    '--measures',
+    'bytes,availability',
+  );
+  expect(stderr).toMatch(/^warning: no run measured "availability"/);
+  expect(code).toBe(0);
+});
+
+test('a long table has a column of medians for each value of the x axis', async () => {
+  const flags = [
+    '--vary',
+    'cluster.membership=heartbeat,swim',
+    '--vary',
+    'network.loss=0%,1%,2%',
+    '--seeds',
+    '1',
+  ];
+  const { lines } = await compare(...flags);
+  const rows = (await rowsOf(...flags)).filter(({ measure }) => measure === 'first removal');
+  const medians = rows.slice(3).map(({ median }) => String(Number(Number(median).toPrecision(3))));
+  const at = lines.findIndex((line) => line.startsWith('first removal'));
+  expect(lines[2]).toMatch(/^measure +cluster\.membership +0% +1% +2%$/);
+  expect(lines[at + 1]!.trim().split(/ +/)).toEqual(['swim', ...medians]);
 });
 
 test('reports an event that never occurs as "never", and its check as undecided', async () => {
@@ -161,6 +200,12 @@ test.each([
     /^--seeds: the comparison would exceed the limit of 1000000 runs; use fewer seeds or --vary values\n$/,
   ],
   [[...VARY, '--workers', '0'], /^--workers: must be an integer from 1 to 256, got "0"\n$/],
+  [
+    [...VARY, '--measures', 'all remved'],
+    /^--measures: unknown measure "all remved", did you mean all removed\?\n$/,
+  ],
+  [[...VARY, '--seeds', '1', '--measures', 'availability'], /^--measures: no run measured "avail/],
+  [[...VARY, '--svg', 'x', '--page', './x'], /^--svg: this is also the file of --page/],
   [[...VARY, '--csv', '--json'], /json.*csv|csv.*json/],
   [
     [...VARY, '--page', 'five.yaml'],

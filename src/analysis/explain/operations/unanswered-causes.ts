@@ -1,0 +1,174 @@
+/** Decides why an operation was not answered, from what happened to its nodes while it ran. */
+
+import type { Reason, RequestId } from '../../../hash-table/messages/store-messages';
+import { requestKey, type RequestKey } from '../../../history/request-key';
+import { type Address, isClient } from '../../../host/base/address';
+import type { EventView } from '../../../host/base/events';
+import { addressesOf, ringPlan, type Scenario } from '../../../scenario/model/scenario';
+import { ReplicaPlacement } from '../../trackers/replica-placement';
+
+export interface Cause {
+  /** A column heading. */
+  readonly name: string;
+  readonly text: string;
+  /** The nodes that were down, or at the ends of the faulty links. */
+  readonly nodes: readonly Address[];
+}
+
+/** An operation in progress. */
+export interface OpenOperation {
+  readonly start: number;
+  readonly key: string;
+  readonly quorum: number;
+  /** The client, or the node to which the scenario submitted the operation. */
+  readonly origin: Address;
+  /** The node that the client asked last. */
+  contact: Address | undefined;
+  coordinator: Address | undefined;
+  /** The nodes to which that coordinator sent the operation. */
+  asked: Address[];
+}
+
+/** Reasons that only report a timeout, and so say nothing about its cause. */
+const TIMEOUTS: readonly Reason[] = ['', 'no quorum', 'canceled'];
+const REFUSALS: Partial<Record<Reason, string>> = {
+  full: 'disk full',
+  'wrong epoch': 'outdated ring',
+  stale: 'outdated version',
+};
+
+export class UnansweredCauses {
+  readonly kinds = [
+    ...['asked', 'invoked', 'sent', 'lost', 'dropped', 'ringChanged'],
+    ...['started', 'crashed', 'stopped', 'paused', 'resumed'],
+  ] as readonly EventView['kind'][];
+  private readonly open = new Map<RequestKey, OpenOperation>();
+  /** When each running node last started or resumed. */
+  private readonly upSince = new Map<Address, number>();
+  /** When each link last failed to carry a message, by the kind of failure and the link's ends. */
+  private readonly failedAt = new Map<string, number>();
+  /** Undefined unless all coordinators use the same replicas for a key, whether or not they are up. */
+  private readonly placement: ReplicaPlacement | undefined;
+
+  constructor(private readonly cluster: Scenario['cluster']) {
+    const { store, customStore, ring } = cluster;
+    if (store && !customStore && ring.policy !== 'auto' && store.quorum !== 'sloppy')
+      this.placement = new ReplicaPlacement(store.replicas, ringPlan(cluster));
+  }
+
+  on(event: EventView): void {
+    const { kind, node, time } = event;
+    if (kind === 'started' || kind === 'resumed') this.upSince.set(node, time);
+    else if (kind === 'crashed' || kind === 'stopped' || kind === 'paused')
+      this.upSince.delete(node);
+    else if (kind === 'ringChanged') this.placement?.onRingChanged(event.data);
+    else if (kind === 'asked' || kind === 'invoked') this.onBegin(event);
+    else if (kind === 'sent') this.onSent(event);
+    else if (kind === 'lost' || (kind === 'dropped' && event.reason !== 'nobody there')) {
+      const failure = kind === 'dropped' && event.reason === 'cut' ? 'cut' : 'lost';
+      this.failedAt.set(`${failure} ${node} ${event.to}`, time);
+    }
+  }
+
+  /** Returns an operation that has just ended, and forgets it. */
+  take(id: RequestKey): OpenOperation {
+    const operation = this.open.get(id)!;
+    this.open.delete(id);
+    return operation;
+  }
+
+  /**
+   * Returns the first cause that applies to an operation that has just ended. A missing quorum
+   * comes first, because no choice of the client would have helped.
+   */
+  causeOf(operation: OpenOperation, reason: Reason): Cause {
+    const { start, origin, contact = origin, coordinator = contact } = operation;
+    const wasDown = (node: Address) =>
+      !isClient(node) && (this.upSince.get(node) ?? Infinity) > start;
+    const replicas = this.placement?.replicasOf(operation.key) ?? operation.asked;
+    const down = replicas.filter(wasDown);
+    if (
+      down.length > 0 &&
+      replicas.length - down.length < Math.min(operation.quorum, replicas.length)
+    )
+      return { name: 'no quorum', text: 'too many replicas of the key were down', nodes: down };
+    if (!TIMEOUTS.includes(reason))
+      return {
+        name: REFUSALS[reason] ?? reason,
+        text: 'the store refused the operation',
+        nodes: [],
+      };
+    if (wasDown(contact))
+      return {
+        name: 'dead node',
+        text: 'the client chose a node that was down or went down',
+        nodes: [contact],
+      };
+    const peers = this.cluster.customStore ? addressesOf(this.cluster) : replicas;
+    const links = [
+      [origin, contact] as const,
+      ...[contact, ...peers].map((peer) => [coordinator, peer] as const),
+    ];
+    const [cut, lost] = [this.endsOf('cut', links, start), this.endsOf('lost', links, start)];
+    if (cut.length > 0)
+      return {
+        name: 'partition',
+        text: 'a link to the coordinator or a replica was cut',
+        nodes: cut,
+      };
+    if (lost.length > 0)
+      return {
+        name: 'loss',
+        text: 'a link to the coordinator or a replica lost messages',
+        nodes: lost,
+      };
+    const absent = [coordinator, ...peers].filter(wasDown);
+    if (absent.length > 0)
+      return { name: 'failover', text: 'it timed out while other nodes were down', nodes: absent };
+    return {
+      name: 'timeout',
+      text: 'it timed out, although its nodes were up and connected',
+      nodes: [],
+    };
+  }
+
+  /** Returns the hosts at the ends of those links that have failed since a tick. */
+  private endsOf(
+    failure: 'cut' | 'lost',
+    links: readonly (readonly [Address, Address])[],
+    since: number,
+  ): Address[] {
+    const hasFailed = (from: Address, to: Address) =>
+      (this.failedAt.get(`${failure} ${from} ${to}`) ?? -1) >= since;
+    return links.filter(([a, b]) => hasFailed(a, b) || hasFailed(b, a)).flat();
+  }
+
+  private onBegin({ kind, node, time, data }: EventView<'asked' | 'invoked'>): void {
+    const id = requestKey(data);
+    if (kind === 'asked' || data.client <= 0) {
+      const { readQuorum = 0, writeQuorum = 0 } = this.cluster.store ?? {};
+      const usual = data.operation === 'read' ? readQuorum : writeQuorum;
+      const { quorum = 0 } = data.options ?? {};
+      this.open.set(id, {
+        start: time,
+        key: data.key,
+        quorum: quorum === 0 ? usual : quorum,
+        origin: node,
+        contact: undefined,
+        coordinator: undefined,
+        asked: [],
+      });
+    }
+    const operation = this.open.get(id);
+    if (kind === 'invoked' && operation) [operation.coordinator, operation.asked] = [node, []];
+  }
+
+  private onSent({ node, to, data }: EventView<'sent'>): void {
+    if (data === undefined || !('client' in data && 'request' in data)) return;
+    const operation = this.open.get(requestKey(data as RequestId));
+    if (operation === undefined) return;
+    if (data.kind === 'replicaRequest') {
+      if (node === operation.coordinator && !operation.asked.includes(to)) operation.asked.push(to);
+    } else if (node === operation.origin && isClient(node)) operation.contact = to;
+  }
+}

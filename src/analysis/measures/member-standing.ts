@@ -1,0 +1,82 @@
+/**
+ * Tracks which nodes have each member in their views, and which suspect it. Nodes that start with
+ * full views take no memory until their opinions change, so this scales to the largest clusters.
+ */
+
+import type { Address } from '../../host/base/address';
+import type { EventSink, ViewFor } from '../../host/base/events';
+import { NodeSet } from './node-set';
+
+/** What detecting a failure means. */
+export type Detection = 'suspicion' | 'removal';
+
+/** The nodes that have each opinion of one member. A node is in at most one of the sets. */
+type Opinions = Record<'alive' | 'suspected' | 'removed', NodeSet>;
+
+export class MemberStanding implements EventSink {
+  readonly kinds = [
+    'started',
+    'crashed',
+    'stopped',
+    'knewAll',
+    'joined',
+    'returned',
+    'suspected',
+    'aliveAgain',
+    'removed',
+    'left',
+  ] as const;
+  /** The nodes that started with full views, which are also the members of those views. */
+  private readonly founders = new NodeSet();
+  /** The founders that have not gone down since. */
+  private readonly firstBoots = new NodeSet();
+  private readonly opinions = new Map<Address, Opinions>();
+  /** For each member that has restarted, the nodes that have added it since it last started. */
+  private readonly updated = new Map<Address, NodeSet>();
+  private readonly booted = new NodeSet();
+
+  on({ kind, node, data }: ViewFor<MemberStanding>): void {
+    if (kind === 'started') {
+      if (this.booted.has(node)) this.updated.set(node, new NodeSet());
+      this.booted.add(node);
+    } else if (kind === 'crashed' || kind === 'stopped') {
+      this.firstBoots.delete(node);
+      for (const opinions of this.opinions.values()) forget(opinions, node);
+    } else if (kind === 'knewAll') {
+      this.founders.add(node);
+      this.firstBoots.add(node);
+    } else if (kind === 'joined' || kind === 'returned') {
+      this.updated.get(data.member)?.add(node);
+      this.set(node, data.member, 'alive');
+    } else if (kind === 'aliveAgain') this.set(node, data.member, 'alive');
+    else this.set(node, data.member, kind === 'suspected' ? kind : 'removed');
+  }
+
+  /** Whether the observer has detected the member's absence. Undefined if it never knew the member. */
+  hasDetected(observer: Address, member: Address, what: Detection): boolean | undefined {
+    const opinions = this.opinions.get(member);
+    if (opinions?.removed.has(observer)) return true;
+    if (opinions?.suspected.has(observer)) return what === 'suspicion';
+    const isInitial = this.firstBoots.has(observer) && this.founders.has(member);
+    return isInitial || opinions?.alive.has(observer) ? false : undefined;
+  }
+
+  /** Whether the observer's view has the member as it was before its latest restart. */
+  knowsEarlierBoot(observer: Address, member: Address): boolean {
+    return this.updated.get(member)?.has(observer) === false;
+  }
+
+  private set(observer: Address, member: Address, opinion: keyof Opinions): void {
+    let opinions = this.opinions.get(member);
+    if (opinions === undefined) {
+      opinions = { alive: new NodeSet(), suspected: new NodeSet(), removed: new NodeSet() };
+      this.opinions.set(member, opinions);
+    }
+    forget(opinions, observer);
+    opinions[opinion].add(observer);
+  }
+}
+
+function forget({ alive, suspected, removed }: Opinions, observer: Address): void {
+  if (!alive.delete(observer) && !suspected.delete(observer)) removed.delete(observer);
+}

@@ -1,0 +1,67 @@
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+import { runScenario, loadScenario } from '../../../src/index';
+
+const a = tempDirectoryPerTest();
+
+/** Explains a scenario that has no checks, and returns the count of each cause. */
+async function explain(fault: string, clients = '', cluster = 'nodes: 6, preset: production') {
+  a.here.write(
+    'x.yaml',
+    `duration: 24s
+cluster: { ${cluster} }
+workload: { clients: 2, ${clients} ratePerClient: 5/s, keys: 40, mix: { read: 50%, put: 50% }, to: 16s }
+faults: [{ at: 10s, ${fault} }]`,
+  );
+  const { stdout } = await runCli(a.here, 'explain', 'x.yaml');
+  const counts = [...stdout.matchAll(/^ {2}([a-z ]+): (\d+), (?:from|at) /gm)];
+  const causes = Object.fromEntries(counts.map(([, name, count]) => [name!, Number(count)]));
+  return { stdout, causes };
+}
+
+const sum = (counts: readonly number[]) => counts.reduce((all, count) => all + count, 0);
+
+test('separates keys without a quorum from clients that chose a dead node', async () => {
+  const { stdout, causes } = await explain('crash: [n1, n2]');
+  const { operations } = runScenario(loadScenario(a.here.at('x.yaml')), { seed: '1' });
+  const lost = operations.filter(({ outcome }) => outcome === 'unknown');
+  const keys = lost.map(({ key }) => key);
+  const located = await runCli(a.here, 'locate', '--scenario', 'x.yaml', ...keys, '--json');
+  const withoutQuorum = (JSON.parse(located.stdout) as object[])
+    .map((place) => JSON.stringify(place))
+    .filter((place) => place.match(/"(n[12]|[12]:0)"/g)?.length === 2).length;
+  expect(causes['no quorum']).toBe(withoutQuorum);
+  expect(causes['dead node']).toBeGreaterThan(0);
+  expect(sum(Object.values(causes))).toBe(lost.length);
+
+  const rows = [...stdout.matchAll(/^ +([\d.]+) m?s((?: +\d+)+)$/gm)].map(([, from, cells]) => ({
+    from: Number(from),
+    counts: cells!.trim().split(/ +/).map(Number),
+  }));
+  const answered = operations.length - lost.length;
+  expect(sum(rows.map(({ counts }) => counts[0]!))).toBe(answered);
+  const failures = (some: typeof rows) => sum(some.flatMap(({ counts }) => counts.slice(1)));
+  expect([failures(rows.filter(({ from }) => from < 9)), failures(rows)]).toEqual([0, lost.length]);
+
+  const summary = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
+  const percent = Math.floor((1000 * answered) / operations.length) / 10;
+  expect(summary.stdout).toContain(
+    `ops answered  ${percent}% (${answered} of ${operations.length})`,
+  );
+});
+
+test.each([
+  ['no quorum', 'crash: [n1, n2]', 'libraryClients: 2,'],
+  ['no quorum', 'pause: { nodes: [n1, n2], for: 13s }', 'libraryClients: 2,'],
+  ['dead node', 'crash: n1', ''],
+  ['partition', 'partition: { groups: [[n1, n2], [n3, n4, n5, n6]] }', ''],
+  ['loss', 'link: { loss: 60% }', ''],
+  ['timeout', 'link: { latency: 3s }', ''],
+])('finds only "%s" after %s', async (cause, fault, clients) => {
+  expect(Object.keys((await explain(fault, clients)).causes)).toEqual([cause]);
+});
+
+test('uses the replicas that a coordinator chose if the ring follows its view', async () => {
+  const { causes } = await explain('crash: [n4, n5]', '', 'nodes: 5, replication: { r: 3, w: 3 }');
+  expect(causes['no quorum']).toBeGreaterThan(0);
+});

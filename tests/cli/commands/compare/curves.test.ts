@@ -1,0 +1,68 @@
+import type { CompareRow } from '../../../../src/cli/commands/compare/compare-rows';
+import { renderComparisonSvg } from '../../../../src/cli/commands/compare/comparison-report';
+import { assignRoles, axisOf } from '../../../../src/cli/commands/compare/setting-roles';
+
+function settingsOf(varied: Record<string, string>) {
+  return Object.entries(varied).map(([name, values], index) => ({
+    name,
+    index,
+    values: values.split(','),
+  }));
+}
+
+test.each([
+  [{ protocol: 'a,b', loss: '1%,2%', nodes: '5,9' }, ['loss', 'protocol', 'nodes']],
+  [{ loss: '1%,2%', nodes: '5,9', protocol: 'a,b' }, ['loss', 'protocol', 'nodes']],
+  [{ loss: '1%', nodes: '5,9', fail: '1s,2s' }, ['nodes', 'fail']],
+  [{ protocol: 'a,b', heal: 'true,false' }, ['protocol', 'heal']],
+])('%j gives the axis, lines and panels %j', (varied, expected) => {
+  const { x, lines, panels } = assignRoles(settingsOf(varied));
+  expect([x, lines!, ...panels].map(({ name }) => name)).toEqual(expected);
+});
+
+test.each([
+  ['2s,500ms,1s,0', { '0': 0, '500ms': 25, '1s': 50, '2s': 100 }],
+  ['0%,0.1,40%', { '0%': 0, '0.1': 25, '40%': 100 }],
+  ['1/s,120/min,5/s', { '1/s': 0, '120/min': 25, '5/s': 100 }],
+  ['64,512,4096', { '64': 0, '512': 50, '4096': 100 }],
+  ['1s,auto', { '1s': 25, auto: 75 }],
+])('places %s on the axis', (values, expected) => {
+  const { ticks } = axisOf(settingsOf({ x: values })[0]!);
+  expect(Object.fromEntries(ticks.map(({ text, at }) => [text, Math.round(at)]))).toEqual(expected);
+});
+
+function draw(medians: Record<string, number>, more: Partial<CompareRow> = {}): string {
+  const rows = Object.entries(medians).map(([values, median]): CompareRow => {
+    const interval = [median - 1, median + 1] as const;
+    const row = { figure: 'time', unit: 's', runs: 9, mean: median, predicted: undefined };
+    return { ...row, values: values.split(' '), median, interval, ...more };
+  });
+  const settings = settingsOf({ loss: '4,0,1', protocol: 'a,<b>' });
+  return renderComparisonSvg({ title: 'x', facts: '', seeds: 9, settings, rows });
+}
+
+/** The vertices of each path of a class. */
+function pathsOf(svg: string, name: string): number[][][] {
+  return [...svg.matchAll(new RegExp(`d="([^"]+)" class="${name}"`, 'g'))].map(([, d]) =>
+    d!.match(/[\d.]+,[\d.]+/g)!.map((pair) => pair.split(',').map(Number)),
+  );
+}
+
+test('a line goes through its medians from left to right, inside its band', () => {
+  const svg = draw({ '4 a': 9, '0 a': 1, '1 a': 5, '0 <b>': 2, '1 <b>': 2 });
+  const [first, second] = pathsOf(svg, 'median');
+  // The plot spans x from 82 to 310, and y from 212 (0 s) to 46 (10 s).
+  expect(first!.flat()).toEqual([82, 195.4, 139, 129, 310, 62.6]);
+  expect(second!.flat()).toEqual([82, 178.8, 139, 178.8]);
+  expect(pathsOf(svg, 'band')[0]!.map(([, y]) => y)).toEqual([178.8, 112.4, 46, 79.2, 145.6, 212]);
+  expect(svg).toContain('&lt;b&gt;');
+  expect(svg).not.toMatch(/predicted|never|<b>/);
+});
+
+test('draws a prediction, and marks an event that never happened outside the line', () => {
+  const svg = draw({ '0 a': 1, '1 a': 9, '4 a': Infinity }, { predicted: [5, 10] });
+  expect(pathsOf(svg, 'median')[0]).toHaveLength(2);
+  expect(pathsOf(svg, 'predicted')[0]!.map(([, y]) => y)).toEqual([129, 129, 129, 46, 46, 46]);
+  expect(svg).toContain('>never</text>');
+  expect(svg).not.toMatch(/NaN|Infinity/);
+});
