@@ -87,6 +87,8 @@ export function resetSteps(): void {
 /** Stops the process. Only the first reason counts. */
 export function markStopped(reason: Stop): void {
   execution.stop ??= reason;
+  // Unwinding the stack enters `catch` and `finally` blocks, but runs none of their code.
+  execution.onLine = execution.onBranch = undefined;
   grantSteps(0);
 }
 

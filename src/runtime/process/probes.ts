@@ -60,7 +60,7 @@ export const probes: Probes = {
     execution.site = site;
   },
   taken(branch) {
-    if (hits !== undefined) hits.branches[branch] = 1;
+    if (hits !== undefined && execution.stop === undefined) hits.branches[branch] = 1;
     execution.onBranch?.(branch);
   },
   when(branch, value) {

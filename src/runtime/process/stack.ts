@@ -95,10 +95,17 @@ function awaitingFrames(error: object, frames: readonly Frame[]): Frame[] {
   const found: Frame[] = [];
   for (const index of chain.slice(own.length)) {
     const awaiter = program.stackMap.awaiters[index];
-    if (awaiter === undefined) break;
-    found.push(new Frame({ ...program.sites[index]!, file: awaiter.file }, awaiter.name, true));
+    const [site, callee] = [program.sites[index]!, found.at(-1) ?? own.at(-1)];
+    if (awaiter === undefined || (callee !== undefined && !calls(site, callee))) break;
+    found.push(new Frame({ file: awaiter.file, line: site.line }, awaiter.name, true));
   }
   return found;
+}
+
+/** The caller of a callback's site is the line that registered it, which does not wait for it. */
+function calls({ file, line }: SourceSite, { name }: Frame): boolean {
+  const text = program.sources[file]?.split('\n', line)[line - 1] ?? '';
+  return name !== '' && text.includes(`${name.slice(name.lastIndexOf('.') + 1)}(`);
 }
 
 /** The value of `Error.prepareStackTrace` during a turn. */

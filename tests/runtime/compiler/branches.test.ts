@@ -74,3 +74,12 @@ test('probes change neither values, names nor the code that errors quote', () =>
     log((await none) ? 1 : 2);`,
   });
 });
+
+test('a process that stops inside `try` does not take the `catch`', () => {
+  const program = compile(`try { process.exit(0); } catch { console.log('caught'); }`);
+  expect(branchesTaken(program)).toEqual([]);
+  const hits = { branches: new Uint8Array(1), sites: undefined };
+  const machine = new TestMachine(program, undefined, '1', () => hits);
+  expect(machine.run().end).toEqual(EXITED);
+  expect([...hits.branches]).toEqual([0]);
+});

@@ -35,7 +35,7 @@ test('a stack has the functions, files and lines that it has in Node.js', () => 
       [1].forEach(function each() {
         legacy.run();
       });
-      await new Promise((resolve) => setTimeout(resolve, 1));
+      await new Promise((resolve) => setTimeout(async () => resolve(show(new Error('callback'))), 1));
       setTimeout(() => {
         show(new RangeError('in a timer'));
       }, 1);`,

@@ -72,6 +72,7 @@ export class TestMachine implements ProcessHost {
     program: CompiledProgram,
     private readonly respond: Responder = () => undefined,
     seed = '1',
+    readonly hitsOf?: ProcessHost['hitsOf'],
   ) {
     this.stream = new RandomRoot(seed).stream('process');
     const ignore = () => undefined;
