@@ -27,6 +27,17 @@ export interface Judgment {
   readonly detail: string;
 }
 
+/** Names the kind of call without which a history is linearizable whatever the system does. */
+function missingCall(operations: readonly HistoryOperation[], isRegister: boolean) {
+  const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
+  if (completed.length === 0) return 'call';
+  if (!isRegister) return undefined;
+  const isWrite = ({ input }: HistoryOperation) => (input as { type: string }).type === 'write';
+  if (completed.every(isWrite)) return 'read';
+  const hasWritten = completed.some((each) => isWrite(each) || each.output !== null);
+  return operations.some(isWrite) && !hasWritten ? 'write' : undefined;
+}
+
 /** @param nowMs is used only to describe a conflict */
 export function createRecorder<Input extends object, Output>(
   given: Model<unknown, Input, Output> | undefined,
@@ -43,15 +54,13 @@ export function createRecorder<Input extends object, Output>(
   let lastError: string | undefined;
 
   function judge(): Judgment {
-    const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
-    // Every order of writes suits a register, so only a read tests it.
-    if (completed.every(({ input }) => !given && (input as { type: string }).type === 'write')) {
-      const what = completed.length === 0 ? 'call' : 'read';
-      const cause = lastError === undefined ? '' : `; the last error was ${lastError}`;
-      return { verdict: 'unknown', detail: `no recorded ${what} completed${cause}` };
-    }
     const result = checkLinearizability(model, operations);
-    if (result.verdict === 'pass') return { verdict: 'pass', detail: '' };
+    if (result.verdict === 'pass') {
+      const missing = missingCall(operations, given === undefined);
+      if (missing === undefined) return { verdict: 'pass', detail: '' };
+      const cause = lastError === undefined ? '' : `; the last error was ${lastError}`;
+      return { verdict: 'unknown', detail: `no recorded ${missing} completed${cause}` };
+    }
     if (result.verdict === 'unknown')
       return { verdict: 'unknown', detail: 'the history is too hard to check; use more keys' };
     const formatTime = (index: number) => `${(times[index]! / 1000).toFixed(3)} s`;

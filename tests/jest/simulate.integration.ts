@@ -27,6 +27,23 @@ describe.each([1])('suite %d', (n) => {
     await expect(next()).resolves.toBe('4');
   });
 });
+describe.each\`
+  first | second
+  \${1} | \${2}
+\`('table', ({ first, second }) => {
+  test.simulate('has row ' + first + second, plain, counts);
+});
+test.simulate('is not awaited', plain, async () => {
+  await counts();
+  expect(next()).resolves.not.toBe('4');
+});
+describe('with a check afterward', () => {
+  const seen = [];
+  afterEach(() => MOCKS.clearAllMocks());
+  afterEach(() => expect(seen).not.toContain('1'));
+  test.simulate('leaves a wrong state', plain, async () => seen.push(await next()));
+  test.simulate('leaves no state', plain, counts);
+});
 test.simulate('fails', crash, counts);
 test.skip.simulate('skipped', crash, counts);
 FAILING.simulate('is found by a search', { apps, faults: ['restart'] }, counts);
@@ -57,17 +74,17 @@ const RUNNERS = {
     source: `require('ringsim/jest');
 const { cluster } = require('ringsim');
 const { inject, withFaults } = require('ringsim/check');
-${SHARED.replaceAll('FAILING', 'test.failing').replace('MOCKS', 'jest')}`,
+${SHARED.replaceAll('FAILING', 'test.failing').replaceAll('MOCKS', 'jest')}`,
   },
   vitest: {
     file: 'b.spec.ts',
     command: 'vitest/vitest.mjs run --reporter=json b.spec --silent',
-    source: `import { beforeEach, describe, expect, vi } from 'vitest';
+    source: `import { afterEach, beforeEach, describe, expect, vi } from 'vitest';
 import { test } from 'ringsim/vitest';
 import { cluster } from 'ringsim';
 import { inject, withFaults } from 'ringsim/check';
 const unused: number = await Promise.resolve(1);
-${SHARED.replaceAll('FAILING', 'test.fails').replace('MOCKS', 'vi')}`,
+${SHARED.replaceAll('FAILING', 'test.fails').replaceAll('MOCKS', 'vi')}`,
   },
 };
 
@@ -95,7 +112,14 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     results = report.testResults[0]!.assertionResults;
   }, 300_000);
 
-  test.each(['ordinary', 'passes 1', 'is found by a search', 'injects'])('"%s" passes', (name) => {
+  test.each([
+    'ordinary',
+    'passes 1',
+    'has row 12',
+    'leaves no state',
+    'is found by a search',
+    'injects',
+  ])('"%s" passes', (name) => {
     expect(resultOf(name)).toMatchObject({ status: 'passed' });
   });
 
@@ -105,6 +129,8 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
   });
 
   test.each([
+    ['is not awaited', /not\.toBe|not to be '4'/],
+    ['leaves a wrong state', /not\.toContain|to not include '1'/],
     ['never settles', /can never finish/],
     ['uses a mock', /(jest|vi)\.fn does not work in test.simulate/],
     ['uses a snapshot', /toMatchSnapshot does not work in test.simulate/],

@@ -28,13 +28,36 @@ function load(): Expect {
   return real;
 }
 
+/** The assertions with `resolves` or `rejects` that have no result yet. */
+export const pendingAssertions = new Set<Promise<unknown>>();
+
+/** Follows an assertion such as `resolves.not.toBe(1)` to its promise, which nothing may await. */
+function watched(assertion: object, isAsync: boolean): object {
+  return new Proxy(assertion, {
+    get(_, key) {
+      const member: unknown = Reflect.get(assertion, key);
+      if (typeof member === 'object' && member !== null)
+        return watched(member, isAsync || key === 'resolves' || key === 'rejects');
+      if (typeof member !== 'function' || !isAsync) return member;
+      return (...args: unknown[]) => {
+        const result = Promise.resolve(Reflect.apply(member, assertion, args));
+        pendingAssertions.add(result);
+        // If the test ignores this promise, a false assertion is an unhandled rejection.
+        return result.finally(() => pendingAssertions.delete(result));
+      };
+    },
+  });
+}
+
 export const expect: unknown = new Proxy(() => undefined, {
   apply(_, __, args: unknown[]) {
     const site = link.site();
     link.callHost(() => {
       link.services.assert({ assertion: 'assert', name: '' }, site);
     });
-    return load()(...args);
+    const assertion = load()(...args) as object;
+    const mayBeAsync = typeof args[0] === 'function' || 'then' in Object(args[0]);
+    return mayBeAsync ? watched(assertion, false) : assertion;
   },
   get: (_, key) =>
     OF_RUNNER.includes(key as string)

@@ -5,14 +5,23 @@
 
 import { formatSite } from '../../runtime/process-types';
 import { link } from '../../runtime/modules/link';
-import { expect } from './expect';
+import { expect, pendingAssertions } from './expect';
 import { chosenTest, inert, memberOf, reject } from './inert';
 
 type Body = (...args: unknown[]) => unknown;
 
-/** For each `describe` that is being evaluated, outermost first, its hooks that prepare a test. */
-let scopes: string[][] = [[]];
-const candidates: { readonly body: Body; readonly scopes: string[][] }[] = [];
+/** The hooks of a `describe`: the names of those that prepare a test, and those of `afterEach`. */
+interface Scope {
+  readonly before: string[];
+  readonly after: Body[];
+}
+
+/** The time for which a test waits for the assertions that it has not awaited. */
+const PENDING_MS = 30_000;
+
+/** One for each `describe` that is being evaluated, outermost first. */
+let scopes: Scope[] = [{ before: [], after: [] }];
+const candidates: { readonly body: Body; readonly scopes: Scope[] }[] = [];
 
 const VARIANTS: readonly unknown[] = ['only', 'failing', 'fails', 'concurrent', 'sequential'];
 
@@ -35,22 +44,48 @@ const test = withMembers('test', () => undefined, {
 
 function describeSuite(...args: unknown[]): void {
   const outer = scopes;
-  scopes = [...outer, []];
+  scopes = [...outer, { before: [], after: [] }];
   (args.find((each, i) => i > 0 && typeof each === 'function') as Body | undefined)?.();
   scopes = outer;
 }
 
+/** A table is a list of rows, or a template whose first line has the names of the columns. */
+function rowsOf(table: readonly unknown[], cells: unknown[]): readonly unknown[] {
+  if (!('raw' in table)) return table;
+  const names = String(table[0]).split('|');
+  return Array.from({ length: cells.length / names.length }, (_, row) =>
+    Object.fromEntries(names.map((name, i) => [name.trim(), cells[row * names.length + i]])),
+  );
+}
+
+function forRows(argumentsOf: (row: unknown) => unknown[]) {
+  return (table: readonly unknown[], ...cells: unknown[]) =>
+    (name: string, define: Body) => {
+      for (const row of rowsOf(table, cells))
+        describeSuite(name, () => define(...argumentsOf(row)));
+    };
+}
+
 const describe: unknown = withMembers('describe', describeSuite, {
-  each: (rows: readonly unknown[]) => (name: string, define: Body) => {
-    for (const row of rows) describeSuite(name, () => define(...[row].flat()));
-  },
+  each: forRows((row) => [row].flat()),
+  for: forRows((row) => [row]),
   skipIf: (isSkipped: unknown) => (isSkipped ? inert('describe') : describe),
   runIf: (isRun: unknown) => (isRun ? describe : inert('describe')),
 });
 
 const hook = (name: string) => () => {
-  scopes.at(-1)!.push(`${name} (${formatSite(link.site())})`);
+  scopes.at(-1)!.before.push(`${name} (${formatSite(link.site())})`);
 };
+
+/** The test runner also calls the hook, outside the simulation, and reports its other errors. */
+async function runAssertionsOf(afterEach: Body): Promise<void> {
+  try {
+    await afterEach(inert('context'));
+  } catch (error) {
+    const { matcherResult, name } = Object(error) as { matcherResult?: unknown; name?: unknown };
+    if (matcherResult !== undefined || name === 'AssertionError') throw error;
+  }
+}
 
 async function runChosenTest(): Promise<void> {
   const [chosen, other] = candidates;
@@ -61,23 +96,29 @@ async function runChosenTest(): Promise<void> {
     );
   if (other !== undefined)
     link.unsupported(`two tests of test.simulate are named ${name}; give each its own name`);
-  const [before] = chosen.scopes.flat();
+  const [before] = chosen.scopes.flatMap((scope) => scope.before);
   if (before !== undefined)
     reject(before, 'move the setup into the test, or into a describe with the tests that need it');
   chosenTest.isRunning = true;
   await chosen.body();
-  // A test ends with its function, whatever timers and sockets it leaves behind.
-  process.exit(0);
+  if (pendingAssertions.size > 0) {
+    const limit = new Promise((resolve) => setTimeout(resolve, PENDING_MS));
+    await Promise.race([Promise.allSettled(pendingAssertions), limit]);
+  }
+  chosenTest.isRunning = false;
+  for (const afterEach of chosen.scopes.toReversed().flatMap((scope) => scope.after))
+    await runAssertionsOf(afterEach);
+  // A test ends with its function, whatever timers and sockets it leaves behind. Only a rejection
+  // that it has ignored is reported first.
+  setImmediate(() => process.exit(0));
 }
 
 const globals = {
   ...{ test, it: test, fit: test, describe, fdescribe: describe, expect },
   ...{ beforeAll: hook('beforeAll'), beforeEach: hook('beforeEach') },
+  afterEach: (body: Body) => void scopes.at(-1)!.after.push(body),
   ...Object.fromEntries(
-    ['afterAll', 'afterEach', 'xit', 'xtest', 'xdescribe', 'jest', 'vi'].map((name) => [
-      name,
-      inert(name),
-    ]),
+    ['afterAll', 'xit', 'xtest', 'xdescribe', 'jest', 'vi'].map((name) => [name, inert(name)]),
   ),
 };
 Object.assign(globalThis, globals);

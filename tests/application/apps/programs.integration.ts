@@ -118,6 +118,7 @@ test('linearizable finds a lost write, but allows one whose outcome is unknown',
   const run = (write: string) => {
     const source = `const record = linearizable();
 await record({ key: 'k', value: 'a' }, () => ${write});
+await record({ key: 'other', value: 'b' }, () => {});
 await withFaults(() => sleep(100));
 await record({ key: 'k' }, async () => (await call('store')) || undefined);`;
     const faults = [{ at: '0s', during: 'faults', crash: { nodes: 'store', unsynced: 'lost' } }];
@@ -127,6 +128,15 @@ await record({ key: 'k' }, async () => (await call('store')) || undefined);`;
     /^fail: client violated linearizable .*app.mjs:5.*No order/,
   );
   expect(run("call('store', 'a').then(() => Promise.reject())")).toMatch(/^pass/);
+});
+
+test('linearizable is undecided if every write was refused', () => {
+  const source = `const record = linearizable();
+await record({ key: 'k', value: 'a' }, () => Promise.reject(new Error('HTTP 400')));
+await record({ key: 'k' }, async () => (await call('store')) || undefined);`;
+  expect(verdictOf(runPrograms([server(), client(source)]))).toMatch(
+    /^unknown: .*no recorded write completed.*HTTP 400/,
+  );
 });
 
 test("a failed history of one of several clients says that it lacks the others' calls", () => {
