@@ -286,6 +286,7 @@ export type {
   AppListeningEvent,
   AppAnsweredEvent,
   AppFaultsEvent,
+  AppHalfOpenEvent,
   SuspicionEvent,
   SyncedEvent,
   TimerEvent,

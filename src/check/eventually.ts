@@ -2,6 +2,7 @@
 
 import { parseTime } from '../common/quantities';
 
+export const DEFAULT_TIME = '30s';
 const PAUSE_MS = { first: 10, longest: 500 };
 
 /**
@@ -11,10 +12,12 @@ const PAUSE_MS = { first: 10, longest: 500 };
  */
 export async function eventually<T>(
   check: () => T | PromiseLike<T>,
-  time: string | number = '30s',
+  time: string | number = DEFAULT_TIME,
 ): Promise<T> {
   if (typeof check !== 'function') throw new TypeError('eventually(check) needs a function');
   const limitMs = millisecondsOf(time);
+  if (limitMs === undefined)
+    throw new TypeError(`eventually(check, time) needs a time such as '30s', not ${time}`);
   let last: unknown = new Error(`eventually: the check did not finish within ${limitMs} ms`);
   let timer: ReturnType<typeof setTimeout> | undefined;
   const state = { isLate: false };
@@ -43,8 +46,7 @@ export async function eventually<T>(
   throw last;
 }
 
-function millisecondsOf(time: string | number): number {
+export function millisecondsOf(time: string | number): number | undefined {
   const parsed = typeof time === 'number' ? { micros: 1000 * time } : parseTime(time);
-  if (parsed !== undefined && 'micros' in parsed && parsed.micros > 0) return parsed.micros / 1000;
-  throw new TypeError(`eventually(check, time) needs a time such as '30s', not ${time}`);
+  return parsed && 'micros' in parsed && parsed.micros > 0 ? parsed.micros / 1000 : undefined;
 }

@@ -4,9 +4,16 @@ import type * as Check from '.';
 import { APPS_EPOCH_MS, type SourceSite } from '../runtime/process-types';
 import type { Assertion } from '../runtime/services';
 import { link } from '../runtime/modules/link';
+import { DEFAULT_TIME, eventually as repeat, millisecondsOf } from './eventually';
 import { createRecorder } from './recorder';
 
-export { eventually } from './eventually';
+export const eventually: typeof Check.eventually = (check, time = DEFAULT_TIME) => {
+  const limitMs = millisecondsOf(time);
+  link.callHost(() => {
+    if (limitMs !== undefined) link.services.waits(limitMs);
+  });
+  return repeat(check, time);
+};
 
 export const always: typeof Check.always = (condition: unknown, name) => {
   report({ assertion: 'always', name, holds: isTrue('always', condition) });

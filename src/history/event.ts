@@ -725,12 +725,15 @@ export interface AppAnsweredEvent extends NodeEvent, App.AppAnswered {}
 
 /** A client entered or left `withFaults`. */
 export interface AppFaultsEvent extends NodeEvent, App.AppFaults {}
+/** A server's connection stayed half open after `withFaults`, or the server noticed that. */
+export interface AppHalfOpenEvent extends NodeEvent, App.AppHalfOpen {}
 
 /** Any event of an app. Its `node` is the app's machine. */
 export type AppEvent =
   | AppListeningEvent
   | AppAnsweredEvent
   | AppFaultsEvent
+  | AppHalfOpenEvent
   | AppStartedEvent
   | AppExitedEvent
   | AppCalledEvent

@@ -14,6 +14,7 @@ import { type Assertion, type AssertionResult, evaluateAssertion } from '../sear
 import { boundsLines } from '../search/bounds';
 import { ASSERTION, CRASH } from '../search/failure-identity';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
+import { programLines } from '../search/program-coverage';
 import { exploredLines } from '../search/order/explored';
 import { ResultAccumulator, type SearchResults, type SeedResult } from '../search/results';
 import { runSeedSync } from '../search/seed-run';
@@ -265,6 +266,7 @@ function summarize(
   const notes = [
     ...verdict.knownLines,
     ...verdict.notes,
+    ...(isReplay() ? [] : programLines(found)),
     ...exploredLines(found.coverage.explored),
     ...boundsLines(found.bounds, tickMicros),
   ];

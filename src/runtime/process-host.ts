@@ -38,8 +38,9 @@ export interface ProcessHost {
   hasMachine?(): boolean;
   /** Returns the kind of message that carries a datagram, if the program names them. */
   kindOfDatagram?(bytes: Buffer): string | undefined;
-  /** Sees each timer that the program starts. Only a search's first run sets it. */
+  /** These see each timer, and each use of `Date`. Only a search's probes set them. */
   readonly onTimer?: ((delayMs: number) => void) | undefined;
+  readonly onWallClock?: (() => void) | undefined;
   /** Returns where to record the code that runs. Only a search sets it. */
   readonly hitsOf?: ((program: CompiledProgram) => Hits) | undefined;
   /** Announces an HTTP request. Returns undefined unless a report is being written. */

@@ -24,6 +24,8 @@ export interface Services {
   faults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void): void;
   /** Runs a fault step, given as JSON in the syntax of a scenario file, and then calls `done`. */
   inject(json: string, site: SourceSite | undefined, done: () => void): void;
+  /** Reports a call of `eventually`. */
+  waits(limitMs: number): void;
   /** Reports a call of `ringsim/client`, before any of its messages is sent. */
   called(request: number, call: CallDescription, site: SourceSite | undefined): void;
   replied(request: number, reply: string, isError: boolean): void;

@@ -1,6 +1,6 @@
 /** Describes what a search with generated faults did and did not test. */
 
-import type { CallCount, Coverage, KindCount } from './coverage';
+import type { Coverage, KindCount } from './coverage';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import { APP_KINDS } from './generate/programs/redis-faults';
 import { GENERATED_KINDS } from './generate/cluster/fault-schedule';
@@ -11,9 +11,6 @@ import { pluralize } from '../common/pluralize';
 const CLUSTER_KINDS = FAULT_KINDS.filter(
   (name) => !['reset', 'split-read', 'upgrade'].includes(name),
 );
-
-/** The most untried faults that a report names. `--json` has them all. */
-const UNTRIED_MAX = 5;
 
 export function coverageLines({
   faults,
@@ -66,48 +63,20 @@ function namesOf(faults: readonly KindCount[]): FaultKindName[] {
 
 /** Names the kinds that took effect, separately for `apps` and the cluster. */
 export function describeInjected({ faults, events, calls }: Coverage): string {
-  if (calls !== undefined) return describeForPrograms(faults, calls);
   const hasApps = events.some(({ kind }) => kind === 'appCalled');
   const injected = faults.filter(({ runs }) => runs > 0);
   if (injected.length === 0) {
     const fix = hasApps
       ? 'a program without mustFinish must make calls before any program with it starts'
-      : 'run more seeds, or choose faults with --fault-kinds or under `faults` in a test';
+      : calls !== undefined && faults.length === 0
+        ? 'the programs must use the network or files inside withFaults, and the selected kinds must apply to them'
+        : 'run more seeds, or choose faults with --fault-kinds or under `faults` in a test';
     return `The search is undecided, because it injected no fault; ${fix}.`;
   }
   const inCluster = listKinds(namesOf(injected.filter(({ kind }) => !(kind in APP_KINDS))));
   if (!hasApps) return `Faults: ${inCluster}.`;
   const inApps = listKinds(namesOf(injected.filter(({ kind }) => kind in APP_KINDS)));
   return `Faults in apps: ${inApps}. Faults in the cluster: ${inCluster}.`;
-}
-
-function describeForPrograms(faults: readonly KindCount[], calls: readonly CallCount[]): string {
-  const injected = namesOf(faults.filter(({ runs }) => runs > 0));
-  if (injected.length === 0) {
-    const fix =
-      faults.length === 0
-        ? 'the programs must use the network or files inside withFaults'
-        : 'run more seeds';
-    return `The search is undecided, because it injected no fault; ${fix}.`;
-  }
-  const [hit, missed] = [
-    calls.filter(({ runs }) => runs > 0),
-    calls.filter(({ runs }) => runs === 0),
-  ];
-  const linesOf = (some: readonly CallCount[]) => new Set(some.map(({ line }) => line)).size;
-  const untried = [
-    ...namesOf(faults).filter((name) => !injected.includes(name)),
-    ...missed.slice(0, UNTRIED_MAX).map(({ kind, line }) => `${kind} at ${line}`),
-    ...(missed.length > UNTRIED_MAX ? [`and ${missed.length - UNTRIED_MAX} more`] : []),
-  ];
-  return [
-    `Faults: ${injected.join(', ')}.`,
-    `Tried ${hit.length} of ${calls.length} faults at system calls, on ${linesOf(hit)} of ${pluralize(linesOf(calls), 'line')}.`,
-    ...(untried.length > 0 ? [`Not tried: ${untried.join(', ')}.`] : []),
-    ...(missed.length > 0
-      ? [`Seeds 1 to ${Math.max(...calls.map(({ seed }) => seed))} aim at each.`]
-      : []),
-  ].join(' ');
 }
 
 /** Lists some kinds or, if that is shorter, the others. */

@@ -32,6 +32,10 @@ export interface Coverage {
   readonly events: readonly KindCount[];
   /** Undefined unless the scenario has programs. Their `faults` have the names that users select. */
   readonly calls?: readonly CallCount[];
+  /** The longest time for which a program was down, paused or cut off. */
+  readonly outageTicks?: number;
+  /** Whether a server reads the wall clock, which the search does not step. */
+  readonly skipsClock?: boolean;
   /** The assumptions that ruled out a fault; undefined if none did. */
   readonly skipped?: readonly KindCount[];
   /** Undefined if the search ran no schedules. */

@@ -26,6 +26,7 @@ import {
   type GeneratedScenario,
   type GenerateOptions,
 } from './generate/generate-scenario';
+import { Outages } from './generate/programs/outages';
 import { endingAt } from './times';
 import {
   actionsOf,
@@ -67,7 +68,8 @@ export class GeneratedRun {
   /** The event listeners to attach to the simulation. */
   readonly sinks: readonly EventSink[];
   private readonly kinds: GeneratedScenario['kinds'];
-  private readonly cases: GeneratedScenario['cases'];
+  private readonly programs: GeneratedScenario['programs'];
+  private readonly outages = new Outages();
   private readonly deferred: GeneratedScenario['deferred'];
   private readonly evaluator: RunEvaluator;
   private readonly events: EventCoverage;
@@ -88,7 +90,7 @@ export class GeneratedRun {
     ({
       scenario: this.scenario,
       kinds: this.kinds,
-      cases: this.cases,
+      programs: this.programs,
       deferred: this.deferred,
       shape: this.shape,
     } = generate(written, seed, options));
@@ -102,6 +104,7 @@ export class GeneratedRun {
     this.sinks = [
       ...this.evaluator.sinks,
       ...(this.health === undefined ? [] : [this.health]),
+      ...(this.programs === undefined ? [] : [this.outages]),
       this.events,
       { kinds: ['invoked'], on },
       { kinds: ['completed', 'answered', 'scanned'], on: this.onResponse.bind(this) },
@@ -149,20 +152,23 @@ export class GeneratedRun {
     const idle = new Set(application.idleSteps().map(({ id }) => id));
     const runsOf = (ids: readonly string[]) => Number(ids.some((id) => !idle.has(id)));
     const faults = [...this.kinds].map(([kind, ids]) => ({ kind, runs: runsOf(ids) }));
-    const calls =
-      this.cases &&
-      [...this.cases].map(([{ title, line }, { seed, ids }]) => ({
+    const { counts, plan } = application.run();
+    const ofPrograms = this.programs && {
+      calls: [...this.programs.cases].map(([{ title, line }, { seed, ids }]) => ({
         kind: title,
         line,
         seed,
         runs: runsOf(ids),
-      }));
-    const { faultsSkipped } = application.run().counts;
+      })),
+      outageTicks: this.outages.longestTicks(plan.faults),
+      skipsClock: this.programs.skipsClock,
+    };
+    const { faultsSkipped } = counts;
     const skipped = Object.keys(faultsSkipped ?? {}).map((kind) => ({ kind, runs: 1 }));
     return {
       faults,
       events: this.events.counts(),
-      ...(calls && { calls }),
+      ...ofPrograms,
       ...(faultsSkipped && { skipped }),
     };
   }

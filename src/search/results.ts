@@ -222,6 +222,7 @@ export class ResultAccumulator {
   private readonly skipped = new Map<string, KindCount>();
   private readonly events = new Map<string, KindCount>();
   private calls: Map<string, CallCount> | undefined;
+  private ofPrograms: Pick<Coverage, 'outageTicks' | 'skipsClock'> = {};
   private explored: Explored | undefined;
   private reads: PropertyReads[] = [];
   private code: CodeCoverage = {};
@@ -272,6 +273,11 @@ export class ResultAccumulator {
         coverage.calls,
         ({ kind, line }) => `${kind} ${line}`,
       );
+    if (coverage.outageTicks !== undefined)
+      this.ofPrograms = {
+        outageTicks: Math.max(coverage.outageTicks, this.ofPrograms.outageTicks ?? 0),
+        skipsClock: coverage.skipsClock === true,
+      };
     if (coverage.explored)
       this.explored = mergeExplored(this.explored ?? NOTHING_EXPLORED, coverage.explored);
     addRuns(this.events, coverage.events, ({ kind }) => kind);
@@ -296,6 +302,7 @@ export class ResultAccumulator {
         faults: [...this.faults.values()],
         events: [...this.events.values()],
         ...(this.calls && { calls: [...this.calls.values()] }),
+        ...this.ofPrograms,
         ...(this.explored && { explored: this.explored }),
         ...(this.skipped.size > 0 && { skipped: [...this.skipped.values()] }),
       },

@@ -32,7 +32,7 @@ import {
 } from './results';
 
 const FORMAT = 'ringsim search';
-const VERSION = 6;
+const VERSION = 7;
 /** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
 export const UNCLASSIFIED = 'unclassified';
 
@@ -149,6 +149,8 @@ const validateSearchFile = object<SearchFile>({
       calls: optional(
         list(object<CallCount>({ kind: text, line: text, seed: count, runs: count })),
       ),
+      outageTicks: optional(count),
+      skipsClock: optional(flag),
       skipped: optional(kinds),
       explored: optional(
         object<Explored>({

@@ -22,7 +22,7 @@ export interface SearchVerdict extends Pick<SearchResults, 'unknown' | 'undecide
   readonly warnings: readonly string[];
   /** Sentences that say why the runs do not amount to a pass. */
   readonly problems: readonly string[];
-  /** A sentence about the faults that took effect, if the search generated any. */
+  /** A sentence about the faults that took effect, unless `programLines` names them. */
   readonly faults: readonly string[];
 }
 
@@ -106,7 +106,7 @@ export function verdictOf(
       failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(found.reads ?? [])],
     problems: problems.filter((problem) => problem !== false),
     faults:
-      (isVacuous && !always('noWithFaults')) || injected?.length
+      (isVacuous && !always('noWithFaults')) || (injected?.length && !coverage.calls)
         ? [describeInjected(coverage)]
         : [],
   };

@@ -52,10 +52,15 @@ const callsOf = async (...args: string[]) =>
 
 test.each([
   ['repeats', 'delay', 2],
-  ['races', 'delay', 3],
+  ['races', 'delay', 8],
   ['repliesFirst', 'restart', 8],
 ])('the first seeds find a server that %s, with %s', async (flaw, kind, seeds) => {
-  const { code, stdout } = await search(flaw, `--fault-kinds=${kind}`, `--seeds=${seeds}`);
+  const { code, stdout } = await search(
+    flaw,
+    `--fault-kinds=${kind}`,
+    `--seeds=${seeds}`,
+    '--fail-fast',
+  );
   expect([code, stdout]).toEqual([1, expect.stringContaining('AssertionError')]);
 });
 
@@ -73,7 +78,7 @@ withFaults(async () => {
     'x.yaml',
     'apps: [{ name: echo, run: echo.js, copies: 3 }, { run: client.js, client: true }]',
   );
-  const flags = ['--faults', '--fault-kinds=delay', '--seeds=1', '--no-shrink', '--jobs=1'];
+  const flags = ['--faults', '--fault-kinds=delay', '--seeds=2..2', '--no-shrink', '--jobs=1'];
   expect(await runCli(a.here, 'search', 'x.yaml', ...flags)).toMatchObject({ code: 0 });
 });
 
@@ -106,7 +111,7 @@ test.each([
     ),
   ],
 ])('the first seeds find a repeated request despite %s', async (_, client) => {
-  const { code, stdout } = await searchWith(client, 'repeats', '--fault-kinds=delay', '--seeds=4');
+  const { code, stdout } = await searchWith(client, 'repeats', '--fault-kinds=delay', '--seeds=14');
   expect([code, stdout]).toEqual([1, expect.stringContaining('AssertionError')]);
 });
 
@@ -145,8 +150,11 @@ test('the first seeds crash a server while it recovers from another crash', asyn
 test('a pass counts what it tried, and names what it did not', async () => {
   const { code, stdout } = await search('none', '--seeds=2');
   expect(code).toBe(0);
-  expect(stdout).toMatch(/Tried 2 of \d+ faults at system calls, on 2 of \d+ lines/);
-  expect(stdout).toMatch(/Not tried: .*held send at client\.js:2/);
+  expect(stdout).toMatch(/Tried 1 of \d+ faults at system calls, on 1 of \d+ lines/);
+  expect(stdout).toMatch(/Not tried:.*pause.*client\.js:2: delayed send, and \d+ more/s);
+  const lines = stdout.split('\n').filter((line) => !line.includes('Rerun'));
+  expect(lines.filter(({ length }) => length > 80)).toEqual([]);
+  expect(lines.length).toBeLessThan(15);
   expect(stdout).not.toMatch(/membership|ruled out|appCalled/);
 });
 

@@ -63,6 +63,7 @@ export class AppsPass implements EventSink {
     'appListening',
     'appAnswered',
     'appFaults',
+    'appHalfOpen',
     'asked',
     'invoked',
   ] as const;
@@ -81,6 +82,8 @@ export class AppsPass implements EventSink {
   private readonly waits = new Map<string, string>();
   private hasSucceeded = false;
   private hasServerFailed = false;
+  /** Whether a connection was kept half open before any failure, and who has since noticed one. */
+  private halfOpen: { noticed?: string } | undefined;
   /** Why `linearizable` is undecided, if it is. */
   private openHistory: string | undefined;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
@@ -114,6 +117,12 @@ export class AppsPass implements EventSink {
     if (event.kind === 'appWaiting') {
       const note = `; ${this.nameOf(node)} is still waiting after ${event.ms / 1000} s (${event.source})`;
       if (!this.waits.has(event.source)) this.waits.set(event.source, note);
+      return;
+    }
+    if (event.kind === 'appHalfOpen') {
+      if (event.phase === 'kept' && this.failures.size === 0) this.halfOpen ??= {};
+      if (event.phase === 'noticed' && this.halfOpen !== undefined)
+        this.halfOpen.noticed = `${this.nameOf(node)} noticed its half-open connection to ${event.peer} only after withFaults`;
       return;
     }
     this.activity.on(node, event);
@@ -197,6 +206,10 @@ export class AppsPass implements EventSink {
         !this.known.excusesClient(),
     );
     if (this.failures.size + waiting.length > 0) {
+      // A correct server may fail or delay one request on such a connection.
+      const excuse = this.halfOpen?.noticed;
+      if (excuse !== undefined)
+        return reportProblem(CHECK, 'unknown', UNREACHED, `a failure does not count: ${excuse}`);
       const problems = [...this.failures.values(), ...waiting.map(describeUnfinished)];
       const evidence = [...this.evidence, ...waiting.flatMap(({ event }) => event || [])];
       const failed = reportProblems(CHECK, 'fail', problems, evidence);

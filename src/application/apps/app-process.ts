@@ -47,6 +47,13 @@ const FIRST_PID = 1000;
 const OUTPUT_MAX = 4000;
 const CUT_SHORT = 'withFaults never returned: its work called process.exit, or can never settle';
 
+/** Sees how programs depend on time, so that a search can size its faults. */
+export interface TimeObserver {
+  onTimer(machine: Address, delayMs: number): void;
+  onWallClock(machine: Address): void;
+  onEventually(limitMs: number): void;
+}
+
 /** What the processes of a run share. */
 export interface ProcessContext {
   readonly kernel: Kernel;
@@ -61,8 +68,8 @@ export interface ProcessContext {
   /** Runs a step of `inject`, and then calls `done`. Throws an InputError if the step is invalid. */
   readonly inject: (step: unknown, done: () => void) => void;
   calls: number;
-  onTimer?: (machine: Address, delayMs: number) => void;
   hitsOf?: (app: AppOptions, program: CompiledProgram) => Hits;
+  observer?: TimeObserver;
   /** The process whose turn is in progress. */
   running?: AppProcess | undefined;
 }
@@ -296,8 +303,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       wallMs: () => host.wallNow(),
       monotonicMs: () => host.monotonicNow(),
       random: () => random.between(0, 1),
-      onTimer: context.onTimer?.bind(undefined, host.self),
       hitsOf: context.hitsOf?.bind(undefined, app),
+      onTimer: context.observer?.onTimer.bind(context.observer, host.self),
+      onWallClock: context.observer?.onWallClock.bind(context.observer, host.self),
       wakeAfter: (delayMs) => {
         if (this.timer !== undefined) host.cancel(this.timer);
         this.timer = this.later(() => {
@@ -328,6 +336,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       assert: this.assert.bind(this),
       faults: this.changeFaults.bind(this),
       inject: this.inject.bind(this),
+      waits: (limitMs) => this.context.observer?.onEventually(limitMs),
       called: (request, description, site) => {
         const call = this.onCall(description, site);
         this.libraryCalls.set(request, call);

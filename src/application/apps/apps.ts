@@ -16,11 +16,12 @@ import { type AppMachine, isServer, mustFinish } from '../../scenario/parts/apps
 import type { UnsupportedError } from '../../simulation/execution-context';
 import type { Kernel } from '../../simulation/kernel';
 import type { Deployment } from '../production/deployment';
-import { AppProcess, type ProcessContext } from './app-process';
+import { AppProcess, type ProcessContext, type TimeObserver } from './app-process';
 import { Assertions } from './assertions';
 import { ClusterAddresses } from './cluster-addresses';
 import type { Interrupts } from '../faults/interrupts';
 import { FaultWindow } from '../faults/fault-window';
+import { HalfOpenConnections } from './half-open';
 import { appLanOf } from './app-network';
 import type { Lan } from '../../runtime/machine/lan';
 import { versionsOf } from '../../scenario/builder/programs';
@@ -38,6 +39,7 @@ export class Apps {
   readonly machines: readonly Address[];
   private readonly placed: readonly AppMachine[];
   private readonly context: ProcessContext;
+  private readonly halfOpen: HalfOpenConnections;
   /** The machines that must finish, and have not. */
   private readonly unfinished: Set<Address>;
   /** The latest boot on each machine. */
@@ -74,6 +76,10 @@ export class Apps {
       inject: this.injected.run.bind(this.injected),
       calls: 0,
     };
+    interrupts.lan = this.lan;
+    this.halfOpen = new HalfOpenConnections(kernel, this.lan, (machine) =>
+      isServer(this.processes.get(machine)!.app),
+    );
     for (const machine of [...allNodes(nodes), ...clientMachines(scenario)])
       kernel.machineOf(machine).clock.startAt(APPS_EPOCH_MS);
     kernel.subscribe({ kinds: ['clientCrashed', 'appExited'], on: this.onEnded.bind(this) });
@@ -100,9 +106,9 @@ export class Apps {
     return this.context.lan;
   }
 
-  /** Reports each timer of the processes that start from now on. */
-  onTimer(observer: NonNullable<ProcessContext['onTimer']>): void {
-    this.context.onTimer = observer;
+  /** Watches the processes that start from now on. */
+  observeTime(observer: TimeObserver): void {
+    this.context.observer = observer;
   }
 
   /** Records the code that runs in the processes that start from now on. */
@@ -191,7 +197,6 @@ export class Apps {
   /** Starts the servers that are down, and calls `done` once they listen as they did before. */
   private recover(done: () => void): void {
     const { kernel } = this;
-    this.context.lan.closeHalfOpen();
     const lastTick = kernel.now + PATIENCE_TICKS.recovery;
     const isReady = ({ address, ports, isTerminating }: AppProcess) =>
       kernel.isUp(address) && !isTerminating && ports >= (this.ports.get(address) ?? 0);
@@ -201,6 +206,8 @@ export class Apps {
       // A server that is shutting down goes down only later. One that failed keeps its delay.
       for (const { address, ending } of this.servers())
         if (!kernel.isUp(address) && ending !== 'failed') kernel.start(address);
+      // The programs need a moment to react to a connection that closes.
+      if (this.halfOpen.close() && kernel.now < lastTick) return false;
       return kernel.now >= lastTick || (this.isClusterReady() && this.servers().every(isReady));
     };
     this.when(() => hasRecovered() && kernel.now > diskTick, done);
@@ -229,8 +236,8 @@ export class Apps {
     this.unfinished.delete(node);
     // A known failure must not cut the run short, however often it recurs.
     if (process.ending === 'failed' && this.scenario.knownFailures === undefined) this.failures++;
-    kernel.isOver =
-      this.unfinished.size === 0 || this.failures >= FAILURES_MAX * this.machines.length;
+    if (this.unfinished.size === 0 || this.failures >= FAILURES_MAX * this.machines.length)
+      this.halfOpen.whenDecided(process.ending === 'failed', () => (kernel.isOver = true));
   }
 
   /** Starts the boot that follows `previous`, unless a fault step has done so by then. */

@@ -3,7 +3,7 @@
 import { type Address, isClient } from '../../host/base/address';
 import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { nodeFault } from '../../plugins/running/property-monitor';
-import type { CallFault, CallFaults, Defer } from '../../runtime/machine/lan';
+import type { CallFault, CallFaults, Defer, Lan } from '../../runtime/machine/lan';
 import type { SystemCall } from '../../runtime/machine/system-calls';
 import { formatSite, type SourceSite } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
@@ -50,7 +50,8 @@ export interface SupervisedProcess {
 }
 
 interface Waiting extends ArmedInterrupt {
-  readonly lastTick: number;
+  lastTick: number;
+  hasHit?: true;
   /** For a `distinct` step, the calls and source lines that it has matched. */
   readonly seen: Set<string>;
   /** Where the step's `line` is in the current code. */
@@ -71,7 +72,8 @@ interface Deferred {
 const HANDLERS = ['started', 'delivered', 'timer', 'stored', 'command', 'acted'] as const;
 
 export class Interrupts implements CallFaults {
-  /** Apps set this. */
+  /** Apps set these. */
+  lan: Lan | undefined;
   processOf: (machine: Address) => SupervisedProcess | undefined = () => undefined;
   private readonly waiting = new Set<Waiting>();
   private readonly deferred = new Set<Deferred>();
@@ -91,13 +93,10 @@ export class Interrupts implements CallFaults {
   arm(armed: ArmedInterrupt): void {
     const { skip = 0, withinTicks = Infinity } = armed.step;
     const lines = linesOf(armed.step, this.scenario);
-    this.waiting.add({
-      ...armed,
-      skip,
-      lines,
-      seen: new Set(),
-      lastTick: this.kernel.now + withinTicks,
-    });
+    const lastTick = this.kernel.now + withinTicks;
+    const waiting: Waiting = { ...armed, skip, lines, seen: new Set(), lastTick };
+    this.waiting.add(waiting);
+    if (armed.step.idleTicks !== undefined) this.watchIdle(waiting, armed.step.idleTicks);
     if (this.judge === undefined || this.isJudging) return;
     this.isJudging = true;
     this.kernel.subscribe({ kinds: HANDLERS, on: this.judgeAll.bind(this) });
@@ -124,22 +123,53 @@ export class Interrupts implements CallFaults {
   }
 
   atCall(call: SystemCall, before: 'call' | 'return'): CallFault | undefined {
-    const { host, name, site, target, label } = call;
-    if (name === 'send' && before === 'call')
+    if (call.name === 'send' && before === 'call')
       for (const each of this.deferred)
         if (each.request !== undefined && each.request === requestOf(call)) this.release(each);
-    const hit = this.take(host, before === 'call', originOf(call), (step, lines) => {
-      const { key = target } = step;
-      const isAtLine =
-        lines?.some((line) => [site, ...(site?.callers ?? [])].some(isAt(line))) ?? true;
-      // Only TCP has connections to reset, and reads to split.
-      const isPossible =
-        !['reset', 'split-read', 'delay', 'hold'].includes(step.interrupt) || 'connection' in call;
-      return (
-        callsOf(step).includes(name) && (key === target || key === label) && isAtLine && isPossible
-      );
-    });
-    if (hit === undefined || hit.isAllowed?.() === false) return undefined;
+    const hit = this.take(
+      call.host,
+      before === 'call',
+      originOf(call),
+      (step, lines) => step.idleTicks === undefined && this.matches(step, lines, call),
+    );
+    return hit && hit.isAllowed?.() !== false ? this.strike(hit, call, before) : undefined;
+  }
+
+  private matches(step: Interrupt, lines: Waiting['lines'], call: SystemCall): boolean {
+    const { name, site, target, label } = call;
+    const { key = target } = step;
+    const isAtLine =
+      lines?.some((line) => [site, ...(site?.callers ?? [])].some(isAt(line))) ?? true;
+    // Only TCP has connections to reset, and reads to split.
+    const isPossible =
+      !['reset', 'split-read', 'delay', 'hold'].includes(step.interrupt) || 'connection' in call;
+    return (
+      callsOf(step).includes(name) && (key === target || key === label) && isAtLine && isPossible
+    );
+  }
+
+  /** An idle connection makes no call, so its step has to look for one. */
+  private watchIdle(waiting: Waiting, idleTicks: number): void {
+    const { kernel } = this;
+    const listIdle = this.lan!.watchIdle();
+    const poll = () => {
+      for (const connection of listIdle()) {
+        const call = connection.pendingRead();
+        const isDue = (step: Interrupt) =>
+          step === waiting.step &&
+          !kernel.isPaused(call.host) &&
+          this.matches(step, waiting.lines, call);
+        const hit = this.take(call.host, true, originOf(call), isDue);
+        if (hit !== undefined) connection.interruptRead(() => this.strike(hit, call, 'call'));
+      }
+      if (this.waiting.has(waiting) && kernel.now + idleTicks <= waiting.lastTick)
+        kernel.at(kernel.now + idleTicks, 'faults', poll);
+    };
+    poll();
+  }
+
+  private strike(hit: Waiting, call: SystemCall, before: 'call' | 'return'): CallFault | undefined {
+    const { host, name, site, target, label, isIdle } = call;
     const { id, step } = hit;
     const ticks = step.for ?? step.stepTicks ?? 0;
     hit.onHit();
@@ -147,6 +177,7 @@ export class Interrupts implements CallFaults {
       ...{ kind: 'appInterrupted', call: 0, command: name, key: label ?? target },
       ...{ step: id, before, ticks, source: formatSite(site) },
       fault: step.unsynced === undefined ? step.interrupt : 'power-failure',
+      ...(isIdle && { isIdle }),
     };
     this.kernel.record(host, event);
     return this.apply(hit, call, ticks);
@@ -178,7 +209,8 @@ export class Interrupts implements CallFaults {
       // The exit of a program that nothing restarts is its result, and not a crash.
       const isRestarted = process === undefined || process.restartAfter !== undefined;
       const mayCrash = kind === 'crash' || ((kind === 'reset' || isDiskError(step)) && isRestarted);
-      return { kind, crash: mayCrash ? this.crash.bind(this, host, step) : undefined };
+      const crash = mayCrash ? this.crash.bind(this, host, step) : undefined;
+      return { kind, crash, halfOpen: step.halfOpen };
     }
     return undefined;
   }
@@ -228,7 +260,7 @@ export class Interrupts implements CallFaults {
     }
   }
 
-  /** Removes and returns the first step that is due. */
+  /** Returns the first step that is due. Only a step with `lasts` keeps waiting. */
   private take(
     machine: Address,
     isBefore: boolean,
@@ -248,7 +280,9 @@ export class Interrupts implements CallFaults {
         waiting.skip-- <= 0 &&
         hit === undefined
       ) {
-        this.waiting.delete(waiting);
+        if (step.lastsTicks === undefined) this.waiting.delete(waiting);
+        else if (!waiting.hasHit) waiting.lastTick = this.kernel.now + step.lastsTicks;
+        waiting.hasHit = true;
         hit = waiting;
       }
     }

@@ -34,10 +34,10 @@ export class Calls {
     if ((observer ?? tracer) === undefined && options.faults?.isArmed !== true) return perform();
     const call = { host: this.hardware.self, name, site: this.caller.site(), ...describe() };
     const onResult = tracer?.onCall(call);
-    const result = perform(this.inject(options.faults?.atCall(call, 'call'), reset));
+    const result = perform(this.inject(call, options.faults?.atCall(call, 'call'), reset));
     observer?.(call);
     onResult?.(result);
-    this.inject(options.faults?.atCall(call, 'return'), reset);
+    this.inject(call, options.faults?.atCall(call, 'return'), reset);
     return result;
   }
 
@@ -51,8 +51,14 @@ export class Calls {
     this.crashAfterError();
   }
 
-  private inject(fault: CallFault | undefined, reset?: () => void): CallFault | undefined {
+  inject(
+    call: SystemCall,
+    fault: CallFault | undefined,
+    reset?: () => void,
+  ): CallFault | undefined {
     if (fault === undefined) return undefined;
+    if (fault.halfOpen === true && call.connection !== undefined)
+      this.lan.keptHalfOpen.add(call.connection);
     this.onInjectedError(fault.crash);
     if (fault.kind === 'crash') this.crashIfInjected();
     if (fault.kind === 'reset') reset!();

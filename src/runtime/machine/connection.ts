@@ -5,7 +5,7 @@ import { isOrdered, SEGMENT_KIND, type Segment } from '../../host/base/segment';
 import { byteStringOf, bytesOf } from '../../node/redis/protocol/byte-string';
 import { ipOf } from './addresses';
 import type { CallDetails, Calls } from './calls';
-import type { CallFault, Defer, Lan } from './lan';
+import type { CallFault, Defer, Lan, OpenConnection } from './lan';
 import type {
   Accept,
   HostSocket,
@@ -43,7 +43,7 @@ export interface Owner {
 }
 
 /** It outlives its socket until the peer has closed too. */
-export class Connection implements HostSocket {
+export class Connection implements HostSocket, OpenConnection {
   readonly addresses: NonNullable<HostSocket['addresses']>;
   /** Undefined once the socket is closed. */
   private events: SocketEvents | undefined;
@@ -57,6 +57,7 @@ export class Connection implements HostSocket {
   private hasReceivedEnd = false;
   private isReset = false;
   private isForgotten = false;
+  private hasCrashed = false;
   private isPaused = false;
   private keepAliveMs: number | undefined;
   private cancelKeepAlive: (() => void) | undefined;
@@ -142,9 +143,39 @@ export class Connection implements HostSocket {
 
   /** Returns the segment that tells the peer, unless that no longer waits for this end. */
   onCrashed(): Segment | undefined {
+    this.hasCrashed = true;
     this.other?.keepOnly(this.bytesWritten - Math.max(0, this.bytesUnread - WINDOW_BYTES));
     if (this.hasSentEnd || this.other?.isReset === true) return undefined;
     return { ...this.segmentOf({ type: 'close' }), sequence: this.sent };
+  }
+
+  get traffic(): number | undefined {
+    const isOpen = this.isEstablished && this.events !== undefined && !this.isReset;
+    return isOpen ? this.sent + this.received : undefined;
+  }
+
+  get isHalfOpen(): boolean {
+    const isGone = this.other !== undefined && (this.other.hasCrashed || this.other.isReset);
+    return isGone && this.events !== undefined && !this.isReset && !this.hasReceivedEnd;
+  }
+
+  pendingRead(): SystemCall {
+    const host = this.owner.calls.hardware.self;
+    return { host, name: 'receive', site: undefined, ...this.describe(), isIdle: true };
+  }
+
+  interruptRead(fault: () => CallFault | undefined): void {
+    this.inTurn(() => this.owner.calls.inject(this.pendingRead(), fault(), this.abort));
+  }
+
+  /** The stream can end in order only if none of its segments is missing. */
+  closeHalfOpen(): void {
+    this.inTurn(() => {
+      if (!this.isHalfOpen) return;
+      const isComplete = this.other!.sent === this.received && !this.other!.isReset;
+      const segment = this.segmentOf({ type: isComplete ? 'close' : 'reset' });
+      this.handle({ ...segment, sequence: this.received });
+    });
   }
 
   /** Unlike a crash, an exit ends the stream in order if all input has been read. */
@@ -237,9 +268,14 @@ export class Connection implements HostSocket {
 
   /** The kernel of a paused process still answers, but the process learns of it only on resuming. */
   private whenRunning(job: () => void): void {
+    if (this.owner.lan.options.isPaused?.(this.owner.calls.hardware.self) === true)
+      this.inTurn(job);
+    else job();
+  }
+
+  private inTurn(job: () => void): void {
     const { hardware, caller } = this.owner.calls;
-    if (this.owner.lan.options.isPaused?.(hardware.self) !== true) job();
-    else hardware.setTimer(0, caller.turn.bind(caller, job));
+    hardware.setTimer(0, caller.turn.bind(caller, job));
   }
 
   /** While data is unacknowledged, Linux applies the timeout for data and not that of keep-alive. */

@@ -20,6 +20,8 @@ export interface CallFault {
     | 'full-disk'
     | 'short-write';
   readonly defer?: Defer | undefined;
+  /** Whether the peer's end of the call's connection stays half open after `withFaults`. */
+  readonly halfOpen?: boolean | undefined;
   /** Crashes the process: at once for a `crash`, and otherwise if it exits because of the error. */
   readonly crash: (() => never) | undefined;
 }
@@ -61,8 +63,22 @@ export interface LanOptions extends LanDriver {
   all(): readonly Address[];
 }
 
+/** One end of a TCP connection, as faults see it. */
+export interface OpenConnection {
+  /** Grows with each segment of the stream. Undefined unless the process has the socket open. */
+  readonly traffic: number | undefined;
+  /** Whether the process at the other end is gone, and this end has not learned of that. */
+  readonly isHalfOpen: boolean;
+  /** Describes the socket's wait for input as a call. */
+  pendingRead(): SystemCall;
+  /** Injects a fault at that call, in a turn of the process. */
+  interruptRead(fault: () => CallFault | undefined): void;
+  closeHalfOpen(): void;
+}
+
 /** What the network needs of the TCP stack of a running process. */
 export interface Stack {
+  readonly connections: ReadonlyMap<string, OpenConnection>;
   /** Loses what the kernel had not accepted. Returns the segments that tell each peer of the crash. */
   onCrashed(): [to: Address, segment: Segment][];
 }
@@ -81,7 +97,8 @@ export class Lan {
   private readonly owners = new Map<string, Address>();
   /** The machines without power, and the segments that their peers keep sending to them. */
   private readonly unpowered = new Map<Address, [from: Address, segment: Segment][]>();
-  private readonly unannounced: (readonly [from: Address, to: Address, segment: Segment])[] = [];
+  /** The IDs of the connections at which a step with `halfOpen` has hit. */
+  readonly keptHalfOpen = new Set<string>();
 
   constructor(readonly options: LanOptions) {}
 
@@ -117,7 +134,6 @@ export class Lan {
     this.stacks.delete(address);
     if (!losesPower) for (const [to, segment] of closing) this.options.send(address, to, segment);
     else {
-      this.unannounced.push(...closing.map((each) => [address, ...each] as const));
       for (const [each, waiting] of this.unpowered)
         this.unpowered.set(
           each,
@@ -127,9 +143,20 @@ export class Lan {
     }
   }
 
-  /** Closes the connections that power failures have left half open, so that no later call fails on one. */
-  closeHalfOpen(): void {
-    for (const sent of this.unannounced.splice(0)) this.options.send(...sent);
+  connections(): OpenConnection[] {
+    return [...this.stacks.values()].flatMap(({ connections }) => [...connections.values()]);
+  }
+
+  /** Returns a function that lists the connections that have been idle since its previous call. */
+  watchIdle(): () => OpenConnection[] {
+    const earlier = new WeakMap<OpenConnection, number | undefined>();
+    return () =>
+      this.connections().filter((connection) => {
+        const { traffic } = connection;
+        const isIdle = traffic !== undefined && traffic === earlier.get(connection);
+        earlier.set(connection, traffic);
+        return isIdle;
+      });
   }
 
   onStarted(address: Address): void {

@@ -69,6 +69,8 @@ export interface SystemCall {
   readonly connection?: string;
   /** Whether it is a `connect`, or a `send` of the end that has connected. */
   readonly isRequest?: boolean;
+  /** Whether it is a `receive` that has been waiting on an idle connection. */
+  readonly isIdle?: boolean;
   /** Tells requests with one label apart: a short form of the body. */
   readonly summary?: string | undefined;
   /** The arguments of a file call. */

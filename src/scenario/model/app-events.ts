@@ -148,6 +148,8 @@ export interface AppInterrupted extends CallFields {
   readonly source?: string;
   /** The length of a pause or a delay, or the size of a clock step; otherwise 0. */
   readonly ticks: number;
+  /** True if the fault fell on an idle connection. */
+  readonly isIdle?: boolean;
 }
 
 /** A process wrote to the console. */
@@ -221,7 +223,18 @@ export interface AppFaults {
   readonly source: string;
 }
 
+/** A step with `halfOpen` kept a server's connection half open, or the server later noticed that. */
+export interface AppHalfOpen {
+  readonly kind: 'appHalfOpen';
+  readonly phase: 'kept' | 'noticed';
+  /** The other end, as in `db:5432`. */
+  readonly peer: string;
+  /** The line that last wrote to the connection or that accepted it, as `file:line`. */
+  readonly source: string;
+}
+
 export type RecordedAppEvent =
+  | AppHalfOpen
   | AppListening
   | AppAnswered
   | AppFaults
@@ -280,6 +293,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       before: oneOf('send', 'reply', 'call', 'return'),
       ticks: counter,
       source: { ...optional(string), digest: () => undefined },
+      isIdle: { ...optional(flag), digest: () => undefined },
     },
   },
   appLogged: {
@@ -318,6 +332,10 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
     },
   },
   appFaults: { number: 210, fields: { phase: oneOf('entered', 'left'), source: unhashed } },
+  appHalfOpen: {
+    number: 215,
+    fields: { phase: oneOf('kept', 'noticed'), peer: string, source: unhashed },
+  },
   appWaiting: { number: 195, fields: { ms: counter, source: unhashed } },
 });
 

@@ -32,6 +32,6 @@ export function isDiskError({ interrupt }: Interrupt): boolean {
 }
 
 /** Identifies the code that makes a call. A helper's line counts once for each of its callers. */
-export function originOf({ name, site }: SystemCall): string {
-  return [name, ...[site, ...(site?.callers ?? [])].map(formatSite)].join(' ');
+export function originOf({ name, site, isIdle = false }: SystemCall): string {
+  return [isIdle ? 'idle' : name, ...[site, ...(site?.callers ?? [])].map(formatSite)].join(' ');
 }

@@ -36,7 +36,22 @@ export function requireInterrupt(
     );
   if (step.unsynced !== undefined && fault !== 'crash')
     throw new InputError(place, '`unsynced` applies only with `with: crash`');
+  if (step.halfOpen === true && step.unsynced === undefined)
+    throw new InputError(place, '`halfOpen` applies only with `unsynced`');
+  if (step.lastsTicks !== undefined && !(fault in CALLS_OF_FAULT))
+    throw new InputError(place, `\`lasts\` does not apply with \`with: ${fault}\``);
+  if (step.idleTicks !== undefined) requireIdle(withDetail(place, 'idle'), step, scenario);
   requireCall(place, step);
+}
+
+function requireIdle(place: ErrorLocation, step: Interrupt, { apps }: Scenario): void {
+  if (apps === undefined) throw new InputError(place, 'needs `apps`');
+  if (
+    step.call !== 'receive' ||
+    !isBeforeCall(step) ||
+    !['reset', 'crash'].includes(step.interrupt)
+  )
+    throw new InputError(place, 'applies only to a `reset` or a `crash` before `call: receive`');
 }
 
 function requireHosts(place: ErrorLocation, step: Interrupt, scenario: Scenario): void {

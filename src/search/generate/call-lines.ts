@@ -7,7 +7,7 @@ import { originOf } from '../../scenario/model/interrupts';
 
 /** The calls of one kind that an `interrupt` step with this `line` matches. */
 export interface CallLine {
-  readonly name: CallName;
+  readonly name: CallName | 'idle';
   /** Undefined for the calls that no line of the user's files has led to. */
   readonly line: string | undefined;
   /** The number of calls on each machine that made any. */
@@ -34,11 +34,19 @@ function linesOf({ site }: SystemCall): string[] {
   return sites.map((each) => formatSite(each).replace(/^([A-Z]:|\/).*[\\/]|^(\.\.\/)+/, ''));
 }
 
+const nameOf = ({ name, isIdle = false }: SystemCall) => (isIdle ? 'idle' : name);
+
 export class CallLines {
   private readonly origins = new Map<string, Origin>();
 
-  /** @param groupOf names the program of a machine, since programs can share a file */
-  constructor(private readonly groupOf: (machine: Address) => unknown = () => '') {}
+  /**
+   * @param groupOf names the program of a machine, since programs can share a file
+   * @param known the lines of an earlier run, which the list omits
+   */
+  constructor(
+    private readonly groupOf: (machine: Address) => unknown = () => '',
+    private readonly known?: CallLines,
+  ) {}
 
   add(call: SystemCall, tick: number): void {
     const key = `${String(this.groupOf(call.host))} ${originOf(call)}`;
@@ -53,9 +61,11 @@ export class CallLines {
 
   /** Names each origin by the line that it shares with the fewest others, such as a helper's caller. */
   list(): CallLine[] {
-    const all = [...this.origins.values()];
+    const known = this.known?.origins ?? new Map<string, Origin>();
+    const own = [...this.origins].flatMap(([key, origin]) => (known.has(key) ? [] : origin));
+    const all = [...known.values(), ...own];
     const keyOf = (call: SystemCall, line = '') =>
-      `${String(this.groupOf(call.host))} ${call.name} ${line}`;
+      `${String(this.groupOf(call.host))} ${nameOf(call)} ${line}`;
     const uses = new Map<string, number>();
     for (const { example } of all)
       for (const key of new Set(linesOf(example).map((line) => keyOf(example, line))))
@@ -66,8 +76,10 @@ export class CallLines {
       const [line] = linesOf(example).sort((a, b) => usesOf(a) - usesOf(b));
       const key = keyOf(example, line);
       const fanOut = Math.ceil(calls / moments.size - 0.25);
-      if (!lines.has(key)) lines.set(key, { name: example.name, line, counts, fanOut, example });
+      if (!lines.has(key)) lines.set(key, { name: nameOf(example), line, counts, fanOut, example });
     }
-    return [...lines.values()];
+    return [...lines.values()].filter((line) =>
+      own.some(({ example }) => example === line.example),
+    );
   }
 }

@@ -55,7 +55,7 @@ export interface GeneratedScenario {
   readonly scenario: Scenario;
   readonly kinds: GeneratedFaults['kinds'];
   /** Undefined unless the scenario has programs. */
-  readonly cases?: ProgramFaults['cases'];
+  readonly programs?: ProgramFaults;
   readonly deferred: GeneratedFaults['deferred'];
   readonly shape: RunShape;
 }
@@ -92,9 +92,15 @@ export function generate(
   const scenario = withFileOrder(written, random);
   if (hasPrograms(scenario)) {
     const prefix = prefixFor(scenario.faults);
-    const { steps, kinds, cases } = generateProgramFaults(written, seed, random, prefix, named);
-    const generated = withFaults(scenario, steps, checks ?? checksOf(scenario));
-    return { scenario: generated, kinds, cases, deferred: [], shape: 'recovery' };
+    const programs = generateProgramFaults(written, seed, random, prefix, named);
+    const generated = withFaults(scenario, programs.steps, checks ?? checksOf(scenario));
+    return {
+      scenario: generated,
+      kinds: programs.kinds,
+      programs,
+      deferred: [],
+      shape: 'recovery',
+    };
   }
   if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named, checks);
   if (isFixed) return generateFaultsOnly(scenario, random, beyond, named, checks);

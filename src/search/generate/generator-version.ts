@@ -4,15 +4,17 @@
  */
 
 import { makesSystemCalls, pluginsIn } from '../../scenario/model/cluster-plugins';
+import { hasPrograms } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
-/** Libraries change the explorer's budget, and system calls add faults. */
-const VERSIONS = { libraries: 11, systemCalls: 12 };
+/** Libraries change the explorer's budget, system calls add faults, and programs have their own. */
+const VERSIONS = { libraries: 11, systemCalls: 12, programs: 13 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 
 export function generatorVersionOf(scenario: Scenario): number {
+  if (hasPrograms(scenario)) return VERSIONS.programs;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
   return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)
     ? VERSIONS.libraries

@@ -34,9 +34,13 @@ export function* simplestFaults(trials: Trials): ShrinkStep<void> {
 export function* milderFaults(trials: Trials): ShrinkStep<void> {
   for (const [index, step] of trials.smallest.faults.entries()) {
     if (!('unsynced' in step)) continue;
-    const { unsynced: _unsynced, ...crash } = step;
+    const { halfOpen, ...closing } = { halfOpen: undefined, ...step };
+    const { unsynced: _unsynced, ...crash } = closing;
     const { smallest } = trials;
-    yield* trials.attempt(() => ({ ...smallest, faults: smallest.faults.with(index, crash) }));
+    for (const milder of halfOpen ? [crash, closing] : [crash]) {
+      const faults = smallest.faults.with(index, milder);
+      if (yield* trials.attempt(() => ({ ...smallest, faults }))) break;
+    }
   }
   const { reorder, ...disk } = trials.smallest.disk;
   if (reorder === true) yield* trials.attempt(() => ({ ...trials.smallest, disk }));

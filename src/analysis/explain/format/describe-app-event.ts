@@ -50,6 +50,8 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
       const what = { replied: 'a reply', refused: 'a refusal', httpError: `HTTP ${status}` };
       return `got ${what[answer]} from ${host}:${port}`;
     }
+    case 'appHalfOpen':
+      return `${event.phase === 'kept' ? 'still had a' : 'closed its'} half-open connection to ${event.peer}`;
     case 'appFaults':
       return `${event.phase} withFaults`;
     case 'appConnected':
@@ -78,6 +80,7 @@ export function describeAppEvent(event: AppEvent, ticks: TickLength, call?: stri
         call: 'before',
         return: 'after',
       };
+      if (event.isIdle === true) return `${fault} while idle with ${event.key}`;
       const changesCall = event.fault !== 'reset' && event.fault in CALLS_OF_FAULT;
       return changesCall ? `${fault} ${name}` : `${fault} ${when[event.before]} ${name}`;
     }

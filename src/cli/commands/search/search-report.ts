@@ -20,6 +20,7 @@ import { formatFaultFlag } from '../../flags/fault-flags';
 import { withGeneratedFaults } from '../../workers/with-generated-faults';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { skippedChecks } from '../../../search/generate/checks';
+import { programLines } from '../../../search/program-coverage';
 import { coverageLines, injectedKinds } from '../../../search/coverage-report';
 import { describeNeeded } from '../../../search/needed-faults';
 import { distinctStatesOf, exploredLines } from '../../../search/order/explored';
@@ -140,7 +141,7 @@ export async function printSearch(
   const needed = answer?.faults && describeNeeded(answer);
   for (const line of needed
     ? exploredLines(coverage.explored)
-    : [...notes, ...coverageLines(coverage), ...bounds])
+    : [...notes, ...coverageLines(coverage), ...programLines(found), ...bounds])
     printProse(escapeControlCharacters(line));
   for (const line of needed ? [] : goalLines) printLine(escapeControlCharacters(line));
   for (const line of knownLines) printProse(escapeControlCharacters(line));

@@ -275,7 +275,7 @@ function withGenerator({ found }: SavedSearch, search: Search, scenario: Scenari
   if (found.runs === 0 || search.generator === generator) return { ...search, generator };
   throw new InputError(
     '--resume',
-    `cannot resume this search, because the seeds of a plug-in with libraries, sockets or files have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
+    `cannot resume this search, because the seeds of programs, and of a plug-in with libraries, sockets or files, have changed their meaning; start a new search, or print its results with ${formatCommand('search')} --merge`,
   );
 }
 

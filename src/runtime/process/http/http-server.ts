@@ -3,7 +3,7 @@
 import type { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import { omitUndefined } from '../../../common/omit-undefined';
-import { VirtualDate } from '../language/date';
+import { utcNow } from '../language/date';
 import {
   IncomingMessage,
   MAX_HEADER_SIZE,
@@ -95,8 +95,6 @@ export class ServerResponse extends OutgoingMessage {
     done();
   }
 }
-
-const utcNow = () => (Reflect.construct(VirtualDate, []) as Date).toUTCString();
 
 const DEFAULTS = {
   keepAliveTimeout: 5000,

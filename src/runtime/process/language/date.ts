@@ -10,8 +10,14 @@ const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds
 const ISO_DATE = /^[+-]?\d{4,6}(-\d\d){0,2}$/;
 const HAS_ZONE = /\dZ$|\b(Z|GMT|UTC?|[ECMP][SD]T)\b|:\d\d(\.\d+)?\s*([AP]M\s*)?[+-]\d/i;
 
-export function wallMs(): number {
+function wallMs(): number {
+  host.onWallClock?.();
   return Math.floor(callHost(() => host.wallMs()));
+}
+
+/** Formats the time for an HTTP header, which does not make the program depend on the clock. */
+export function utcNow(): string {
+  return new NativeDate(callHost(() => host.wallMs())).toUTCString();
 }
 
 function parse(input: unknown): number {

@@ -297,6 +297,14 @@ export const FAULTS = {
         implicitDefault: 'unlimited',
         field: 'withinTicks',
       }),
+      lasts: duration(
+        'Time for which the step also hits every further matching call, after its first.',
+        { field: 'lastsTicks' },
+      ),
+      idle: duration(
+        "Match a `receive` that has waited on an app's idle connection for this long, instead of one that gets data.",
+        { field: 'idleTicks' },
+      ),
       for: duration('Duration of a `pause` or a `delay`, or the longest `hold`.'),
       restartAfter: duration(
         'Delay before the process starts again after a `crash`, or after it exits because of the error.',
@@ -308,6 +316,9 @@ export const FAULTS = {
         'lost',
         'torn',
       ]),
+      halfOpen: flag(
+        "After a power failure, keep the other server's end of the call's connection half open when `withFaults` returns.",
+      ),
       step: shift('Amount by which `clock` moves the wall clock.', { field: 'stepTicks' }),
     },
   ),

@@ -1,17 +1,16 @@
 /** The faults that fall at the system calls of a plug-in, also between two calls of one handler. */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
-import type { FaultStep, Interrupt } from '../../../scenario/model/fault-plan';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { CALLS_OF_FAULT, callsOf } from '../../../scenario/model/interrupts';
 import type { Stream } from '../../../simulation/random';
 import type { FaultKind, FaultKinds, FaultTargets, Span } from '../cluster/fault-kind';
+import { CALL_FAULTS, type Fault } from '../call-faults';
 import { logUniform, oneOf } from '../random-choice';
 import { omitUndefined } from '../../../common/omit-undefined';
 
 /** The most calls that a fault lets pass, if it can fall at any call or at only a few. */
 const SKIPPED_MAX = { anyCall: 15, someCalls: 2 };
-
-type Fault = Pick<Interrupt, 'interrupt' | 'unsynced'>;
 
 /**
  * Usually picks a line from a run without faults, so that frequent polls cannot hide a rare call.
@@ -20,7 +19,9 @@ type Fault = Pick<Interrupt, 'interrupt' | 'unsynced'>;
 function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBoot: boolean) {
   const possible = callsOf({ interrupt, call: 'any' });
   const isAimed = !isAtBoot && draw.below(4) > 0;
-  const lines = isAimed ? targets.callLines().filter(({ name }) => possible.includes(name)) : [];
+  const lines = isAimed
+    ? targets.callLines().filter(({ example }) => possible.includes(example.name))
+    : [];
   const chosen = lines.length > 0 ? oneOf(draw, lines) : undefined;
   const callers = targets.nodes.filter((node) => chosen?.counts.has(node));
   if (chosen === undefined || callers.length === 0) {
@@ -30,7 +31,7 @@ function aimOf(draw: Stream, { interrupt }: Fault, targets: FaultTargets, isAtBo
     );
     return { call: 'any' as const, nodes: [oneOf(draw, targets.nodes)], distinct: true, skip };
   }
-  const { name: call, line } = chosen;
+  const [call, { line }] = [chosen.example.name, chosen];
   const skip = draw.integer(0, SKIPPED_MAX.someCalls);
   return { call, ...omitUndefined({ line }), nodes: [oneOf(draw, callers)], skip };
 }
@@ -63,11 +64,8 @@ function stepsOf(
   return isAtBoot ? [restart, step] : [step];
 }
 
-function kindOf(
-  name: FaultKindName,
-  appliesTo: (targets: FaultTargets) => boolean,
-  faults: readonly Fault[],
-): FaultKind {
+function kindOf(name: FaultKindName, appliesTo: (targets: FaultTargets) => boolean): FaultKind {
+  const faults = CALL_FAULTS.flatMap((row) => (row.name === name ? row.fault : []));
   return {
     needs: [name],
     appliesTo,
@@ -80,18 +78,12 @@ const usesTcp = (targets: FaultTargets) => targets.usesTcp;
 const writesFiles = (targets: FaultTargets) => targets.writesFiles;
 
 export const CALL_KINDS: FaultKinds = {
-  'crash at a system call': kindOf('restart', makesCalls, [{ interrupt: 'crash' }]),
-  'power failure at a system call': kindOf('power-failure', writesFiles, [
-    { interrupt: 'crash', unsynced: 'lost' },
-    { interrupt: 'crash', unsynced: 'torn' },
-  ]),
-  'failed file call': kindOf('disk-error', writesFiles, [{ interrupt: 'disk-error' }]),
-  'short write': kindOf('full-disk', writesFiles, [
-    { interrupt: 'short-write' },
-    { interrupt: 'full-disk' },
-  ]),
-  'connection reset': kindOf('reset', usesTcp, [{ interrupt: 'reset' }]),
-  'split read': kindOf('split-read', usesTcp, [{ interrupt: 'split-read' }]),
+  'crash at a system call': kindOf('restart', makesCalls),
+  'power failure at a system call': kindOf('power-failure', writesFiles),
+  'failed file call': kindOf('disk-error', writesFiles),
+  'short write': kindOf('full-disk', writesFiles),
+  'connection reset': kindOf('reset', usesTcp),
+  'split read': kindOf('split-read', usesTcp),
 };
 
 /** Lets a program that exits because of a full or failing disk start again. */

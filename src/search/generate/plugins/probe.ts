@@ -4,16 +4,11 @@ import { createApplication } from '../../../application/create-application';
 import { pluginSourcesOf, withFreshModules } from '../../../scenario/builder/plugins';
 import { actionsOf, noticeTicksOf, pluginsIn } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { ReactorError } from '../../../simulation/execution-context';
-import { HangError } from '../../../simulation/hang-error';
-import { silenceConsole, withLeakGuard } from '../../../simulation/leak-guard';
 import { type CallLine, CallLines } from '../call-lines';
-import type { Application } from '../../../application/application';
+import { PROBE_SEED, runProbe } from '../run-probe';
 
 /** A fault must be able to outlast a timeout, and the retry that follows it. */
 const TIMEOUTS = 2;
-/** It is fixed, so that the result does not depend on which seeds a process searches. */
-export const PROBE_SEED = '1';
 
 interface Probe {
   readonly longestTimerTicks: number;
@@ -60,16 +55,4 @@ function probe(written: Scenario): Probe {
   };
   runProbe(application);
   return { longestTimerTicks: longest, lines: calls.list() };
-}
-
-export function runProbe(application: Application): void {
-  try {
-    withLeakGuard(() => {
-      silenceConsole();
-      application.advance();
-    });
-  } catch (error) {
-    // The search reports the code's errors, each with a seed that reproduces it.
-    if (!(error instanceof ReactorError || error instanceof HangError)) throw error;
-  }
 }

@@ -3,10 +3,13 @@
 import type { FaultKindName } from '../../../common/fault-kinds';
 import { omitUndefined } from '../../../common/omit-undefined';
 import type { Address } from '../../../host/base/address';
-import type { CallName } from '../../../runtime/machine/system-calls';
 import type { Interrupt } from '../../../scenario/model/fault-plan';
+import { CALL_FAULTS, type Fault, type Place } from '../call-faults';
 import type { CallLine } from '../call-lines';
-import type { ProgramProbe } from './probe';
+import { lateTicksOf, outlasting, PATIENCE_TICKS } from './lengths';
+import { IDLE_TICKS, type ProgramProbe } from './probe';
+import type { Provocation } from './provocations';
+import type { ProgramTargets } from './targets';
 
 /** One fault at one line. */
 export interface Case {
@@ -15,129 +18,53 @@ export interface Case {
   readonly title: string;
   readonly line: string;
   readonly step: Interrupt;
-  /** The number of calls that the line makes on each machine, in a run without faults. */
+  /** The number of calls that the line has made on each machine, in the probe that found it. */
   readonly counts: ReadonlyMap<Address, number>;
   /** If the fault hits all but one call of a broadcast, the number of calls in that. */
   readonly fanOut?: number;
-  /** Whether the line runs only after a crash, which must therefore precede the fault. */
-  readonly followsCrash?: boolean;
+  /** The fault without which the line does not run. */
+  readonly provocation?: Provocation;
 }
 
-type Fault = Pick<Interrupt, 'interrupt' | 'before' | 'unsynced'>;
-
-interface Row {
-  readonly name: FaultKindName;
-  readonly title: string;
-  readonly fault: Fault;
-  readonly calls: readonly CallName[];
-  readonly needs?: 'broadcast' | 'request' | 'server' | 'disk';
-}
-
-const row = (
-  name: FaultKindName,
-  title: string,
-  fault: Fault,
-  calls: CallName[],
-  needs?: Row['needs'],
-): Row => ({ name, title, fault, calls, ...(needs && { needs }) });
-const at = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'call' });
-const after = (interrupt: Fault['interrupt']): Fault => ({ interrupt, before: 'return' });
+/** A held request, or a lasting fault, outlasts this many timeouts, and the backoffs between them. */
+const RETRY_TIMEOUTS = 4;
+/** The keep-alive probes of `fetch` need 70 s to notice a half-open connection. */
+const HALF_OPEN_TICKS_MIN = 75_000;
 
 /**
- * The faults that find the most bugs come first. A crash before a call is the same as one after the
- * previous call that had an effect, except that `open` may empty a file just before its `write`.
+ * The machines that are not servers get only network faults.
+ * @param healthy the probe without faults
  */
-const ROWS: readonly Row[] = [
-  row('delay', 'all but one delayed', at('delay'), ['send'], 'broadcast'),
-  row('delay', 'delayed', at('delay'), ['send']),
-  row('delay', 'held', at('hold'), ['send'], 'request'),
-  row(
-    'power-failure',
-    'power failure after',
-    { ...after('crash'), unsynced: 'torn' },
-    ['write'],
-    'disk',
-  ),
-  row(
-    'restart',
-    'crash after',
-    after('crash'),
-    ['rename', 'send', 'write', 'truncate', 'unlink'],
-    'server',
-  ),
-  row('restart', 'crash before', at('crash'), ['write'], 'server'),
-  row(
-    'power-failure',
-    'power failure after',
-    { ...after('crash'), unsynced: 'lost' },
-    ['send', 'rename'],
-    'disk',
-  ),
-  row('reset', 'reset before', at('reset'), ['send', 'receive']),
-  row('split-read', 'split', at('split-read'), ['receive']),
-  row('full-disk', 'short', at('short-write'), ['write'], 'disk'),
-  row(
-    'disk-error',
-    'EIO from',
-    at('disk-error'),
-    ['write', 'fsync', 'rename', 'read', 'truncate', 'unlink'],
-    'server',
-  ),
-];
-
-/** The timeouts from this length on are usually those of idle connections, and not of requests. */
-const IDLE_TIMEOUT_TICKS = 4000;
-const LONG_TIMEOUT_TICKS_MAX = 30_000;
-const DEFAULT_TIMEOUT_TICKS = 1000;
-/** A held request waits for this many timeouts, because its retry may follow a backoff. */
-const HOLD_TIMEOUTS = 4;
-
-/** Returns a time that outlasts the timeouts of the programs' requests. */
-export function lateTicksOf({ timeouts }: ProgramProbe): number {
-  const timeout = timeouts.findLast((each) => each < IDLE_TIMEOUT_TICKS) ?? timeouts[0];
-  return Math.ceil(1.25 * (timeout ?? DEFAULT_TIMEOUT_TICKS));
-}
-
-/** The machines that are not among `servers` get only network faults. */
-export function casesOf(probe: ProgramProbe, servers: readonly Address[]): Case[] {
-  const lateTicks = lateTicksOf(probe);
-  const applies = ({ needs, fault }: Row, { example, fanOut }: CallLine) => {
+export function casesOf(
+  { lines, commands }: ProgramProbe,
+  healthy: ProgramProbe,
+  targets: ProgramTargets,
+): Case[] {
+  const writing = lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []));
+  const applies = ({ needs }: Place, { interrupt }: Fault, { example, fanOut }: CallLine) => {
+    const { host, name, isRequest = false } = example;
     const isPossible =
-      'connection' in example ||
-      fault.interrupt === 'crash' ||
-      !['send', 'receive'].includes(example.name);
+      'connection' in example || interrupt === 'crash' || !['send', 'receive'].includes(name);
+    const isServer = targets.servers.includes(host);
     const met = {
-      broadcast: example.isRequest === true && fanOut > 2,
-      request: example.isRequest === true,
-      server: servers.includes(example.host),
-      disk: probe.writers.includes(example.host),
+      broadcast: isRequest && fanOut > 2,
+      request: isRequest,
+      server: isServer,
+      disk: isServer && [...targets.writers, ...writing].includes(host),
     };
     return isPossible && (needs === undefined || met[needs]);
   };
-  const ofLines = (lines: readonly CallLine[]) =>
-    ROWS.flatMap((each) =>
-      each.calls.flatMap((call) =>
+  const ofCalls = CALL_FAULTS.flatMap(({ name, fault, places }) =>
+    places.flatMap((place) =>
+      place.calls.flatMap((call) =>
         lines
-          .filter((line) => line.name === call && applies(each, line))
-          .map(({ line, counts, fanOut }): Case => {
-            const { name, title, fault } = each;
-            const ticks = { delay: lateTicks, hold: HOLD_TIMEOUTS * lateTicks }[
-              fault.interrupt as string
-            ];
-            const step = { ...fault, call, ...omitUndefined({ line, for: ticks }) };
-            return {
-              name,
-              title: `${title} ${call}`,
-              line: line ?? 'a package',
-              step,
-              counts,
-              ...(each.needs === 'broadcast' && { fanOut }),
-            };
-          }),
+          .filter((line) => line.name === call && applies(place, fault, line))
+          .map((line) => caseOf(name, fault, place, line, healthy)),
       ),
-    );
-  const ofCommands = probe.commands.flatMap(({ command, line, host, skip }) =>
-    (servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap(
+    ),
+  );
+  const ofCommands = commands.flatMap(({ command, line, host, skip }) =>
+    (targets.servers.includes(host) ? (['reset', 'crash'] as const) : (['reset'] as const)).flatMap(
       (interrupt) =>
         (['send', 'reply'] as const).map((before): Case => ({
           name: interrupt === 'crash' ? 'restart' : 'reset',
@@ -148,21 +75,49 @@ export function casesOf(probe: ProgramProbe, servers: readonly Address[]): Case[
         })),
     ),
   );
-  const ofCalls = ofLines(probe.lines);
-  // A long timeout cannot be told from that of an idle connection, so it gets cases of its own.
-  const longest = probe.timeouts.findLast((each) => each <= LONG_TIMEOUT_TICKS_MAX) ?? 0;
-  const hasLongTimeout = longest > IDLE_TIMEOUT_TICKS && longest >= lateTicks;
-  const ofLongTimeouts = ofCalls
-    .filter(({ step }) => hasLongTimeout && step.interrupt === 'hold')
-    .map((each): Case => ({
+  return [...ofCommands, ...ofCalls, ...ofLongTimeouts(ofCalls, healthy)];
+}
+
+function caseOf(
+  name: FaultKindName,
+  fault: Fault,
+  { title, before, needs, isLasting, isHalfOpen }: Place,
+  { name: call, line, counts, fanOut, example }: CallLine,
+  healthy: ProgramProbe,
+): Case {
+  const late = lateTicksOf(healthy);
+  const retries = RETRY_TIMEOUTS * late;
+  // Repeatedly delayed requests all arrive after their sender has given up.
+  const ticks = { delay: isLasting ? retries + late : late, hold: retries }[
+    fault.interrupt as string
+  ];
+  const options = omitUndefined({
+    line,
+    for: ticks,
+    lastsTicks: isLasting && retries,
+    idleTicks: call === 'idle' ? IDLE_TICKS : undefined,
+    halfOpen:
+      healthy.windows > 0 && healthy.spareTicks >= HALF_OPEN_TICKS_MIN ? isHalfOpen : undefined,
+  });
+  return {
+    name,
+    title: `${title} ${call === 'idle' ? 'an idle connection' : call}`,
+    line: line ?? 'a package',
+    step: { ...fault, before, call: example.name, ...options },
+    counts,
+    ...(needs === 'broadcast' && { fanOut }),
+  };
+}
+
+/** A timeout that is long, or that a run sets only once, gets delays of its own. */
+function ofLongTimeouts(cases: readonly Case[], healthy: ProgramProbe): Case[] {
+  const longest = healthy.allTimeouts.findLast((each) => each <= PATIENCE_TICKS) ?? 0;
+  if (longest < lateTicksOf(healthy)) return [];
+  return cases
+    .filter(({ step }) => step.interrupt === 'hold' || step.call === 'connect')
+    .map((each) => ({
       ...each,
-      title: 'long delayed send',
-      step: { ...each.step, interrupt: 'delay', for: Math.ceil(1.25 * longest) },
+      title: `long delayed ${each.step.call!}`,
+      step: { ...each.step, interrupt: 'delay', for: outlasting(longest) },
     }));
-  const ofRestarts = ofLines(probe.restartLines).map((each) => ({
-    ...each,
-    title: `${each.title} in a restart`,
-    followsCrash: true,
-  }));
-  return [...ofCommands, ...ofCalls, ...ofRestarts, ...ofLongTimeouts];
 }

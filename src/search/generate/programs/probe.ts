@@ -1,17 +1,21 @@
-/** Runs programs without generated faults, to learn where and for how long faults can fall. */
+/** Runs programs to learn which lines make calls, without faults or after a given one. */
 
 import { createApplication } from '../../../application/create-application';
 import type { Address } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { SystemCall } from '../../../runtime/machine/system-calls';
 import { programOf } from '../../../scenario/builder/programs';
-import { originOf } from '../../../scenario/model/interrupts';
+import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { appMachines, hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
-import { mustFinish, restartDelayOf } from '../../../scenario/parts/apps';
-import { auditTickOf } from './redis-faults';
+import { restartDelayOf } from '../../../scenario/parts/apps';
 import { type CallLine, CallLines } from '../call-lines';
-import { PROBE_SEED, runProbe } from '../plugins/probe';
+import { PROBE_SEED, runProbe } from '../run-probe';
+import { auditTickOf } from './redis-faults';
+import { Timeouts } from './timeouts';
+
+/** A connection counts as idle if it has carried no data for this long. */
+export const IDLE_TICKS = 20;
 
 /** The calls of one Redis command from one line. */
 export interface CommandLine {
@@ -22,50 +26,84 @@ export interface CommandLine {
   readonly skip: number;
 }
 
+/** What the programs did while faults were allowed. */
 export interface ProgramProbe {
   readonly lines: readonly CallLine[];
-  /** The further lines that use files when a server starts again after a crash. */
-  readonly restartLines: readonly CallLine[];
-  /** The servers that write files. */
-  readonly writers: readonly Address[];
   readonly commands: readonly CommandLine[];
   /** The length of the time in which faults may fall. */
   readonly ticks: number;
-  /** The lengths of the timers that the programs start with their requests, shortest first. */
+  /** The time that was left of the scenario's duration when the run ended. */
+  readonly spareTicks: number;
+  /** The timeouts that recur, or all of them if none does, shortest first. */
   readonly timeouts: readonly number[];
+  readonly allTimeouts: readonly number[];
+  readonly patience: Readonly<Timeouts['patience']>;
+  readonly clockReaders: ReadonlySet<Address>;
+  /** The number of calls of `withFaults`. */
+  readonly windows: number;
   /** The number of events, which measures the cost of a run. */
   readonly events: number;
 }
 
-/** The time for which the second run follows the servers that it has restarted. */
-const RESTART_TICKS = 1000;
+/** Runs the scenario with some more steps, and lists only the lines that it has not without them. */
+export type Prober = (steps?: readonly FaultStep[]) => ProgramProbe;
 
-/** The seeds of a search share one scenario, and therefore one probe. */
-const latestProbes = new WeakMap<object, ProgramProbe & { readonly key: string }>();
+/** The seeds of a search share one scenario, and therefore its probes. */
+const latestProbers = new WeakMap<object, { readonly key: string; readonly prober: Prober }>();
 
-export function programProbeOf(scenario: Scenario): ProgramProbe {
+export function proberOf(scenario: Scenario): Prober {
   const key = JSON.stringify([scenario, scenario.apps!.map((app) => programOf(app).digest)]);
   const owner = programOf(scenario.apps![0]!);
-  if (latestProbes.get(owner)?.key !== key) latestProbes.set(owner, { key, ...probe(scenario) });
-  return latestProbes.get(owner)!;
+  if (latestProbers.get(owner)?.key !== key)
+    latestProbers.set(owner, { key, prober: createProber(scenario) });
+  return latestProbers.get(owner)!.prober;
 }
 
-function probe(scenario: Scenario): ProgramProbe {
+function createProber(scenario: Scenario): Prober {
   const programs = new Map(appMachines(scenario).map(({ address, app }) => [address, app]));
   const groupOf = (machine: Address) => scenario.apps!.indexOf(programs.get(machine)!);
-  const [calls, timeouts] = [new CallLines(groupOf), new Timeouts()];
+  const healthyCalls = new CallLines(groupOf);
+  const healthy = probe(scenario, healthyCalls, groupOf, Infinity);
+  const isNew = ({ command, line, host }: CommandLine) =>
+    !healthy.commands.some(
+      (each) =>
+        each.command === command && each.line === line && groupOf(each.host) === groupOf(host),
+    );
+  const results = new Map([['[]', healthy]]);
+  return (steps = []) => {
+    const key = JSON.stringify(steps);
+    if (!results.has(key)) {
+      const faults = [...scenario.faults, ...steps];
+      const calls = new CallLines(groupOf, healthyCalls);
+      const result = probe({ ...scenario, faults }, calls, groupOf, healthy.windows);
+      results.set(key, { ...result, commands: result.commands.filter(isNew) });
+    }
+    return results.get(key)!;
+  };
+}
+
+/** @param windowsMax the number of calls of `withFaults` after which the rest of the run is skipped */
+function probe(
+  scenario: Scenario,
+  calls: CallLines,
+  groupOf: (machine: Address) => number,
+  windowsMax: number,
+): ProgramProbe {
   const commands = new Map<string, CommandLine>();
   let [first, last] = hasClient(scenario) ? [Infinity, Infinity] : [0, lastFaultTickOf(scenario)];
-  const origins = new Set<string>();
-  const isOpen = () =>
-    hasClient(scenario) ? application.apps!.window.isOpen : application.now < last;
+  let windows = 0;
+  const isOpen = () => (hasClient(scenario) ? apps.window.isOpen : kernel.now < last);
   const on = (event: EventView<'appFaults' | 'appCalled'>) => {
     const { node: host, time } = event;
     if (event.kind === 'appFaults') {
       if (event.data.phase !== 'entered') return;
       [first, last] = [Math.min(first, time), Infinity];
+      windows++;
       // `withFaults` returns only later, once the servers have recovered.
-      application.apps!.window.whenClosed(() => (last = application.now));
+      apps.window.whenClosed(() => {
+        last = kernel.now;
+        kernel.isOver ||= windows >= windowsMax;
+      });
     } else if (isOpen()) {
       const { command, source: line } = event.data;
       const key = `${groupOf(host)} ${command} ${line}`;
@@ -78,30 +116,34 @@ function probe(scenario: Scenario): ProgramProbe {
   const application = createApplication(scenario, PROBE_SEED, [
     { kinds: ['appFaults', 'appCalled'], on },
   ]);
-  application.apps!.lan.observer = (call) => {
+  const [apps, { kernel }] = [application.apps!, application];
+  const timeouts = new Timeouts(() => kernel.now, isOpen);
+  const onCall = (call: SystemCall) => {
     if (!isOpen()) return;
-    calls.add(call, application.now);
-    origins.add(originOf(call));
-    timeouts.onCall(call, application.now);
+    calls.add(call, kernel.now);
+    timeouts.onCall(call);
   };
-  application.apps!.onTimer((host, ms) => {
-    if (isOpen()) timeouts.onTimer(host, ms, application.now);
-  });
+  apps.lan.observer = onCall;
+  apps.observeTime(timeouts);
+  const listIdle = apps.lan.watchIdle();
+  const poll = () => {
+    for (const connection of isOpen() ? listIdle() : []) onCall(connection.pendingRead());
+    kernel.at(kernel.now + IDLE_TICKS, 'faults', poll);
+  };
+  poll();
   runProbe(application);
-  const ticks = Math.max(1, Math.min(last, application.now) - first);
-  const lines = calls.list();
-  const writing = lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []));
-  const writers = [...new Set(writing)].filter((host) => !mustFinish(programs.get(host)!));
-  const restarted = new CallLines(groupOf);
-  if (writers.length > 0) probeRestart(scenario, writers, first + (ticks >> 1), restarted);
+  const recurring = timeouts.list(2);
   return {
-    lines,
-    restartLines: restarted.list().filter(({ example }) => !origins.has(originOf(example))),
-    writers,
+    lines: calls.list(),
     commands: [...commands.values()],
-    ticks,
-    timeouts: timeouts.list(),
-    events: application.kernel.log.count,
+    ticks: Math.max(1, Math.min(last, kernel.now) - first),
+    spareTicks: scenario.durationTicks - kernel.now,
+    timeouts: recurring.length > 0 ? recurring : timeouts.list(1),
+    allTimeouts: timeouts.list(1),
+    patience: timeouts.patience,
+    clockReaders: timeouts.clockReaders,
+    windows,
+    events: kernel.log.count,
   };
 }
 
@@ -114,40 +156,4 @@ function lastFaultTickOf(scenario: Scenario): number {
   return Math.floor(
     Math.min(0.75 * scenario.durationTicks, 0.75 * auditTickOf(scenario) - restartTicks),
   );
-}
-
-/** Code that recovers from files runs only after a crash, so a second run has one. */
-function probeRestart(scenario: Scenario, nodes: Address[], at: number, calls: CallLines): void {
-  const restart = { id: 'restart of the probe', at, crash: { nodes }, restartAfter: 1 };
-  const faults = [...scenario.faults, restart];
-  const application = createApplication({ ...scenario, faults }, PROBE_SEED);
-  const { kernel } = application;
-  application.apps!.lan.observer = (call) => {
-    const isOfFile = call.name !== 'send' && call.name !== 'receive';
-    if (isOfFile && kernel.now > at && nodes.includes(call.host)) calls.add(call, kernel.now);
-  };
-  kernel.at(at + RESTART_TICKS, 'application', () => (kernel.isOver = true));
-  runProbe(application);
-}
-
-/** A timer counts as a timeout if it starts in the tick of a request, and its length recurs. */
-class Timeouts {
-  private readonly timers: { readonly moment: string; readonly ms: number }[] = [];
-  private readonly requests = new Set<string>();
-
-  onCall({ host, isRequest }: SystemCall, tick: number): void {
-    if (isRequest === true) this.requests.add(`${host} ${tick}`);
-  }
-
-  onTimer(host: Address, ms: number, tick: number): void {
-    if (ms > 1) this.timers.push({ moment: `${host} ${tick}`, ms });
-  }
-
-  list(): number[] {
-    const counts = new Map<number, number>();
-    for (const { moment, ms } of this.timers)
-      if (this.requests.has(moment)) counts.set(ms, (counts.get(ms) ?? 0) + 1);
-    const least = this.requests.size > 2 ? 2 : 1;
-    return [...counts].flatMap(([ms, count]) => (count >= least ? ms : [])).sort((a, b) => a - b);
-  }
 }

@@ -4,117 +4,192 @@ import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
 import type { Action } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
-import { isolating, links, oneNode, someNodes } from '../cluster/fault-kind';
-import { logUniform, oneOf } from '../random-choice';
+import { isolating, links, someNodes } from '../cluster/fault-kind';
+import { logUniform, oneOf, someOf } from '../random-choice';
+import type { ProgramTargets } from './targets';
 
-export interface ProgramTargets {
-  /** The machines of all programs, and those of them that are not clients. */
-  readonly hosts: readonly Address[];
-  readonly servers: readonly Address[];
-  readonly writers: readonly Address[];
-  /** The servers that handle SIGTERM. */
-  readonly graceful: readonly Address[];
-  /** The nodes of the built-in store. */
-  readonly nodes: readonly Address[];
+/** A step of a fault, which starts `after` the fault's own start. */
+export type TimedStep = Action & { readonly after?: number };
+
+export interface TimedFault {
+  readonly victim: Address;
+  /** The length of the fault, and a time near the programs' timeouts. */
+  readonly ticks: number;
+  readonly shortTicks: number;
 }
 
 export interface TimedKind {
   readonly name: FaultKindName;
-  /** The kind applies only if there are such machines. */
+  /** The machines from which the victim comes. The kind needs `least` of them, or else one. */
   readonly on: keyof ProgramTargets;
-  /** Returns the fault, and the step that ends it unless it ends by itself. */
-  readonly actions: (
-    draw: Stream,
-    ticks: number,
-    own: readonly Address[],
-    all: ProgramTargets,
-  ) => readonly [Action, Action?];
+  readonly least?: number;
+  /** Whether it can start a fail-over. Such kinds are chosen more often. */
+  readonly isOutage?: true;
+  /** Whether it is generated only if the user names it. */
+  readonly isOptIn?: true;
+  readonly steps: (draw: Stream, fault: TimedFault, all: ProgramTargets) => readonly TimedStep[];
 }
 
 const UNSYNCED = ['lost', 'torn'] as const;
 const JITTER_TICKS_MAX = 63;
+const CLOCK_STEP_TICKS = { min: 16, max: 65_535 };
 
+const peersOf = (victim: Address, all: readonly Address[]) => all.filter((each) => each !== victim);
+
+const cut = (victim: Address, peers: readonly Address[], ticks: number) => ({
+  partition: isolating(victim, peers),
+  for: ticks,
+});
+
+/** Cuts a server off from the other servers. Clients still reach it, unless it has no peers. */
+export function isolation(victim: Address, ticks: number, all: ProgramTargets): Action {
+  return cut(victim, [...all.nodes, ...(all.peers.length > 1 ? all.peers : all.hosts)], ticks);
+}
+
+/** The first seeds take these in order, so each name comes once before any comes again. */
 export const TIMED_KINDS: readonly TimedKind[] = [
-  {
-    name: 'power-failure',
-    on: 'servers',
-    actions(draw, ticks, servers) {
-      // Replicas hide a missing sync unless they lose power together.
-      const crash = draw.below(2) === 0 ? { nodes: servers } : someNodes(draw, servers);
-      return [{ crash, unsynced: oneOf(draw, UNSYNCED), restartAfter: logUniform(draw, 1, ticks) }];
-    },
-  },
   {
     name: 'partition',
     on: 'servers',
-    actions(draw, ticks, servers, { hosts, nodes }) {
-      // Half of the time, clients still reach both sides.
-      const others = [...nodes, ...(servers.length > 1 && draw.below(2) === 0 ? servers : hosts)];
-      return [{ partition: isolating(oneOf(draw, servers), others), for: ticks }];
-    },
+    isOutage: true,
+    steps: (draw, { victim, ticks }, all) => [
+      draw.below(3) > 0
+        ? isolation(victim, ticks, all)
+        : cut(victim, [...all.nodes, ...all.hosts], ticks),
+    ],
   },
   {
-    name: 'delay',
-    on: 'hosts',
-    actions(draw, ticks, hosts) {
-      const delay = {
-        distribution: 'uniform',
-        minTicks: 1,
-        maxTicks: logUniform(draw, 2, ticks + 2),
-      } as const;
-      return [{ link: { delay }, ...links(draw, hosts), for: 2 * ticks }];
-    },
+    name: 'restart',
+    on: 'servers',
+    isOutage: true,
+    steps: (_, { victim, ticks }) => [{ crash: { nodes: [victim] }, restartAfter: ticks }],
   },
   {
-    name: 'loss',
-    on: 'hosts',
-    actions: (draw, ticks, hosts) => [
-      { link: { loss: oneOf(draw, [0.1, 0.3, 1]) }, ...links(draw, hosts), for: ticks },
+    // Replicas hide a missing sync unless they lose power together.
+    name: 'power-failure',
+    on: 'servers',
+    steps: (draw, { ticks, shortTicks }, { servers }) => [
+      {
+        after: draw.integer(ticks >> 1, ticks),
+        crash: { nodes: servers },
+        unsynced: oneOf(draw, UNSYNCED),
+        restartAfter: logUniform(draw, 1, shortTicks),
+      },
     ],
   },
   {
     name: 'pause',
     on: 'servers',
-    actions: (draw, ticks, servers) => [{ pause: oneNode(draw, servers), for: ticks }],
+    isOutage: true,
+    steps: (_, { victim, ticks }) => [{ pause: { nodes: [victim] }, for: ticks }],
   },
   {
-    name: 'restart',
+    name: 'loss',
+    on: 'hosts',
+    steps: (draw, { ticks }, { hosts }) => [
+      { link: { loss: oneOf(draw, [0.1, 0.3, 1]) }, ...links(draw, hosts), for: ticks },
+    ],
+  },
+  {
+    name: 'slow-disk',
+    on: 'writers',
+    steps(draw, { ticks, shortTicks }, { writers }) {
+      const [disk, key] = [someNodes(draw, writers), oneOf(draw, ['slowTicks', 'slowSyncTicks'])];
+      return [
+        { disk, [key]: logUniform(draw, 1, shortTicks) },
+        { after: ticks, disk, [key]: 0 },
+      ];
+    },
+  },
+  {
+    // Most programs assume a sane clock, so a step would fail tests that are right to do so.
+    name: 'clock',
     on: 'servers',
-    actions: (draw, ticks, servers) => [{ crash: someNodes(draw, servers), restartAfter: ticks }],
+    isOptIn: true,
+    steps(draw, { victim }) {
+      const size = logUniform(draw, CLOCK_STEP_TICKS.min, CLOCK_STEP_TICKS.max);
+      return [{ clock: { nodes: [victim] }, stepTicks: size * oneOf(draw, [-1, 1]) }];
+    },
+  },
+  {
+    // One link fails, so the servers disagree about who is up.
+    name: 'partition',
+    on: 'peers',
+    least: 2,
+    isOutage: true,
+    steps: (draw, { victim, ticks }, { servers }) => [
+      {
+        ...cut(victim, [oneOf(draw, peersOf(victim, servers))], ticks),
+        ...(draw.below(3) === 0 && { oneWay: true }),
+      },
+    ],
+  },
+  {
+    // An isolated server comes back in stages.
+    name: 'partition',
+    on: 'peers',
+    least: 3,
+    isOutage: true,
+    steps(draw, { victim, ticks }, { servers }) {
+      const peers = peersOf(victim, servers);
+      const first = someOf(draw, peers, draw.integer(1, peers.length - 1));
+      const rest = peers.filter((peer) => !first.includes(peer));
+      return [
+        cut(victim, first, Math.ceil(ticks * draw.between(0.4, 0.9))),
+        cut(victim, rest, ticks),
+      ];
+    },
+  },
+  {
+    name: 'power-failure',
+    on: 'servers',
+    isOutage: true,
+    steps: (draw, { victim, ticks }) => [
+      { crash: { nodes: [victim] }, unsynced: oneOf(draw, UNSYNCED), restartAfter: ticks },
+    ],
+  },
+  {
+    name: 'delay',
+    on: 'hosts',
+    steps(draw, { ticks, shortTicks }, { hosts }) {
+      const maxTicks = logUniform(draw, 2, shortTicks + 2);
+      const delay = { distribution: 'uniform', minTicks: 1, maxTicks } as const;
+      return [{ link: { delay }, ...links(draw, hosts), for: ticks }];
+    },
   },
   {
     name: 'restart',
     on: 'graceful',
-    actions: (draw, _, servers) => [
-      { interrupt: 'terminate', call: 'any', before: 'return', apps: [oneOf(draw, servers)] },
+    steps: (_, { victim }) => [
+      { interrupt: 'terminate', call: 'any', before: 'return', apps: [victim] },
+    ],
+  },
+  {
+    name: 'restart',
+    on: 'servers',
+    least: 2,
+    steps: (draw, { ticks, shortTicks }, { servers }) => [
+      {
+        after: draw.below(ticks),
+        crash: { nodes: someOf(draw, servers, draw.integer(2, servers.length)) },
+        restartAfter: shortTicks,
+      },
     ],
   },
   {
     name: 'restart',
     on: 'nodes',
-    actions: (draw, ticks, nodes) => [{ crash: oneNode(draw, nodes), restartAfter: ticks }],
-  },
-  {
-    name: 'slow-disk',
-    on: 'writers',
-    actions(draw, ticks, writers) {
-      const [disk, key] = [someNodes(draw, writers), oneOf(draw, ['slowTicks', 'slowSyncTicks'])];
-      return [
-        { disk, [key]: logUniform(draw, 1, ticks) },
-        { disk, [key]: 0 },
-      ];
-    },
+    steps: (_, { victim, shortTicks }) => [
+      { crash: { nodes: [victim] }, restartAfter: shortTicks },
+    ],
   },
   {
     name: 'full-disk',
     on: 'writers',
-    actions(draw, _, writers) {
-      const disk = oneNode(draw, writers);
-      return [
-        { disk, full: true },
-        { disk, full: false },
-      ];
-    },
+    steps: (_, { victim, shortTicks }) => [
+      { disk: { nodes: [victim] }, full: true },
+      { after: shortTicks, disk: { nodes: [victim] }, full: false },
+    ],
   },
 ];
 

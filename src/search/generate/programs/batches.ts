@@ -1,0 +1,36 @@
+/** Divides cases among the first seeds of a search, so that each is tried once. */
+
+import type { Case } from './cases';
+import type { ProgramProbe } from './probe';
+
+/** Cases share a run only if there are many, or if runs are costly, because one can mask another. */
+const BATCHES = { least: 16, most: 32, events: 30_000, casesMax: 3 };
+
+/** The cases of a batch have the same provocation. Consecutive batches differ as much as they can. */
+export function batchesOf(cases: readonly Case[], { events }: ProgramProbe): Case[][] {
+  const wanted = Math.max(BATCHES.least, Math.min(BATCHES.most, BATCHES.events / events));
+  const size = Math.min(Math.max(1, cases.length / wanted), BATCHES.casesMax);
+  const ofProvocations = groups(cases, ({ provocation }) => provocation).map((own) => {
+    const ofKinds = groups(own, ({ name }) => name);
+    const mixed = interleave(ofKinds.map((same) => interleave(groups(same, ({ title }) => title))));
+    const count = Math.ceil(mixed.length / size);
+    return groups(mixed, (_, i) => i % count);
+  });
+  return interleave(ofProvocations);
+}
+
+function groups<T>(items: readonly T[], keyOf: (item: T, index: number) => unknown): T[][] {
+  const byKey = new Map<unknown, T[]>();
+  for (const [index, item] of items.entries()) {
+    const key = keyOf(item, index);
+    if (!byKey.has(key)) byKey.set(key, []);
+    byKey.get(key)!.push(item);
+  }
+  return [...byKey.values()];
+}
+
+/** Takes the first item of each list, then the second of each, and so on. */
+function interleave<T>(lists: readonly (readonly T[])[]): T[] {
+  const indexed = lists.flatMap((list) => [...list.entries()]);
+  return indexed.sort(([a], [b]) => a - b).map(([, item]) => item);
+}

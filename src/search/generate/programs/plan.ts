@@ -1,0 +1,134 @@
+/** Collects the fault steps of one run of programs. */
+
+import type { FaultKindName } from '../../../common/fault-kinds';
+import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
+import { hasClient } from '../../../scenario/model/machines';
+import type { Scenario } from '../../../scenario/model/scenario';
+import type { Stream } from '../../../simulation/random';
+import { oneOf } from '../random-choice';
+import type { Case } from './cases';
+import { Lengths } from './lengths';
+import type { ProgramProbe } from './probe';
+import type { Provocation } from './provocations';
+import { jitterOf } from './timed-kinds';
+
+const BROADCASTS = 8;
+
+const callsOf = ({ counts }: Case) => [...counts.values()].reduce((sum, count) => sum + count);
+
+export class Plan {
+  readonly steps: FaultStep[] = [];
+  /** The IDs of the steps of each kind, and of each case. */
+  readonly ids = new Map<FaultKindName | Case, string[]>();
+  readonly lengths: Lengths;
+
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly probe: ProgramProbe,
+    private readonly prefix: string,
+  ) {
+    this.lengths = new Lengths(scenario, probe);
+  }
+
+  add(name: FaultKindName, at: number, action: Action, ofCase?: Case): void {
+    const id = `${this.prefix}${name} ${this.steps.length + 1}`;
+    const window = hasClient(this.scenario) ? ({ during: 'faults' } as const) : {};
+    const tick = Math.min(Math.floor(at), this.scenario.durationTicks - 1);
+    this.steps.push({ id, at: tick, ...action, ...window });
+    for (const key of ofCase ? [name, ofCase] : [name])
+      this.ids.set(key, [...(this.ids.get(key) ?? []), id]);
+  }
+
+  /** Repeats a fault of a probe, or a part of it. Returns the tick at which that ends. */
+  provoke({ name, at, ticks, action }: Provocation, share = 1): number {
+    const length = ticks === undefined ? 1 : this.lengths.long(share * ticks, at);
+    this.add(name, at, action(length));
+    return at + length;
+  }
+
+  /**
+   * The cases of a run take turns. They avoid the last calls of their lines, which the run may not
+   * make, because of its seed and its earlier faults.
+   */
+  addOnce(draw: Stream, each: Case, turn: number, turns: number): void {
+    if (each.fanOut !== undefined) {
+      this.addBroadcasts(draw, each, each.fanOut);
+      return;
+    }
+    const calls = callsOf(each) * (each.provocation ? 0.4 : 0.7);
+    const { skip = Math.floor((calls * (turn + draw.between(0, 0.5))) / turns) } = each.step;
+    const restart = each.step.interrupt === 'crash' && {
+      restartAfter: this.lengths.fit(Math.min(Math.ceil(this.probe.ticks / 16), this.lengths.late)),
+    };
+    this.addCase(each, 0, { skip, apps: [...each.counts.keys()], ...restart });
+  }
+
+  /**
+   * Hits a random call of a line, from a given time on or else at any time.
+   * @param calls the number of consecutive calls to hit, such as the copies of a request for a quorum
+   */
+  addRandom(draw: Stream, each: Case, at?: number, calls = 1): void {
+    if (each.fanOut !== undefined) {
+      this.addBroadcasts(draw, each, each.fanOut);
+      return;
+    }
+    const { step, counts, provocation } = each;
+    const hosts = [...counts.keys()];
+    // A random time would miss calls that come together, as those that follow a fault do.
+    const isCounted = at === undefined && (provocation !== undefined || draw.below(2) === 0);
+    const skip = step.skip ?? draw.below(isCounted ? callsOf(each) : 2);
+    const aim = { skip, apps: isCounted || draw.below(2) === 0 ? hosts : [oneOf(draw, hosts)] };
+    const isPlainDelay = step.interrupt === 'delay' && step.for === this.lengths.late;
+    const length = isPlainDelay && { for: this.lengths.short(draw) };
+    const restart = step.interrupt === 'crash' && { restartAfter: this.downtime(draw) };
+    const tick = at ?? (isCounted ? 0 : draw.below(this.probe.ticks));
+    const isSingle = restart || step.distinct === true || step.lastsTicks !== undefined;
+    // Steps that are due at the same call take the following ones.
+    for (let left = isSingle ? 1 : calls; left > 0; left--)
+      this.addCase(each, tick, { ...aim, ...length, ...restart });
+  }
+
+  /** What a server writes after a broken write may be unreadable, which only its next boot shows. */
+  restartDamaged(draw: Stream): void {
+    const nodes = this.steps.flatMap((step) =>
+      'interrupt' in step && step.call === 'write' ? (step.apps ?? []) : [],
+    );
+    const at = this.probe.ticks * draw.between(0.8, 0.95);
+    if (nodes.length > 0)
+      this.add('restart', at, { crash: { nodes: [...new Set(nodes)] }, restartAfter: 1 });
+  }
+
+  /** Some crashes at a call last long enough to start a fail-over. */
+  private downtime(draw: Stream): number {
+    return draw.below(3) === 0
+      ? this.lengths.long(this.probe.ticks * draw.between(0.2, 0.5))
+      : this.lengths.short(draw);
+  }
+
+  /**
+   * One partial broadcast rarely shows, because the next one repairs it. So this hits several. It
+   * aims by count, because steps that are due together would delay every call of a broadcast.
+   */
+  private addBroadcasts(draw: Stream, each: Case, fanOut: number): void {
+    const apps = [...each.counts.keys()];
+    const broadcasts = Math.ceil(callsOf(each) / fanOut);
+    for (const n of new Set(Array.from({ length: BROADCASTS }, () => draw.below(broadcasts)))) {
+      const skip = n * fanOut + draw.below(2);
+      const aim = { apps, skip, for: draw.integer(1, 3) * each.step.for! };
+      for (let i = 1; i < fanOut; i++) this.addCase(each, 0, aim);
+    }
+    // With equal delays, the same replicas would form every quorum, and hide the difference.
+    this.add(each.name, 0, jitterOf(draw, 2 * this.probe.ticks));
+  }
+
+  private addCase(each: Case, at: number, aim: Partial<Case['step']>): void {
+    const { lengths, probe } = this;
+    const limit = hasClient(this.scenario) ? {} : { withinTicks: Math.max(1, probe.ticks - at) };
+    const step = { ...each.step, ...aim, ...limit };
+    const isLasting = step.lastsTicks !== undefined;
+    if (isLasting) step.lastsTicks = lengths.long(step.lastsTicks!);
+    if (step.for !== undefined)
+      step.for = isLasting ? lengths.long(step.for) : lengths.fit(step.for);
+    this.add(each.name, at, step, each);
+  }
+}

@@ -1,0 +1,105 @@
+/** Faults at idle connections, faults that last, and the connections that a power failure leaves. */
+
+import { cluster } from '../../../src';
+import { outputOf, verdictOf } from '../../support/app-runs';
+import { client, runPrograms, server } from '../../support/programs';
+
+const now = { at: '0s', during: 'faults' };
+
+/** Answers each request after 100 ms. */
+const back = () =>
+  server(
+    `import net from 'node:net';
+net.createServer((s) => s.on('error', () => {}).on('data', () => setTimeout(() => s.write('y'), 100))).listen(80);`,
+    { name: 'back' },
+  );
+
+/** Asks `back` over one connection, for one request at a time. */
+const front = (timeoutMs?: number) =>
+  server(
+    `import http from 'node:http'; import net from 'node:net';
+let socket, queue = Promise.resolve();
+const ask = () => new Promise((resolve) => {
+  const own = (socket ??= net.connect(80, 'back').on('error', () => {}));
+  const timer = ${timeoutMs ?? 0} && setTimeout(() => own.destroy(), ${timeoutMs ?? 0});
+  const end = (text) => { clearTimeout(timer); resolve(text); };
+  own.removeAllListeners('close').on('close', () => { socket = undefined; end('failed'); });
+  own.once('data', () => end('ok')).write('x');
+});
+http.createServer((_, response) => (queue = queue.then(ask).then((text) => response.end(text)))).listen(80);`,
+    { name: 'front' },
+  );
+
+const powerFailure = (more: object) => ({
+  ...now,
+  interrupt: { with: 'crash', unsynced: 'lost', call: 'receive', apps: ['back'], ...more },
+});
+
+function verdictAfter(fault: object, timeoutMs?: number): string {
+  const source = `await withFaults(() => call('front').catch(() => {}).then(() => sleep(1000)));
+assert.equal(await call('front'), 'ok');`;
+  return verdictOf(runPrograms([front(timeoutMs), back(), client(source)], { faults: [fault] }));
+}
+
+test('withFaults closes a half-open connection, unless the step keeps it', () => {
+  expect(verdictAfter(powerFailure({}))).toMatch(/^pass/);
+  expect(verdictAfter(powerFailure({ halfOpen: true }))).toMatch(/^fail: .*TimeoutError/);
+});
+
+test.each([
+  ['by writing to it', { idle: '200ms' }, 300],
+  ['through a timeout that outlasts the client', {}, 200_000],
+])('a failure does not count if the server notices the connection %s', (_, more, timeoutMs) => {
+  expect(verdictAfter(powerFailure({ halfOpen: true, ...more }), timeoutMs)).toMatch(
+    /^unknown: .*front noticed its half-open connection to back:80/,
+  );
+});
+
+test.each([
+  ['data that it never got', { partition: { groups: ['store', 'client'] } }, 'lost'],
+  ['a close that is still on its way', { link: { latency: '5s' } }, undefined],
+])("a client's dead connection is closed despite %s", (_, fault, unsynced) => {
+  const ticker = `import net from 'node:net';
+net.createServer((s) => setInterval(() => s.write('tick'), 200, s.on('error', () => {}))).listen(80);`;
+  const source = `const socket = (await import('node:net')).connect(80, 'store').on('error', () => {}).resume();
+await sleep(250); await withFaults(() => sleep(3000)); assert.ok(socket.destroyed);`;
+  const crash = { nodes: 'store', restartAfter: '2ms', ...(unsynced && { unsynced }) };
+  const faults = [
+    { ...now, ...fault },
+    { ...now, at: '2s', crash },
+  ];
+  expect(verdictOf(runPrograms([server(ticker), client(source)], { faults }))).toMatch(/^pass/);
+});
+
+test('`idle` resets a connection only once it has been silent, even one from before withFaults', () => {
+  const source = `const socket = (await import('node:net')).connect(80, 'back').resume();
+const start = Date.now();
+socket.on('error', ({ code }) => console.log(code, Math.floor((Date.now() - start) / 1000)));
+await sleep(10);
+await withFaults(async () => {
+  for (let i = 0; i < 20; i++) await sleep(100, socket.write('x'));
+  await sleep(2000);
+});`;
+  const interrupt = { with: 'reset', call: 'receive', idle: '300ms', apps: ['client'] };
+  const run = runPrograms([back(), client(source)], { faults: [{ ...now, interrupt }] });
+  expect(outputOf(run)).toEqual(['ECONNRESET 2']);
+});
+
+test('`lasts` hits every call for a time, counted from the first', () => {
+  const source = `await withFaults(async () => {
+  await sleep(5000);
+  for (let i = 0; i < 5; i++) await sleep(400, console.log(await call('store').then(() => 'ok', () => 'reset')));
+});`;
+  const interrupt = { with: 'reset', call: 'send', lasts: '1s', apps: ['client'] };
+  const run = runPrograms([server(), client(source)], { faults: [{ ...now, interrupt }] });
+  expect(outputOf(run)).toEqual(['reset', 'reset', 'reset', 'ok', 'ok']);
+});
+
+test.each([
+  [{ with: 'crash', call: 'send', halfOpen: true }, '`halfOpen` applies only with `unsynced`'],
+  [{ with: 'crash', call: 'send', lasts: '1s' }, '`lasts` does not apply with `with: crash`'],
+  [{ with: 'reset', call: 'send', idle: '1s' }, 'before `call: receive`'],
+])('the step %j is rejected', (interrupt, message) => {
+  const faults = [{ at: '0s', interrupt }];
+  expect(() => cluster({ apps: [server(), client('')], faults })).toThrow(message);
+});
