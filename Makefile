@@ -155,6 +155,8 @@ docs: build ## Regenerates the anomalies guide and the figures in docs
 	./Application compare examples/which-protocol.yaml --vary cluster.membership=heartbeat,phi,swim,lifeguard \
 	  --vary network.loss=0%,10%,20%,30%,40% --measures 'all removed,false removal rate,messages' \
 	  --svg docs/which-protocol.svg > /dev/null
+	./Application compare examples/zone-outage.yaml --vary cluster.zones=2,3,4,6 \
+	  --vary cluster.coordinator=client,node --measures availability --seeds 10 --svg docs/zone-outage.svg > /dev/null
 
 site: build ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js

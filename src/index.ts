@@ -184,6 +184,7 @@ export type {
   Size,
   TargetMap,
   TargetSpec,
+  ZonesSpec,
   TimeUnit,
 } from './scenario/parts/value-input-types';
 export type { FingerprintCheckpoint } from './host/base/fingerprint';

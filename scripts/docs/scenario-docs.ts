@@ -96,6 +96,7 @@ const ENUM_MAX = 4;
 const DOCUMENTED_ELSEWHERE = [
   'expectFailure[]',
   'network.latency',
+  'network.zoneLatency',
   'workload.announcements[]',
   'cluster.starts',
   'faults[].link.latency',

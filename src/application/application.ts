@@ -108,6 +108,7 @@ export class Application {
 
     // The order of the rest decides the order of events within a tick.
     this.kernel = new Kernel(kernelOptions);
+    this.separateZones();
     this.deployment = extensions?.deploy();
     const origin = describePlugins(scenario);
     if (origin !== undefined) this.userCode = { origin, handled: this.trackHandlers() };
@@ -283,6 +284,17 @@ export class Application {
     const { cluster } = this.scenario;
     const converged = cluster.start === 'converged' ? startingNodes(cluster) : [];
     return protocolOf(cluster.membership).views?.(converged, this.options.sharedViews ?? true);
+  }
+
+  /** Gives the links between zones their latency. Later rules, such as those of faults, override it. */
+  private separateZones(): void {
+    const { cluster, network } = this.scenario;
+    if (network.zoneDelay === undefined) return;
+    const zones = Object.values(cluster.zones!);
+    for (const [i, from] of zones.entries()) {
+      const to = zones.filter((other) => other !== from).flat();
+      this.kernel.net.addRule(`zone ${i}`, { from, to, delay: network.zoneDelay });
+    }
   }
 
   /**

@@ -55,6 +55,7 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
   coordinator: true,
   redis: true,
   later: true,
+  zones: true,
   expect: true,
   expectFailure: true,
 };

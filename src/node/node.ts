@@ -123,13 +123,14 @@ export class Node implements Reactor {
         options.readers?.clear();
         this.clockGuard?.onPeersChanged();
       };
-      const { settings, initial, reportsHealth = false } = options.ring;
+      const { settings, initial, zoneOf, reportsHealth = false } = options.ring;
       const { pending } = settings;
       const { replicas, readQuorum, writeQuorum, offerRetryTicks: retryTicks } = options.store;
       const isUp = (node: Address) => this.isUp(node);
       const status = () => this.store!.status();
       const operatorOptions: OperatorOptions = {
         initial,
+        zoneOf,
         pending,
         replicas,
         retryTicks,

@@ -2,6 +2,7 @@
 
 import * as z from 'zod';
 import { ADDRESS_MAX } from '../host/base/address';
+import { ZONE_NAME } from '../hash-table/ring/placement/zones';
 import { MEMBER_STATES } from '../node/cluster/greeting';
 
 const count = z.int().nonnegative();
@@ -9,6 +10,8 @@ const name = z.string().max(512);
 const number = z.int().min(1).max(ADDRESS_MAX);
 const settings = z.record(name, name);
 const contact = z.object({ host: name.regex(/^\P{C}*$/u), port: count.max(65_535) });
+const zone = z.string().regex(ZONE_NAME);
+const founderZones = z.array(z.object({ node: number, zone })).optional();
 const history = z.array(z.object({ boot: count, session: count, checkpoint: count }));
 
 const peer = contact.extend({
@@ -21,6 +24,7 @@ const peer = contact.extend({
   restores: count.optional(),
   hasLeft: z.boolean().optional(),
   supportsAtomic: z.boolean().optional(),
+  zone: zone.optional(),
 });
 const peers = z.array(peer);
 
@@ -30,6 +34,8 @@ const profile = contact.extend({
   storageId: count,
   settings,
   supportsAtomic: z.boolean().optional(),
+  zone: zone.optional(),
+  supportsZones: z.boolean().optional(),
   protocol: count.optional(),
   expects: count.optional(),
   member: z
@@ -58,6 +64,7 @@ export const replySchema = z.object({
   sender: profile,
   sentAt: count,
   founders: z.array(number),
+  founderZones,
   peers,
   rejection: z.string().max(4096).optional(),
   duplicate: contact.optional(),
@@ -102,6 +109,8 @@ export const legacyIdentitySchema = member
 export const identitySchema = z.union([
   member.extend({
     founders: z.array(number).min(1),
+    founderZones,
+    zone: zone.optional(),
     history,
     restores: count,
     address: contact.optional(),

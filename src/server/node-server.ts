@@ -6,6 +6,7 @@
 import type { Socket } from 'node:net';
 import type { NodeBoundary } from '../node/cluster/boundary';
 import type { PeerFailedEvent, StartupEvent } from '../node/cluster/cluster-events';
+import { withZone } from '../node/cluster/zone-support';
 import { ClusterNode } from '../node/cluster/cluster-node';
 import type { StoredIdentity } from '../node/cluster/identity';
 import { contactOf } from '../host/base/contact';
@@ -86,6 +87,7 @@ export class NodeServer {
       join,
       bootstrapExpect,
       isSpare,
+      ...withZone(options.zone),
       settings: { ...settings, store: { ...settings.store!, ...runtimeOptions(settings) } },
     };
     this.recording =

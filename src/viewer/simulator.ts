@@ -19,6 +19,7 @@ import { type Address, isClient, nodeName, parseAddress } from '../host/base/add
 import { ringOf } from '../hash-table/ring/placement/initial-ring';
 import { escapeControlCharacters } from '../common/input-error';
 import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario';
+import { nodeZonesOf } from '../scenario/parts/zones';
 import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
 import { buildColumns } from './data/event-columns';
@@ -172,6 +173,7 @@ function runOnce(given: ViewerRun): void {
     ].sort((a, b) => a.from - b.from),
     ring: ringOrder(scenario),
     hasPluginState: showsState(scenario.cluster),
+    zones: nodeZonesOf(scenario.cluster.zones),
     hasPartialViews: ownerOf(scenario.cluster) !== undefined,
     columns,
     fingerprints: Int32Array.from(prints),

@@ -66,6 +66,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'docs/stale-read.svg',
     'docs/viewer.png',
     'docs/which-protocol.svg',
+    'docs/zone-outage.svg',
     'entry/built.js',
     'entry/check.js',
     'entry/client.js',

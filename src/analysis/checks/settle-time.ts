@@ -4,7 +4,7 @@ import { parameterOf } from '../../membership/core/parameters';
 import { protocolOf } from '../../membership/protocols';
 import { BACKOFF_EXPONENT_MAX } from '../../hash-table/ring/consensus/ring-consensus';
 import type { Scenario } from '../../scenario/model/scenario';
-import { typicalTicks } from '../../simulation/network/delay';
+import { typicalLinkTicks } from '../../simulation/network/delay';
 import { eventualTimesOf, noticeTicksOf } from '../../scenario/model/cluster-plugins';
 
 /**
@@ -23,7 +23,7 @@ export function settleTicksOf(scenario: Scenario): number {
   const noticeTicks = Math.max(noticeTicksOf(scenario), eventualTimesOf(scenario).settleTicks);
   // Default to 0, because a custom membership protocol may not define `joinRetryTicks`.
   const joinRetryTicks = Number(parameterOf(membership, 'joinRetryTicks') ?? 0);
-  const exchange = typicalTicks(network.delay) + disk.latencyTicks;
+  const exchange = typicalLinkTicks(network) + disk.latencyTicks;
   const repair = (cluster.store?.offerRetryTicks ?? 0) + 10 * exchange;
   // Allow time for failure detection, one join retry and re-replication, then double the total as a
   // safety margin.

@@ -13,9 +13,15 @@ import {
   splitRanges,
   type TokenRing,
 } from '../../hash-table/ring/placement/token-ring';
+import { RingVersion } from '../../hash-table/ring/ring-version';
 import { hasWal } from '../../hash-table/storage/storage-options';
-import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
-import { typicalTicks } from '../../simulation/network/delay';
+import {
+  expendableZones,
+  ringPlan,
+  type Scenario,
+  startingNodes,
+} from '../../scenario/model/scenario';
+import { typicalLinkTicks } from '../../simulation/network/delay';
 import { type Impairment, impairmentsOf } from './impairments';
 import { NodeConditions } from './node-conditions';
 import { RingProgress } from './ring-progress';
@@ -50,7 +56,7 @@ export function spareRoundTripTicks(
   const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
   const stored = 2 * disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
   const limit = (store?.operationTimeoutTicks ?? 0) / ROUND_TRIPS_PER_TIMEOUT[contention];
-  return Math.floor(limit - 2 * typicalTicks(network.delay) - stored);
+  return Math.floor(limit - 2 * typicalLinkTicks(network) - stored);
 }
 
 /** Returns how long a host still counts as impaired after its fault has ended. */
@@ -179,13 +185,53 @@ export class ClusterHealth implements EventSink {
     isHealthy: (node: Address) => boolean,
   ): boolean {
     const { replicas, readQuorum } = this.scenario.cluster.store!;
-    return this.ringsDuring(period).every((ring) => {
+    const serves = (ring: TokenRing) => {
       const owners = ring.owners.map(({ address }) => address);
       if (!isMajority(owners, isHealthy)) return false;
       if (key !== undefined) return this.hasQuorum(ring.preferenceList(key, replicas), isHealthy);
       const missing = owners.filter((owner) => !isHealthy(owner)).length;
       return missing <= Math.max(0, Math.min(replicas, owners.length) - readQuorum);
-    });
+    };
+    return this.ringsDuring(period).every(
+      (rings) =>
+        (key !== undefined && this.lacksOnlyOneZone(rings, isHealthy)) ||
+        (rings.every(serves) && (key === undefined || this.hasPairs(rings, key, isHealthy))),
+    );
+  }
+
+  /**
+   * Whether all unhealthy owners are in one zone that the cluster promises to survive. This uses the
+   * scenario's zones and no preference list, so that it also tests the placement.
+   */
+  private lacksOnlyOneZone(rings: TokenRing[], isHealthy: (node: Address) => boolean): boolean {
+    const { cluster } = this.scenario;
+    if (cluster.zones === undefined) return false;
+    const owners = rings.map((ring) => ring.owners.map(({ address }) => address));
+    const unhealthy = owners.flat().filter((node) => !isHealthy(node));
+    return owners.every((each) =>
+      expendableZones(cluster, each).some((zone) => unhealthy.every((node) => zone.includes(node))),
+    );
+  }
+
+  /**
+   * A replacement in another zone can change two of a key's replicas. A quorum in each ring is then
+   * not enough, because a pending replica counts only together with the one that it replaces.
+   */
+  private hasPairs(
+    rings: TokenRing[],
+    key: string,
+    isHealthy: (node: Address) => boolean,
+  ): boolean {
+    const { zones, store } = this.scenario.cluster;
+    if (zones === undefined) return true;
+    const version = new RingVersion(0, rings[0]!, rings[1]);
+    const pairs = version.replacedBy(key, store!.replicas);
+    const hasPartner = (node: Address) =>
+      pairs.every(
+        ({ pending, replaced }) => replaced?.address !== node || isHealthy(pending.address),
+      );
+    const replicas = version.preferenceList(key, store!.replicas);
+    return this.hasQuorum(replicas, (node) => isHealthy(node) && hasPartner(node));
   }
 
   /** Whether a node is a current or pending owner of the newest ring. */
@@ -219,12 +265,12 @@ export class ClusterHealth implements EventSink {
     return healthy.length >= Math.min(Math.max(readQuorum, writeQuorum), replicas.length);
   }
 
-  /** Returns the rings that a node may have used during a period. */
-  private ringsDuring({ from, until }: Period): TokenRing[] {
+  /** Returns `ringsOf` each epoch that a node may have used during a period. */
+  private ringsDuring({ from, until }: Period): TokenRing[][] {
     const { epochs, recoveryTicks } = this;
     return epochs
       .filter(({ at }, i) => at <= until && (epochs[i + 1]?.at ?? Infinity) + recoveryTicks >= from)
-      .flatMap(({ epoch }) => this.ringsOf(epoch));
+      .map(({ epoch }) => this.ringsOf(epoch));
   }
 
   /** Returns an epoch's ring, and the ring that follows its ring change, if it has one. */

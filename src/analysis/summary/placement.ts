@@ -13,6 +13,8 @@ export interface Placement {
   readonly primary: string | null;
   readonly secondary: string | null;
   readonly tertiary: string | null;
+  /** The zones of all replicas, primary first; null for no zone. Only if the ring has zones. */
+  readonly zones?: readonly (string | null)[];
 }
 
 /**
@@ -25,9 +27,11 @@ export function placements(
   replicas: number,
 ): Placement[] {
   return keys.map((key) => {
-    const [primary = null, secondary = null, tertiary = null] = ring
-      .preferenceList(key, replicas)
-      .map(({ address }) => formatIdAndPort(address));
-    return { key, position: ring.positionOf(key), primary, secondary, tertiary };
+    const list = ring.preferenceList(key, replicas);
+    const [primary = null, secondary = null, tertiary = null] = list.map(({ address }) =>
+      formatIdAndPort(address),
+    );
+    const zones = ring.hasZones && { zones: list.map(({ zone }) => zone ?? null) };
+    return { key, position: ring.positionOf(key), primary, secondary, tertiary, ...zones };
   });
 }

@@ -7,6 +7,7 @@ import { type Address, nodeName } from '../../host/base/address';
 import { type TokenRange, countPositions } from '../../hash-table/ring/placement/token-range';
 import {
   changedRanges,
+  newOwner,
   splitRanges,
   type TokenRing,
 } from '../../hash-table/ring/placement/token-ring';
@@ -22,6 +23,7 @@ import {
 /** One node's share of the ring, as fractions from 0 to 1. */
 export interface NodeLoad {
   readonly node: string;
+  readonly zone?: string;
   /** The fraction of the ring for which the node is the primary replica. */
   readonly primary: number;
   /** The fraction of the ring that the node stores, as the primary or as another replica. */
@@ -68,6 +70,8 @@ export interface RingLoad {
 export interface RingMove {
   readonly node: string;
   readonly change: 'joins' | 'leaves';
+  /** The zone that a joining node is assumed to have, if any. */
+  readonly zone?: string;
   /** The fraction of the ring whose primary changes. */
   readonly moved: number;
   /** The fraction of the ring that must be copied to a new replica. */
@@ -89,8 +93,9 @@ export interface RingMove {
 }
 
 export function ringLoad(ring: TokenRing, tokens: number, replicas: number): RingLoad {
-  const loads = ring.owners.map(({ address }) => ({
+  const loads = ring.owners.map(({ address, zone }) => ({
     node: nodeName(address),
+    ...(zone !== undefined && { zone }),
     primary: shareOf(ring, ring.rangesOf(address, 1)),
     copies: shareOf(ring, ring.rangesOf(address, replicas)),
   }));
@@ -128,12 +133,13 @@ export function ownersOf(ring: TokenRing, { last }: TokenRangeShare, replicas: n
   return ring.preferenceListAt(last, replicas).map(({ address }) => nodeName(address));
 }
 
-export type RingChange = { readonly joins: Address } | { readonly leaves: Address };
+export type RingChange =
+  { readonly joins: Address; readonly zone?: string | undefined } | { readonly leaves: Address };
 
 export function ringAfter(before: TokenRing, change: RingChange): TokenRing {
   return before.withChanges(
     'joins' in change
-      ? { joined: [{ address: change.joins, incarnation: 0 }] }
+      ? { joined: [newOwner(change.joins, 0, change.zone)] }
       : { left: [change.leaves] },
   );
 }
@@ -159,15 +165,24 @@ export function ringMove(
   return {
     node: nodeName(address),
     change: joins ? 'joins' : 'leaves',
+    ...(joins && change.zone !== undefined && { zone: change.zone }),
     moved: shareOf(before, changedRanges(before, after, 1)),
     copied: needsCopies ? shareOf(before, changedRanges(before, after, replicas)) : 0,
     expected: {
       moved: movedByJoin(others),
-      copied: needsCopies ? copiedByJoin(others, replicas) : 0,
+      copied: needsCopies ? expectedCopies(joins ? after : before, address, replicas) : 0,
     },
     ...movedKeys(before, after, { address, replicas, keys }),
     copies: Math.min(replicas, after.owners.length),
   };
+}
+
+/** With one zone for each replica, the nodes of a zone share one copy of the ring. */
+function expectedCopies({ owners }: TokenRing, node: Address, replicas: number): number {
+  const zones = owners.map(({ address, zone }) => zone ?? address);
+  if (new Set(zones).size !== replicas) return copiedByJoin(owners.length - 1, replicas);
+  const own = zones[owners.findIndex(({ address }) => address === node)];
+  return 1 / zones.filter((zone) => zone === own).length;
 }
 
 function movedKeys(

@@ -10,10 +10,13 @@ import type { Contact } from '../../host/base/contact';
 import { WORK_SAMPLE_TICKS } from '../../node/cluster/cluster-events';
 import { pendingWorkOf } from '../../node/cluster/pending-work';
 import { isRolledBack } from '../../node/cluster/rollback';
+import { withZone } from '../../node/cluster/zone-support';
+import { zoneLookup } from '../../hash-table/ring/placement/zones';
+import { nodeZonesOf } from '../../scenario/parts/zones';
 import type { Host } from '../../host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
 import type { Kernel } from '../../simulation/kernel';
-import { typicalTicks } from '../../simulation/network/delay';
+import { typicalLinkTicks } from '../../simulation/network/delay';
 import { runOn } from './action-timer';
 import { Clone } from './clone';
 import { type Backup, DataDirectory } from './data-directory';
@@ -36,7 +39,7 @@ interface Server {
 export interface Discovery {
   readonly flags: (
     node: Address,
-  ) => Partial<Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect' | 'settings'>>;
+  ) => Partial<Pick<ClusterNodeOptions, 'join' | 'bootstrapExpect' | 'settings' | 'zone'>>;
   /** Returns the machines that a name currently resolves to on a node. */
   readonly lookup: (node: Address, name: string) => readonly string[];
 }
@@ -197,7 +200,7 @@ export class Deployment {
     const { kernel } = this;
     const contact = this.addressOf(node);
     // The node's last messages normally arrive first.
-    const delay = Math.ceil(typicalTicks(this.scenario.network.delay));
+    const delay = Math.ceil(typicalLinkTicks(this.scenario.network));
     for (const peer of kernel.upNodes()) {
       const { host, main } = this.server(peer).reactor!;
       runOn(host, delay, 'connectionClosed', () => {
@@ -219,6 +222,7 @@ export class Deployment {
       join: isPlain ? [] : this.seeds(),
       bootstrapExpect: isFounder && !isPlain ? founders.length : undefined,
       isSpare: scenario.faults.some((step) => 'addOwner' in step && step.addOwner === node),
+      ...withZone(zoneLookup(nodeZonesOf(scenario.cluster.zones))(node)),
       settings: { ...scenario.cluster, store },
       ...this.discovery?.flags(node),
     };

@@ -15,7 +15,7 @@ import {
   type Step,
   stepsOf,
 } from '../../scenario/parts/schedule';
-import { typicalTicks } from '../../simulation/network/delay';
+import { typicalLinkTicks } from '../../simulation/network/delay';
 import { Stream } from '../../simulation/random';
 import type { IdleReason } from '../faults/idle-steps';
 
@@ -91,7 +91,7 @@ export function stepperSettingsOf(scenario: Scenario) {
       reliable ? startTick(scenario, node) + 1 : 0,
     ),
     nodes: cluster.nodes,
-    latencyTicks: ceil(typicalTicks(network.delay)),
+    latencyTicks: ceil(typicalLinkTicks(network)),
     diskTicks: disk.latencyTicks,
     syncTicks: disk.latencyTicks + (disk.fsyncTicks ?? 0),
   };

@@ -105,14 +105,17 @@ function printPlacements(
   printLine(
     `${pluralize(nodes, 'node')} on a ring of ${ring.space.size} positions: ${description}`,
   );
-  const rows = found.map(({ key, position, primary, secondary, tertiary }) => [
+  const rows = found.map(({ key, position, primary, secondary, tertiary, zones }) => [
     escapeControlCharacters(key),
     position,
     primary ?? '-',
     secondary ?? '-',
     tertiary ?? '-',
+    ...(zones === undefined ? [] : [zones.map((zone) => zone ?? '-').join(' ')]),
   ]);
-  printLine(formatTable(COLUMNS, rows));
+  printLine(
+    formatTable(ring.hasZones ? [...COLUMNS, { head: 'zones', align: 'left' }] : COLUMNS, rows),
+  );
   const copies = pluralize(replicas, 'replica');
   const kept = nodes < replicas ? `${nodes} of ${copies} (one per node)` : `${copies} each`;
   const shown = Math.min(nodes, replicas) > SHOWN_REPLICAS ? ' (first three shown)' : '';

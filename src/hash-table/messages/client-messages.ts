@@ -136,7 +136,17 @@ export interface ClientReply extends StepResult {
   readonly epoch: number;
 }
 
+/**
+ * `RingOwner.address` is a node's address plus this number times the number of its zone, which is 0
+ * for no zone. Released clients refuse additional fields, but use `address` only to tell owners
+ * apart. They compute the right primary, and any node can execute their other requests.
+ */
+export const ZONE_FACTOR = 0x100_0000;
+/** Clients treat the owners of further zones as if they had no zone. */
+export const ZONE_NUMBER_MAX = 0xff;
+
 export interface RingOwner {
+  /** See `ZONE_FACTOR`. */
   readonly address: number;
   /** The address from which the owner's tokens are computed. */
   readonly place: number;

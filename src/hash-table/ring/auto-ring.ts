@@ -9,7 +9,7 @@ import { Timer } from '../../host/timer';
 import type { RingPolicy } from './ring-policy';
 import type { RingStatus } from './ring-status';
 import { RingVersion } from './ring-version';
-import type { Owner, TokenRing } from './placement/token-ring';
+import { newOwner, type Owner, type TokenRing } from './placement/token-ring';
 
 export class AutoRing implements RingPolicy {
   /**
@@ -66,14 +66,14 @@ export class AutoRing implements RingPolicy {
 
   /** Fires at the end of a tick, to publish all of its changes as one version. */
   private readonly publishDue = new Timer('ringChange', () => {
+    const { epoch, current } = this.version;
     const joined: Owner[] = [];
     const left: Address[] = [];
     for (const [address, incarnation] of this.changes) {
       if (incarnation === undefined) left.push(address);
-      else joined.push({ address, incarnation });
+      else joined.push(newOwner(address, incarnation, current.space.zoneOf(address)));
     }
     this.changes.clear();
-    const { epoch, current } = this.version;
     this.version = new RingVersion(epoch + 1, current.withChanges({ joined, left }));
     this.onVersion(this.version);
   });

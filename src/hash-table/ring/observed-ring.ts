@@ -8,7 +8,7 @@ import type { RingChangedEvent } from './consensus/ring-events';
 import { ringOf } from './placement/initial-ring';
 import type { TokenSpace } from './placement/token-space';
 import { ownersOf, ringOfOwners } from './consensus/ring-state';
-import type { TokenRing } from './placement/token-ring';
+import { newOwner, type TokenRing } from './placement/token-ring';
 
 /** A cluster's token space and initial owners. */
 export interface RingPlan {
@@ -61,7 +61,7 @@ export class ObservedRing {
     const { ring } = this;
     const left = ring.owners.map(({ address }) => address).filter((address) => !up.has(address));
     for (const { address } of ring.owners) up.delete(address);
-    const joined = Array.from(up, (address) => ({ address, incarnation: 0 }));
+    const joined = Array.from(up, (address) => newOwner(address, 0, ring.space.zoneOf(address)));
     this.ring = ring.withChanges({ joined, left });
   }
 }

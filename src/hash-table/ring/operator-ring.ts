@@ -31,7 +31,12 @@ import type { RingFacts } from './diagnosis';
 import { HealthReports } from './health-reports';
 import { ForceRequests } from './consensus/force-requests';
 import { Movement } from './movement';
-import { ChangeQueue, type ChangeQueueResult, type RejectedChange } from './consensus/change-queue';
+import {
+  ChangeQueue,
+  type ChangeQueueResult,
+  type QueuedCommand,
+  type RejectedChange,
+} from './consensus/change-queue';
 import { RingConsensus } from './consensus/ring-consensus';
 import {
   type RingCondition,
@@ -55,6 +60,7 @@ import {
   type RingState,
   stateAfterMovement,
   votersOf,
+  withoutUnusedZones,
 } from './consensus/ring-state';
 import { changesIn, type RingStatus } from './ring-status';
 import {
@@ -64,11 +70,14 @@ import {
 } from './consensus/persisted-ring';
 import { RingVersion } from './ring-version';
 import type { Owner, TokenRing } from './placement/token-ring';
+import type { ZoneLookup } from './placement/zones';
 import { recordEvent } from '../../host/base/events';
 
 export interface OperatorOptions {
   /** The cluster's initial ring. */
   readonly initial: TokenRing;
+  /** See `RingOptions.zoneOf`. */
+  readonly zoneOf?: ZoneLookup | undefined;
   readonly pending: PendingRule;
   /** The replication factor, N. */
   readonly replicas: number;
@@ -138,7 +147,7 @@ export class OperatorRing implements RingPolicy {
   private readonly incarnations = new Map<Address, number>();
   private hasChanged = false;
   /** Operator commands, oldest first. Each stays queued until it is decided or rejected. */
-  private readonly commands: RingCommand[] = [];
+  private readonly commands: QueuedCommand[] = [];
   /**
    * This node's proposal for epoch `consensus.newest.epoch + 1`. Cleared when any state is decided.
    */
@@ -348,13 +357,22 @@ export class OperatorRing implements RingPolicy {
       case 'addOwner':
       case 'removeOwner':
       case 'replaceOwner':
-        this.commands.push(command);
+        this.commands.push(this.withZone(command));
         this.startRetryTimer();
         this.proposeNext();
         return true;
       default:
         return false;
     }
+  }
+
+  /** Adds the member's zone to a command, unless all nodes know it from the start. */
+  private withZone(command: RingCommand): QueuedCommand {
+    const { initial, zoneOf = initial.space.zoneOf } = this.options;
+    const zone = zoneOf(command.member);
+    return zone === initial.space.zoneOf(command.member)
+      ? command
+      : { ...command, zone: zone ?? '' };
   }
 
   /** Builds a ring version from the newest durable state and publishes it. */
@@ -463,7 +481,8 @@ export class OperatorRing implements RingPolicy {
     const epoch = newest.epoch + 1;
     const isSame = state.owners === newest.owners && state.moving[0] === newest.moving[0];
     const { self: coordinator, boot } = this.host;
-    return { ...state, epoch, coordinator, boot, since: isSame ? newest.since : epoch };
+    const since = isSame ? newest.since : epoch;
+    return { ...withoutUnusedZones(state), epoch, coordinator, boot, since };
   }
 
   private fits(state: RingState): boolean {
@@ -544,7 +563,7 @@ export class OperatorRing implements RingPolicy {
 
   private recordState(): void {
     const { epoch, coordinator, boot, moving, replacing } = this.published;
-    const { added, taken, places } = differenceFrom(this.options.initial, this.published);
+    const { added, taken, places, zones } = differenceFrom(this.options.initial, this.published);
     recordEvent(this.host, {
       kind: 'ringChanged',
       epoch,
@@ -556,6 +575,7 @@ export class OperatorRing implements RingPolicy {
       places,
       moving: [...forcedLeavers(this.published), ...moving],
       replacing,
+      ...(zones && { zones }),
     });
   }
 

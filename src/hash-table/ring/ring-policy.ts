@@ -12,12 +12,15 @@ import type { RingStatus } from './ring-status';
 import type { PersistedRing } from './consensus/persisted-ring';
 import type { RingVersion } from './ring-version';
 import type { TokenRing } from './placement/token-ring';
+import type { ZoneLookup } from './placement/zones';
 
 /** A node's ring configuration. */
 export interface RingOptions {
   readonly settings: RingSettings;
   /** The initial ring under the `operator` policy, or an empty ring under `auto`. */
   readonly initial: TokenRing;
+  /** The zone that a joining node has announced. Default: its zone in `initial.space`. */
+  readonly zoneOf?: ZoneLookup;
   /** Whether nodes report conditions that block ring changes to their peers. Default: false. */
   readonly reportsHealth?: boolean;
 }

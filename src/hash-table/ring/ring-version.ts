@@ -117,7 +117,8 @@ export class RingVersion {
 
   /**
    * The replicas of a key, primary first: the first `count` distinct owners at or clockwise from
-   * the key's position. The list is shorter if the ring has fewer owners.
+   * the key's position, in distinct zones if possible. The list is shorter if the ring has fewer
+   * owners.
    */
   preferenceList(key: string, count: number): readonly Owner[] {
     return this.current.preferenceList(key, count);
@@ -145,7 +146,13 @@ export class RingVersion {
     const then = next.preferenceListAt(position, count);
     const leaving = now.filter(({ address }) => !has(then, address));
     const joining = then.filter(({ address }) => !has(now, address));
-    return joining.map((pending, i) => ({ pending, replaced: leaving[i] }));
+    // A replacement in another zone can change two replicas. Those of one zone form a pair, so that
+    // the loss of a zone affects only one pair.
+    const inSameZone = joining.map(({ zone }) => {
+      const index = leaving.findIndex((owner) => owner.zone === zone);
+      return index < 0 ? undefined : leaving.splice(index, 1)[0];
+    });
+    return joining.map((pending, i) => ({ pending, replaced: inSameZone[i] ?? leaving.shift() }));
   }
 
   /**

@@ -260,6 +260,15 @@ export class ByteReader {
     return (low | (content[position + 3]! << 24)) >>> 0;
   }
 
+  /** Skips the given 32-bit words if they come next, and returns whether they did. */
+  skipIfNext(words: readonly number[]): boolean {
+    const { position } = this;
+    const isNext =
+      this.remaining() >= 4 * words.length && words.every((word) => this.u32() === word);
+    if (!isNext) this.position = position;
+    return isNext;
+  }
+
   /**
    * Reads a UTF-8 string, or returns undefined if it is malformed. The caller must first check that
    * enough bytes remain.

@@ -2,9 +2,13 @@
 
 import type { Address } from '../../host/base/address';
 import { addressOf } from '../../host/base/contact';
-import { type Owner, TokenRing } from '../../hash-table/ring/placement/token-ring';
+import { newOwner, type Owner, TokenRing } from '../../hash-table/ring/placement/token-ring';
 import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
-import type { ClientRingMessage } from '../../hash-table/messages/client-messages';
+import {
+  type ClientRingMessage,
+  type RingOwner,
+  ZONE_FACTOR,
+} from '../../hash-table/messages/client-messages';
 
 export class ClientRing {
   private readonly tokens: TokenRing;
@@ -19,12 +23,9 @@ export class ClientRing {
     this.tokens =
       previous?.message.checksum === checksum
         ? previous.tokens
-        : TokenRing.of(
-            createTokenSpace(message),
-            owners.map(({ address, place }) => ({ address, place, incarnation: 0 })),
-          );
+        : TokenRing.of(createTokenSpace(message), owners.map(ownerOf));
     for (const owner of owners) {
-      if (owner.port !== 0) this.addresses.set(owner.address, addressOf(owner));
+      if (owner.port !== 0) this.addresses.set(owner.address % ZONE_FACTOR, addressOf(owner));
     }
   }
 
@@ -57,4 +58,9 @@ export class ClientRing {
     }
     return found;
   }
+}
+
+function ownerOf({ address, place }: RingOwner): Owner {
+  const zone = address < ZONE_FACTOR ? undefined : String(Math.floor(address / ZONE_FACTOR));
+  return { ...newOwner(address % ZONE_FACTOR, 0, zone), place };
 }

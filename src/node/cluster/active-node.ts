@@ -102,7 +102,8 @@ export class ActiveNode {
       },
       ring: {
         settings: settings.ring,
-        initial: ringOf(createTokenSpace(settings.ring), identity.founders),
+        initial: ringOf(createTokenSpace(settings.ring, identity.founderZones), identity.founders),
+        zoneOf: (number) => (number === host.self ? identity : peers.get(number))?.zone,
         reportsHealth: true,
       },
     });

@@ -25,6 +25,7 @@ import type { PeerTable } from './peer-table';
 import { type PeerCondition, isRolledBack, recoveryFor } from './rollback';
 import { DISCOVERY_ROUNDS, type Seed } from './seeds';
 import type { NodeSession } from './session';
+import { describeOldRelease, describeZoneChange, usesZones } from './zone-support';
 
 /** Interval between keep-alive messages to connected peers, in units of `ROUND_TICKS`. */
 const KEEP_ALIVE_ROUNDS = 4;
@@ -80,8 +81,11 @@ export class Admission {
     private readonly identityStore: IdentityStore,
     private readonly listener: AdmissionListener,
   ) {
-    const { boot, claimedBy } = identityStore.identity;
+    const { id, boot, claimedBy, zone } = identityStore.identity;
     if (claimedBy !== undefined) session.halt(claimedMessage(claimedBy));
+    if (zone !== session.options.zone)
+      session.halt(describeZoneChange(id, zone, session.options.zone));
+    if (usesZones(identityStore.identity)) session.zoneSupport.announce(session.now);
     this.peers = identityStore.peers;
     this.claims = new Claims(session, boot === 0);
     this.startedAt = session.now;
@@ -137,10 +141,12 @@ export class Admission {
       session.greet([sender], session.profile(this.identity.storageId));
     }
     const { profile } = this;
+    const { founders, founderZones } = this.identity;
     return {
       sender: profile,
       sentAt,
-      founders: this.identity.founders,
+      founders,
+      ...(founderZones && { founderZones }),
       peers: wantsPeers
         ? [peerOf(profile, profile.member), ...peers.all]
         : peers.all.filter(({ id }) => id === sender.id),
@@ -180,7 +186,16 @@ export class Admission {
     const state = this.state === 'activating' ? 'starting' : this.state;
     const isRebuilding = this.listener.mayLackData();
     const conditions = this.listener.conditions();
-    const inputs = [identity, durable, isAtomic, state, isRebuilding, conditions?.join()];
+    const { isAnnounced } = this.session.zoneSupport;
+    const inputs = [
+      identity,
+      durable,
+      isAtomic,
+      state,
+      isRebuilding,
+      conditions?.join(),
+      isAnnounced,
+    ];
     if (this.built?.inputs.every((input, i) => input === inputs[i])) return this.built.profile;
     const { cluster, number, restores, storageId } = identity;
     const member = {
@@ -229,6 +244,12 @@ export class Admission {
     }
     if (identity.isAtomic === true && sender.supportsAtomic !== true)
       return `the cluster uses atomic operations, which ${id} does not support; upgrade ${id}, and do not set replication.atomic to false`;
+    if (
+      sender.supportsZones !== true &&
+      this.session.zoneSupport.isAnnounced &&
+      usesZones(identity)
+    )
+      return describeOldRelease(id);
     return this.session.settingsMismatch(sender);
   }
 

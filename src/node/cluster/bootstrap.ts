@@ -25,6 +25,7 @@ import { addressOf, type Contact, isSameAddress } from '../../host/base/contact'
 import { numberFor } from './node-numbers';
 import type { Seed } from './seeds';
 import { randomId, type NodeSession } from './session';
+import { describeOldRelease, describeZoneChange, usesZones, withZone } from './zone-support';
 
 /**
  * A node that has lost its data adds this margin to the last boot number that its peers remember.
@@ -34,7 +35,7 @@ const BOOTS_SKIPPED = 16;
 /** How long a port of a range may stay silent before it counts as unused. */
 const UNUSED_PORT_TICKS = 10_000;
 
-type Cluster = Pick<Identity, 'cluster' | 'founders' | 'restores' | 'peers'>;
+type Cluster = Pick<Identity, 'cluster' | 'founders' | 'founderZones' | 'restores' | 'peers'>;
 
 export class Bootstrap {
   private readonly startedAt: number;
@@ -74,7 +75,8 @@ export class Bootstrap {
   }
 
   onGreeting({ sender, sentAt, isListed }: Greeting): GreetingReply {
-    const rejection = this.session.settingsMismatch(sender);
+    const isOld = this.session.options.zone !== undefined && sender.supportsZones !== true;
+    const rejection = isOld ? describeOldRelease(sender.id) : this.session.settingsMismatch(sender);
     this.isListed ||= isListed;
     if (sender.member === undefined) this.emptyAt.set(sender.id, this.session.now);
     if (rejection === undefined || sender.member !== undefined) this.remember(sender);
@@ -217,6 +219,13 @@ export class Bootstrap {
     return [...ids];
   }
 
+  /** Returns a founder that does not support zones, if another one has a zone. */
+  private oldFounder(): Profile | undefined {
+    const founders = this.founders();
+    if (founders.every(({ zone }) => zone === undefined)) return undefined;
+    return founders.find(({ supportsZones }) => supportsZones !== true);
+  }
+
   private mayCreate(): boolean {
     const { expects, session, candidate } = this;
     if (expects === undefined || !this.isListed || !session.seeds.isResolved) return false;
@@ -225,6 +234,7 @@ export class Bootstrap {
     const founders = this.founders();
     if (founders.length < expects || !this.seeds.every((seed) => defers(this.nodeAt(seed))))
       return false;
+    if (this.oldFounder() !== undefined) return false;
     return !session.seeds.isOpen || (founders.every(defers) && this.absentees().length === 0);
   }
 
@@ -257,6 +267,8 @@ export class Bootstrap {
     const other = nodes.find((node) => node.expects !== expects);
     if (other !== undefined)
       return `${other.id} was not started with --bootstrap-expect ${expects}`;
+    const old = this.oldFounder();
+    if (old !== undefined) return describeOldRelease(old.id);
     const absent = this.absentees();
     if (absent.length > 0)
       return `waiting for ${absent.join(', ')} (seen earlier, or by other nodes) before creating a cluster. If a node is gone permanently, restart the nodes that are waiting`;
@@ -266,7 +278,7 @@ export class Bootstrap {
   private create(founders: readonly Profile[]): void {
     const { session } = this;
     const peers: Peer[] = [];
-    for (const { id, host, port, storageId, supportsAtomic } of founders) {
+    for (const { id, host, port, storageId, supportsAtomic, zone } of founders) {
       peers.push({
         number: numberFor(id, peers)!,
         id,
@@ -275,12 +287,22 @@ export class Bootstrap {
         storageId,
         supportsAtomic,
         boot: 0,
+        ...withZone(zone),
       });
     }
     peers.sort((a, b) => a.number - b.number);
     const cluster = [1, 2, 3].map(() => randomId(session.host.random).toString(16)).join('-');
     session.report('created', `created a new cluster of ${peers.map(({ id }) => id).join(' ')}`);
-    this.enter({ cluster, founders: peers.map(({ number }) => number), restores: 0, peers });
+    const zones = peers.flatMap(({ number: node, zone }) =>
+      zone === undefined ? [] : { node, zone },
+    );
+    this.enter({
+      cluster,
+      founders: peers.map(({ number }) => number),
+      ...(zones.length > 0 && { founderZones: zones }),
+      restores: 0,
+      peers,
+    });
   }
 
   private join(): void {
@@ -294,10 +316,36 @@ export class Bootstrap {
     }
     if (this.isAmbiguous(offers)) return;
     const bootIn = (offer: GreetingReply) => this.recordIn(offer)?.boot ?? -1;
-    const { sender, founders, peers } = offers.reduce((a, b) => (bootIn(b) > bootIn(a) ? b : a));
+    const offer = offers.reduce((a, b) => (bootIn(b) > bootIn(a) ? b : a));
+    if (!this.mayJoinWithZone(offer)) return;
+    const { sender, founders, founderZones, peers } = offer;
     const { cluster, restores } = sender.member!;
     this.session.report('joined', `joining the cluster of ${sender.id}`);
-    this.enter({ cluster, founders, restores, peers });
+    this.enter({ cluster, founders, ...(founderZones && { founderZones }), restores, peers });
+  }
+
+  /** The first node with a zone joins only after every member has confirmed that it supports zones. */
+  private mayJoinWithZone(offer: GreetingReply): boolean {
+    const { session } = this;
+    const { id, zone } = session.options;
+    const known = this.recordIn(offer);
+    if (known !== undefined && known.hasLeft !== true && known.zone !== zone)
+      session.halt(describeZoneChange(id, known.zone, zone));
+    if (zone === undefined || usesZones(offer)) return true;
+    const members = offer.peers.filter((peer) => peer.hasLeft !== true && peer !== known);
+    const replied = this.contacts.flatMap((contact) => this.nodeAt(contact) ?? []);
+    const silent = members.filter((peer) => {
+      const profile = replied.find((each) => each.id === peer.id);
+      if (profile && profile.supportsZones !== true) session.halt(describeOldRelease(peer.id));
+      return profile === undefined;
+    });
+    const ids = silent.map((peer) => peer.id).join(', ');
+    if (ids !== '')
+      session.report(
+        'waiting',
+        `waiting for ${ids} to confirm support for zones, because this is the first node with --zone`,
+      );
+    return ids === '';
   }
 
   /** Reports whether the offers come from several clusters, none of which knows this node. */
@@ -330,6 +378,7 @@ export class Bootstrap {
     const isNew = known === undefined || (known.boot === 0 && known.storageId === storageId);
     const boot = isNew ? 0 : known.boot + BOOTS_SKIPPED;
     const isMember = known !== undefined && known.hasLeft !== true;
-    this.done({ ...cluster, peers, number, id, storageId, boot, history: [], isMember, isNew });
+    const own = { number, id, ...withZone(this.session.options.zone), storageId };
+    this.done({ ...cluster, peers, ...own, boot, history: [], isMember, isNew });
   }
 }

@@ -67,5 +67,6 @@ export interface ClusterNodeOptions {
   readonly join: readonly JoinTarget[];
   readonly bootstrapExpect: number | undefined;
   readonly isSpare: boolean;
+  readonly zone?: string | undefined;
   readonly settings: NodeSettings;
 }

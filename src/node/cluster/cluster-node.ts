@@ -3,6 +3,7 @@
  * startup checks, and then serves requests.
  */
 
+import type { Contact } from '../../host/base/contact';
 import type { TimerKind } from '../../host/host';
 import { ActiveNode } from './active-node';
 import { Admission } from './admission';
@@ -10,7 +11,7 @@ import { Bootstrap } from './bootstrap';
 import type { NodeBoundary, NodeInput } from './boundary';
 import type { ClusterHost, ClusterNodeOptions } from './cluster-host';
 import { executeCommand } from './commands';
-import { ROUND_TICKS } from './greeting';
+import { type GreetingReply, type Profile, ROUND_TICKS } from './greeting';
 import type { Candidate, Identity, StoredIdentity } from './identity';
 import { IdentityStore } from './identity-store';
 import { type NodeQueries, queriesOf } from './queries';
@@ -61,11 +62,11 @@ export class ClusterNode implements NodeBoundary {
         active?.onDisk(input.token, input.result);
         return;
       case 'greeting':
+        this.matchZoneSupport(input.greeting.sender);
         host.reply(input.id, phase?.onGreeting(input.greeting));
         return;
       case 'greetingReply':
-        phase?.onReply(input.contact, input.reply);
-        active?.drain.onReply(input.reply);
+        this.onReply(input.contact, input.reply);
         return;
       case 'disconnected':
         phase?.onDisconnected(input.contact, input.rejection);
@@ -101,6 +102,19 @@ export class ClusterNode implements NodeBoundary {
       });
     } else if ('cluster' in stored) this.beginAdmission(stored);
     else this.beginBootstrap({ ...stored, id: session.options.id });
+  }
+
+  private matchZoneSupport({ supportsZones }: Profile): void {
+    if (supportsZones === true) this.session.zoneSupport.announce(this.session.now);
+  }
+
+  private onReply(contact: Contact, reply: GreetingReply): void {
+    this.matchZoneSupport(reply.sender);
+    // The next round repeats the request.
+    if (reply.rejection !== undefined && this.session.zoneSupport.mayHaveOmitted(reply.sentAt))
+      return;
+    this.phase?.onReply(contact, reply);
+    this.active?.drain.onReply(reply);
   }
 
   private onResolved(name: string, addresses: readonly string[]): void {

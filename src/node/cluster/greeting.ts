@@ -4,7 +4,9 @@
  */
 
 import type { Address } from '../../host/base/address';
+import type { NodeZone } from '../../hash-table/ring/placement/zones';
 import type { Boot, Peer } from './identity';
+import { withZone } from './zone-support';
 import type { Contact } from '../../host/base/contact';
 import type { SharedSettings } from './shared-settings';
 
@@ -29,6 +31,9 @@ export interface Profile extends Contact {
   readonly settings: SharedSettings;
   /** Whether the node can take part in atomic operations. */
   readonly supportsAtomic?: boolean | undefined;
+  readonly zone?: string | undefined;
+  /** See `ZoneSupport`. */
+  readonly supportsZones?: boolean | undefined;
   /** The node's `PROTOCOL`. Undefined if it runs release 0.3 or an earlier one. */
   readonly protocol?: number | undefined;
   /**
@@ -75,6 +80,7 @@ export interface GreetingReply {
   /** The `sentAt` value of the handshake request that this reply answers. */
   readonly sentAt: number;
   readonly founders: readonly Address[];
+  readonly founderZones?: readonly NodeZone[] | undefined;
   readonly peers: readonly Peer[];
   /** Why the handshake was rejected, such as a different cluster id or mismatched settings. */
   readonly rejection?: string | undefined;
@@ -96,6 +102,7 @@ export interface GreetingReply {
 }
 
 export function peerOf(profile: Profile, { number, boot, history, restores }: MemberProfile): Peer {
-  const { id, host, port, storageId, supportsAtomic } = profile;
-  return { number, id, host, port, storageId, supportsAtomic, restores, ...history.at(-1), boot };
+  const { id, host, port, storageId, supportsAtomic, zone } = profile;
+  const peer = { number, id, host, port, storageId, supportsAtomic, ...withZone(zone) };
+  return { ...peer, restores, ...history.at(-1), boot };
 }

@@ -1,6 +1,7 @@
 /** The durable identity of a node: the contents of `node.json`. */
 
 import type { Address } from '../../host/base/address';
+import type { NodeZone } from '../../hash-table/ring/placement/zones';
 import type { SharedSettings } from './shared-settings';
 import type { Contact } from '../../host/base/contact';
 
@@ -43,6 +44,7 @@ export interface Peer extends Contact {
   readonly hasLeft?: boolean | undefined;
   /** Whether the peer's latest known boot can take part in atomic operations. */
   readonly supportsAtomic?: boolean | undefined;
+  readonly zone?: string | undefined;
 }
 
 /** A node that has no data and belongs to no cluster yet. */
@@ -62,8 +64,12 @@ export interface Identity {
   readonly cluster: string;
   /** The nodes that created the cluster. They own the initial ring. */
   readonly founders: readonly Address[];
+  /** The founders' zones in the initial ring; undefined if none had one. */
+  readonly founderZones?: readonly NodeZone[] | undefined;
   readonly number: Address;
   readonly id: string;
+  /** The zone with which this data directory joined the cluster. */
+  readonly zone?: string | undefined;
   readonly storageId: number;
   readonly boot: number;
   /** The most recent boots, oldest first. */

@@ -13,7 +13,7 @@ import type { Identity } from './identity';
 /** Identifies one boot of a cluster member. */
 export interface BootIdentity extends Pick<
   Identity,
-  'cluster' | 'founders' | 'number' | 'boot' | 'storageId'
+  'cluster' | 'founders' | 'founderZones' | 'number' | 'boot' | 'storageId'
 > {
   readonly session: number;
 }
@@ -60,8 +60,16 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
   return {
     self: host.self,
     bootIdentity: () => {
-      const { cluster, founders, number, boot, storageId } = identityStore.identity;
-      return { cluster, founders, number, boot, storageId, session };
+      const { cluster, founders, founderZones, number, boot, storageId } = identityStore.identity;
+      return {
+        cluster,
+        founders,
+        ...(founderZones && { founderZones }),
+        number,
+        boot,
+        storageId,
+        session,
+      };
     },
     status: () => active.status(),
     ringFacts: () => active.ringFacts(),

@@ -11,6 +11,7 @@ import type { StoredIdentity } from './identity';
 import { addressOf, type Contact, contactOf, isSameAddress } from '../../host/base/contact';
 import { SeedList } from './seeds';
 import { describeMismatch, type SharedSettings, sharedSettings } from './shared-settings';
+import { withZone, ZoneSupport } from './zone-support';
 import { recordEvent } from '../../host/base/events';
 
 /**
@@ -25,6 +26,7 @@ export class NodeSession {
   readonly id: number;
   readonly settings: SharedSettings;
   readonly seeds: SeedList;
+  readonly zoneSupport = new ZoneSupport();
   /**
    * The last connection error logged for each address, kept to avoid logging the same error on
    * every retry.
@@ -44,6 +46,7 @@ export class NodeSession {
     this.id = randomId(host.random);
     this.settings = sharedSettings(options.settings);
     this.seeds = new SeedList(host, options.join);
+    if (options.zone !== undefined) this.zoneSupport.announce(-Infinity);
   }
 
   get supportsAtomic(): true | undefined {
@@ -55,7 +58,7 @@ export class NodeSession {
   }
 
   profile(storageId: number): Profile {
-    const { id, address } = this.options;
+    const { id, address, zone } = this.options;
     const { settings, supportsAtomic } = this;
     return {
       id,
@@ -65,6 +68,8 @@ export class NodeSession {
       settings,
       supportsAtomic,
       protocol: PROTOCOL,
+      ...withZone(zone),
+      ...(this.zoneSupport.isAnnounced && { supportsZones: true }),
     };
   }
 

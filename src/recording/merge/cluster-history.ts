@@ -3,6 +3,7 @@
 import { nodeName } from '../../host/base/address';
 import { cluster } from '../../scenario/builder/cluster';
 import type { Scenario } from '../../scenario/model/scenario';
+import { zonesByName } from '../../scenario/parts/zones';
 import type { Clock } from './boots';
 import type { Survey } from './survey';
 
@@ -53,6 +54,7 @@ export class ClusterHistory {
         ...(settings as Pick<Scenario['cluster'], 'membership' | 'store' | 'ring'>),
         preset: 'production',
         nodes: all.length,
+        ...(identity?.founderZones && { zones: zonesByName(identity.founderZones) }),
         recorded: { all, founders: identity?.founders ?? [], incomplete },
       },
     };

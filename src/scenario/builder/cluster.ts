@@ -37,6 +37,8 @@ import { defaultReplicas, type RingInput, presetOf, ringSettings } from '../part
 import { requirePreset } from '../validate/preset';
 import { requireSchedule } from '../validate/schedule';
 import { requireRing } from '../validate/ring';
+import { requireZones } from '../validate/zones';
+import { resolveZones, ZONE_COUNT_MAX } from '../parts/zones';
 import { appMachines, clientMachines, hasPrograms } from '../model/machines';
 import type { Scenario } from '../model/scenario';
 import { isProgram } from '../parts/apps';
@@ -124,6 +126,11 @@ export interface ClusterOptions {
    * starts it.
    */
   readonly later?: readonly Address[];
+  /**
+   * The nodes of each zone by its name, or a number of equal zones (1 to 26) named `a`, `b` and so
+   * on. A key's replicas are placed in different zones. Default: no zones.
+   */
+  readonly zones?: number | Readonly<Record<string, readonly Address[]>>;
   /** Checks that must pass. Default: none. */
   readonly expect?: readonly Expectation[];
   /** Checks that must fail. Default: none. */
@@ -154,6 +161,8 @@ export function cluster(
     defaultReplicas(presetOf(options.ring)),
   );
   const ring = ringSettings(options.ring);
+  if (typeof options.zones === 'number') requireInteger('zones', options.zones, 1, ZONE_COUNT_MAX);
+  const zones = resolveZones(options.zones, nodes, options.later);
   const customStore = customStoreOf(options, plugins);
   const membership = membershipOptions(options.membership, plugins.protocols, plugins.protocol);
   // The default size limit is the course's, which real requests and sockets do not have.
@@ -172,6 +181,7 @@ export function cluster(
         options.starts ??
         (options.start === 'converged' ? { nodes, ticks: 1 } : defaultStartRate(nodes)),
       later: options.later ?? [],
+      ...(zones && { zones }),
       nodeOrder: options.nodeOrder ?? 'arrival',
       membership,
       store: store && options.preset ? withDerivedDefaults(store, ring) : store,
@@ -286,6 +296,7 @@ export function validateScenario(scenario: Scenario): void {
     if (workload.clients !== undefined) requireClients(workload.clients, scenario);
   }
   requireNodes('later', built.later, built.nodes);
+  requireZones(scenario);
   requireApps(scenario);
   requireKnownFailures(scenario);
   requireSchedule(scenario);

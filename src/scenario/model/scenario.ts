@@ -14,6 +14,7 @@ import type { Schedule } from '../parts/schedule';
 import { customProtocolOf } from '../../membership/protocols';
 import type { Expectation } from './expectation';
 import type { NamedRing } from '../parts/ring-options';
+import { nodeZonesOf } from '../parts/zones';
 import { storeBehind, type StoreReference } from '../../plugins/running/attached-store';
 import type { RedisSettings } from '../../node/cluster/redis-settings';
 
@@ -61,6 +62,8 @@ export interface Scenario {
      * starts it.
      */
     readonly later: readonly Address[];
+    /** The nodes of each zone, by the zone's name. A node may be in no zone. */
+    readonly zones?: Readonly<Record<string, readonly Address[]>>;
     readonly nodeOrder: 'arrival' | 'falling';
     /** The protocol name and all its parameters. */
     readonly membership: MembershipOptions;
@@ -116,7 +119,7 @@ export function startTick({ cluster }: Scenario, node: number): number {
  */
 export function ringPlan(cluster: Scenario['cluster']): RingPlan {
   const owners = cluster.ring.policy === 'auto' ? undefined : startingNodes(cluster);
-  return { space: createTokenSpace(cluster.ring), owners };
+  return { space: createTokenSpace(cluster.ring, nodeZonesOf(cluster.zones)), owners };
 }
 
 /** Returns the nodes that start with the cluster, as opposed to those listed in `later`. */
@@ -124,6 +127,26 @@ export function startingNodes({ nodes, later, recorded }: Scenario['cluster']): 
   if (recorded !== undefined) return [...recorded.founders];
   const others = new Set(later);
   return allNodes(nodes).filter((node) => !others.has(node));
+}
+
+/**
+ * Returns the zones, as lists of nodes, whose loss must leave every key its acknowledged writes and
+ * its quorum. That needs a zone for each replica, quorums that can spare one replica, and a majority
+ * of the owners in the other zones.
+ */
+export function expendableZones(
+  { zones = {}, store, customStore, ring }: Scenario['cluster'],
+  owners: readonly Address[],
+): (readonly Address[])[] {
+  if (store === undefined || customStore !== undefined || ring.pending === 'inflate') return [];
+  const { replicas, readQuorum, writeQuorum } = store;
+  const all = Object.values(zones);
+  const sizes = all.map((nodes) => nodes.filter((node) => owners.includes(node)).length);
+  const withoutZone = sizes.reduce((left, size) => left - size, owners.length);
+  const hasZonePerReplica = sizes.filter((size) => size > 0).length + withoutZone >= replicas;
+  if (!hasZonePerReplica || writeQuorum < 2 || Math.max(readQuorum, writeQuorum) >= replicas)
+    return [];
+  return all.filter((_, i) => 2 * sizes[i]! < owners.length);
 }
 
 /** Returns the addresses of all nodes, in ascending order. */

@@ -23,6 +23,8 @@ export type Count = number | `${number}` | RangeText;
  * also accepted.
  */
 export type NodeSpec = NodeName | `${number}:0` | `${number}.${number}.${number}.${number}:0`;
+/** The nodes of each zone by its name, or a number of equal zones named `a`, `b` and so on. */
+export type ZonesSpec = Count | Readonly<Record<string, readonly NodeSpec[]>>;
 /** The empty object, for checks without parameters. */
 export type EmptySpec = Readonly<Record<string, never>>;
 
@@ -33,6 +35,8 @@ export type EmptySpec = Readonly<Record<string, never>>;
 export type TargetMap =
   /** Specific nodes. */
   | { readonly nodes: NodeSpec | readonly NodeSpec[] }
+  /** All nodes of one or several zones, including those that are down. */
+  | { readonly zone: string | readonly string[] }
   /** The given number of nodes, chosen at random. */
   | { readonly random: Count }
   /** The replica with the given rank, such as the primary, of the key named by `of`. */

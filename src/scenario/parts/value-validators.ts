@@ -52,3 +52,5 @@ export const targets: Readonly<Record<string, Validator>> = {
 export const target: ValidatorOf<Target> = dynamic((value, place) =>
   selectByKey(targets, value, place),
 );
+
+export const addresses = list(address);

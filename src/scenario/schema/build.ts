@@ -10,6 +10,7 @@ import { withPrograms } from '../builder/programs';
 import { InputError } from '../../common/input-error';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
 import { type AppOptions, isProgram, placeApps } from '../parts/apps';
+import { resolveZones } from '../parts/zones';
 import { apps as appKeys } from './keys/apps';
 import { cluster as clusterKeys } from './keys/cluster';
 import { disk as diskKeys } from './keys/disk';
@@ -87,6 +88,7 @@ export function buildScenario(
   const machines = placed.map(({ address }) => address);
   const setting: BuildContext = {
     ...nodesOnly,
+    zones: resolveZones(options.zones, nodes, options.later),
     clients: [...clientsOf(options.coordinator ?? 'node', clientOptions), ...machines],
     apps: machines,
     programs: placed.filter(({ app }) => isProgram(app)),

@@ -16,6 +16,8 @@ import { TICKS_MAX } from '../../common/quantities';
  */
 export function requireNetwork(network: NetworkOptions, membership: MembershipOptions): void {
   requireDelay(fieldAt('network', 'delay'), network.delay);
+  if (network.zoneDelay !== undefined)
+    requireDelay(fieldAt('network', 'zoneDelay'), network.zoneDelay);
   requireFields('network', network, fields);
   const { leastMessageBytes = 1 } = protocolOf(membership);
   requireInteger(

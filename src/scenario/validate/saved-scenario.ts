@@ -167,6 +167,7 @@ export const scenarioValidatorWith = (protocols: Protocols): Validator =>
       start: oneOf('joining', 'converged'),
       starts: object({ nodes: natural, ticks: natural }),
       later: list(natural),
+      zones: optional(table(list(natural))),
       nodeOrder: oneOf('arrival', 'falling'),
       membership: membershipValidator(protocols),
       store: optional(object(store)),

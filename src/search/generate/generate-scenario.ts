@@ -123,7 +123,7 @@ export function generate(
     has('large values') || isFilled
       ? { ...filled, cluster: { ...filled.cluster, storage: scenario.cluster.storage } }
       : filled;
-  const joined = has('late join') ? withNewcomer(stored) : stored;
+  const joined = has('late join') ? withNewcomer(stored, random) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
   const actions = generateActions(scenario, steps, random, prefixFor(scenario.faults));
@@ -339,11 +339,17 @@ function unlimitedTolerance({ cluster }: Scenario): FaultTolerance {
   };
 }
 
-/** Adds a node that stays down until a fault step starts it. */
-function withNewcomer(scenario: Scenario): Scenario {
+/** Adds a node that stays down until a fault step starts it. It is in any one zone, or in none. */
+function withNewcomer(scenario: Scenario, random: RandomRoot): Scenario {
   const { cluster } = scenario;
   const nodes = cluster.nodes + 1;
-  return { ...scenario, cluster: { ...cluster, nodes, later: [...cluster.later, nodes] } };
+  const { zones = {} } = cluster;
+  const zone = oneOf(random.stream('search: zone'), [undefined, ...Object.keys(zones)]);
+  const joined = zone !== undefined && { zones: { ...zones, [zone]: [...zones[zone]!, nodes] } };
+  return {
+    ...scenario,
+    cluster: { ...cluster, nodes, later: [...cluster.later, nodes], ...joined },
+  };
 }
 
 /**

@@ -60,6 +60,7 @@ export function orderLimitsOf(
   // Without delay faults, only the range of the scenario's own latency leaves a choice.
   const latency = allows('delay') && !hasAssumptions ? undefined : scenario.network.delay;
   if (nodes > NODES_MAX || (latency && latency.distribution !== 'uniform')) return undefined;
+  if (latency && scenario.network.zoneDelay !== undefined) return undefined;
   const lastTick = Math.floor(SCHEDULED_SHARE * durationTicks);
   const targets = faultTargetsOf(scenario, random, tolerance, { firstTick: 0, lastTick });
   const { mildDelayTicks, hasLog, expendable, spacing, bounds } = targets;

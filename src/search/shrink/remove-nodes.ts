@@ -3,6 +3,7 @@
 import { type Address, isClient } from '../../host/base/address';
 import { InputError } from '../../common/input-error';
 import type { Scenario } from '../../scenario/model/scenario';
+import { nodeZonesOf, zonesByName } from '../../scenario/parts/zones';
 
 /** Scenario fields that hold an address or a list of addresses. */
 const ADDRESS_FIELDS = [
@@ -34,12 +35,16 @@ export function withNodes(scenario: Scenario, kept: readonly Address[]): Scenari
   }
   const names = new Map(kept.map((node, i) => [node, i + 1]));
   const { introducers } = membership;
+  const zones = nodeZonesOf(cluster.zones).flatMap(({ node, zone }) =>
+    names.has(node) ? { node: names.get(node)!, zone } : [],
+  );
   return {
     ...scenario,
     cluster: {
       ...cluster,
       nodes: kept.length,
       ...renamed({ later }, names),
+      ...(cluster.zones && { zones: zonesByName(zones) }),
       membership: { ...membership, ...renamed({ introducers }, names) },
     },
     workload:

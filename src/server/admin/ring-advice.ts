@@ -20,6 +20,7 @@ import {
   stateAfterMovement,
   votersOf,
 } from '../../hash-table/ring/consensus/ring-state';
+import { zoneLoadsOf } from '../../hash-table/ring/zone-loads';
 import type { Info } from '../../node/redis/commands/info';
 
 /** Formats nodes as their IDs, separated by spaces. */
@@ -52,6 +53,7 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
     ring_health: ringHealth(facts, problems),
     down: list(participantsOf(state).filter((node) => !isUp(node))),
     force_removing: list(forcedLeavers(state)),
+    ...zoneFields(facts, list),
   };
   for (const [i, problem] of problems.entries()) {
     const [text, fix, command = ''] = adviceFor(problem, facts, list);
@@ -60,6 +62,20 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
     fields[`command_${i + 1}`] = command;
   }
   return fields;
+}
+
+/** One field for each zone: its name, the two fractions of its `ZoneLoad`, and its owners. */
+function zoneFields(
+  { ring, replicas, readQuorum, writeQuorum }: RingFacts,
+  list: ListIds,
+): Record<string, string> {
+  const loads = zoneLoadsOf(ring, replicas, Math.max(readQuorum, writeQuorum));
+  return Object.fromEntries(
+    loads.map(({ zone, sharePerNode, withoutQuorum, nodes }, i) => [
+      `zone_${i + 1}`,
+      `${zone} ${sharePerNode} ${withoutQuorum} ${list(nodes)}`,
+    ]),
+  );
 }
 
 function ringHealth({ state }: RingFacts, problems: readonly DiagnosedProblem[]): string {

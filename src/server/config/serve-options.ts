@@ -34,6 +34,8 @@ export interface ServeOptions {
    * ring.
    */
   readonly isSpare?: boolean;
+  /** The node's zone, such as its rack or availability zone. */
+  readonly zone?: string | undefined;
   readonly settings: ClusterSettings;
   /** Client password. Without a secret, it also authenticates peers. */
   readonly password?: string | undefined;

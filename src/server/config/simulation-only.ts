@@ -17,6 +17,7 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
   ['cluster.start', FIXED_NODE_LIST],
   ['cluster.starts', FIXED_NODE_LIST],
   ['cluster.later', FIXED_NODE_LIST],
+  ['cluster.zones', 'this setting applies only to simulations; use `serve --zone`'],
   [
     'cluster.coordinator',
     'this setting applies only to simulations; a real cluster chooses the coordinator of each request, so remove it',

@@ -122,3 +122,12 @@ function squared(x: number, times: number): number {
   for (let i = 0; i < times; i++) power *= power;
   return power;
 }
+
+/** Like `typicalTicks`, for the slower kind of a network's links. */
+export function typicalLinkTicks(network: {
+  readonly delay: Delay;
+  readonly zoneDelay?: Delay;
+}): number {
+  const { delay, zoneDelay = delay } = network;
+  return Math.max(typicalTicks(delay), typicalTicks(zoneDelay));
+}

@@ -29,6 +29,8 @@ import { SendOrder } from './send-order';
 export interface NetworkOptions {
   /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
+  /** Message latency between nodes in different zones. Default: `delay`. */
+  readonly zoneDelay?: Delay;
   /**
    * Random message loss: the probability from 0 to 1, and the first and last tick in which it
    * applies.

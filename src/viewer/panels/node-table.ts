@@ -1,6 +1,7 @@
 /** The node table: each node's state, and its status in the other nodes' membership views. */
 
 import { nodeName } from '../../host/base/address';
+import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import type { ClusterState, PeerStatusCounts } from '../data/cluster-state';
 import { element, link, findPart, replaceKeepingFocus } from '../ui/dom';
 import type { FaultBand } from '../data/fault-bands';
@@ -17,19 +18,20 @@ const ROWS_MAX = 24;
 
 /** Returns one row per node, in ring order. */
 export function nodeRows(
-  { ring, faults, hasPartialViews = false }: ViewerOutcome,
+  { ring, faults, zones, hasPartialViews = false }: ViewerOutcome,
   state: ClusterState,
   moment: number,
 ): NodeRow[] {
   const partitions = activeFaults(faults, moment).flatMap(({ sides }) =>
     sides === undefined ? [] : [sides],
   );
+  const zoneOf = zoneLookup(zones);
   return ring.map((node) => {
     const own = state.stateOf(node);
     const seen = state.peerStatus(node);
     const isCut = own === 'up' && countUnreachable(partitions, node) > (ring.length - 1) / 2;
     const isDoubted = seen.suspected > 0 || (seen.unknown > 0 && !hasPartialViews);
-    return { node, seen, state: isCut ? 'cut off' : own, isDoubted };
+    return { node, zone: zoneOf(node), seen, state: isCut ? 'cut off' : own, isDoubted };
   });
 }
 
@@ -53,13 +55,14 @@ export function showNodes(
     hasPartialViews,
   );
   const hasViews = !hasPartialViews || rows.some(({ seen }) => seen.known + seen.suspected > 0);
-  const cells = some.map(({ node, state, seen }) => {
+  const cells = some.map(({ node, zone, state, seen }) => {
     const badge = element('span', 'state', state);
     badge.style.color = `var(--${STATE_COLORS[state]})`;
     const chooseIt = () => {
       choose(node);
     };
     const name = element('th', '', link(nodeName(node), chooseIt));
+    if (zone !== undefined) name.append(element('span', 'muted', ` (${zone})`));
     name.scope = 'row';
     return element(
       'tr',

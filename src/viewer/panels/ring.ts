@@ -15,6 +15,7 @@ import { drawPointers } from './pointer-arrows';
 
 export interface RingNode {
   readonly node: number;
+  readonly zone?: string | undefined;
   readonly state: NodeState | 'cut off' | 'joining';
   /** Whether some live node suspects this node or lacks it in its membership view. */
   readonly isDoubted: boolean;
@@ -41,6 +42,7 @@ const LABELS_MAX = 24;
 const CLIENT_LABELS_MAX = 8;
 const ROLES = ['primary', 'secondary', 'tertiary'];
 const KEY_CHARACTERS_MAX = 14;
+const ZONE_CHARACTERS_MAX = 2;
 /** Maximum number of in-flight messages drawn. */
 const MESSAGES_MAX = 500;
 
@@ -245,11 +247,13 @@ function drawNode(
 /** Draws a node's label outside the ring, so that it does not overlap the messages drawn inside. */
 function drawNodeLabel(
   { context, color }: DrawingContext,
-  { node, state }: RingNode,
+  { node, zone, state }: RingNode,
   { x, y }: Point,
   center: Point,
 ): void {
-  const name = nodeName(node);
+  // A longer name would not fit beside the ring. The node table has all of them.
+  const isShort = zone !== undefined && zone.length <= ZONE_CHARACTERS_MAX;
+  const name = isShort ? `${nodeName(node)} (${zone})` : nodeName(node);
   // Show the state in the label unless the node is up or has not started; its color already shows
   // that.
   const words = state === 'up' || state === 'not started' ? '' : state;

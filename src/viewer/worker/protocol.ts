@@ -135,6 +135,7 @@ export interface ViewerOutcome {
   readonly hasPluginState?: boolean;
   /** Whether it is normal for a node to be unknown to its peers. */
   readonly hasPartialViews?: boolean;
+  readonly zones?: readonly { readonly node: number; readonly zone: string }[];
   readonly fingerprint: string;
   /**
    * Total number of events in the run. It exceeds the number in `columns` if the run was too long

@@ -25,17 +25,28 @@ export const EARLIER_RELEASES = Object.keys(COMMITS) as Release[];
 /** Returns the path of a release's launcher. The first call builds the release. */
 export function applicationOf(release: Release): string {
   if (release === CURRENT) return APPLICATION;
-  const commit = COMMITS[release];
+  return join(checkoutOf(COMMITS[release], ['dist/ringsim.js']), 'Application');
+}
+
+/** Returns the directory of release 0.8.0, the last without zones, with its server and client library. */
+export function releaseWithoutZones(): string {
+  return checkoutOf('05deb68948db1b5cfd753f86dc8097b751b0d8b0', [
+    'dist/ringsim.js',
+    'dist/client.js',
+  ]);
+}
+
+function checkoutOf(commit: string, targets: readonly string[]): string {
   const directory = join(ROOT, 'node_modules/.cache/releases', commit);
   const marker = join(directory, '.built');
   if (!existsSync(marker)) {
-    build(commit, directory);
+    build(commit, directory, targets);
     writeFileSync(marker, '');
   }
-  return join(directory, 'Application');
+  return directory;
 }
 
-function build(commit: string, directory: string): void {
+function build(commit: string, directory: string, targets: readonly string[]): void {
   if (spawnSync('git', ['cat-file', '-e', commit], { cwd: ROOT }).status !== 0) {
     throw new Error(
       `Cannot build an earlier release, because commit ${commit} is missing. Run this test in a git clone; in a shallow one, run \`git fetch --unshallow\` first.`,
@@ -51,7 +62,7 @@ function build(commit: string, directory: string): void {
   symlinkSync(join(ROOT, 'node_modules'), modules);
   try {
     // Without the empty variable, make could run `npm ci` on this checkout's packages.
-    execute(['make', 'DEPENDENCIES=', 'dist/ringsim.js'], directory);
+    execute(['make', 'DEPENDENCIES=', ...targets], directory);
   } finally {
     // The link forms a cycle, and Node.js finds the packages in a parent directory anyway.
     unlinkSync(modules);

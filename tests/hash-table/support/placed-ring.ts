@@ -21,7 +21,7 @@ export function placedSpace(
   ties: RingTies = 'address',
 ): TokenSpace {
   const tokensOf = (address: Address) => Uint32Array.from(tokens.get(address)!).sort();
-  return { size: RING_SIZE, ties, positionOf: positionOfKey, tokensOf };
+  return { size: RING_SIZE, ties, positionOf: positionOfKey, tokensOf, zoneOf: () => undefined };
 }
 
 export function placedRing(owners: readonly PlacedOwner[]): TokenRing {

@@ -18,6 +18,9 @@ export const anyRingState: fc.Arbitrary<RingState> = fc.record({
   since: fc.maxSafeNat(),
   owners: fc.array(range, { maxLength: 20 }).map(mergeRanges),
   places,
+  zones: fc.option(fc.array(fc.record({ node: address, zone: fc.constantFrom('', 'a', 'eu-1') })), {
+    nil: undefined,
+  }),
   moving: fc.array(address, { maxLength: 5 }),
   replacing: places,
   forced: fc.option(fc.record({ epoch: fc.maxSafeNat(), removed: fc.array(address) }), {

@@ -34,6 +34,7 @@ export const SIXTEENTHS: TokenSpace = {
   ties: 'address',
   positionOf: positionOfKey,
   tokensOf: (address) => Uint32Array.of((address - 1) * 32),
+  zoneOf: () => undefined,
 };
 
 /** A store whose ring the test sets. */

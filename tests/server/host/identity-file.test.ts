@@ -42,8 +42,19 @@ test.each([
   expect(readIdentity(a.here.path)?.isAtomic).toBe(isAtomic);
 });
 
+test.each([{ zone: 'a' }, { founderZones: [{ node: 2, zone: 'a' }] }])(
+  'an identity with %j is written in format 4, which releases without zones refuse',
+  async (zones) => {
+    await writeIdentity(a.here.path, { ...IDENTITY, ...zones });
+    expect(JSON.parse(readFileSync(join(a.here.path, 'node.json'), 'utf8'))).toMatchObject({
+      format: 4,
+    });
+    expect(readIdentity(a.here.path)).toMatchObject(zones);
+  },
+);
+
 test.each([
-  [{ format: 4 }, 'Upgrade ringsim'],
+  [{ format: 5 }, 'Upgrade ringsim'],
   [{ format: 2, ...IDENTITY, boot: 'four' }, 'is damaged'],
   [null, 'is damaged'],
 ])('rejects invalid contents (%#)', (json, problem) => {

@@ -3,7 +3,7 @@
 import { messageTypeOf } from '../../../history/event';
 import { type Address, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView } from '../../../host/base/events';
-import { typicalTicks } from '../../../simulation/network/delay';
+import { typicalLinkTicks } from '../../../simulation/network/delay';
 import { durationOf, timeOf } from '../times';
 import type { ExplainContext } from '../types';
 
@@ -46,7 +46,7 @@ export class SendQueues implements EventSink {
       this.current.set(node, (queue = { node, from: time, until: time, bytesByType: new Map() }));
     queue.until += (BANDWIDTH_TICKS * bytes) / bandwidth;
     queue.bytesByType.set(kind, bytes + (queue.bytesByType.get(kind) ?? 0));
-    const { longest = { from: 0, until: LATENCIES_MIN * typicalTicks(scenario.network.delay) } } =
+    const { longest = { from: 0, until: LATENCIES_MIN * typicalLinkTicks(scenario.network) } } =
       this;
     if (queue.until >= this.since && queue.until - queue.from > longest.until - longest.from)
       this.longest = queue;

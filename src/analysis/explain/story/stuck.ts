@@ -9,7 +9,7 @@ import type { PluginHost } from '../../../plugins/running/plugin-api';
 import type { PluginSink, PropertyMonitor } from '../../../plugins/running/property-monitor';
 import { isConvergenceCheck } from '../../../scenario/model/check-traits';
 import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
-import { typicalTicks } from '../../../simulation/network/delay';
+import { typicalLinkTicks } from '../../../simulation/network/delay';
 import { contextOf } from '../explanation';
 import { formatValue } from '../format/message-fields';
 import { describeDelay, describeFateCause } from '../network/message-fates';
@@ -55,7 +55,7 @@ export class StuckWatcher implements PluginSink {
     private readonly scenario: Scenario,
     private readonly last: number,
   ) {
-    const lateTicks = LATE_FACTOR * Math.ceil(typicalTicks(scenario.network.delay));
+    const lateTicks = LATE_FACTOR * Math.ceil(typicalLinkTicks(scenario.network));
     const kinds = pluginMessagesOf(scenario.cluster);
     const on = (event: EventView, sendOrder: () => number) => {
       if (event.kind === 'sent') this.messages.track(event, sendOrder());

@@ -1,5 +1,7 @@
 /** Parses and formats the reply to RING STATUS. */
 
+import type { NamedZoneLoad } from '../../terminal/zone-table';
+
 export interface RingProblem {
   readonly problem: string;
   readonly fix: string;
@@ -11,6 +13,7 @@ export interface OwnersStatus {
   /** Nodes that are up. */
   readonly members: readonly string[];
   readonly owners: readonly string[];
+  readonly zones: readonly NamedZoneLoad[];
   /**
    * The ring change in progress, followed by the queued changes, as RING STATUS reports them. For
    * example, `node4 comes for node2` means that node4 replaces node2.
@@ -40,6 +43,11 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     const field = (name: string) => lines.get(`${name}_${i}`) ?? '';
     problems.push({ problem: field('problem'), fix: field('fix'), command: field('command') });
   }
+  const zones: NamedZoneLoad[] = [];
+  for (let i = 1; lines.has(`zone_${i}`); i++) {
+    const [zone = '', share, lost, ...nodes] = listOf(`zone_${i}`);
+    zones.push({ zone, nodes, sharePerNode: Number(share), withoutQuorum: Number(lost) });
+  }
   const foreign = listOf('foreign_nodes');
   if (foreign.length > 0) {
     problems.push({
@@ -53,6 +61,7 @@ export function parseOwnersStatus(text: string): OwnersStatus {
   return {
     members: listOf('members').filter((id) => !down.includes(id)),
     owners: listOf('owners'),
+    zones,
     changes: [...listOf('movement', '\n'), ...listOf('next_movements', ', ')],
     awaited: listOf('movement_waits_for'),
     forceRemoving: listOf('force_removing'),

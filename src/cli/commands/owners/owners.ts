@@ -17,6 +17,7 @@ import { CLI_NAME } from '../../terminal/cli-name';
 import { RingClient, UndecidedError } from './ring-client';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { type Column, formatTable } from '../../terminal/table';
+import { formatZoneTable } from '../../terminal/zone-table';
 import { printLine, printProse, warn } from '../../terminal/terminal';
 import { detectShell } from '../../../io/detect-shell';
 import { parseIntegerFlag } from '../../flags/integer-flag';
@@ -159,7 +160,8 @@ const COLUMNS: readonly Column[] = [
 ];
 
 function printStatus(status: OwnersStatus, flags: string): void {
-  const { members, owners: all } = status;
+  const { members, owners: all, zones } = status;
+  const zoneOf = (id: string) => zones.find(({ nodes }) => nodes.includes(id))?.zone ?? '-';
   const ids = [...new Set([...all, ...members])].sort((a, b) =>
     a.localeCompare(b, 'en', { numeric: true }),
   );
@@ -167,8 +169,13 @@ function printStatus(status: OwnersStatus, flags: string): void {
     id,
     members.includes(id) ? 'up' : 'down',
     all.includes(id) ? 'owner' : 'not an owner',
+    ...(zones.length === 0 ? [] : [zoneOf(id)]),
   ]);
-  printLine(formatTable(COLUMNS, rows));
+  if (zones.length === 0) printLine(formatTable(COLUMNS, rows));
+  else {
+    printLine(formatTable([...COLUMNS, { head: 'zone', align: 'left' }], rows));
+    printLine(formatZoneTable(zones));
+  }
   const down = all.filter((id) => !members.includes(id));
   const progress = describeProgress(status);
   if (progress !== undefined) printLine(progress);

@@ -11,6 +11,7 @@ import {
 import type { TokenRing } from '../../../hash-table/ring/placement/token-ring';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { formatTable } from '../../terminal/table';
+import { formatZoneTable, type NamedZoneLoad } from '../../terminal/zone-table';
 import { pluralize } from '../../../common/pluralize';
 
 /** Maximum number of rows in a printed table. */
@@ -28,6 +29,7 @@ export interface ScenarioRing {
   readonly replicas: number;
   /** The ring cannot shrink below this number of owners. */
   readonly minOwners: number;
+  readonly zones: readonly NamedZoneLoad[];
 }
 
 /**
@@ -54,6 +56,7 @@ export function ringLines(
     '',
     ...loadLines(load, found),
     ...theoryLines(load, found),
+    ...(found.zones.length === 0 ? [] : ['', formatZoneTable(found.zones)]),
     ...moves.flatMap((move) => ['', `${describeChange(move)}:`, ...moveLines(move)]),
   ];
 }
@@ -105,6 +108,10 @@ export function loadCells(
   ];
 }
 
+export function nameWithZone({ node, zone }: NodeLoad): string {
+  return zone === undefined ? node : `${node} (zone ${zone})`;
+}
+
 function loadLines({ loads }: RingLoad, found: ScenarioRing): string[] {
   const nodes = loads.length;
   const isFolded = nodes > SHOWN_MAX;
@@ -112,7 +119,7 @@ function loadLines({ loads }: RingLoad, found: ScenarioRing): string[] {
   const shown = isFolded
     ? [...order.slice(0, SHOWN_MAX / 2), ...order.slice(-SHOWN_MAX / 2)]
     : loads;
-  const rows = shown.map((load) => [load.node, ...loadCells(load, nodes, found.replicas)]);
+  const rows = shown.map((load) => [nameWithZone(load), ...loadCells(load, nodes, found.replicas)]);
   const columns = LOAD_HEADS.map((head) => ({ head, align: 'right' }) as const);
   return [
     formatTable([{ head: 'node', align: 'left' }, ...columns], rows),
@@ -142,8 +149,8 @@ export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
 }
 
 /** Formats a heading such as `When n3 joins`. */
-export function describeChange({ node, change }: RingMove): string {
-  return `When ${node} ${change}`;
+export function describeChange({ node, change, zone }: RingMove): string {
+  return `When ${node} ${change}${zone === undefined ? '' : ` zone ${zone}`}`;
 }
 
 export function moveLines({

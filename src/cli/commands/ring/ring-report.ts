@@ -20,6 +20,7 @@ import {
   LOAD_HEADS,
   loadCells,
   moveLines,
+  nameWithZone,
   describeRing,
   theoryLines,
 } from './ring-output';
@@ -125,7 +126,7 @@ function sectionOf(
     const figures = loadCells(one, loads.length, replicas);
     const swatch = element('i', { class: 'node', style: nodeColorStyle(address) });
     return {
-      names: [[swatch, one.node], String(ring.space.tokensOf(place).length)],
+      names: [[swatch, nameWithZone(one)], String(ring.space.tokensOf(place).length)],
       chart: strip(drawn, scale, `primary share ${figures[0]!}`),
       figures,
     };

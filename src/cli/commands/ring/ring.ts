@@ -1,8 +1,9 @@
 /** `ring`: shows a ring's token ranges and load, and how much data a join or a leave would move. */
 
 import type { Argv } from 'yargs';
-import { type Address, allNodes, parseAddress } from '../../../host/base/address';
+import { type Address, allNodes, nodeName, parseAddress } from '../../../host/base/address';
 import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
+import { zoneLoadsOf } from '../../../hash-table/ring/zone-loads';
 import {
   ownersOf,
   tokenRangeShares,
@@ -96,11 +97,25 @@ function loadRing(file: string): ScenarioRing {
   const replicas = cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset);
   const isKept = cluster.ring.policy === 'operator' && cluster.store !== undefined;
   const minOwners = isKept ? replicas : 1;
-  return { name, ring: ringOf(space, owners), hash, tokens, replicas, minOwners };
+  const of = ringOf(space, owners);
+  const { readQuorum = 1, writeQuorum = Math.min(2, replicas) } = cluster.store ?? {};
+  const zones = zoneLoadsOf(of, replicas, Math.max(readQuorum, writeQuorum)).map((load) => ({
+    ...load,
+    nodes: load.nodes.map(nodeName),
+  }));
+  return { name, ring: of, hash, tokens, replicas, minOwners, zones };
 }
 
-function summarizeRing({ name, ring: of, hash, tokens, replicas }: ScenarioRing): object {
-  return { name, nodes: of.owners.length, tokens, hash, positions: of.space.size, replicas };
+function summarizeRing({ name, ring: of, hash, tokens, replicas, zones }: ScenarioRing): object {
+  const summary = {
+    name,
+    nodes: of.owners.length,
+    tokens,
+    hash,
+    positions: of.space.size,
+    replicas,
+  };
+  return zones.length === 0 ? summary : { ...summary, zones };
 }
 
 /** Lists every token range with all of its replicas. */
@@ -122,7 +137,7 @@ function requireDrawable({ ring: of }: ScenarioRing): void {
 }
 
 function parseChanges(
-  { ring: of, minOwners }: ScenarioRing,
+  { ring: of, minOwners, zones }: ScenarioRing,
   join?: string,
   leave?: string,
 ): RingChange[] {
@@ -131,7 +146,8 @@ function parseChanges(
   if (join !== undefined || leave === undefined) {
     const joins = join === undefined ? Math.max(...owners) + 1 : parseNode('--join', join);
     if (owners.includes(joins)) throw new InputError('--join', `${join!} is already on the ring`);
-    changes.push({ joins });
+    const [smallest] = zones.toSorted((a, b) => a.nodes.length - b.nodes.length);
+    changes.push({ joins, zone: of.space.zoneOf(joins) ?? smallest?.zone });
   }
   if (leave !== undefined) {
     const leaves = parseNode('--leave', leave);

@@ -26,6 +26,9 @@ export function serveFlags(flags: Argv) {
         spare: switchFlag(
           'Join as a spare node, which owns no token ranges until you run "owners add" or "owners replace"',
         ),
+        zone: textFlag(
+          "Zone of this node, such as its rack. A key's replicas are placed in different zones",
+        ),
         config: textFlag(
           'YAML file whose "cluster" section overrides the default (production) settings',
         ),

@@ -21,6 +21,7 @@ import { redisCliCommand, ServeLog } from './serve-log';
 import { PROTO_FILE } from '../../../io/bundled-proto';
 import { quoteShellArg } from '../../../io/shell-quote';
 import { detectShell } from '../../../io/detect-shell';
+import { ZONE_NAME, ZONE_NAME_RULE } from '../../../hash-table/ring/placement/zones';
 import { DRAIN_TICKS } from '../../../node/cluster/drain';
 
 /** Wildcard listen addresses, which other nodes cannot connect to. */
@@ -48,6 +49,8 @@ export const serve = command({
     const advertise = parseAdvertiseAddress(host, flags.advertise);
     const access = readServerCredentials({ host, ...flags });
     requireNodeId(nodeId);
+    const { zone } = flags;
+    if (zone !== undefined && !ZONE_NAME.test(zone)) throw new InputError('--zone', ZONE_NAME_RULE);
     const bootstrapExpect = parseBootstrapExpect(flags.bootstrapExpect, contacts, flags.spare);
     const log = new ServeLog(nodeId, flags.log);
     access.tlsFiles.watch(log.write.bind(log));
@@ -76,6 +79,7 @@ export const serve = command({
         bootstrapExpect,
         settings,
         isSpare: flags.spare,
+        zone,
         ...access,
         version: VERSION,
         createMetrics,

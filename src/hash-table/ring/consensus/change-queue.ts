@@ -12,6 +12,7 @@ import {
   countOwners,
   type RingState,
   stateAfterMovement,
+  withoutUnusedZones,
 } from './ring-state';
 
 /** A node that cannot be added or removed, and the reason. */
@@ -26,6 +27,9 @@ export interface ChangeQueueResult {
   readonly refused: readonly RejectedChange[];
 }
 
+/** A command, with the entry of `RingState.zones` that a joining member needs, if any. */
+export type QueuedCommand = RingCommand & { readonly zone?: string | undefined };
+
 export class ChangeQueue {
   /**
    * @param replicas the replication factor, which is also the minimum number of owners
@@ -36,7 +40,7 @@ export class ChangeQueue {
     private readonly fits: (state: RingState) => boolean,
   ) {}
 
-  applyCommand(state: RingState, command: RingCommand): ChangeQueueResult {
+  applyCommand(state: RingState, command: QueuedCommand): ChangeQueueResult {
     const { kind, member } = command;
     if (state.moving.includes(member)) {
       const isOpposite = isOwner(state, member) !== (kind === 'removeOwner');
@@ -88,8 +92,11 @@ function readmitNode(state: RingState, member: Address): RingState {
   return { ...state, forced: { ...state.forced, removed } };
 }
 
-function enqueueCommand(state: RingState, command: RingCommand): RingState {
-  const { member } = command;
+function enqueueCommand(before: RingState, command: QueuedCommand): RingState {
+  const { member, zone } = command;
+  let state = withoutUnusedZones(before);
+  if (command.kind !== 'removeOwner' && zone !== undefined)
+    state = { ...state, zones: [...(state.zones ?? []), { node: member, zone }] };
   const moving = [...state.moving, member];
   if (command.kind !== 'replaceOwner') return { ...state, moving };
   const replacing = [...state.replacing, { node: member, of: command.replaced }];
@@ -100,11 +107,12 @@ function enqueueCommand(state: RingState, command: RingCommand): RingState {
  * Returns the operator command (add, remove or replace) that corresponds to a member's queued ring
  * change.
  */
-function commandFor(state: RingState, member: Address): RingCommand {
+function commandFor(state: RingState, member: Address): QueuedCommand {
   if (isOwner(state, member)) return { kind: 'removeOwner', member };
   const replaced = state.replacing.find(({ node }) => node === member)?.of;
-  if (replaced === undefined) return { kind: 'addOwner', member };
-  return { kind: 'replaceOwner', member, replaced };
+  const zone = state.zones?.find(({ node }) => node === member)?.zone;
+  if (replaced === undefined) return { kind: 'addOwner', member, zone };
+  return { kind: 'replaceOwner', member, replaced, zone };
 }
 
 /** Returns the ring state that results once all queued changes have completed. */

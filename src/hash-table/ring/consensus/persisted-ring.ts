@@ -14,7 +14,7 @@ import {
   type RingStateMessage,
   unforcedStateFields,
 } from './ring-messages';
-import { type ForcedChange, forcedLeavers, type RingState } from './ring-state';
+import { type ForcedChange, forcedLeavers, type RingState, withoutUnusedZones } from './ring-state';
 
 export const RING_KEY = `${INTERNAL_KEY_PREFIX}ring`;
 
@@ -74,11 +74,10 @@ export function encodeVersionName(state: RingState): string {
   const removed = forcedLeavers(state);
   const now: RingStateMessage = {
     kind: 'ringState',
-    ...state,
+    ...withoutUnusedZones({ ...state, moving: moving.slice(0, 1) }),
     epoch: since,
     coordinator: 1,
     boot: 0,
-    moving: moving.slice(0, 1),
     replacing: replacing.filter(({ node }) => node === member),
     forced: removed.length === 0 ? undefined : { epoch: since, removed },
   };

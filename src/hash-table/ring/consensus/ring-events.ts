@@ -1,9 +1,9 @@
 /** Events that the `operator` ring policy records in the history of a run. */
 
-import { address, counter, listOf, oneOf, unsigned } from '../../../host/base/fields';
+import { address, counter, listOf, oneOf, optional, unsigned } from '../../../host/base/fields';
 import type { Address } from '../../../host/base/address';
 import { Catalog } from '../../../host/base/message';
-import { COUNT_MAX, places } from './ring-messages';
+import { COUNT_MAX, places, zones } from './ring-messages';
 import type { RingDifference, TokenAssignment } from './ring-state';
 
 /** A node switched to a new ring state. Owners are given as a difference from the initial ring. */
@@ -76,6 +76,7 @@ export const ringEvents = Catalog.of<RingEvent>({
       places,
       moving: addresses,
       replacing: places,
+      zones: optional(zones),
     },
   },
   moveRefused: { number: 113, fields: { member: address, reason: refusals } },

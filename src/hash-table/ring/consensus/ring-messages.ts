@@ -9,12 +9,14 @@ import {
   oneOf,
   optional,
   struct,
+  text,
 } from '../../../host/base/fields';
 import { Catalog } from '../../../host/base/message';
 import { type TokenRange, countPositions } from '../placement/token-range';
 import type { Ballot, Proposal } from './paxos';
 import type { ForcedChange, TokenAssignment, RingState } from './ring-state';
 import { OWNERS_MAX } from '../placement/token-ring';
+import { type NodeZone, ZONE_LENGTH_MAX } from '../placement/zones';
 
 /** An operator's command to add, remove or replace a ring owner. */
 export type RingCommand =
@@ -127,8 +129,31 @@ const owners: Field<readonly TokenRange[]> = {
 
 const members = listOf(address, COUNT_MAX);
 
+export const zones: Field<readonly NodeZone[]> = listOf(
+  struct<NodeZone>({ node: address, zone: text(ZONE_LENGTH_MAX) }),
+  COUNT_MAX,
+);
+
+/** No epoch is this large, so earlier releases refuse a state that begins with it. */
+const ZONES_MARK = [0xffff_ffff, 0xffff_ffff];
+/**
+ * The zones of a ring state, which take no bytes if there are none. The end of the state belongs to
+ * `forced`, so they precede its epoch, after a mark.
+ */
+const leadingZones: Field<readonly NodeZone[] | undefined> = {
+  ...optional(zones),
+  size: (value) => (value === undefined ? 0 : 4 * ZONES_MARK.length + zones.size(value)),
+  write: (value, writer) => {
+    if (value === undefined) return;
+    for (const word of ZONES_MARK) writer.u32(word);
+    zones.write(value, writer);
+  },
+  read: (reader) => (reader.skipIfNext(ZONES_MARK) ? zones.read(reader) : undefined),
+};
+
 export const forced = struct<ForcedChange>({ epoch: counter, removed: members });
 export const unforcedStateFields = {
+  zones: leadingZones,
   epoch: counter,
   coordinator: address,
   boot: counter,

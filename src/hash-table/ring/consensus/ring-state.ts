@@ -11,7 +11,8 @@ import {
   mergeRanges,
   countPositions,
 } from '../placement/token-range';
-import type { Owner, TokenRing } from '../placement/token-ring';
+import { newOwner, type Owner, type TokenRing } from '../placement/token-ring';
+import type { NodeZone } from '../placement/zones';
 
 /** Uniquely identifies a ring state. A node proposes at most one state per epoch and boot. */
 export interface RingStateId {
@@ -36,6 +37,11 @@ export interface Owners {
   readonly owners: readonly TokenRange[];
   /** The owners that have taken over another node's tokens, with the address of that node. */
   readonly places: readonly TokenAssignment[];
+  /**
+   * The owners and joining nodes whose zone differs from `TokenSpace.zoneOf`. An empty name means no
+   * zone. Undefined instead of empty, so that a ring without zones keeps its released encoding.
+   */
+  readonly zones?: readonly NodeZone[] | undefined;
 }
 
 export interface RingState extends RingStateId, Owners {
@@ -67,7 +73,7 @@ export interface ForcedChange {
 }
 
 /** The difference between a ring and the initial ring, which every node knows. */
-export interface RingDifference {
+export interface RingDifference extends Pick<Owners, 'zones'> {
   /** Owners that are not in the initial ring, sorted by address. */
   readonly added: readonly Address[];
   /** Initial owners that have since left the ring, sorted by address. */
@@ -102,6 +108,21 @@ export function forcedLeavers(state: RingState): Address[] {
 
 export function isMoving(state: RingState): boolean {
   return state.moving.length > 0 || forcedLeavers(state).length > 0;
+}
+
+/** Drops the zones of nodes that are neither owners nor waiting to join. */
+export function withoutUnusedZones(state: RingState): RingState {
+  if (state.zones === undefined) return state;
+  const zones = state.zones.filter(
+    ({ node }) => isOwner(state, node) || state.moving.includes(node),
+  );
+  return { ...state, zones: zones.length === 0 ? undefined : zones };
+}
+
+/** Returns the zone of an owner or a joining node. */
+export function zoneIn(initial: TokenRing, { zones }: Owners, node: Address): string | undefined {
+  const zone = zones?.find((each) => each.node === node)?.zone ?? initial.space.zoneOf(node);
+  return zone === '' ? undefined : zone;
 }
 
 /** Returns the owners that vote on the next ring state. */
@@ -188,30 +209,34 @@ function findFreeTokens(state: Owners, of: Address): Address {
   return holder === undefined ? of : findFreeTokens(state, holder.node);
 }
 
-export function differenceFrom(initial: TokenRing, { owners, places }: Owners): RingDifference {
+export function differenceFrom(
+  initial: TokenRing,
+  { owners, places, zones }: Owners,
+): RingDifference {
   const added = initial.addresses.reduce<readonly TokenRange[]>(subtractRange, owners);
   const taken = owners.reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
-  return { added: [...addressesIn(added)], taken: [...addressesIn(taken)], places };
+  return { added: [...addressesIn(added)], taken: [...addressesIn(taken)], places, zones };
 }
 
 /** Computes the ring's owners by applying a `RingDifference` to the initial ring. */
-export function ownersOf(initial: TokenRing, { added, taken, places }: RingDifference): Owners {
+export function ownersOf(
+  initial: TokenRing,
+  { added, taken, places, zones }: RingDifference,
+): Owners {
   const rangeOf = (address: Address) => ({ first: address, last: address });
   const left = taken.map(rangeOf).reduce<readonly TokenRange[]>(subtractRange, initial.addresses);
-  return { owners: mergeRanges([...left, ...added.map(rangeOf)]), places };
+  return { owners: mergeRanges([...left, ...added.map(rangeOf)]), places, zones };
 }
 
 /** Builds a token ring from a list of owners, giving each of them incarnation 0. */
 export function ringOfOwners(initial: TokenRing, owners: Owners): TokenRing {
-  const { added, taken, places } = differenceFrom(initial, owners);
-  const placed = places.map(({ node: address, of }): Owner => ({
-    address,
-    incarnation: 0,
-    place: of,
-  }));
+  const { added, taken, places, zones = [] } = differenceFrom(initial, owners);
+  const ownerAt = (node: Address) => newOwner(node, 0, zoneIn(initial, owners, node));
+  const placed = places.map(({ node, of }): Owner => ({ ...ownerAt(node), place: of }));
   const moved = new Set(placed.map(({ address }) => address));
-  const own = added.filter((address) => !moved.has(address));
-  const joined = [...own.map((address): Owner => ({ address, incarnation: 0 })), ...placed];
-  const first = [...moved].filter((address) => initial.ownerOf(address) !== undefined);
+  const rezoned = zones.map(({ node }) => node).filter((node) => isOwner(owners, node));
+  const own = [...new Set([...added, ...rezoned])].filter((address) => !moved.has(address));
+  const joined = [...own.map(ownerAt), ...placed];
+  const first = [...moved, ...own].filter((address) => initial.ownerOf(address) !== undefined);
   return initial.withChanges({ joined, left: [...taken, ...first] });
 }

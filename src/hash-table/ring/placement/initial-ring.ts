@@ -2,7 +2,7 @@
 
 import type { Address } from '../../../host/base/address';
 import type { TokenSpace } from './token-space';
-import { TokenRing } from './token-ring';
+import { newOwner, TokenRing } from './token-ring';
 
 /**
  * Builds a ring in which the given nodes are the owners.
@@ -11,6 +11,6 @@ import { TokenRing } from './token-ring';
 export function ringOf(space: TokenSpace, nodes: Iterable<Address>): TokenRing {
   return TokenRing.of(
     space,
-    Array.from(nodes, (address) => ({ address, incarnation: 0 })),
+    Array.from(nodes, (address) => newOwner(address, 0, space.zoneOf(address))),
   );
 }

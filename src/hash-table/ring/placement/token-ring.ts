@@ -1,12 +1,14 @@
 /**
  * An immutable consistent-hashing ring. A key belongs to the first distinct owners at or clockwise
- * from its position. A change builds a new ring by merging the new tokens into the sorted token
- * array.
+ * from its position, in distinct zones if possible (`zones.ts`). A change builds a new ring by
+ * merging the new tokens into the sorted token array.
  */
 
 import type { Address } from '../../../host/base/address';
+import { murmur3 } from '../../../host/base/murmur3';
 import { type TokenRange, rangesBetween, mergeRanges } from './token-range';
 import type { TokenSpace } from './token-space';
+import { ZonePlacement } from './zones';
 
 /**
  * A node on the ring. A restarted node counts as a new owner, because it may have lost its data.
@@ -19,6 +21,12 @@ export interface Owner {
    * the owner has replaced another node.
    */
   readonly place?: Address;
+  /** Never changes while the owner is on the ring. */
+  readonly zone?: string;
+}
+
+export function newOwner(address: Address, incarnation: number, zone: string | undefined): Owner {
+  return zone === undefined ? { address, incarnation } : { address, incarnation, zone };
 }
 
 export interface OwnerChanges {
@@ -68,6 +76,8 @@ export class TokenRing {
   private listCache = { count: 0, lists: new Map<number, readonly Owner[]>() };
   /** Caches the results of `rangesOf` by address, for the replication factor `count`. */
   private rangeCache: { count: number; ranges: Map<Address, readonly TokenRange[]> } | undefined;
+  /** Cached value of `zoned`; null until it is computed. */
+  private placement: ZonePlacement | undefined | null = null;
 
   /**
    * @param owners sorted by address, or in arrival order if ties are broken by arrival
@@ -103,12 +113,23 @@ export class TokenRing {
     return TokenRing.empty(space).withChanges({ joined: owners });
   }
 
+  get hasZones(): boolean {
+    return this.zoned !== undefined;
+  }
+
+  private get zoned(): ZonePlacement | undefined {
+    if (this.placement !== null) return this.placement;
+    const hasZones = this.owners.some(({ zone }) => zone !== undefined);
+    return (this.placement = hasZones ? new ZonePlacement(this.owners) : undefined);
+  }
+
   get tokenCount(): number {
     return this.tokens.length;
   }
 
   /**
-   * A 32-bit checksum of the tokens and their owners in ring order. It is 0 only for an empty ring.
+   * A 32-bit checksum of the tokens, their owners in ring order and the owners' zones. It is 0 only
+   * for an empty ring.
    */
   get checksum(): number {
     this.sum ??= this.tokens.length === 0 ? 0 : this.computeChecksum();
@@ -134,7 +155,7 @@ export class TokenRing {
 
   /**
    * Returns the first `count` distinct owners at or clockwise from a key's position, or all owners
-   * in that order if there are fewer.
+   * in that order if there are fewer. With zones, the order is that of `ZonePlacement`.
    */
   preferenceList(key: string, count: number): readonly Owner[] {
     return this.preferenceListAt(this.space.positionOf(key), count);
@@ -153,8 +174,9 @@ export class TokenRing {
   }
 
   private listFrom(first: number, count: number): readonly Owner[] {
-    const { owners, tokens, holders } = this;
+    const { owners, tokens, holders, zoned } = this;
     const length = Math.min(count, owners.length);
+    if (zoned !== undefined) return zoned.listFrom(holders, first, length).map((i) => owners[i]!);
     // Preallocate the exact length, because a growing array reserves extra capacity.
     const list = new Array<Owner>(length);
     let size = 0;
@@ -227,6 +249,7 @@ export class TokenRing {
     if (added.size === 0 && owners.length === this.owners.length) {
       const renewed = new TokenRing(this.space, owners, this.tokens, this.holders, this.recent);
       renewed.sum = this.sum;
+      renewed.placement = this.placement;
       renewed.buckets = this.buckets;
       renewed.rangeCache = this.rangeCache;
       return renewed;
@@ -301,11 +324,11 @@ export class TokenRing {
 
   /**
    * Returns the token ranges that an owner replicates on account of one of its tokens. They end at
-   * that token, and start where a counterclockwise walk meets the `count`-th other owner or another
-   * token of the same owner.
+   * that token, and start where a counterclockwise walk meets another token of the same owner, or
+   * one whose preference list lacks the owner. Without zones, that is at the `count`-th other owner.
    */
   private rangesEndingAt(token: number, index: number, count: number): TokenRange[] {
-    const { tokens, holders, space } = this;
+    const { tokens, holders, space, zoned } = this;
     let at = this.firstAtOrAfter(token);
     while (holders[at] !== index) at++;
     const others: number[] = [];
@@ -313,7 +336,8 @@ export class TokenRing {
       if (i < 0) i = tokens.length - 1;
       const holder = holders[i]!;
       if (holder !== index && !others.includes(holder)) others.push(holder);
-      if (holder !== index && others.length < count) continue;
+      const isReplica = zoned?.listFrom(holders, i, count).includes(index) ?? others.length < count;
+      if (holder !== index && isReplica) continue;
       // The range is empty if the counterclockwise search stopped at another token with the same
       // position.
       const isEmpty = tokens[i] === token && i < at;
@@ -407,6 +431,8 @@ export class TokenRing {
       sum = Math.imul(sum ^ this.tokens[i]!, 0x2c1b3c6d);
       sum = Math.imul(sum ^ (sum >>> 15) ^ this.owners[this.holders[i]!]!.address, 0x297a2d39);
     }
+    for (const { address, zone } of this.owners)
+      if (zone !== undefined) sum ^= murmur3(zone, address);
     return (sum ^ (sum >>> 13)) >>> 0 || 1;
   }
 }
@@ -417,10 +443,10 @@ function isSame(
   left: readonly Address[],
 ): boolean {
   if (change.joined.length !== joined.length || change.left.length !== left.length) return false;
-  const isJoined = joined.every(({ address, incarnation, place }, i) => {
+  const isJoined = joined.every(({ address, incarnation, place, zone }, i) => {
     const other = change.joined[i]!;
     const isSameNode = other.address === address && other.incarnation === incarnation;
-    return isSameNode && other.place === place;
+    return isSameNode && other.place === place && other.zone === zone;
   });
   return isJoined && left.every((address, i) => change.left[i] === address);
 }
@@ -439,10 +465,10 @@ export function changedRanges(before: TokenRing, after: TokenRing, count: number
   }
   const previous = new Map(before.owners.map((owner) => [owner.address, owner]));
   const ranges: TokenRange[] = [];
-  for (const { address, incarnation, place } of after.owners) {
+  for (const { address, incarnation, place, zone } of after.owners) {
     const old = previous.get(address);
     previous.delete(address);
-    if (old?.incarnation === incarnation && old.place === place) continue;
+    if (old?.incarnation === incarnation && old.place === place && old.zone === zone) continue;
     ranges.push(...after.rangesOf(address, count));
     if (old !== undefined) ranges.push(...before.rangesOf(address, count));
   }

@@ -4,6 +4,7 @@ import { type Address, nodeName } from '../../../host/base/address';
 import { positionOfKey, positionOfNode, RING_SIZE } from './course-hash';
 import { murmur3 } from '../../../host/base/murmur3';
 import type { RingSettings, RingTies } from './ring-settings';
+import { type NodeZone, type ZoneLookup, zoneLookup } from './zones';
 
 const CACHE_MAX = 4096;
 /** The highest address whose tokens all token spaces share. */
@@ -22,6 +23,8 @@ export interface TokenSpace {
   positionOf(key: string): number;
   /** Returns a node's tokens in ascending order. There is at least one. */
   tokensOf(address: Address): Uint32Array;
+  /** The zones that all nodes know from the start. A ring change can give an owner another one. */
+  readonly zoneOf: ZoneLookup;
 }
 
 /**
@@ -29,20 +32,21 @@ export interface TokenSpace {
  * With `murmur3`, token i of node n3 is the MurmurHash3_x86_32 (seed 0) of the string `n3#i`,
  * counting i from 0, and a key's position is the hash of the key.
  */
-export function createTokenSpace({
-  hash,
-  tokens,
-  ties,
-}: Pick<RingSettings, 'hash' | 'tokens' | 'ties'>): TokenSpace {
+export function createTokenSpace(
+  { hash, tokens, ties }: Pick<RingSettings, 'hash' | 'tokens' | 'ties'>,
+  zones?: readonly NodeZone[],
+): TokenSpace {
+  const zoneOf = zoneLookup(zones);
   if (hash === 'course') {
     const tokensOf = (address: Address) => Uint32Array.of(positionOfNode(address));
-    return { size: RING_SIZE, ties, positionOf: cachePositions(positionOfKey), tokensOf };
+    return { size: RING_SIZE, ties, positionOf: cachePositions(positionOfKey), tokensOf, zoneOf };
   }
   return {
     size: 0x1_0000_0000,
     ties,
     positionOf: murmur3,
     tokensOf: hashedTokens(tokens),
+    zoneOf,
   };
 }
 

@@ -35,6 +35,8 @@ import {
   PROCEDURE_MARK,
   stepResult,
   type StepResult,
+  ZONE_FACTOR,
+  ZONE_NUMBER_MAX,
 } from '../../../hash-table/messages/client-messages';
 
 export interface ClientServiceOptions {
@@ -233,9 +235,16 @@ export class ClientService {
     const { cluster, view, options } = this;
     const { epoch, current } = this.context.ring();
     const { hash, tokens, ties } = options.ring;
-    const owners = current.owners.map(({ address, place = address }) => {
+    const zones = [...new Set([undefined, ...current.owners.map(({ zone }) => zone)])];
+    const owners = current.owners.map(({ address, place = address, zone }) => {
       const { host = '', port = 0 } = view.contactOf(address) ?? {};
-      return { address, place, host, port };
+      const number = zones.indexOf(zone);
+      return {
+        address: address + (number > ZONE_NUMBER_MAX ? 0 : number * ZONE_FACTOR),
+        place,
+        host,
+        port,
+      };
     });
     const { checksum } = current;
     const { replicas } = this.context.options;

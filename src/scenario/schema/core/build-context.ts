@@ -1,6 +1,7 @@
 import type { Address } from '../../../host/base/address';
 import type { Hosts } from '../../validate/assertions';
 import type { RingPreset } from '../../parts/ring-options';
+import type { Zones } from '../../parts/zones';
 import type { Path } from './tree';
 import type { ValueResolver } from './value-resolver';
 
@@ -12,6 +13,7 @@ export interface BuildContext extends Hosts {
   readonly values: ValueResolver;
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
+  readonly zones?: Zones | undefined;
   /** The clients that run `apps`. */
   readonly apps?: readonly Address[];
   readonly hasStore: boolean;

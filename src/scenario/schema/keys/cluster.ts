@@ -10,6 +10,7 @@ import { replication } from './replication';
 import { ring } from './ring';
 import { storage } from './storage';
 import { storeParameters } from './store-parameters';
+import { zones } from './zones';
 import type { AdaptedStore } from '../../../plugins/running/attached-store';
 
 const nodes = count('Number of nodes, named n1, n2 and so on.', { min: 1, max: NODES_MAX });
@@ -43,6 +44,7 @@ const commonKeys = {
     'Nodes that stay down until a `start` fault step starts them.',
     node('A node that starts later.'),
   ),
+  zones,
   ring,
   coordinator: word(
     'Host that sends an operation to the replicas and waits for a quorum: a cluster `node`, the `client` itself, or one `server` outside the cluster that all clients share.',

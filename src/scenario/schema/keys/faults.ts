@@ -27,7 +27,7 @@ import {
 } from '../core/scalar-kinds';
 import { latency } from './latency';
 import { list, map, pair } from '../core/container-kinds';
-import { groups, nodeTarget, target } from './target';
+import { fixedNodes, groups, nodeTarget, target } from './target';
 import { INTERRUPTS } from '../../model/app-events';
 import { CALL_NAMES } from '../../../runtime/machine/system-calls';
 
@@ -266,7 +266,7 @@ export const FAULTS = {
       apps: list('Match only calls from these machines.', host('A machine that runs an app.'), {
         implicitDefault: 'all but clients and those with `mustFinish`',
       }),
-      nodes: list('Match only calls from a plug-in on these nodes.', node('A node.'), {
+      nodes: fixedNodes('Match only calls from a plug-in on these nodes.', {
         implicitDefault: 'all',
       }),
       call: word(

@@ -28,6 +28,13 @@ export const network = map(
         { implicitDefault: '0%' },
       ),
     ),
+    zoneLatency: latency(
+      'Message delay between nodes in different zones, in the format of `latency`.',
+      {
+        implicitDefault: 'that of `latency`',
+        field: 'zoneDelay',
+      },
+    ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
     reorder: share('Probability that a message is delayed enough to be overtaken.', {
       implicitDefault: '0%',

@@ -7,6 +7,7 @@ import { NODES_MAX, REPLICAS_MAX } from '../../parts/cluster-limits';
 import { REPLICA_RANKS, type Target } from '../../parts/target';
 import type { Path } from '../core/tree';
 import { withDescription, list, map, type ExclusiveKeys } from '../core/zod-containers';
+import { quoteInput } from '../../../common/input-error';
 import { mapDefined } from '../../../common/omit-undefined';
 import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
 import type { Located, ValueResolver } from '../core/value-resolver';
@@ -15,10 +16,16 @@ import { count, flag, node, nodeOr, text, word, writeAddress } from '../core/sca
 import { list as listOf } from '../core/container-kinds';
 
 const nodes = z.union([node('One node.').schema, list(node('A node.').schema)]);
+const zone = text('A zone.').schema;
+const zones = withDescription(
+  z.union([zone, list(zone)]),
+  'Selects all nodes of one or several zones.',
+);
 
 /** The mutually exclusive selector keys. */
 const SELECTORS = {
   nodes: withDescription(nodes, 'Selects specific nodes.'),
+  zone: zones,
   random: count('Selects this many live nodes at random, or servers if there is no `cluster`.', {
     min: 1,
     max: NODES_MAX,
@@ -96,6 +103,27 @@ export function nodeTarget(
   };
 }
 
+/** Declares nodes that are known before the run: a list, or the nodes of some zones. */
+export function fixedNodes(
+  description: string,
+  about: KeyOptions,
+): ValueKind<Located<Address>[] | { zone: string | string[] }, readonly Address[]> {
+  const listed = listOf(description, node('A node.'), about);
+  const either = z.union([list(node('A node.').schema), map({ zone: zones }, {})]);
+  return {
+    ...listed,
+    form: {
+      type: 'readonly NodeSpec[] | { readonly zone: string | readonly string[] }',
+      shape: 'addresses',
+    },
+    schema: withDescription(either, description, about.implicitDefault),
+    build: (found, setting, path) =>
+      Array.isArray(found)
+        ? listed.build(found, setting, path)
+        : nodesInZones(found, setting, path).map(({ value }) => value),
+  };
+}
+
 /** Two or more disjoint groups of nodes. */
 export function groups(description: string): ValueKind<readonly ParsedTarget[], readonly Target[]> {
   const all = listOf(description, target('Nodes of a group.'));
@@ -106,7 +134,13 @@ export function groups(description: string): ValueKind<readonly ParsedTarget[], 
       description,
     ),
     build: (found, setting, path) => {
-      rejectOverlap(found.map(listedNodes), setting);
+      rejectOverlap(
+        found.map((each, i) => [
+          ...listedNodes(each),
+          ...nodesInZones(each, setting, [...path, i]),
+        ]),
+        setting,
+      );
       return all.build(found, setting, path);
     },
   };
@@ -132,6 +166,8 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   const key = keyOf(of, replica !== undefined || replicas !== undefined, values, path);
   requireStore(document, setting, path);
   if (document.nodes !== undefined) return { nodes: named };
+  if (document.zone !== undefined)
+    return { nodes: nodesInZones(document, setting, path).map(({ value }) => value) };
   if (random !== undefined) return { random: values.count(random, nodes || undefined) };
   if (replica !== undefined) return { replica, of: key };
   if (replicas !== undefined) return { replicas: values.count(replicas, nodes), of: key };
@@ -142,6 +178,23 @@ function buildTarget(document: ParsedTarget, setting: BuildContext, path: Path):
   if (draw !== undefined) return { draw };
   if (document.introducers !== true) values.report(path, 'selects no nodes');
   return { introducers: true };
+}
+
+/** Returns the nodes of the zones that a target names. */
+function nodesInZones(
+  document: ParsedTarget,
+  { values, zones = {} }: BuildContext,
+  path: Path,
+): Located<Address>[] {
+  const names = 'zone' in document ? (document.zone ?? []) : [];
+  const known = Object.keys(zones);
+  const hint =
+    known.length === 0 ? 'add `zones` under `cluster`' : `the zones are ${known.join(', ')}`;
+  return [names].flat().flatMap((name) => {
+    if (known.includes(name)) return zones[name]!.map((value) => ({ path, value }));
+    values.report([...path, 'zone'], `there is no zone ${quoteInput(name)}; ${hint}`);
+    return [];
+  });
 }
 
 /** Returns the value of `of`, which must be given exactly when the target selects replicas. */

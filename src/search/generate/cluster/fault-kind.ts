@@ -26,6 +26,11 @@ export interface FaultTargets {
   readonly wipeable: readonly Address[];
   /** The nodes that a generated fault may stop permanently. */
   readonly expendable: readonly Address[];
+  /** The zones that the cluster must survive losing, each with the owners that may leave meanwhile. */
+  readonly zones: readonly {
+    readonly nodes: readonly Address[];
+    readonly leavers: readonly Address[];
+  }[];
   /** The node that repeated faults concentrate on. */
   readonly victim: Address;
   /** Returns a key with the given prefix, if possible one whose primary replica is `node`. */

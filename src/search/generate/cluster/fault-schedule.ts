@@ -22,6 +22,7 @@ import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
 import { logUniform, oneOf } from '../random-choice';
 import { RING_KINDS } from './ring-kinds';
+import { ZONE_KINDS } from './zone-kinds';
 import { withinBounds } from '../plugins/stated-bounds';
 import { STORE_EVENT_KINDS } from './store-event-kinds';
 import type { RunShape } from './run-shape';
@@ -47,6 +48,7 @@ export const GENERATED_KINDS: FaultKinds = {
   ...SINGLE_FAULT_LOADS,
   ...LASTING_FAULTS,
   ...EPISODE_KINDS,
+  ...ZONE_KINDS,
 };
 
 /** Maximum number of faults of one kind in a run. */
@@ -159,7 +161,7 @@ export function generateFaults(random: RandomRoot, settings: FaultSettings): Gen
     kinds.set(name, ids);
   }
   // A kind that only this run's shape lacks must not be reported as ruled out by the scenario.
-  for (const [name, kind] of Object.entries(withinBounds(KINDS, targets)))
+  for (const [name, kind] of Object.entries(withinBounds({ ...KINDS, ...ZONE_KINDS }, targets)))
     if (!kinds.has(name) && isPossible(kind, tolerance, targets)) kinds.set(name, []);
   const last = isSingle ? [] : blackout(random, settings);
   if (last.length > 0 && isAllowed(last)) {
@@ -193,6 +195,14 @@ function kindsFor(
   { shape, required, tolerance, targets }: FaultSettings,
 ): { table: FaultKinds; required: readonly string[] } {
   const needed = Object.fromEntries(required.map((each) => [each, KINDS[each]!]));
+  const ofZones = Object.entries(ZONE_KINDS).filter(([, kind]) =>
+    isPossible(kind, tolerance, targets),
+  );
+  const mayLoseZone = (shape === 'recovery' && required.length === 0) || shape === 'single fault';
+  if (mayLoseZone && ofZones.length > 0 && draw.below(2) === 0) {
+    const [name, kind] = oneOf(draw, ofZones);
+    return { table: { [name]: kind }, required: [name] };
+  }
   if (shape === 'recovery') {
     const only = ISOLATED_KINDS[draw.below(RUNS_PER_ISOLATED_KIND)];
     if (only === undefined || !isPossible(KINDS[only]!, tolerance, targets))

@@ -11,11 +11,16 @@ import { storeMessages } from '../../../hash-table/messages/store-messages';
 import { atomicMessages } from '../../../hash-table/requests/linearizable/messages';
 import { ringOf } from '../../../hash-table/ring/placement/initial-ring';
 import { appMachines } from '../../../scenario/model/machines';
-import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/scenario';
+import {
+  expendableZones,
+  ringPlan,
+  type Scenario,
+  startingNodes,
+} from '../../../scenario/model/scenario';
 import { hasEffect, takesDown } from '../../../scenario/model/fault-traits';
 import { clientsOf } from '../../../scenario/parts/clients';
 import type { Script } from '../../../scenario/parts/workload';
-import { typicalTicks } from '../../../simulation/network/delay';
+import { typicalLinkTicks } from '../../../simulation/network/delay';
 import type { RandomRoot } from '../../../simulation/random';
 import type { FaultTolerance } from '../../fault-tolerance';
 import { lastingFaultsOf } from '../../lasting-faults';
@@ -98,6 +103,7 @@ export function faultTargetsOf(
     removable: undefined,
     wipeable: unreliable.slice(0, lostDisks),
     expendable: unreliable.slice(0, maxStopped).filter((node) => node !== introducer),
+    zones: hasOperatorRing && maxStopped > 0 ? zoneTargetsOf(cluster, nodes) : [],
     victim: oneOf(random.stream('search: victim'), nodes),
     keyOn: (node, prefix) => keyOn(node, prefix, cluster),
     newcomer: mayGrow ? cluster.nodes + 1 : undefined,
@@ -137,7 +143,7 @@ export function faultTargetsOf(
         : 0,
     survivesClockJumps: survivesClockJumps(cluster),
     spareOwners: mayChangeRing ? nodes.length - store.replicas : 0,
-    shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalTicks(network.delay)),
+    shortTicks: store?.operationTimeoutTicks ?? 10 * Math.ceil(typicalLinkTicks(network)),
     bounds: faultBoundsOf(scenario),
     timeoutScale: ownerOf(cluster)?.infersBounds ? () => timeoutScaleOf(scenario) : undefined,
     durationTicks: scenario.durationTicks,
@@ -155,7 +161,23 @@ export function faultTargetsOf(
 export function roundTripTicksOf({ cluster: { storage }, network, disk }: Scenario): number {
   const gathered = hasWal(storage) && storage.fsync === 'batch' ? storage.batchTicks : 0;
   const stored = disk.latencyTicks + (disk.fsyncTicks ?? 0) + gathered;
-  return 2 * Math.ceil(typicalTicks(network.delay)) + stored;
+  return 2 * Math.ceil(typicalLinkTicks(network)) + stored;
+}
+
+function zoneTargetsOf(
+  cluster: Scenario['cluster'],
+  owners: readonly Address[],
+): FaultTargets['zones'] {
+  const without = (leaver: Address) => owners.filter((node) => node !== leaver);
+  const zones = expendableZones(cluster, owners);
+  const remaining =
+    zones.length === 0 ? [] : owners.map((node) => expendableZones(cluster, without(node)));
+  return zones
+    .map((zone) => ({
+      nodes: zone.filter((node) => owners.includes(node)),
+      leavers: owners.filter((_, i) => remaining[i]!.includes(zone)),
+    }))
+    .filter(({ nodes }) => nodes.length > 0);
 }
 
 function keyOn(node: Address, prefix: string, cluster: Scenario['cluster']): string {
@@ -166,13 +188,16 @@ function keyOn(node: Address, prefix: string, cluster: Scenario['cluster']): str
 }
 
 /**
- * Sets a minority aside for a fault that never ends. No other node may then lose its data or stop
- * permanently.
+ * Sets a minority aside for a fault that never ends; if possible, half of the time a whole zone. No
+ * other node may then lose its data or stop permanently.
  */
 export function withOutsiders(targets: FaultTargets, random: RandomRoot): FaultTargets {
   const draw = random.stream('search: outsiders');
   const minority = Math.floor((targets.nodes.length - 1) / 2);
-  const outsiders = someOf(draw, targets.nodes, draw.below(4) === 0 ? minority : 1);
+  const outsiders =
+    targets.zones.length > 0 && draw.below(2) === 0
+      ? oneOf(draw, targets.zones).nodes
+      : someOf(draw, targets.nodes, draw.below(4) === 0 ? minority : 1);
   const nodes = targets.nodes.filter((node) => !outsiders.includes(node));
   return {
     ...targets,
@@ -182,6 +207,7 @@ export function withOutsiders(targets: FaultTargets, random: RandomRoot): FaultT
     victim: oneOf(draw, nodes),
     wipeable: [],
     expendable: [],
+    zones: [],
     // Removing a healthy owner would move keys to an outsider, and block all later ring changes.
     spareOwners: 0,
     survivesClockJumps: targets.survivesClockJumps && nodes.length > 3,

@@ -25,6 +25,7 @@ function ringOf(tokensOf: readonly (readonly number[])[]): TokenRing {
     size: SIZE,
     ties: 'address',
     positionOf: () => 0,
+    zoneOf: () => undefined,
     tokensOf: (address) => Uint32Array.from(tokensOf[address - 1]!).sort(),
   };
   const owners = tokensOf.map((_, i) => ({ address: i + 1, incarnation: 0 }));

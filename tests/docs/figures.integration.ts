@@ -5,11 +5,12 @@ import { codeBlocksOf, readDocument } from '../support/documents';
 
 const a = tempDirectoryPerTest();
 
-test("the guide's command draws the guide's figure", () => {
-  const { content } = codeBlocksOf('docs/guides/which-protocol.md').find(
-    ({ info }) => info === 'sh',
-  )!;
+test.each([
+  ['which-protocol.md', 'which-protocol.svg'],
+  ['zones.md', 'zone-outage.svg'],
+])('the command in %s draws %s', (guide, figure) => {
+  const { content } = codeBlocksOf(`docs/guides/${guide}`).find(({ info }) => info === 'sh')!;
   symlinkSync(join(ROOT, 'examples'), a.here.at('examples'));
   expect(a.here.shell(content).code).toBe(0);
-  expect(a.here.read('which-protocol.svg')).toBe(readDocument('docs/which-protocol.svg'));
+  expect(a.here.read(figure)).toBe(readDocument(`docs/${figure}`));
 });

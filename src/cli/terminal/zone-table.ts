@@ -1,0 +1,30 @@
+/** The table of zones that `ring` and `owners` print. */
+
+import type { ZoneLoad } from '../../hash-table/ring/zone-loads';
+import { type Column, formatTable } from './table';
+
+/** A zone's load, with its nodes by name. */
+export type NamedZoneLoad = Omit<ZoneLoad, 'nodes'> & { readonly nodes: readonly string[] };
+
+const COLUMNS: readonly Column[] = [
+  { head: 'zone', align: 'left' },
+  { head: 'nodes', align: 'right' },
+  { head: 'keys per node', align: 'right' },
+  { head: 'if the zone fails', align: 'left' },
+];
+
+export function formatZoneTable(zones: readonly NamedZoneLoad[]): string {
+  const rows = zones.map(({ zone, nodes, sharePerNode, withoutQuorum }) => [
+    zone,
+    nodes.length,
+    `${(100 * sharePerNode).toFixed(1)}%`,
+    describeZoneLoss(withoutQuorum),
+  ]);
+  return formatTable(COLUMNS, rows);
+}
+
+/** Rounds up, so that a small loss never reads as 0%. */
+function describeZoneLoss(withoutQuorum: number): string {
+  if (withoutQuorum === 0) return 'every key keeps its quorum';
+  return `${Math.ceil(100 * withoutQuorum)}% of keys lose their quorum`;
+}

@@ -1,0 +1,43 @@
+/** The zones of a scenario's nodes. */
+
+import type { NodeZone } from '../../hash-table/ring/placement/zones';
+import { type Address, allNodes } from '../../host/base/address';
+
+/** The nodes of each zone, by the zone's name. */
+export type Zones = Readonly<Record<string, readonly Address[]>>;
+
+/** Numbered zones are named with the letters `a` to `z`. */
+export const ZONE_COUNT_MAX = 26;
+
+/**
+ * Resolves a number of zones. The initial nodes are divided into blocks of consecutive nodes, and
+ * those in `later` join the zones in turn.
+ */
+export function resolveZones(
+  given: number | Zones | undefined,
+  nodes: number,
+  later: readonly Address[] = [],
+): Zones | undefined {
+  if (typeof given !== 'number') return given;
+  const initial = allNodes(nodes).filter((node) => !later.includes(node));
+  const blockStart = (zone: number) => Math.ceil((zone * initial.length) / given);
+  return Object.fromEntries(
+    Array.from({ length: given }, (_, zone) => [
+      String.fromCharCode('a'.charCodeAt(0) + zone),
+      [
+        ...initial.slice(blockStart(zone), blockStart(zone + 1)),
+        ...[...new Set(later)].filter((_, i) => i % given === zone),
+      ],
+    ]),
+  );
+}
+
+export function nodeZonesOf(zones: Zones = {}): NodeZone[] {
+  return Object.entries(zones).flatMap(([zone, nodes]) => nodes.map((node) => ({ node, zone })));
+}
+
+export function zonesByName(all: readonly NodeZone[]): Zones {
+  const zones = new Map<string, Address[]>();
+  for (const { node, zone } of all) zones.set(zone, [...(zones.get(zone) ?? []), node]);
+  return Object.fromEntries(zones);
+}
