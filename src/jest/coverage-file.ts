@@ -5,7 +5,7 @@ import { dirname, resolve } from 'node:path';
 import { InputError } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import { type CodeCoverage, mergeCoverage } from '../search/code-coverage';
-import { formatLcov, requireApps } from '../search/lcov';
+import { formatLcov, validateCoverage } from '../search/lcov';
 
 /** The searches of a test file often share their options, so those that name one file add up. */
 const totals = new Map<string, CodeCoverage>();
@@ -17,7 +17,7 @@ export class CoverageFile {
   constructor(path: unknown, scenario: Scenario) {
     if (typeof path !== 'string' || path === '')
       throw new InputError('coverage', "must be the path of a file, such as 'lcov.info'");
-    requireApps('coverage', scenario);
+    validateCoverage('coverage', path, scenario);
     this.path = resolve(path);
   }
 

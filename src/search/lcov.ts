@@ -4,8 +4,13 @@ import { InputError } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import type { CodeCount } from './code-coverage';
 
-/** @throws InputError if the scenario has no code that can be measured */
-export function requireApps(place: string, { name, apps }: Scenario): void {
+/** @throws InputError if the output would replace source code, or the scenario has no apps */
+export function validateCoverage(place: string, output: string, { name, apps }: Scenario): void {
+  if (/\.([cm]?[jt]sx?|ya?ml)$/.test(output))
+    throw new InputError(
+      place,
+      'names the file to write, such as lcov.info, not a file to measure',
+    );
   if (apps !== undefined) return;
   throw new InputError(place, `measures only the files of \`apps\`, and ${name} has none`);
 }

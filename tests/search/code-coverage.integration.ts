@@ -80,4 +80,7 @@ test('the searches of a test file add up in one file', () => {
   expect(() => {
     searchScenario(cluster({ nodes: 1 }), { seeds: 1, faults: true, coverage });
   }).toThrow('measures only the files of `apps`');
+  expect(() => {
+    searchScenario(cluster({ apps }), { seeds: 1, coverage: here.at('server.js') });
+  }).toThrow('not a file to measure');
 });

@@ -2,7 +2,9 @@
 
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
+import inspector from 'node:inspector';
 import { join } from 'node:path';
+import { flushSignals, withTimeLimit } from '../../../src/cli/process/time-limit';
 import { APPLICATION, ENVIRONMENT, Result, ROOT, TempDirectory } from '../../support/cli-program';
 
 /**
@@ -136,4 +138,16 @@ test.simulate('replies', { apps: [{ name: 'web', run: './server.ts' }], seeds: 1
   );
   expect(stops).toEqual({ 'server.ts:9': '/second 0', 'a.test.js:4': '/second' });
   expect(result.code).toBe(0);
+});
+
+test("the command's limit on CPU time is off while a debugger can attach", async () => {
+  const url = jest.spyOn(inspector, 'url').mockReturnValue('ws://127.0.0.1:9229/test');
+  const work = () => {
+    const before = process.cpuUsage();
+    while (process.cpuUsage(before).user < 300_000);
+    return 'finished';
+  };
+  await flushSignals();
+  expect(withTimeLimit(work, 1)).toBe('finished');
+  url.mockRestore();
 });

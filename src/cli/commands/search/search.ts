@@ -23,7 +23,7 @@ import {
   searchFile,
   type SeedRange,
 } from '../../../search/saved-search';
-import { formatLcov, requireApps } from '../../../search/lcov';
+import { formatLcov, validateCoverage } from '../../../search/lcov';
 import { parseMaxTime } from '../../../search/options';
 import { describeSubject } from '../../../search/subject';
 import { makesSystemCalls, pluginsIn } from '../../../scenario/model/cluster-plugins';
@@ -292,7 +292,7 @@ async function mergeCommand(
   const bytes = readUnchangedScenario(whole.search);
   const scenarioFor = await createScenarioFactory({ ...whole.search, bytes });
   const scenario = scenarioFor(String(seeds.first));
-  if (lcov !== undefined) requireMeasured(scenario, whole.found);
+  if (lcov !== undefined) requireMeasured(lcov, scenario, whole.found);
   lcov?.write(formatLcov(whole.found.code?.counts ?? []));
   if (!isJson) printTitle(scenario, formatSeedRange(seeds));
   // A generator that still serves other scenarios may have been replaced for this one.
@@ -307,8 +307,12 @@ async function mergeCommand(
 }
 
 /** @throws InputError unless coverage can include all the seeds that have run */
-function requireMeasured(scenario: Scenario, { runs, code }: SearchResults): void {
-  requireApps('--coverage', scenario);
+function requireMeasured(
+  { path }: SingleOutputFile,
+  scenario: Scenario,
+  { runs, code }: SearchResults,
+): void {
+  validateCoverage('--coverage', path, scenario);
   if ((code?.runs ?? 0) === runs) return;
   throw new InputError(
     '--coverage',
@@ -344,7 +348,7 @@ async function searchSeeds(
   const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed, measuresCode };
   const scenarioFor = await createScenarioFactory(searched);
   const scenario = scenarioFor(String(firstSeed));
-  if (lcov !== undefined) requireMeasured(scenario, begun.found);
+  if (lcov !== undefined) requireMeasured(lcov, scenario, begun.found);
   const saved =
     kept === undefined ? search : withGenerator(begun, withCodeDigest(search, scenario), scenario);
   const shard = countOf(part) === countOf(search.seeds) ? '' : ` of ${countOf(search.seeds)}`;
