@@ -2,7 +2,7 @@
 
 import { createContext, Script } from 'node:vm';
 import { runLimits } from '../application/run-limits';
-import { isInspected } from '../common/inspector';
+import { isInspected } from '../runtime/compiler/inspector';
 import { HangError } from '../simulation/hang-error';
 import { isHeapFull } from './heap-limit';
 

@@ -6,7 +6,7 @@
 
 import { createContext, type RunningScriptOptions, Script } from 'node:vm';
 import { isMainThread, Worker } from 'node:worker_threads';
-import { isInspected } from '../../common/inspector';
+import { isInspected } from '../../runtime/compiler/inspector';
 import { yieldToEventLoop } from '../terminal/terminal';
 
 /** Work that runs longer than this is assumed to be in an infinite loop. */

@@ -14,7 +14,7 @@ import {
 import { NAMED_FILES, PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { SLOPPY_PROLOGUE } from '../sloppy-mode';
 import { InputError } from '../../common/input-error';
-import { isInspected } from '../../common/inspector';
+import { isInspected } from './inspector';
 import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { bundleProgram, installedPackages, PRELUDE } from './bundle-program';
