@@ -3,6 +3,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { debug } from '../support/debugger';
 import { codeBlocksOf } from '../support/documents';
 
 const a = tempDirectoryPerTest();
@@ -34,14 +35,23 @@ test('a failed search becomes a regression test that survives edits', () => {
 
   patch('server.js', 'console.log');
   const { stdout } = run('npx ringsim run');
-  expect(stdout).toMatch(/PUT (\S+) failed.* s {2}store-\d +set \1 (\d)\n.*set \1 (?!\2).*set \1 \2\n/s);
+  expect(stdout).toMatch(
+    /PUT (\S+) failed.* s {2}store-\d +set \1 (\d)\n.*set \1 (?!\2).*set \1 \2\n/s,
+  );
   expect(stdout).toContain('failed as expected');
+
+  const args = blockWith('--inspect-brk').trim().split(' ').slice(2);
+  const { stops, result } = debug(a.here, { 'server.js:13': 'method' }, ...args);
+  expect([stops, result.code]).toEqual([{ 'server.js:13': 'PUT' }, 0]);
 
   patch('regressions/repeated-write.yaml', 'expectFailure');
   a.here.write('regressions.test.js', blockWith('loadScenario'));
   expect(run('npx jest').stdout).toMatch(/violated linearizable.*^Tests: +1 failed/ms);
   patch('server.js', 'attempts');
   expect(run('npx jest').stdout).toMatch(/^Tests: +1 passed/m);
-  a.here.write('server.js', a.here.read('server.js').replace('reply = await fetch', 'reply = await globalThis.fetch'));
+  a.here.write(
+    'server.js',
+    a.here.read('server.js').replace('reply = await fetch', 'reply = await globalThis.fetch'),
+  );
   expect(run('npx jest').stdout).toMatch(/never\s+fired.*^Tests: +1 failed/ms);
 }, 300_000);
