@@ -1,7 +1,8 @@
 /**
  * Generates the faults of programs. Three strategies take the seeds in turn: outages, faults at the
  * lines of a healthy run, and faults at the lines that only an earlier fault leads to. Each first
- * works through its list, and then combines faults at random.
+ * works through its list, and then combines faults at random. Rolling upgrades are a fourth, if a
+ * server has a next version.
  */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
@@ -16,6 +17,7 @@ import { type ProgramProbe, proberOf } from './probe';
 import { provocationsOf } from './provocations';
 import { type ProgramTargets, targetsOf } from './targets';
 import { jitterOf, TIMED_KINDS, type TimedKind } from './timed-kinds';
+import { addUpgrade, PLAIN_UPGRADES } from './upgrades';
 
 export interface ProgramFaults {
   readonly steps: readonly FaultStep[];
@@ -55,7 +57,9 @@ export function generateProgramFaults(
 ): ProgramFaults {
   const choices = choicesOf(scenario, named);
   const { probe, targets, timed, healthy, provoked } = choices;
+  const upgrades = targets.upgradable.length > 0 && named?.includes('upgrade') !== false;
   const strategies: Strategy[] = [
+    ...(upgrades ? [{ batches: [], fill: addUpgrades }] : []),
     ...(timed.length > 0 ? [{ batches: [], fill: addOutages }] : []),
     ...(healthy.length > 0 ? [{ batches: batchesOf(healthy, probe), fill: addCases }] : []),
     ...(provoked.length > 0 ? [{ batches: batchesOf(provoked, probe), fill: addProvoked }] : []),
@@ -81,9 +85,10 @@ export function generateProgramFaults(
     ),
   );
   const all = [...timed, ...healthy, ...provoked, ...provoked.map((each) => each.provocation!)];
+  const names = [...all.map(({ name }) => name), ...(upgrades ? (['upgrade'] as const) : [])];
   return {
     steps: plan.steps,
-    kinds: new Map(all.map(({ name }) => [name, idsOf(name)])),
+    kinds: new Map(names.map((name) => [name, idsOf(name)])),
     cases: new Map(cases),
     skipsClock:
       named?.includes('clock') !== true &&
@@ -160,6 +165,16 @@ function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): v
     const next = at + (draw.below(2) === 0 ? draw.below(ticks) : ticks + draw.below(lengths.late));
     at = next < probe.ticks ? next : draw.below(probe.ticks);
   }
+}
+
+/** After the plain upgrades, most have the random faults of another strategy too. */
+function addUpgrades(plan: Plan, draw: Stream, choices: Choices, turn: number): void {
+  const { probe, targets, timed, healthy } = choices;
+  addUpgrade(plan, draw, targets.upgradable, probe.ticks, turn);
+  const choice = turn < PLAIN_UPGRADES ? undefined : draw.below(4);
+  if (choice === 0 && healthy.length > 0) addCases(plan, draw, choices);
+  else if ((choice === 1 || choice === 2) && timed.length > 0)
+    addOutages(plan, draw, choices, Infinity);
 }
 
 function addCases(plan: Plan, draw: Stream, { probe, healthy }: Choices): void {

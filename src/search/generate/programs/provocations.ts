@@ -68,6 +68,10 @@ export function provocationsOf(
         ...{ name: 'disk-error', title: 'a disk error', at: middle, ticks: undefined },
         action: () => ({ interrupt: 'disk-error', before: 'call', call: 'write', apps }),
       },
+      targets.upgradable.includes(victim) && {
+        ...{ name: 'upgrade', title: 'an upgrade', at, ticks: undefined },
+        action: () => ({ upgrade: { nodes: apps } }),
+      },
     ];
     return all.filter((each) => each !== false);
   });

@@ -18,6 +18,8 @@ export interface ProgramTargets {
   readonly writers: readonly Address[];
   /** The servers that handle SIGTERM. */
   readonly graceful: readonly Address[];
+  /** The servers that have a next version. */
+  readonly upgradable: readonly Address[];
   /** The nodes of the built-in store. */
   readonly nodes: readonly Address[];
 }
@@ -42,6 +44,7 @@ export function targetsOf(scenario: Scenario, { lines }: ProgramProbe): ProgramT
     peers: talks ? addresses(servers) : [],
     writers: addresses(servers).filter((server) => callsOf(server, writes) > 0),
     graceful: addresses(servers.filter(({ app }) => mayHandleSigterm(app))),
+    upgradable: addresses(servers.filter(({ app }) => app.upgrade !== undefined)),
     nodes: allNodes(scenario.cluster.nodes),
   };
 }

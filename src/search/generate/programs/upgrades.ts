@@ -1,0 +1,38 @@
+/** Rolling upgrades: servers move to their next version one at a time, while the work goes on. */
+
+import type { Address } from '../../../host/base/address';
+import type { Stream } from '../../../simulation/random';
+import { logUniform, someOf } from '../random-choice';
+import type { Plan } from './plan';
+
+/** The first turns upgrade every server, in both orders, and have no other fault. */
+export const PLAIN_UPGRADES = 2;
+
+/**
+ * Later turns take the servers in any order, and some stop halfway, which leaves a mixed cluster.
+ * @param ticks the length of the time in which faults may fall
+ */
+export function addUpgrade(
+  plan: Plan,
+  draw: Stream,
+  servers: readonly Address[],
+  ticks: number,
+  turn: number,
+): void {
+  const isPlain = turn < PLAIN_UPGRADES;
+  const count = draw.below(3) === 0 ? draw.integer(1, servers.length) : servers.length;
+  const listed = turn === 0 ? servers : servers.toReversed();
+  const order = isPlain ? listed : someOf(draw, servers, count);
+  // The old version must first write something for the new one to read.
+  const start = ticks * (isPlain ? 0.25 : draw.between(0, 0.7));
+  const gap = ((ticks - start) / order.length) * (isPlain ? 1 : draw.between(0.2, 1));
+  for (const [i, server] of order.entries()) {
+    // A server is back before the next one stops.
+    const downtimeMax = Math.min(Math.floor(gap / 2), plan.lengths.fit(plan.lengths.late));
+    const isSlow = !isPlain && downtimeMax > 0 && draw.below(2) === 0;
+    plan.add('upgrade', start + i * gap, {
+      upgrade: { nodes: [server] },
+      ...(isSlow && { restartAfter: logUniform(draw, 1, downtimeMax) }),
+    });
+  }
+}
