@@ -15,12 +15,13 @@ export interface SavedHistory extends TickLength {
   readonly events: Iterable<SimulationEvent>;
   readonly level: EventLevel;
   readonly plan: RunRecord['plan'];
+  readonly scenario?: RunRecord['scenario'];
 }
 
 /** Returns the lines that explain the event with this id. */
 export function explainSavedEvent(history: SavedHistory, id: number): string[] {
   const { events, level, tickMicros } = history;
-  const plan = { faults: history.plan.faults, tickMicros };
+  const plan = { faults: history.plan.faults, tickMicros, scenario: history.scenario };
   const byId = new Map<number, SimulationEvent>();
   for (const event of events) {
     byId.set(event.id, event);

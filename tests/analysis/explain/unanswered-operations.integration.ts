@@ -61,6 +61,12 @@ test.each([
   expect(Object.keys((await explain(fault, clients)).causes)).toEqual([cause]);
 });
 
+test('a replica that cannot finish its rebuild does not count toward a quorum', async () => {
+  const fault = 'crash: n3 }, { at: 10s, crash: { nodes: n2, wipe: true, restartAfter: 10ms }';
+  const { causes } = await explain(fault, 'libraryClients: 2,', 'nodes: 3, preset: production');
+  expect(Object.keys(causes)).toEqual(['no quorum']);
+});
+
 test('uses the replicas that a coordinator chose if the ring follows its view', async () => {
   const { causes } = await explain('crash: [n4, n5]', '', 'nodes: 5, replication: { r: 3, w: 3 }');
   expect(causes['no quorum']).toBeGreaterThan(0);

@@ -3,6 +3,7 @@
 import type { RingChangedEvent } from '../../../history/event';
 import type { EventView } from '../../../host/base/events';
 import type { Section, ExplainContext } from '../types';
+import { describeMove } from '../format/describe-ring-change';
 import { joinWithAnd } from '../format/join-with-and';
 import type { Attempt } from '../operations/operation-trace';
 import { RingHistory } from '../operations/ring-history';
@@ -53,7 +54,7 @@ export class RingMismatch {
     const change = this.changeBefore(attempt);
     if (change === undefined) return `${asked}, using the initial ring.`;
     const adopted = `which it adopted at ${eventTimeOf(change, scenario)}`;
-    return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${describeOwners(change)}.`;
+    return `${asked}, using ring epoch ${change.epoch}, ${adopted}. That ring has ${describeOwners(change, scenario)}.`;
   }
 
   /**
@@ -74,10 +75,11 @@ function contactedReplicas({ exchanges }: Attempt): string[] {
   return exchanges.map(({ request: { to } }) => to);
 }
 
-function describeOwners({ added, taken, moving }: RingChangedEvent): string {
+function describeOwners(change: RingChangedEvent, scenario: ExplainContext['scenario']): string {
+  const { added, taken, moving } = change;
   const more = added.length === 0 ? '' : ` plus ${joinWithAnd(added)}`;
   const less = taken.length === 0 ? '' : ` minus ${joinWithAnd(taken)}`;
   const [first] = moving;
-  const under = first === undefined ? '' : `; ${first} is being added or removed`;
+  const under = first === undefined ? '' : `, and is ${describeMove(first, change, scenario)}`;
   return `the initial owners${less}${more}${under}`;
 }

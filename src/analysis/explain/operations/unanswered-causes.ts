@@ -3,8 +3,9 @@
 import type { Reason, RequestId } from '../../../hash-table/messages/store-messages';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import { type Address, isClient } from '../../../host/base/address';
-import type { EventView } from '../../../host/base/events';
+import type { EventName, EventView } from '../../../host/base/events';
 import { addressesOf, ringPlan, type Scenario } from '../../../scenario/model/scenario';
+import { NodeConditions } from '../../state/node-conditions';
 import { ReplicaPlacement } from '../../trackers/replica-placement';
 
 export interface Cause {
@@ -18,6 +19,8 @@ export interface Cause {
 /** An operation in progress. */
 export interface OpenOperation {
   readonly start: number;
+  /** ID of the event that began the operation. */
+  readonly event: number;
   readonly key: string;
   readonly quorum: number;
   /** The client, or the node to which the scenario submitted the operation. */
@@ -38,10 +41,8 @@ const REFUSALS: Partial<Record<Reason, string>> = {
 };
 
 export class UnansweredCauses {
-  readonly kinds = [
-    ...['asked', 'invoked', 'sent', 'lost', 'dropped', 'ringChanged'],
-    ...['started', 'crashed', 'stopped', 'paused', 'resumed'],
-  ] as readonly EventView['kind'][];
+  readonly kinds: readonly EventName[];
+  private readonly conditions: NodeConditions;
   private readonly open = new Map<RequestKey, OpenOperation>();
   /** When each running node last started or resumed. */
   private readonly upSince = new Map<Address, number>();
@@ -52,12 +53,23 @@ export class UnansweredCauses {
 
   constructor(private readonly cluster: Scenario['cluster']) {
     const { store, customStore, ring } = cluster;
+    this.conditions = new NodeConditions(cluster);
+    this.kinds = [
+      ...this.conditions.kinds,
+      'asked',
+      'invoked',
+      'sent',
+      'lost',
+      'dropped',
+      'ringChanged',
+    ];
     if (store && !customStore && ring.policy !== 'auto' && store.quorum !== 'sloppy')
       this.placement = new ReplicaPlacement(store.replicas, ringPlan(cluster));
   }
 
   on(event: EventView): void {
     const { kind, node, time } = event;
+    this.conditions.on(event);
     if (kind === 'started' || kind === 'resumed') this.upSince.set(node, time);
     else if (kind === 'crashed' || kind === 'stopped' || kind === 'paused')
       this.upSince.delete(node);
@@ -85,13 +97,18 @@ export class UnansweredCauses {
     const { start, origin, contact = origin, coordinator = contact } = operation;
     const wasDown = (node: Address) =>
       !isClient(node) && (this.upSince.get(node) ?? Infinity) > start;
+    const wasAbsent = (node: Address) => wasDown(node) || this.wasRecovering(node, operation);
     const replicas = this.placement?.replicasOf(operation.key) ?? operation.asked;
-    const down = replicas.filter(wasDown);
+    const down = replicas.filter(wasAbsent);
     if (
       down.length > 0 &&
       replicas.length - down.length < Math.min(operation.quorum, replicas.length)
     )
-      return { name: 'no quorum', text: 'too many replicas of the key were down', nodes: down };
+      return {
+        name: 'no quorum',
+        text: 'too many replicas of the key were down or recovering',
+        nodes: down,
+      };
     if (!TIMEOUTS.includes(reason))
       return {
         name: REFUSALS[reason] ?? reason,
@@ -122,14 +139,24 @@ export class UnansweredCauses {
         text: 'a link to the coordinator or a replica lost messages',
         nodes: lost,
       };
-    const absent = [coordinator, ...peers].filter(wasDown);
+    const absent = [coordinator, ...peers].filter(wasAbsent);
     if (absent.length > 0)
-      return { name: 'failover', text: 'it timed out while other nodes were down', nodes: absent };
+      return {
+        name: 'failover',
+        text: 'it timed out while other nodes were down or recovering',
+        nodes: absent,
+      };
     return {
       name: 'timeout',
       text: 'it timed out, although its nodes were up and connected',
       nodes: [],
     };
+  }
+
+  /** Whether a node had restarted, and was not ready to serve when the operation began. */
+  private wasRecovering(node: Address, { event }: OpenOperation): boolean {
+    const { conditions } = this;
+    return conditions.of(node, event).length > 0 && conditions.lifecycles.of(node).length > 1;
   }
 
   /** Returns the hosts at the ends of those links that have failed since a tick. */
@@ -143,7 +170,7 @@ export class UnansweredCauses {
     return links.filter(([a, b]) => hasFailed(a, b) || hasFailed(b, a)).flat();
   }
 
-  private onBegin({ kind, node, time, data }: EventView<'asked' | 'invoked'>): void {
+  private onBegin({ id: event, kind, node, time, data }: EventView<'asked' | 'invoked'>): void {
     const id = requestKey(data);
     if (kind === 'asked' || data.client <= 0) {
       const { readQuorum = 0, writeQuorum = 0 } = this.cluster.store ?? {};
@@ -151,6 +178,7 @@ export class UnansweredCauses {
       const { quorum = 0 } = data.options ?? {};
       this.open.set(id, {
         start: time,
+        event,
         key: data.key,
         quorum: quorum === 0 ? usual : quorum,
         origin: node,

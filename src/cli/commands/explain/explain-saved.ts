@@ -44,6 +44,7 @@ export function describeSavedEvent({ directory, saved }: SavedRunFile, id: numbe
       events: readEvents(lines, file),
       level,
       plan,
+      scenario,
       tickMicros: scenario.tickMicros,
     };
     return explainSavedEvent(history, id);

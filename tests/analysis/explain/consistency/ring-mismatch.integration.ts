@@ -46,7 +46,7 @@ test('a ring description includes pending and removed owners', () => {
     .replace('15100ms..15900ms', '21900ms')
     .replace('20450ms..20600ms', '22100ms');
   expect(explainFile(moving, 'acknowledgedWritesSurvive').text).toMatch(
-    /n2 sent the update to n1, n2, n3 and n4 at 21\.9 s, using ring epoch 2, .* has the initial owners; n4 is being added or removed\./,
+    /n2 sent the update to n1, n2, n3 and n4 at 21\.9 s, using ring epoch 2, .* has the initial owners, and is adding n4\./,
   );
   const gone = `duration: 30s
 cluster: { nodes: 3, ring: { preset: dstore }, replication: { rebalance: false } }

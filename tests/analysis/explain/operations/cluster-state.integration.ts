@@ -17,7 +17,7 @@ expect: [{ outcome: { operation: r, is: ok } }]`,
   );
 }
 
-const headline = (text: string) => text.split('\n', 1)[0];
+const headline = (text: string) => /^At .*/m.exec(text)?.[0];
 
 describe('a replica that ignored a request', () => {
   test('was wiped and is rebuilding, even after another restart', () => {
