@@ -23,14 +23,14 @@ export class InjectedSteps {
   ) {
     // A static import would load zod for every scenario, and no module can load during a run.
     if (hasClient(scenario))
-      // eslint-disable-next-line @typescript-eslint/no-require-imports -- see above
+      // eslint-disable-next-line @typescript-eslint/no-require-imports, no-restricted-globals -- see above
       this.reader = require('../../scenario/formats/yaml/read-step') as typeof Reader;
   }
 
   /** @throws InputError if the step is invalid */
   run(given: unknown, done: () => void): void {
     const { kernel, ids } = this;
-    const seed = String(kernel.random.stream(`inject ${ids.length}`).below(2 ** 30));
+    const seed = String(kernel.random.stream(`inject ${ids.length}`).below(0x4000_0000));
     const { id: name, action } = this.reader!.readStep(given, this.scenario, seed);
     // `heal` ignores the number, so a loop can use the same ID again.
     const id = `${INJECTED}${name ?? kindOf(action)} #${ids.length + 1}`;
