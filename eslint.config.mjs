@@ -164,7 +164,7 @@ export default tseslint.config(
   {
     files: [
       'examples/apps/**/*.mjs',
-      'examples/{existing-code,http-server,ring-store}/*.{js,mjs}',
+      'examples/{existing-code,http-server,ring-store,upgrade}/*.{js,mjs}',
       'bench/{explorer,programs}/*.js',
       'tests/runtime/packages/benchmarks/*',
     ],

@@ -9,6 +9,7 @@ import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
 import type { EventSink } from '../host/base/events';
 import { CourseEvaluator } from './course-evaluator';
 import type { RunEvaluation, UnmetExpectation } from './run-evaluation';
+import { UNREACHED } from '../analysis/checks/apps-pass';
 
 export * from './run-evaluation';
 
@@ -43,10 +44,21 @@ export class RunEvaluator {
    * @param now the first tick that was not run; the scenario's duration by default
    */
   finish(run: RunRecord, now?: number): RunEvaluation {
-    return this.course === undefined
-      ? evaluateExpectations(this.expectations.evaluate(run, now))
-      : this.course.finish();
+    if (this.course !== undefined) return this.course.finish();
+    const checks = this.expectations.evaluate(run, now);
+    const [unfired] = checks.length === 0 ? this.expectations.unfiredLines(run) : [];
+    return unfired === undefined ? evaluateExpectations(checks) : undecidedWithoutChecks(unfired);
   }
+}
+
+/** The reproducer of a plug-in's exception has no check, and passes if it does not throw. */
+function undecidedWithoutChecks(reason: string): RunEvaluation {
+  const line = escapeControlCharacters(`faults: undecided: ${reason}`);
+  const unmet: UnmetExpectation = {
+    ...{ name: 'faults', verb: 'is undecided', reason, line, problems: [{ code: UNREACHED }] },
+    ...{ isUndecided: true, isExplainable: false, index: 0 },
+  };
+  return { expected: [], result: 'unknown', summary: 'is undecided', unmet: [unmet] };
 }
 
 const VERDICT_LABELS: Readonly<Record<Verdict['verdict'], string>> = {

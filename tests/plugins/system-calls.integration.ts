@@ -64,13 +64,15 @@ test.each([
   expect(certain.join()).toBe(expected);
 });
 
-test('an anchored line follows its code, and one that never fires leaves a check undecided', () => {
+test('an anchored line follows its code, and one that never fires leaves the run undecided', async () => {
   const step = `${RESTART}, call: any, line: mine.js:10, anchor: { code: "fs.writeFileSync('/tmp/b'" }`;
   const resultOf = (body: string) =>
     runScenario(load(body, interrupt(step), 'invariants: { holds: () => true }')).expected[0]!
       .result;
   expect(notesOf(load(`\n\n${SERVER}`, interrupt(step)))).toContain('n1 aaaa,null');
   expect([resultOf(SERVER), resultOf(SERVER.replaceAll('/b', '/c'))]).toEqual(['pass', 'unknown']);
+  load(SERVER.replaceAll('/b', '/c'), interrupt(step));
+  expect((await runCli(a.here, 'run', 'x.yaml', '--no-logs')).code).toBe(3);
 });
 
 test('an interrupt can delay a write, and split a read', () => {

@@ -171,10 +171,7 @@ export class AppsPass implements EventSink {
       const logged = printed && this.system ? `logged ${JSON.stringify(printed.text)} and ` : '';
       const what =
         error === '' ? `${logged}exited with code ${code}` : `threw "${errorLineOf(event)}"`;
-      if (
-        this.isKnownExit(node, event, [error, printed?.text ?? '', `${this.nameOf(node)} ${what}`])
-      )
-        return;
+      if (this.isKnownExit(node, event, [error, printed?.text ?? '', what])) return;
       this.hasServerFailed ||= waiting === undefined;
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
       const description = `${this.nameOf(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
@@ -288,12 +285,12 @@ export class AppsPass implements EventSink {
       this.openHistory = `linearizable (${source}) is undecided: ${detail}`;
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
-      const message = `${this.nameOf(node)} violated ${formatAssertion(event)}`;
-      const entry = this.known.match([message, name, detail], source);
+      const message = `violated ${formatAssertion(event)}`;
+      const entry = this.known.match([message, detail], source);
       // `linearizable` judges a whole history at once, so its first conflict hides all others.
       if (assertion === 'linearizable') this.known.stoppedBy ??= entry;
       if (entry !== undefined) return;
-      const what = `${message} at ${formatTime(time, this.scenario.tickMicros)}`;
+      const what = `${this.nameOf(node)} ${message} at ${formatTime(time, this.scenario.tickMicros)}`;
       const description = `${what}${inParentheses(source)}${detail === '' ? '' : `: ${detail}`}`;
       // The other assertions name a resource, such as the lock of one key, which varies by seed.
       this.fail(id, assertion, assertion === 'always' ? name : locate(event), description);

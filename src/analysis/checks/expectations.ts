@@ -65,9 +65,14 @@ export class Expectations {
     return this.evaluate(run, now).map(([result]) => result);
   }
 
+  /** Describes the steps with a line that have not fired. */
+  unfiredLines(run: RunRecord): string[] {
+    return describeUnfiredLines(run, (id) => this.fired.has(id));
+  }
+
   /** Like `finish`, with the problems behind each verdict. */
   evaluate(run: RunRecord, now = this.scenario.durationTicks): EvaluatedCheck[] {
-    const unfired = describeUnfiredLines(run, (id) => this.fired.has(id));
+    const unfired = this.unfiredLines(run);
     return this.all.map(({ expectation, isToFail, evaluate }) => {
       let raw = evaluate(run, Math.min(now, run.counts.ticks ?? now));
       if (raw.verdict === 'pass' && unfired.length > 0) {

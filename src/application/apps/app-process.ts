@@ -109,7 +109,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     { app, index, name }: AppMachine,
     private readonly context: ProcessContext,
     /** The entry as this boot runs it, which differs from `app` after an upgrade. */
-    private readonly version: AppOptions,
+    readonly version: AppOptions,
   ) {
     this.address = host.self;
     [this.app, this.index, this.name] = [app, index, name];

@@ -61,7 +61,11 @@ export class Apps {
     this.unfinished = new Set(this.machines.filter((_, i) => mustFinish(this.placed[i]!.app)));
     interrupts.processOf = (machine) => this.processes.get(machine);
     this.window = new FaultWindow(kernel, this.recover.bind(this));
-    this.injected = new InjectedSteps(kernel, scenario);
+    this.injected = new InjectedSteps(kernel, scenario, () =>
+      this.servers().some(
+        ({ address, app, version }) => this.upgraded.has(address) && version === app,
+      ),
+    );
     this.context = {
       kernel,
       cluster: deployment && new ClusterAddresses(kernel, deployment, nodes),

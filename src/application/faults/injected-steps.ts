@@ -20,6 +20,7 @@ export class InjectedSteps {
   constructor(
     private readonly kernel: Kernel,
     private readonly scenario: Scenario,
+    private readonly isUpgrading: () => boolean,
   ) {
     // A static import would load zod for every scenario, and no module can load during a run.
     if (hasClient(scenario))
@@ -38,7 +39,12 @@ export class InjectedSteps {
     ids.push(id);
     const resolved = 'heal' in action ? { heal: this.faultNamed(action.heal) } : action;
     this.schedule({ id, at: kernel.now, ...resolved });
-    kernel.at(kernel.now, 'faults', done);
+    // A client that went on while the old version shuts down might never test the new one.
+    const poll = (): void => {
+      if ('upgrade' in action && this.isUpgrading()) kernel.at(kernel.now + 1, 'faults', poll);
+      else done();
+    };
+    kernel.at(kernel.now, 'faults', poll);
   }
 
   private faultNamed(name: string): string {

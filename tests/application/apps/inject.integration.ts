@@ -70,12 +70,12 @@ http.createServer((_, response) => response.end(read(import.meta.dirname + '/ver
   const SHOW = `console.log(await eventually(() => call('store')));`;
 
   test.each([
-    ['exits at once', '', '', 100],
-    ['ignores SIGTERM', `process.on('SIGTERM', () => {});`, 'await sleep(10_000);', 10_100],
-  ])('a server that %s keeps its disk, and stays upgraded', (_, handler, wait, ticksMax) => {
+    ['exits at once', '', 100],
+    ['ignores SIGTERM', `process.on('SIGTERM', () => {});`, 10_100],
+  ])('a server that %s keeps its disk, and stays upgraded', (_, handler, ticksMax) => {
     const run = runPrograms([
       server(STORE + handler, { upgrade: next.run }),
-      injecting(`await inject({ upgrade: 'store' }); ${wait} ${SHOW}
+      injecting(`await inject({ upgrade: 'store' }); ${SHOW}
 await inject({ crash: { nodes: 'store', restartAfter: '1ms' } }); ${SHOW}`),
     ]);
     expect(outputOf(run)).toEqual(['v2 a', 'v2 a']);

@@ -28,8 +28,9 @@ test.each([
   ['app.mjs:3', 'pass'],
   ["=== '/report'", 'pass'],
   ['app.mjs:4', 'fail'],
-  // The report gives the time of the failure in milliseconds.
+  // The report adds the time and the host name to the message.
   [' ms', 'fail'],
+  ['store', 'fail'],
 ])('with the entry %j, the result is %s', (entry, result) => {
   expect(judge([BROKEN, visiting('report')], [entry])).toMatch(new RegExp(`^${result}`));
 });

@@ -33,7 +33,7 @@ export class KnownFailures {
 
   /**
    * Counts the entries that a failure matches, and returns the first.
-   * @param messages must not contain the time, which an entry such as `503` could match
+   * @param messages must omit the time and the host, which an entry could match by chance
    * @param source the failure's `file:line`; its code is matched too
    */
   match(messages: readonly string[], source: string): string | undefined {
