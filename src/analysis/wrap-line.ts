@@ -5,7 +5,7 @@ import { wrapWords } from '../common/word-wrap';
 export const WIDTH = 80;
 
 /** Matches after each space, except for one between a digit and a time unit, as in `5 ms`. */
-const BREAK = /(?<= )(?!(?<=\d )(?:s|ms|us)\b)/;
+export const BREAK = /(?<= )(?!(?<=\d )(?:s|ms|us)\b)/;
 
 /**
  * Wraps a line with a hanging indent. Splits words that do not fit on a line, and keeps a number

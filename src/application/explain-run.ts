@@ -73,12 +73,16 @@ export function runPasses<T>(
 ): T {
   let pass = passes.next();
   while (pass.done !== true) {
-    const { sinks, isEnough } = pass.value;
-    const application = createApplication(scenario, seed, sinks);
+    const { sinks, isEnough, variant } = pass.value;
+    const application = createApplication(
+      variant?.scenario ?? scenario,
+      variant?.seed ?? seed,
+      sinks,
+    );
     try {
       while (!application.advance(SLICE_EVENTS) && !isEnough());
     } catch (error) {
-      if (!throws) throw error;
+      if (!throws && variant === undefined) throw error;
     }
     pass = passes.next(application.run());
   }

@@ -17,7 +17,7 @@ import { CRASH } from './failure-identity';
 const ENOUGH_LINES = 35;
 const FRAMES_MAX = 3;
 /** With the usual lines around the longest story, a report has at most 45. */
-const STORY_LINES = { min: 12, max: 30 };
+const STORY_LINES = { min: 12, max: 30, ofPrograms: 36 };
 
 /**
  * @param check the check that fails; by default, the first under `expectFailure`, or else a crash
@@ -27,7 +27,8 @@ export function causeOf(
   seeded: SeededScenario,
   { check = failedCheckOf(seeded), linesTaken = 0 } = {},
 ): readonly string[] {
-  const linesMax = Math.max(STORY_LINES.min, STORY_LINES.max - linesTaken);
+  const room = check === 'appsPass' ? STORY_LINES.ofPrograms : STORY_LINES.max;
+  const linesMax = Math.max(STORY_LINES.min, room - linesTaken);
   return withoutConsole(() => {
     if (check === CRASH) return exceptionOf(seeded, linesMax);
     const { scenario, seed } = seeded;

@@ -5,7 +5,7 @@
 import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
-import { withHostNames } from '../analysis/explain/format/host-names';
+import { renamerOf, withHostNames } from '../analysis/explain/format/host-names';
 import { describeEvent } from '../analysis/explain/format/describe-event';
 import type { Story } from '../analysis/explain/story/types';
 import type { Application } from '../application/application';
@@ -131,7 +131,9 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
 function runOnce(given: ViewerRun): void {
   const { seed } = given;
   const scenario = withCode(given);
-  states = new NodeInspector((sinks) => createApplication(scenario, seed, sinks));
+  states = new NodeInspector(({ sinks, variant = { scenario, seed } }) =>
+    createApplication(variant.scenario, variant.seed, sinks),
+  );
   const evaluator = new RunEvaluator(scenario);
   const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>
     expectation.check === 'linearizable' ? new LinearizableCheck(scenario, expectation) : [],
@@ -170,7 +172,9 @@ function runOnce(given: ViewerRun): void {
       ...faultBands(run.plan.faults, scenario),
       ...outageBands(lifecycles, scenario),
       ...(scenario.apps === undefined ? [] : interruptBands(history, scenario)),
-    ].sort((a, b) => a.from - b.from),
+    ]
+      .map((band) => ({ ...band, text: renamerOf(scenario)(band.text) }))
+      .sort((a, b) => a.from - b.from),
     ring: ringOrder(scenario),
     hasPluginState: showsState(scenario.cluster),
     zones: nodeZonesOf(scenario.cluster.zones),
@@ -259,11 +263,17 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
     if (chain.length === CAUSES_MAX) break;
     cause = history.at(cause.cause - 1);
   }
-  const describe = (each: typeof event) => describeEvent(withHostNames(each, run!.scenario), plan);
+  const named = (each: typeof event) => withHostNames(each, run!.scenario);
+  const rename = (each: typeof event, text: string) =>
+    each.kind === 'changed' ? renamerOf(run!.scenario)(text) : text;
+  const describe = (each: typeof event) => rename(each, describeEvent(named(each), plan));
   const details = {
     event: index,
     text: describe(event),
-    causes: chainSteps(chain, plan).map((step) => ({ event: step.id - 1, text: step.text })),
+    causes: chainSteps(chain.map(named), plan).map((step) => ({
+      event: step.id - 1,
+      text: step.text,
+    })),
     effects: effects.map((effect) => ({ event: effect, text: describe(history.at(effect)!) })),
   };
   page.postMessage({ details });

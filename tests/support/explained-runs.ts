@@ -25,7 +25,10 @@ export function explainedCheck(
 
 function runPasses<T>(scenario: Scenario, seed: string, passes: Passes<T>): T {
   let pass = passes.next();
-  while (pass.done !== true) pass = passes.next(runWith(scenario, seed, pass.value.sinks));
+  while (pass.done !== true) {
+    const { sinks, variant = { scenario, seed } } = pass.value;
+    pass = passes.next(runWith(variant.scenario, variant.seed, sinks));
+  }
   return pass.value;
 }
 

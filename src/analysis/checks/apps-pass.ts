@@ -332,9 +332,8 @@ function describeUnfinished({ name, run, event, calls }: Unfinished): Problem {
     ({ command, key, source, isAnswered }) =>
       `${command} ${JSON.stringify(key)}${inParentheses(source)}${isAnswered ? '' : ' without a reply'}`,
   );
-  const detail =
-    last.length === 0 ? 'it made no call to the store' : `its last calls were ${last.join(', ')}`;
-  return { code: 'unfinished', site, description: `${what}; ${detail}` };
+  const detail = last.length === 0 ? '' : `; its last calls were ${last.join(', ')}`;
+  return { code: 'unfinished', site, description: what + detail };
 }
 
 function inParentheses(source: string): string {

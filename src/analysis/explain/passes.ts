@@ -2,6 +2,7 @@
 
 import type { RunRecord } from '../../history/run';
 import type { EventSink } from '../../host/base/events';
+import type { SeededScenario } from '../../scenario/model/seeding';
 import type { IdStyle } from './times';
 
 /**
@@ -11,6 +12,8 @@ import type { IdStyle } from './times';
 export interface Pass {
   readonly sinks: readonly EventSink[];
   readonly isEnough: () => boolean;
+  /** A similar run to replay instead, for comparison. An error in it only ends it early. */
+  readonly variant?: SeededScenario;
 }
 
 /**

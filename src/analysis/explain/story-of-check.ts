@@ -29,8 +29,5 @@ export function* storyOfCheck(scenario: Scenario, check: string): Passes<Story |
   while (pass.done !== true) pass = passes.next({ ...(yield pass.value), omitsIds: true });
   const story = sectionOf(pass.value, 'steps')?.story ?? (yield* storyOf(scenario, verdict));
   const why = sectionOf(pass.value, 'headline')?.why;
-  // The steps of apps list the faults, which is all that their explanation adds.
-  return why && check !== 'appsPass'
-    ? { ...story, headline: `${story.headline}. ${why.replace(/\.$/, '')}` }
-    : story;
+  return why ? { ...story, headline: `${story.headline}. ${why.replace(/\.$/, '')}` } : story;
 }

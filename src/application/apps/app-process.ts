@@ -70,6 +70,8 @@ export interface ProcessContext {
   calls: number;
   hitsOf?: (app: AppOptions, program: CompiledProgram) => Hits;
   observer?: TimeObserver;
+  /** Describes the first process that has failed. */
+  firstFailure?: string;
   /** The process whose turn is in progress. */
   running?: AppProcess | undefined;
 }
@@ -227,7 +229,10 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   unsupported(message: string, site: SourceSite | undefined): never {
-    throw new UnsupportedError(formatSite(site) || this.app.run, message);
+    // An earlier failure often leads here, as when a client calls a server that never listened.
+    const { firstFailure } = this.context;
+    const text = firstFailure ? `${firstFailure}. After that: ${message}` : message;
+    throw new UnsupportedError(formatSite(site) || this.app.run, text);
   }
 
   takeInterrupt(call: Call, before: 'send' | 'reply'): Hit | undefined {
@@ -421,6 +426,9 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     const error = end.kind === 'uncaught' ? end.message : isCutShort ? CUT_SHORT : '';
     this.whenRunning(() => {
       if (isClean && !this.isReplaced) this.restartAfter = undefined;
+      const what = error === '' ? `exited with code ${code}` : `threw "${error.split('\n')[0]!}"`;
+      if (isFailure)
+        this.context.firstFailure ??= `${this.name} ${what} (${formatSite(end.site) || this.app.run})`;
       this.machine.exit();
       this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;
       this.record({ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) });

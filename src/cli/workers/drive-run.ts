@@ -21,12 +21,14 @@ export type { SeededScenario };
  * Runs a scenario to its end, or until `shouldStop` returns true after a batch of events.
  * @param sinks listeners for the simulation's events, or a function that creates them
  * @param onCrash if given, a handler that throws or hangs ends the run and is reported to this function
+ * @param isAnyErrorCrash whether that also holds for other errors, such as an unsupported API
  */
 export async function driveRun(
   { scenario, seed }: SeededScenario,
   sinks: readonly EventSink[] | ((application: Application) => readonly EventSink[]),
   shouldStop: () => boolean = () => false,
   onCrash?: (error: Error) => void,
+  isAnyErrorCrash = false,
 ): Promise<RunRecord> {
   const application = await startRun(scenario, seed, typeof sinks === 'function' ? [] : sinks);
   if (typeof sinks === 'function')
@@ -40,7 +42,7 @@ export async function driveRun(
   } catch (error) {
     const isCrash =
       error instanceof ReactorError || error instanceof UserCodeError || isHang(error);
-    if (onCrash === undefined || !isCrash) throw error;
+    if (onCrash === undefined || !(isCrash || isAnyErrorCrash)) throw error;
     onCrash(error as Error);
   } finally {
     progress.stop();
@@ -59,8 +61,11 @@ export async function runPasses<T>(
 ): Promise<T> {
   let pass = passes.next();
   while (pass.done !== true) {
-    const { sinks, isEnough } = pass.value;
-    pass = passes.next(await driveRun(seeded, sinks, isEnough, onCrash));
+    const { sinks, isEnough, variant } = pass.value;
+    const run = variant
+      ? driveRun(variant, sinks, isEnough, () => undefined, true)
+      : driveRun(seeded, sinks, isEnough, onCrash);
+    pass = passes.next(await run);
   }
   return pass.value;
 }

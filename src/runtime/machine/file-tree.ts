@@ -6,15 +6,18 @@ import { WORKING_DIRECTORY } from '../process-types';
 import type { Hardware } from './hardware';
 import type { FileAttributes, FileFailure } from './system-calls';
 
-/** Unwinds a file call, which then returns it. */
+/** Unwinds a file call, which then returns it. `stored` counts the bytes of a failed write. */
 export class Failure extends Error implements FileFailure {
-  constructor(readonly code: FileFailure['code']) {
+  constructor(
+    readonly code: FileFailure['code'],
+    readonly stored = 0,
+  ) {
     super(code);
   }
 }
 
-export function fail(code: FileFailure['code']): never {
-  throw new Failure(code);
+export function fail(code: FileFailure['code'], stored?: number): never {
+  throw new Failure(code, stored);
 }
 
 /** These are not part of the model of durability, so a power failure leaves them as they are. */

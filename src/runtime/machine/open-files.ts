@@ -120,7 +120,7 @@ export class OpenFiles implements FileCalls {
     const result = this.faults?.attemptWrite(bytes, store);
     if (result === undefined) store(bytes);
     else if (!result.ok && result.reason === 'full' && count > 0) file.wasCut = true;
-    else this.requireDisk('write', path, result);
+    else this.requireDisk('write', path, result, count);
     if (file.wasCut) this.onInjectedError('write', path);
     return { count, needsSync: (flags & O_DSYNC) !== 0 };
   }
@@ -231,10 +231,11 @@ export class OpenFiles implements FileCalls {
     operation: DiskError,
     path: string,
     result: StorageResult | undefined = this.faults?.attempt(operation),
+    stored = 0,
   ): void {
     if (result?.ok !== false) return;
     this.onInjectedError(operation, path);
-    fail(result.reason === 'full' ? 'ENOSPC' : 'EIO');
+    fail(result.reason === 'full' ? 'ENOSPC' : 'EIO', stored);
   }
 
   /** An `interrupt` step has its own way to restart the process. */

@@ -11,7 +11,15 @@ import {
 } from './built-in-changes';
 import { active } from './context';
 import { host, program, realm } from './current-realm';
-import { siteWithCallers, execution, markStopped, originOf, resetSteps, stop } from './execution';
+import {
+  siteWithCallers,
+  execution,
+  failedRequests,
+  markStopped,
+  originOf,
+  resetSteps,
+  stop,
+} from './execution';
 import { VirtualFunction } from './language/function';
 import { lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { reportedRejections, unhandledRejections } from './language/promise';
@@ -22,6 +30,8 @@ import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './t
 import { stopIfFailedProbe } from './unsupported';
 import { format } from './utilities/util';
 import { crashIfInjected, isDiskFailure } from './system-call';
+
+const CAUSES_MAX = 3;
 
 /** The part of `process` that the event loop uses. */
 export const processEvents: EventEmitter & { exitCode?: unknown } = new EventEmitter();
@@ -231,14 +241,17 @@ function runJobs(): void {
   }
 }
 
-/** An assertion with a message of its own does not say what it compared. */
-function describeError(error: Error & Partial<AssertionError>): string {
-  const { name, message, generatedMessage, operator = '', expected, actual } = error;
+/** Adds what a message lacks: the values of an assertion, the URL of `fetch`, and the causes. */
+function describeError(error: Error & Partial<AssertionError>, depth = 0): string {
+  const { name, message, cause, generatedMessage, operator = '', expected, actual } = error;
   const isEquality =
     generatedMessage === false && /^(strict|deep|deepStrict)Equal$|^==$/.test(operator);
   const values =
     isEquality && expected !== true ? format(' (expected %O, received %O)', expected, actual) : '';
-  return `${name}: ${message}${values}`;
+  const request = failedRequests.has(error) ? ` for ${failedRequests.get(error)!}` : '';
+  const hasCause = cause instanceof Error && depth < CAUSES_MAX;
+  const causes = hasCause ? `, caused by ${describeError(cause, depth + 1)}` : '';
+  return `${name}: ${message}${request}${values}${causes}`;
 }
 
 function handleUncaught(error: unknown, site: number, origin = 'uncaughtException'): void {

@@ -139,6 +139,9 @@ export function isObject(value: unknown): value is object {
   return (typeof value === 'object' && value !== null) || typeof value === 'function';
 }
 
+/** The request with which each error of `fetch` failed. Only a report shows it. */
+export const failedRequests = new WeakMap<object, string>();
+
 const origins = new WeakMap<object, number>();
 
 /** Returns the site that an error or its cause came from, which is `site` if both are new. */

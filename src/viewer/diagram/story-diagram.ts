@@ -75,7 +75,7 @@ export function sequenceOfSteps(steps: readonly StoryStep[]): Sequence {
     const look = role === 'fault' || role === 'failure' ? role : faded;
     return { ...step, nodes: node === '' ? [] : [node], outcome: outcomeOf(step), look };
   });
-  return { rows, omitted: steps.reduce((sum, { omitted = 0 }) => sum + omitted, 0) };
+  return { rows };
 }
 
 /** @param widthOf returns the number of columns that a text takes; by default, its length */

@@ -87,7 +87,9 @@ export class Debugger {
   }
 
   showSource(site: Source | undefined): void {
-    const lines = site ? drawSource(this.run, site, SOURCE_CONTEXT_LINES) : [];
+    const lines = site
+      ? drawSource(this.run, site, SOURCE_CONTEXT_LINES, this.story.suspects?.lines)
+      : [];
     const hint = element('p', 'muted', 'The page has no source for this step.');
     this.source.replaceChildren(...(lines.length > 0 ? lines : [hint]));
     reveal(this.source.querySelector('.current'), this.source.lastElementChild!);

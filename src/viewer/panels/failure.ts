@@ -1,11 +1,12 @@
 /** The first screen of a failed run: what failed, why, and the messages involved. */
 
+import { formatSource } from '../../analysis/explain/story/format-source';
 import { Debugger, svgOf } from './debugger';
 import type { Shape } from '../diagram/story-diagram';
 import { drawSource, nameOfSite } from './source';
 import { describePointers, pointersOf } from './ring-pointers';
 import { element, findPart, link } from '../ui/dom';
-import type { ExplanationResponse, ViewerCheck, ViewerRun } from '../worker/protocol';
+import type { ExplanationResponse, ViewerCheck, ViewerRun, ViewerStory } from '../worker/protocol';
 import { drawStoreStates } from './store-states';
 
 const SOURCE_CONTEXT_LINES = 3;
@@ -65,6 +66,7 @@ export function showFailure(
     const words = [
       element('h2', 'fail', keepUnits(story.headline), ...links),
       ...(story.evidence?.length ? [element('pre', '', story.evidence.join('\n'))] : []),
+      ...drawOpening(story, panel),
       ...story.notes.map((line) => element('p', '', line)),
       ...alsoFailed,
     ];
@@ -73,8 +75,16 @@ export function showFailure(
     panel.steps.append(stuck, element('div', '', ...ringParts));
     section.replaceChildren(panel.root, details);
     panel.root.style.setProperty('--above', `${panel.root.offsetTop}px`);
-    panel.steps.scrollTop = panel.steps.scrollHeight;
-    panel.show(story.steps.length - 1);
+    if (story.faults === undefined) {
+      panel.steps.scrollTop = panel.steps.scrollHeight;
+      panel.show(story.steps.length - 1);
+    } else {
+      // The last steps of programs are a client's checks, which say less than the fault.
+      const fault = story.steps.findLastIndex(({ role }) => role === 'fault');
+      panel.show(fault < 0 ? story.steps.length - 1 : fault);
+      const [suspect] = story.suspects?.lines ?? [];
+      if (suspect !== undefined) panel.showSource(suspect);
+    }
     if (site !== undefined) showWhere();
     return panel;
   }
@@ -107,6 +117,21 @@ export function showFailure(
     ...(picture ? [details] : []),
   );
   return undefined;
+}
+
+/** Lists the faults and the suspect lines of programs. */
+function drawOpening({ faults, suspects }: ViewerStory, panel: Debugger): HTMLElement[] {
+  const items = faults?.lines.map((line) => element('li', '', keepUnits(line))) ?? [];
+  const links = (suspects?.lines ?? []).flatMap((line) => [
+    ' ',
+    link(formatSource(line), () => {
+      panel.showSource(line);
+    }),
+  ]);
+  return [
+    ...(faults ? [element('p', '', faults.title), element('ul', 'faults', ...items)] : []),
+    ...(suspects ? [element('p', 'suspects', `${suspects.title}:`, ...links)] : []),
+  ];
 }
 
 /** @param choose called with the index of the event of a row that the user activates */

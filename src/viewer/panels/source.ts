@@ -10,9 +10,15 @@ const LINE_MAX = 400;
 /**
  * @param site with line 0, no line is marked
  * @param context the number of lines to show on each side
+ * @param suspects more lines to mark
  * @returns no elements if the page does not contain the file
  */
-export function drawSource(run: ViewerRun, site: SourceSite, context: number): HTMLElement[] {
+export function drawSource(
+  run: ViewerRun,
+  site: SourceSite,
+  context: number,
+  suspects: readonly SourceSite[] = [],
+): HTMLElement[] {
   const { file, line } = site;
   const source = findSource(run, file);
   if (source === undefined) return [];
@@ -21,6 +27,8 @@ export function drawSource(run: ViewerRun, site: SourceSite, context: number): H
   const items = lines
     .slice(first - 1, line + context)
     .map((text, i) => element('li', first + i === line ? 'current' : '', text.slice(0, LINE_MAX)));
+  for (const each of suspects)
+    if (each.file === file) items[each.line - first]?.classList.add('suspect');
   const list = element('ol', 'source', ...items);
   list.start = first;
   return [element('h3', 'site', nameOfSite(site)), list];

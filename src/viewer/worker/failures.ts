@@ -98,11 +98,13 @@ export function replayPasses<T>(
       for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
     };
     const all = { kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))], on };
-    if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink)) states?.rerun(pass.value);
+    let record: RunRecord | undefined;
+    if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink))
+      record = states?.rerun(pass.value);
     else
       for (let from = 0; from < history.length && !isEnough(); from += SLICE_EVENTS)
         history.replayInto(all, from, Math.min(history.length, from + SLICE_EVENTS));
-    pass = passes.next(run);
+    pass = passes.next((pass.value.variant && record) ?? run);
   }
   return pass.value;
 }
@@ -122,7 +124,7 @@ export function explainFailure(
     replayPasses(passes, history, { ...run, omitsIds: true }, states);
   const explanation = replay(explain!());
   const report = formatExplanation(explanation, scenario);
-  const { text: reason = '', why = '' } = sectionOf(explanation, 'headline') ?? {};
+  const { text: reason = '' } = sectionOf(explanation, 'headline') ?? {};
   const told = sectionOf(explanation, 'steps');
   // An exception and a student's mistake know more than the event that their explanation is about.
   const failure = check.isTest ? replay(failureOfTest(scenario, check.name)) : failed;
@@ -133,7 +135,7 @@ export function explainFailure(
     ? sequenceOfSteps(story.steps)
     : replay(sequenceOf(explanation, check.text));
   const picture = sequence && drawSequence(sequence, scenario).picture;
-  const shown = { report, picture, story: story && formatForPage(story, why, run) };
+  const shown = { report, picture, story: story && formatForPage(story, run) };
   const diagram = sectionOf(explanation, 'diagram');
   if (diagram === undefined) {
     const [first, last] = [story?.steps[0], story?.steps.at(-1)];
@@ -154,12 +156,9 @@ export function explainFailure(
   return { ...shown, reason, sections: all, cause, key: diagram.key };
 }
 
-/** @param why for apps, the faults that came before the failure */
-function formatForPage(story: Story, why: string, { scenario }: RunRecord): ViewerStory {
+function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
   const { reads, stuck, programs, notes: more = [] } = story;
-  const notes = programs
-    ? [`${why} ${programs}.`.trimStart(), ...more]
-    : reads.map((read) => formatRead(read));
+  const notes = programs ? more : reads.map((read) => formatRead(read));
   return { ...story, notes, stuckLines: stuck ? formatStuck(stuck, scenario) : [] };
 }
 

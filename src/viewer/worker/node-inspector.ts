@@ -2,6 +2,7 @@
 
 import type { Pass } from '../../analysis/explain/passes';
 import type { Application } from '../../application/application';
+import type { RunRecord } from '../../history/run';
 import type { Address } from '../../host/base/address';
 import { ReactorError } from '../../simulation/execution-context';
 
@@ -16,16 +17,18 @@ export class NodeInspector {
   readonly reactors = new Map<Address, { inspect(): unknown }>();
 
   /** @param restart creates the simulation at its first tick */
-  constructor(private readonly restart: (sinks?: Pass['sinks']) => Application) {}
+  constructor(private readonly restart: (pass: Pick<Pass, 'sinks' | 'variant'>) => Application) {}
 
   /** Runs a pass of an explanation that needs the state of the nodes. */
-  rerun({ sinks, isEnough }: Pass): void {
-    const application = this.restart(sinks);
+  rerun(pass: Pass): RunRecord {
+    const { isEnough, variant } = pass;
+    const application = this.restart(pass);
     try {
       while (!application.advance(SLICE_EVENTS) && !isEnough());
     } catch (error) {
-      if (!(error instanceof ReactorError)) throw error;
+      if (!(error instanceof ReactorError) && variant === undefined) throw error;
     }
+    return application.run();
   }
 
   /**
@@ -40,13 +43,15 @@ export class NodeInspector {
     // A simulation cannot run backward, so restart it to reach an earlier event.
     if (this.application === undefined || eventCount < this.eventCount) {
       this.reactors.clear();
-      this.application = this.restart([
-        {
-          kinds: [],
-          on: () => undefined,
-          afterHandler: (_, host, reactor) => this.reactors.set(host, reactor),
-        },
-      ]);
+      this.application = this.restart({
+        sinks: [
+          {
+            kinds: [],
+            on: () => undefined,
+            afterHandler: (_, host, reactor) => this.reactors.set(host, reactor),
+          },
+        ],
+      });
     }
     this.eventCount = eventCount;
     const { kernel } = this.application;

@@ -3,6 +3,7 @@
 import { formatSite, type SourceSite } from '../../../runtime/process-types';
 import { formatSource, withSource } from '../story/format-source';
 import { stackOf } from '../story/helpers';
+import { marksOf, type PassingRuns, waitMark } from '../story/passing-runs';
 import { isSameLine, type Turn } from '../story/system-trace';
 import { timeOf } from '../times';
 import { isReply, type ProgramContext } from './program-steps';
@@ -18,19 +19,23 @@ export interface Hang {
 }
 
 /** @param end the time at which the story ends */
-export function hangsOf(end: number, context: ProgramContext): Hang[] {
+export function hangsOf(end: number, context: ProgramContext, passing: PassingRuns): Hang[] {
   const { turns, boots } = context.trace;
   const current = [...turns.values()].filter(({ id, node }) => id >= (boots.get(node) ?? 0));
   const isOld = ({ turn }: Hang) => end - turn.time >= LONG_WAIT_TICKS;
   const [waits, requests, loops] = [stuckAwaits, openRequests, endedLoops].map((find) =>
-    find(current, context).filter(isOld).slice(0, EACH_MAX),
+    find(current, context, passing).filter(isOld).slice(0, EACH_MAX),
   );
   // A loop that waits has not ended.
   const ended = loops!.filter(({ turn }) => !turn.waits.some(({ isWaiting }) => isWaiting()));
   return [...waits!, ...ended, ...requests!];
 }
 
-function stuckAwaits(turns: readonly Turn[], context: ProgramContext): Hang[] {
+function stuckAwaits(
+  turns: readonly Turn[],
+  context: ProgramContext,
+  passing: PassingRuns,
+): Hang[] {
   const all = turns.flatMap((turn) =>
     turn.waits.flatMap(({ site, isWaiting }) => (isWaiting() ? { turn, site } : [])),
   );
@@ -41,7 +46,11 @@ function stuckAwaits(turns: readonly Turn[], context: ProgramContext): Hang[] {
       (site.callers ?? []).flatMap((each) => (isSameLine(each, site) ? [] : keyOf(turn, each))),
     ),
   );
-  const inner = all.filter(({ turn, site }) => !outer.has(keyOf(turn, site)));
+  // Some waits last to the end of every run, so those that stand out come first.
+  const isUsual = (site: SourceSite) => Number(passing.rarityOf(waitMark(site)) === undefined);
+  const inner = all
+    .filter(({ turn, site }) => !outer.has(keyOf(turn, site)))
+    .sort((a, b) => isUsual(a.site) - isUsual(b.site));
   return firstOfEach(inner, ({ turn, site }) => keyOf(turn, site)).map(({ turn, site }) => {
     const [, caller] = stackOf(site);
     const lines = caller && context.trace.helpers.isCaller(caller) ? [site, caller] : [site];
@@ -79,7 +88,7 @@ function openRequests(turns: readonly Turn[], context: ProgramContext): Hang[] {
 }
 
 /** Finds the servers that ran timers on their own, and have since done nothing but answer requests. */
-function endedLoops(turns: readonly Turn[], context: ProgramContext): Hang[] {
+function endedLoops(turns: readonly Turn[], context: ProgramContext, passing: PassingRuns): Hang[] {
   const { replySites, nameOf } = context;
   const serves = ({ acts }: Turn) =>
     acts.some(
@@ -97,6 +106,9 @@ function endedLoops(turns: readonly Turn[], context: ProgramContext): Hang[] {
     );
     const turn = own.at(-1);
     if (turn === undefined || !own.some(sendsOnTimer)) return [];
+    // Work that ends as it does in a passing run is simply done.
+    if (!passing.isEmpty && ![...marksOf([turn]).keys()].some((mark) => passing.rarityOf(mark)))
+      return [];
     return {
       turn,
       text: `${nameOf(node)} has only served requests since ${timeOf(turn.time, context)}, when its other work stopped at ${formatSource([...turn.lines].at(-1))}.`,

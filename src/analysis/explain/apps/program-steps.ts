@@ -2,16 +2,21 @@
 
 import type { Address } from '../../../host/base/address';
 import { formatSite } from '../../../runtime/process-types';
-import { ownHeaders, valuesIn } from '../format/payload';
+import { wordsIn } from '../format/payload';
 import type { CallDescriber, Fact } from '../story/describe-calls';
+import { formatSource } from '../story/format-source';
+import { type Marks, marksOf, mishapMark, mishapOf } from '../story/passing-runs';
+import type { Observation } from '../story/select-steps';
 import { stackOf } from '../story/helpers';
 import type { Act, SystemTrace, Turn } from '../story/system-trace';
 import type { StoryStep } from '../story/types';
 import type { TickLength } from '../times';
-import { PLAIN_STEP } from './story';
+import { type EventStep, PLAIN_STEP } from './event-steps';
 
 /** A handler's result is sent by a line at most this far below the one that called the handler. */
 const REPLY_LINES_MAX = 5;
+/** With its input, a step of this many characters fills three lines of a report. */
+const STEP_WIDTH = 165;
 
 /** A turn, with the later ones that only continue it after a disk operation or a connect. */
 export interface Episode {
@@ -25,10 +30,82 @@ export interface ProgramContext extends TickLength {
   readonly trace: SystemTrace;
   readonly describer: CallDescriber;
   readonly nameOf: (host: Address) => string;
+  readonly clients: readonly string[];
   readonly replySites: ReturnType<typeof replySitesOf>;
 }
 
-export function episodesOf({ turns }: SystemTrace): Episode[] {
+/** A step that a report may show. Its marks are only the unusual ones. */
+export interface Candidate extends Omit<Observation<never>, 'step'> {
+  readonly text: StoryStep;
+  readonly episode?: Episode;
+  /** What it asks for: a Redis key, or the path of an HTTP request. */
+  readonly key: string | undefined;
+  readonly isWrite: boolean;
+  readonly isRecovery: boolean;
+  /** Whether it only passes a message on, or is a mere end of one, so that other steps say it all. */
+  isRedundant: boolean;
+}
+
+/**
+ * Returns the steps of a run, oldest first, without those in which nothing can be seen.
+ * @param stuck the turns in which a hang began
+ */
+export function candidatesOf(
+  events: readonly EventStep[],
+  context: ProgramContext,
+  unusualOf: (marks: Marks) => Marks,
+  stuck: readonly Turn[],
+): Candidate[] {
+  const { trace, describer, clients } = context;
+  const episodes = episodesOf(trace).flatMap((episode): Candidate | [] => {
+    const { acts, turns } = episode;
+    const [text, marks] = [describeEpisode(episode, context), unusualOf(marksOf(turns))];
+    const [hasInput, isRecovery] = [
+      text.briefInput !== undefined || acts.some(isReply),
+      turns[0]!.isRestart === true,
+    ];
+    const isStuck = turns.some((turn) => stuck.includes(turn));
+    if (text.actions.length + marks.size === 0 && !hasInput && !isRecovery && !isStuck) return [];
+    const facts = describer.factsOf(acts).flatMap(({ act }) => (act.name === 'stdout' ? [] : act));
+    const commits = facts.some(
+      (act) =>
+        act.name === 'write' || (act.name === 'send' && clients.includes(describer.peerOf(act))),
+    );
+    const bodyOf = ({ message }: Act) => message && describer.payloadOf(message).body;
+    const input = acts.find(({ name, message }) => name === 'receive' && message);
+    const isRelay = facts.every(
+      (act) =>
+        act.name === 'send' &&
+        input &&
+        bodyOf(act) === bodyOf(input) &&
+        isReply(act) === (input.message!.request !== undefined),
+    );
+    const request = acts.map(({ message }) => message?.request ?? message).find(Boolean);
+    const [, method, key] = /^([A-Z]+) ([^?]*)/.exec(request?.label ?? '') ?? [];
+    const isPlain = !isRecovery && ![...marks.values()].some(Boolean);
+    return {
+      ...{ text, episode, marks, hasInput, commits, isRecovery, key },
+      shape: `${formatSource(text.source)} ${method ?? ''} ${facts.map(({ name }) => name).join()}`,
+      values: describer.valuesOf(acts),
+      isWrite: method !== 'GET' && acts.some(isReply),
+      isRedundant:
+        isPlain && (clients.includes(text.node) ? facts.every((act) => !mishapOf(act)) : isRelay),
+    };
+  });
+  const others = events.map((text): Candidate => {
+    const { call, source, input, isMishap, isRecovery = false } = text;
+    const shape = `${formatSource(source)} ${input.split(' ')[0]!}`;
+    return {
+      ...{ text, shape, isRecovery, isRedundant: false, hasInput: call !== undefined },
+      ...{ key: call?.key || undefined, values: new Set(call?.values) },
+      ...{ isWrite: call?.isWrite === true, commits: call?.isWrite === true },
+      marks: new Map(isMishap === true ? [[mishapMark(shape), undefined]] : []),
+    };
+  });
+  return [...episodes, ...others].sort((a, b) => a.text.event - b.text.event);
+}
+
+function episodesOf({ turns }: SystemTrace): Episode[] {
   const byTurn = new Map<Turn | undefined, Episode>();
   const latest = new Map<Address, Episode>();
   for (const turn of turns.values()) {
@@ -51,55 +128,46 @@ export function episodesOf({ turns }: SystemTrace): Episode[] {
   return [...new Set(byTurn.values())];
 }
 
-/** Returns the values that an episode received, sent or newly stored. */
-export function valuesOf({ acts }: Episode, describer: CallDescriber): Set<string> {
-  return new Set(
-    acts.flatMap((act) => {
-      const { name, data, message } = act;
-      // Most words on the console are English, which a failure's message may share by chance.
-      if (name.startsWith('std')) return valuesIn(data).filter((value) => /\d/.test(value));
-      if (message === undefined) {
-        const old = new Map<string, number>();
-        for (const value of name === 'write' ? valuesIn(act.previous?.data ?? '') : [])
-          old.set(value, (old.get(value) ?? 0) + 1);
-        // A file that is rewritten has a new value if it has it more often than before.
-        return valuesIn(data).filter(
-          (value) => old.set(value, (old.get(value) ?? 0) - 1).get(value)! < 0,
-        );
-      }
-      const payload = describer.payloadOf(message);
-      // The first part of a path names a kind of request, and not a value.
-      const path = payload.name.replace(/^[^/]*(\/[^/?]*)?/, '');
-      return valuesIn(
-        `${path} ${payload.body} ${ownHeaders(payload)
-          .join()
-          .replace(/[\w-]+:/g, '')}`,
-      );
-    }),
-  );
-}
-
 export function describeEpisode(episode: Episode, context: ProgramContext): StoryStep {
   const { describer, nameOf } = context;
   const { turns, acts } = episode;
   const { id, time, node, kind, isRestart, losses = [] } = turns[0]!;
   const facts = describer.factsOf(acts);
   const source = sourceOf(episode, facts, context);
-  const actions = [...losses.map((loss) => `lost ${loss}`), ...describer.locate(facts, source)];
+  const lost = losses.map((loss) => `lost ${loss}`);
+  const actions = [...lost, ...describer.locate(facts, source)];
   const inputs: Partial<Record<string, string>> = {
     clientStarted: isRestart ? 'restart' : 'start',
     timer: 'timer',
     stored: 'disk',
   };
+  const input = describer.inputOf(acts) ?? inputs[kind] ?? 'network';
+  const main = mainFacts(facts, STEP_WIDTH - input.length, describer.values);
+  const more = facts.length > main.length ? [`${facts.length - main.length} more`] : [];
   return {
     ...PLAIN_STEP,
     ...{ event: id, lastEvent: turns.at(-1)!.id, time, node: nameOf(node), source },
-    input: describer.inputOf(acts) ?? inputs[kind] ?? 'network',
+    input,
     briefInput: describer.inputOf(acts, true),
     role: acts.some(({ fault }) => fault) ? 'fault' : undefined,
-    effects: actions,
+    effects: [...lost, ...describer.locate(main, source), ...more],
     actions,
   };
+}
+
+/** Keeps the facts that fit: first errors, then replies and writes, and last the console. */
+function mainFacts(facts: readonly Fact[], width: number, values: readonly string[]): Fact[] {
+  const rankOf = ({ act, text }: Fact) =>
+    4 * Number(act.fault !== undefined || mishapOf(act) !== undefined) +
+    2 * Number(isReply(act) || act.name === 'write') +
+    Number(wordsIn(text).some((word) => values.includes(word))) -
+    2 * Number(act.name === 'stdout');
+  const kept = facts
+    .toSorted((a, b) => rankOf(b) - rankOf(a))
+    .filter(
+      ({ text, act }, i) => (width -= text.length + 2) >= 0 || i === 0 || act.fault !== undefined,
+    );
+  return facts.filter((fact) => kept.includes(fact));
 }
 
 /** Chooses the line of the first action, or else the line at which the program stopped. */

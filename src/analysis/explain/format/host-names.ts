@@ -5,6 +5,12 @@ import { parseAddress } from '../../../host/base/address';
 import { hostNamesOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 
+/** Returns a function for texts that name machines, and quote none of the programs' data. */
+export function renamerOf(scenario: Scenario): (text: string) => string {
+  const nameOf = hostNamesOf(scenario);
+  return (text) => text.replace(/\bc[1-9]\d*\b/g, (name) => nameOf(parseAddress(name)!));
+}
+
 /** Returns an event that is only fit to be described. */
 export function withHostNames(event: SimulationEvent, scenario: Scenario): SimulationEvent {
   if (scenario.apps === undefined) return event;

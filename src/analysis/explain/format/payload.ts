@@ -20,6 +20,8 @@ const ROUTINE_HEADER =
 const BYTES_MAX = 1 << 16;
 /** An excerpt begins this many characters before the place that it shows. */
 const LEAD = 12;
+/** Nobody reads more than the first bytes of binary data. */
+const LONG_HEX = /(<[\da-f]{2}(?: [\da-f]{2}){3})(?: [\da-f]{2}){5,}>/g;
 const CONTROL_FRAMES: Readonly<Record<number, string>> = { 8: 'close', 9: 'ping', 10: 'pong' };
 
 /** @param label the name that the writer gave to bytes that begin with an HTTP head */
@@ -85,19 +87,43 @@ function decodeFrames(bytes: string): Payload {
   return { name, head: [], body: bodies.join('\n') };
 }
 
-/** Splits text into the words that could be values. The keys of JSON objects are left out. */
-export function valuesIn(text: string): string[] {
-  return text.replace(/"\w+":/g, ' ').match(/\w+(?:[.-]\w+)*/g) ?? [];
+/** Splits text into words, of which `user:7`, `ring-1` and `2.5` are one each. */
+export function wordsIn(text: string): string[] {
+  return text.match(/\w+(?:[.:@-]\w+)*/g) ?? [];
 }
 
 /**
- * Formats text on one line. If it is too long, this keeps the parts that have one of `values`, and
- * then those that differ from `other`.
+ * Returns the whole values of a payload: the leaves of JSON, or of lines of JSON, and otherwise the
+ * words. A key of an object is a value only if it has a digit, because the others name fields.
+ */
+export function valuesIn(text: string): string[] {
+  const leavesOf = (json: unknown): string[] =>
+    typeof json === 'object' && json !== null
+      ? Object.entries(json).flatMap(([key, value]) => [
+          ...(!Array.isArray(json) && /\d/.test(key) ? [key] : []),
+          ...leavesOf(value),
+        ])
+      : [String(json)];
+  const whole = parseJson(text);
+  if (whole !== undefined) return leavesOf(whole);
+  return text.split('\n').flatMap((line) => {
+    const json = parseJson(line);
+    return json === undefined ? wordsIn(line.replace(/"\w+":/g, ' ')) : leavesOf(json);
+  });
+}
+
+/**
+ * Formats text on one line. If it is too long, this keeps the parts that have the first of `values`,
+ * and then those that differ from `other`.
  */
 export function excerpt(text: string, width: number, other = '', values: readonly string[] = []) {
   const json = parseJson(text);
-  if (json !== undefined) return excerptOfJson(json, width, parseJson(other), values);
-  const quote = (each: string) => (/^<[\da-f]{2}[ >]/.test(each) ? each : JSON.stringify(each));
+  if (json !== undefined) return excerptOfJson(json, width, parseJson(other), values, true);
+  const abbreviate = (run: string, start: string) => `${start} ... ${(run.length - 1) / 3} bytes>`;
+  const quote = (each: string) => {
+    const short = each.replace(LONG_HEX, abbreviate);
+    return /^<[\da-f]{2}[ >]/.test(each) ? short : JSON.stringify(short);
+  };
   return text === '' ? '' : cutAround(quote(text), width, quote(other), values);
 }
 
@@ -116,6 +142,7 @@ function excerptOfJson(
   width: number,
   other: unknown,
   values: readonly string[],
+  isOutermost = false,
 ): string {
   const whole = formatJson(json);
   if (whole.length <= width || width < LEAD || typeof json !== 'object' || json === null)
@@ -126,7 +153,7 @@ function excerptOfJson(
       isArray ? '' : `${formatJson(key).replace(/^"(\w+)"$/, '$1')}: `,
       formatJson(value),
     ];
-    const isCited = valuesIn(name + JSON.stringify(value)).some((each) => values.includes(each));
+    const isCited = wordsIn(JSON.stringify(isArray ? value : [key, value])).includes(values[0]!);
     const isNew = !Object.hasOwn(before, key) || text !== formatJson(before[key]);
     return {
       index,
@@ -151,7 +178,10 @@ function excerptOfJson(
   const left = entries.length - kept.length;
   if (!isArray) return `{${[...kept, ...(left > 0 ? ['...'] : [])].join(', ')}}`;
   const cited = entries.filter(({ isCited }) => isCited).length;
-  const count = values.length === 1 && left > 0 ? ` (${cited} with ${values[0]!})` : '';
+  const count =
+    isOutermost && values.length > 0 && left > 0 && cited !== 1
+      ? ` (${cited} with ${values[0]!})`
+      : '';
   return `[${[...kept, ...(left > 0 ? [`${left} more`] : [])].join(', ')}]${count}`;
 }
 
@@ -164,7 +194,7 @@ function formatJson(json: unknown): string {
 
 function cutAround(text: string, width: number, other: string, values: readonly string[]): string {
   if (text.length <= width) return text;
-  let place = Math.max(-1, ...values.map((each) => text.indexOf(each)));
+  let place = values.length > 0 ? text.lastIndexOf(values[0]!) : -1;
   if (place < 0) for (place = 0; place < text.length && text[place] === other[place];) place++;
   const start = Math.min(place < width - LEAD ? 0 : place - LEAD, text.length - width);
   const end = start + width;

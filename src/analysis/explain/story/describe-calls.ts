@@ -2,8 +2,17 @@
 
 import { pluralize } from '../../../common/pluralize';
 import type { Address } from '../../../host/base/address';
+import { addressOf } from '../../../runtime/machine/addresses';
 import { describeAppEvent, shorten } from '../format/describe-app-event';
-import { decodePayload, excerpt, ownHeaders, type Payload, readable } from '../format/payload';
+import {
+  decodePayload,
+  excerpt,
+  ownHeaders,
+  type Payload,
+  readable,
+  valuesIn,
+  wordsIn,
+} from '../format/payload';
 import { durationOf, type TickLength, timeOf } from '../times';
 import { withSource } from './format-source';
 import { stackOf } from './helpers';
@@ -38,7 +47,7 @@ export class CallDescriber {
   private readonly originals = new Map<Message, Message>();
 
   constructor(
-    private readonly trace: SystemTrace,
+    readonly trace: SystemTrace,
     private readonly ticks: TickLength,
     private readonly nameOf: (host: Address) => string,
   ) {
@@ -67,6 +76,35 @@ export class CallDescriber {
       this.payloads.set(message, isDatagram ? { ...payload, name: label! } : payload);
     }
     return this.payloads.get(message)!;
+  }
+
+  peerOf({ target }: Act): string {
+    const host = target.replace(/:\d+$/, '');
+    const address = host.endsWith('.255') ? undefined : addressOf(host);
+    return address === undefined ? host : this.nameOf(address);
+  }
+
+  /** Returns the values that some acts received, sent or newly stored. A reply has its request's. */
+  valuesOf(acts: readonly Act[]): Set<string> {
+    const ofMessage = (message: Message | undefined): string[] => {
+      if (message === undefined) return [];
+      const payload = this.payloadOf(message);
+      const headers = ownHeaders(payload).map((line) => line.replace(/^[^:]*: */, ''));
+      const path = wordsIn(/ \/.*/.exec(payload.name)?.[0] ?? '');
+      return [...path, ...headers, ...valuesIn(payload.body), ...ofMessage(message.request)];
+    };
+    const ofFile = ({ name, target, data, previous }: Act) => {
+      const isRewrite =
+        name === 'write' && acts.some((act) => isTruncation(act) && act.target === target);
+      const old = new Map<string, number>();
+      for (const value of isRewrite ? valuesIn(previous?.data ?? '') : [])
+        old.set(value, (old.get(value) ?? 0) + 1);
+      // A file that is rewritten has a new value if it has it more often than before.
+      return valuesIn(data).filter(
+        (each) => old.set(each, (old.get(each) ?? 0) - 1).get(each)! < 0,
+      );
+    };
+    return new Set(acts.flatMap((act) => (act.args ? ofFile(act) : ofMessage(act.message))));
   }
 
   /** Returns the body and the headers of a message, with those that it lacks in comparison. */
@@ -115,7 +153,7 @@ export class CallDescriber {
         `overtaken by the ${overtaker.label === label ? 'one' : (overtaker.label ?? 'data')} sent at ${timeOf(overtaker.origin.time, this.ticks)}`,
       message.isOpen === false && message.reply === undefined && 'never answered',
     ].filter(Boolean);
-    const sender = send === read ? peerOf(read) : this.nameOf(origin.node);
+    const sender = send === read ? this.peerOf(read) : this.nameOf(origin.node);
     const words = [
       this.payloadOf(message).name,
       isBrief ? '' : this.contentOf(message),
@@ -134,7 +172,8 @@ export class CallDescriber {
       if (sent !== undefined && last?.text.startsWith(sent))
         facts[facts.length - 1] = { ...last, text: `${last.text}, ${to!}` };
       else if (text !== undefined && text !== last?.text) facts.push({ act, text });
-      if (act.fault !== undefined) facts.push({ act, text: this.describeFault(act) });
+      if (act.fault !== undefined && act.result?.code === undefined)
+        facts.push({ act, text: this.describeFault(act) });
     }
     return facts;
   }
@@ -177,7 +216,7 @@ export class CallDescriber {
       ...messages.flatMap((message) => {
         const isSent = acts.includes(message.send) && message.send.name === 'send';
         const own = {
-          title: isSent ? `Sent to ${peerOf(message.send)}` : 'Received',
+          title: isSent ? `Sent to ${this.peerOf(message.send)}` : 'Received',
           text: whole(message),
         };
         const { reply } = message;
@@ -209,28 +248,31 @@ export class CallDescriber {
     );
   }
 
-  private describeFault({ fault, name, target, message }: Act): string {
+  /** @param isAlone whether the text stands without a description of the call */
+  describeFault({ fault, name, target, message }: Act, isAlone = false): string {
     const { fault: kind, ticks, key } = fault!;
-    const it = message ? 'it' : name === 'connect' ? `its connection to ${target}` : key;
-    if (kind === 'delay') return `the network delayed ${it} by ${durationOf(ticks, this.ticks)}`;
-    if (kind === 'hold') return `the network held ${it} until a retry`;
+    const data = isAlone && message ? this.payloadOf(message).name : 'it';
+    const it = message ? data : name === 'connect' ? `its connection to ${target}` : key;
+    const own = message ? `had its ${it}` : `had ${it}`;
+    const length = durationOf(ticks, this.ticks);
+    if (kind === 'delay')
+      return `${isAlone ? `${own} delayed` : `the network delayed ${it}`} by ${length}`;
+    if (kind === 'hold')
+      return `${isAlone ? `${own} held` : `the network held ${it}`} until a retry`;
     const gerund = { send: 'sending', receive: 'receiving' }[name as string];
     return describeAppEvent(fault!, this.ticks, gerund ? `${gerund} ${it}` : `${name} ${target}`);
   }
 
   private describeSocketCall(act: Act, acts: readonly Act[]): string | undefined {
     const { name, message, previous, turn, data } = act;
-    const peer = peerOf(act);
+    const peer = this.peerOf(act);
     if (name === 'stdout' || name === 'stderr')
       return `logged ${JSON.stringify(shorten(firstLineOf(data)))}`;
     if (name === 'send' && message !== undefined) {
       const [title, content] = [this.payloadOf(message).name, this.contentOf(message)];
       const status = /^\d+/.exec(title)?.[0];
-      const input = acts.find((each) => each.name === 'receive')?.message;
-      const request =
-        input?.isOpen === undefined || input.reply === message
-          ? ''
-          : `to${title.slice(status?.length)}`;
+      const isAsked = acts.some((each) => each.message === message.request);
+      const request = isAsked ? '' : `to${title.slice(status?.length)}`;
       const words = status
         ? ['replied', status, content, request]
         : ['sent', title, content, 'to', peer];
@@ -264,7 +306,7 @@ export class CallDescriber {
     if (result.code !== undefined)
       return result.code === 'EEXIST' && name === 'mkdir'
         ? undefined
-        : `${name} ${target} failed with ${result.code}`;
+        : `${name} ${target} failed with ${result.code}${result.stored ? ` after ${result.stored} of ${pluralize(data.length, 'byte')}` : ''}`;
     // Compared with itself, a text shows its end, which is where a log is torn.
     if (name === 'read')
       return data === '' && before.some((each) => each.name === name && each.target === target)
@@ -316,8 +358,4 @@ export class CallDescriber {
 /** An error is printed in brackets, because it has no stack trace. */
 export function firstLineOf(output: string): string {
   return output.split('\n')[0]!.replace(/\[(\w*Error\b.*)\]( \{)?$/, '$1');
-}
-
-function peerOf({ target }: Act): string {
-  return target.replace(/:\d+$/, '');
 }

@@ -7,14 +7,17 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import { abridge } from '../format/abridge';
 import { formatChange } from '../format/state-diff';
 import { type TickLength, timeOf } from '../times';
-import { WIDTH, wrapLine } from '../../wrap-line';
+import { BREAK, truncateLine, WIDTH, wrapLine } from '../../wrap-line';
 import { formatSource, withSource } from './format-source';
 import { formatStuck } from './stuck-text';
 import type { Read, Story, StoryStep } from './types';
 
 const ITEMS_MAX = 5;
 const READS_MAX = 3;
-const EVIDENCE_MAX = 8;
+const EVIDENCE_MAX = 12;
+const FAULTS_MAX = 5;
+/** The lines of one step of a program. */
+const PROGRAM_STEP_LINES = 3;
 const HEAD_LINES_MAX = 6;
 const INPUT_COLUMN_MAX = 24;
 /** Wider columns would leave no room for the outcome. */
@@ -31,21 +34,21 @@ const MARKS = { fault: '!', failure: 'X', timer: ' ' };
 
 /** @param linesMax the most distant steps are left out until the text has at most this many lines */
 export function formatStory(story: Story, scenario: Scenario, linesMax = Infinity): string[] {
-  const { headline, source, reads, steps, stuck, evidence = [], notes = [] } = story;
+  const { headline, source, reads, steps, stuck, notes = [] } = story;
   const values = reads.map((read) => `  ${formatRead(read)}`);
   const title = withSource(headline, source);
-  const wrap = (line: string) => abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
-  const quoted = abridge(evidence.filter(Boolean), EVIDENCE_MAX);
-  const head = [title, ...quoted, ...abridge(values, READS_MAX)].flatMap(wrap);
+  const head = [title, ...abridge(values, READS_MAX)].flatMap(wrapHead).concat(openingOf(story));
   const tails = [3, 2, 1].map((nodesMax) => {
     const end = stuck ? ['', ...formatStuck(stuck, scenario, nodesMax)] : notes;
     return end.map(escapeControlCharacters).flatMap(wrapLine);
   });
   const tail = tails.find((end) => head.length + STEP_LINES + end.length <= linesMax) ?? tails[2]!;
   if (steps.length === 0) return [...head, ...tail];
+  const isOfPrograms = story.programs !== undefined;
   const hasTimes = needsTimes(steps, scenario);
   for (const nearest = byRelevance(story); ; nearest.pop()) {
-    const rows = formatSteps(steps, nearest, INPUT_COLUMN_MAX, (step) => ({
+    const rows = formatSteps(steps, nearest, isOfPrograms ? 0 : INPUT_COLUMN_MAX, (step) => ({
+      linesMax: isOfPrograms ? PROGRAM_STEP_LINES : undefined,
       time: hasTimes ? timeOf(step.time, scenario) : '',
       input: inputOf(step, nearest.includes(steps[step.cause ?? -1]!)),
       outcome: outcomeOf(step),
@@ -53,6 +56,28 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
     const lines = [...head, '', ...rows, ...tail];
     if (lines.length <= linesMax || nearest.length === 1) return lines;
   }
+}
+
+function wrapHead(line: string): string[] {
+  return abridge(wrapLine(escapeControlCharacters(line)), HEAD_LINES_MAX);
+}
+
+/** Returns what follows the headline: the rest of its message, the faults and the suspect lines. */
+function openingOf({ evidence = [], faults, suspects }: Story): string[] {
+  const places = suspects?.lines.map(formatSource) ?? [];
+  const width = Math.max(...places.map(({ length }) => length));
+  const code = (suspects?.lines ?? []).map(({ text, condition }, i) =>
+    truncateLine(
+      escapeControlCharacters(`  ${places[i]!.padEnd(width)}  ${text}`.trimEnd()),
+      condition === undefined ? '' : `  [${String(condition)}]`,
+    ),
+  );
+  const listed = abridge(faults?.lines ?? [], FAULTS_MAX).map((line) => `  ${line}`);
+  return [
+    ...abridge(evidence.filter(Boolean), EVIDENCE_MAX).map((line) => `  ${line}`),
+    ...(faults ? [faults.title, ...listed] : []),
+    ...(suspects ? [`${suspects.title}:`, ...code] : []),
+  ].flatMap(wrapHead);
 }
 
 /** Renders the steps for `explain`: more of them, with all their details and the same numbers. */
@@ -75,7 +100,9 @@ export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
     ...reads.map((read) => formatRead(read, 'The property')),
   ].filter((line) => line !== '');
   const tail = [...notes, ...more, ...(stuck ? ['', ...formatStuck(stuck, ticks)] : [])];
+  const opening = openingOf(story);
   return [
+    ...(opening.length > 0 ? [...opening, ''] : []),
     ...(rows.length > 0 ? ['Steps, in the order in which they took effect:', ...rows] : []),
     ...tail.map(escapeControlCharacters).flatMap(wrapLine),
   ];
@@ -114,6 +141,7 @@ export function outcomeOf({ changes, effects, sent }: StoryStep): string {
 
 interface Cells extends Record<'time' | 'input' | 'outcome', string> {
   readonly mark?: string | undefined;
+  readonly linesMax?: number | undefined;
 }
 
 /**
@@ -146,19 +174,33 @@ function formatSteps(
   const table = rows.flatMap((row, i) => {
     const left = (column: Column) => row[column].padEnd(widthOf(column));
     const right = (column: Column) => row[column].padStart(widthOf(column));
-    const cells = [right('number'), right('time'), left('node'), isNarrow ? left('input') : ''];
-    const head = `${row.mark}${[...cells, left('source')].filter((cell) => cell !== '').join('  ')}  `;
-    const text = isNarrow ? row.outcome : row.input + (row.outcome && ` ⇒ ${row.outcome}`);
+    const { linesMax } = cellsOf(steps[i]!);
+    const cells = [left('node'), isNarrow ? left('input') : '', left('source')];
+    // The report of programs has no room for numbers, nor for the blank cells of a fault.
+    const used = linesMax
+      ? [right('time'), ...(row.node === '' ? [] : cells)]
+      : [right('number'), right('time'), ...cells];
+    const head = `${row.mark}${used.filter((cell) => cell !== '').join('  ')}  `;
     const indent = ' '.repeat(
-      !isNarrow && head.length > WIDE_HEAD ? WIDE_INDENT : Math.min(head.length + 2, WIDTH / 2),
+      !isNarrow && (linesMax || head.length > WIDE_HEAD)
+        ? WIDE_INDENT
+        : Math.min(head.length + 2, WIDTH / 2),
     );
-    const [first, ...rest] = text
-      .split(/(?<=[;\u21d2] )/)
-      .flatMap((phrase) => (head.length + 2 + phrase.length > WIDTH ? wordsOf(phrase) : phrase));
-    const lines = wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
-    const { omitted = 0 } = steps[i]!;
-    const gap = omitted > 0 ? [` ... ${pluralize(omitted, 'step')} omitted`] : [];
-    return [...gap, ...lines.map((line) => line.trimEnd())];
+    const isWhole = (phrase: string) => !linesMax && head.length + 2 + phrase.length <= WIDTH;
+    const wrap = (given: string) => {
+      const text = isNarrow ? row.outcome : given + (row.outcome && ` ⇒ ${row.outcome}`);
+      const [first, ...rest] = text
+        .split(/(?<=[;\u21d2] )/)
+        .flatMap((phrase) => (isWhole(phrase) ? phrase : linesMax ? phrase.split(BREAK) : wordsOf(phrase)));
+      return wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
+    };
+    const full = wrap(row.input);
+    const brief = full.length > (linesMax ?? Infinity) ? steps[i]!.briefInput : undefined;
+    const lines = brief === undefined ? full : wrap(escapeControlCharacters(brief));
+    const kept = lines.slice(0, linesMax).map((line) => line.trimEnd());
+    return kept.length < lines.length
+      ? kept.with(-1, truncateLine(`${kept.at(-1)!} ${lines[kept.length]!.trim()}`, ''))
+      : kept;
   });
   const left = all.length - steps.length;
   const note = `Left out ${pluralize(left, 'less direct step')}; the viewer shows them all.`;
@@ -175,7 +217,8 @@ function needsTimes(steps: readonly StoryStep[], { schedule }: Scenario): boolea
 
 /** Keeps the end of an input, which names its sender. A payload has been cut already. */
 function inputOf({ input, briefInput }: StoryStep, isCauseShown: boolean): string {
-  if (briefInput !== undefined) return isCauseShown ? briefInput : input;
+  if (briefInput !== undefined)
+    return isCauseShown && input.length > INPUT_COLUMN_MAX ? briefInput : input;
   const [sender = ''] = / from \w+$/.exec(input) ?? [];
   return input.length > INPUT_MAX
     ? `${input.slice(0, INPUT_MAX - sender.length)}...${sender}`

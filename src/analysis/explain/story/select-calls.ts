@@ -1,12 +1,12 @@
-/** Selects the handler calls and faults that led to some events. */
+/** Tells the selector how the handler calls of a protocol depend on each other. */
 
 import { isMessageName } from '../../../host/base/segment';
 import { REPLY_SUFFIX } from '../../../plugins/running/async-api';
 import { pluginMessagesOf, type Scenario } from '../../../scenario/model/scenario';
 import type { Call, CallGraph } from './call-graph';
+import { type Facts, type Link, selectSteps } from './select-steps';
 import { settersOf, type Thread, threadOf, threadsAround } from './threads';
 
-const STEPS_MAX = 100;
 /** What each kind of dependency adds to the distance of a step. Only a message is a certain cause. */
 const DISTANCE = { message: 1, fault: 2, reply: 2, timer: 3, state: 3, context: 10, schedule: 20 };
 const FAULTS = ['crashed', 'stopped', 'paused', 'resumed', 'changed'];
@@ -38,7 +38,7 @@ export interface Selection {
   readonly threads: readonly Thread[];
 }
 
-export interface Dependencies {
+export interface Dependencies extends Pick<Facts<Call>, 'observations' | 'message' | 'passing'> {
   /** Whether a call changed the state of its node. */
   readonly hasChanged: (call: Call) => boolean;
   /** The calls that wrote the files which a call read, or that closed its connection. */
@@ -48,12 +48,14 @@ export interface Dependencies {
 export function selectCalls(
   graph: CallGraph,
   { anchors, near, idle, subjects, origin, isShallow, isBuiltIn }: Targets,
-  { hasChanged, sourcesOf }: Dependencies,
+  { hasChanged, sourcesOf, ...observed }: Dependencies,
   { schedule, cluster }: Scenario,
 ): Selection {
-  const queue: Call[][] = [];
-  const add = (calls: readonly (Call | undefined)[], distance: number) =>
-    (queue[distance] ??= []).push(...calls.filter((call) => call !== undefined));
+  const starts: Link<Call>[] = [];
+  const at = (some: readonly (Call | undefined)[], distance: number) =>
+    some.map((call): Link<Call> => [call, distance]);
+  const add = (some: readonly (Call | undefined)[], distance: number) =>
+    starts.push(...at(some, distance));
   const { calls } = graph;
   const before = ({ trigger }: Call) =>
     calls.filter((each) => each.trigger.id < trigger.id && each.trigger.node === trigger.node);
@@ -85,26 +87,25 @@ export function selectCalls(
     return trigger.time >= schedule.from && (isWoken || isAsked);
   };
   add(calls.filter(isChosen).reverse(), DISTANCE.schedule);
-  const found = new Map<Call, number>();
-  for (let distance = 0; distance < queue.length; distance++)
-    for (const call of queue[distance] ?? []) {
-      if (found.has(call) || found.size === STEPS_MAX) continue;
-      found.set(call, distance);
-      if (isShallow && distance >= DISTANCE.timer) continue;
-      const { input, effects } = call;
-      // An operation begins with its request, whatever the client did before.
-      if (effects.some(({ kind }) => kind === 'asked')) continue;
-      const earlier = before(call);
-      // The other replies to a broadcast complete its quorum, often without a visible change.
-      const asker = input?.sender.input?.sender;
-      const replies = earlier.filter((each) => asker && each.input?.sender.input?.sender === asker);
-      add([input?.sender, ...sourcesOf(call)], distance + DISTANCE.message);
-      add(replies, distance + DISTANCE.reply);
-      add(settersOf([call]), distance + DISTANCE.timer);
-      add([earlier.findLast(hasChanged)], distance + DISTANCE.state);
+  const linksOf = (call: Call, distance: number): Link<Call>[] => {
+    const { input, effects } = call;
+    if (isShallow && distance >= DISTANCE.timer) return [];
+    // An operation begins with its request, whatever the client did before.
+    if (effects.some(({ kind }) => kind === 'asked')) return [];
+    const earlier = before(call);
+    // The other replies to a broadcast complete its quorum, often without a visible change.
+    const asker = input?.sender.input?.sender;
+    const replies = earlier.filter((each) => asker && each.input?.sender.input?.sender === asker);
+    return [
+      ...at([input?.sender, ...sourcesOf(call)], DISTANCE.message),
+      ...at(replies, DISTANCE.reply),
+      ...at(settersOf([call]), DISTANCE.timer),
+      ...at([earlier.findLast(hasChanged)], DISTANCE.state),
       // A function that awaits a reply continues in the reply's step, and may get stuck there.
-      if (isShallow) add(repliesTo(call), distance + DISTANCE.reply);
-    }
+      ...at(isShallow ? repliesTo(call) : [], DISTANCE.reply),
+    ];
+  };
+  const { distances: found } = selectSteps({ anchors: starts, linksOf, ...observed });
   for (const call of idle.flatMap((id) => graph.callOf.get(id) ?? []))
     found.set(call, Math.min(found.get(call) ?? Infinity, DISTANCE.message));
   const threads = threadsAround(subjects, origin, graph, cluster.customStore !== undefined);

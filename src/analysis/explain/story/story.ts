@@ -2,6 +2,8 @@
 
 import { toSimulationEvent } from '../../../history/event';
 import { EVENT_LEVELS } from '../../../history/history';
+import { nodeName } from '../../../host/base/address';
+import { formatSite } from '../../../runtime/process-types';
 import type { EventView } from '../../../host/base/events';
 import { traitsOfCheck } from '../../../scenario/model/check-traits';
 import { pluginsIn } from '../../../scenario/model/cluster-plugins';
@@ -17,6 +19,9 @@ import { type Call, CallGraph } from './call-graph';
 import { CallRecorder } from './call-recorder';
 import { describeSteps, type StepContext } from './describe-steps';
 import { type Ending, findEnding } from './ending';
+import { CallDescriber } from './describe-calls';
+import type { Observation } from './select-steps';
+import { marksOf, PassingRuns } from './passing-runs';
 import { isFault, selectCalls, type Selection } from './select-calls';
 import { watchChanges } from './state-changes';
 import { withSources } from './stuck';
@@ -59,7 +64,13 @@ export function* tell(scenario: Scenario, failure: Failure): Passes<Telling> {
     context.system
       .sourcesOf(actsOf(call), call.input?.fields()['connection'], call.trigger.id)
       .map(({ turn }) => graph.callOf.get(turn.id));
-  const selection = selectCalls(graph, ending, { hasChanged, sourcesOf }, scenario);
+  const observations = observe(context);
+  const passing = new PassingRuns();
+  // A check cannot judge a run that an exception has cut short.
+  if (observations.length > 0 && failure.thrown === undefined)
+    yield* passing.collect(scenario, context.seed, failure.check);
+  const observed = { observations, message: failure.reason, passing };
+  const selection = selectCalls(graph, ending, { hasChanged, sourcesOf, ...observed }, scenario);
 
   const exact = failure.isExact
     ? failure.evidence.flatMap((id) => [id, graph.callOf.get(id)?.input?.id ?? 0])
@@ -79,11 +90,30 @@ export function* tell(scenario: Scenario, failure: Failure): Passes<Telling> {
   return { section: { role: 'steps', code, story }, graph, selection };
 }
 
+/** Returns what the calls of a plug-in with sockets reveal through their system calls. */
+function observe(context: Omit<StepContext, 'records'>): Observation<Call>[] {
+  const { graph, system, actsOf, changesOf } = context;
+  if (!graph.calls.some((call) => actsOf(call).some(({ name }) => name === 'send'))) return [];
+  const describer = new CallDescriber(system, context, nodeName);
+  return graph.calls.flatMap((step) => {
+    const acts = actsOf(step);
+    const turns = [step.trigger, ...step.effects].flatMap(({ id }) => system.turns.get(id) ?? []);
+    if (turns.length === 0) return [];
+    return {
+      ...{ step, marks: marksOf(turns), hasInput: step.input !== undefined },
+      shape: acts.map(({ name, site }) => `${name} ${formatSite(site)}`).join(),
+      // The states say what a call did with a value, so one that changed nothing is routine.
+      values: changesOf(step).length > 0 ? describer.valuesOf(acts) : new Set<string>(),
+      commits: false,
+    };
+  });
+}
+
 /** Records the faults, and the handler calls near the ending's events with the changes they made. */
 function* recordCalls(
   scenario: Scenario,
   { anchors, near, idle, origin, last, eventCount, isBuiltIn }: Ending,
-): Passes<Omit<StepContext, 'records'>> {
+): Passes<Omit<StepContext, 'records'> & { readonly seed: string }> {
   const graph = new CallGraph([
     ...anchors,
     ...near,
@@ -118,6 +148,7 @@ function* recordCalls(
     [trigger, ...effects].flatMap(({ id }) => system.turns.get(id)?.acts ?? []);
   return {
     ...contextOf(scenario, run, trace),
+    seed: run.seed,
     omitsIds: true,
     isBuiltIn,
     graph,

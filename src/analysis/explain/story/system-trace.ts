@@ -38,7 +38,7 @@ export interface Act extends Partial<Pick<SystemCall, 'site' | 'connection' | 'a
   /** The bytes that it moved, or the text that it printed. */
   data: string;
   /** Undefined if a crash came first. */
-  result?: { readonly code?: string; readonly value?: unknown };
+  result?: { readonly code?: string; readonly stored?: number; readonly value?: unknown };
   fault?: SimulationEvent & { readonly kind: 'appInterrupted' };
   /** The previous act on the same end of the connection, or the last change of the file. */
   previous?: Act | undefined;
@@ -62,6 +62,8 @@ export interface Message {
   read: number;
   receive?: Act;
   reply?: Message;
+  /** For an HTTP response, what it answers. */
+  request?: Message;
   /** For an HTTP request, whether its sender still waits for the reply. */
   isOpen?: boolean;
   /** A message between the same machines that was sent later and read earlier. */
@@ -103,6 +105,8 @@ export class SystemTrace implements PluginSink, Tracer {
   /** By machine and path: the last change of a file, and its writes since the last `fsync`. */
   private readonly changes = new Map<string, Act>();
   private readonly unsynced = new Map<string, Act[]>();
+  /** By machine and descriptor, the current name of each open file. */
+  private readonly names = new Map<string, string>();
   /** For each pair of machines, the latest message that has been read. */
   private readonly newest = new Map<string, Message>();
   private hasLines = false;
@@ -156,8 +160,13 @@ export class SystemTrace implements PluginSink, Tracer {
   }
 
   onCall(call: SystemCall): (result: unknown) => void {
-    const { name, data = '', site } = call;
-    const act = this.add(name, call, typeof data === 'string' ? data : byteStringOf(data));
+    const { name, data = '', site, host, args: [file] = [] } = call;
+    const target = typeof file === 'number' ? this.names.get(`${host} ${file}`) : undefined;
+    const act = this.add(
+      name,
+      { ...call, target: target ?? call.target },
+      typeof data === 'string' ? data : byteStringOf(data),
+    );
     // A plug-in reveals only the lines of its system calls.
     if (!this.hasLines && !/^(listen|accept|receive)$/.test(name)) this.helpers.add(site, true);
     return (result) => {
@@ -260,7 +269,7 @@ export class SystemTrace implements PluginSink, Tracer {
     end.unread.push(message);
     if (label === undefined) return;
     if (send.target.includes(':')) end.requests.push(Object.assign(message, { isOpen: true }));
-    else if (request !== undefined) request.reply = message;
+    else if (request !== undefined) request.reply = Object.assign(message, { request });
   }
 
   private onReceive(act: Act, label: string | undefined): void {
@@ -308,8 +317,16 @@ export class SystemTrace implements PluginSink, Tracer {
     } else if (result!.code !== undefined) return;
     else if (name === 'fsync')
       for (const each of this.unsynced.get(key)?.splice(0) ?? []) each.isSynced = true;
-    else if (name === 'rename') this.changes.set(key, this.changes.get(keyOf(args[0])) ?? act);
-    else if (name === 'unlink') this.changes.set(key, act);
+    else if (name === 'open') this.names.set(`${turn.node} ${result!.value as number}`, target);
+    else if (name === 'rename' || name === 'unlink') {
+      const old = keyOf(args[0]);
+      this.changes.set(key, (name === 'rename' ? this.changes.get(old) : undefined) ?? act);
+      if (name === 'rename') this.unsynced.set(key, this.unsynced.get(old)?.splice(0) ?? []);
+      for (const [fd, path] of this.names)
+        if (!fd.startsWith(`${turn.node} `)) continue;
+        else if (name === 'rename' && keyOf(path) === old) this.names.set(fd, target);
+        else if (keyOf(path) === key) this.names.set(fd, `${path} (deleted)`);
+    }
   }
 }
 

@@ -31,8 +31,21 @@ export interface Story {
   readonly programs?: string;
   /** The lines of a failed assertion's message after the first. */
   readonly evidence?: readonly string[];
+  /** For apps, the faults that came before the failure. */
+  readonly faults?: { readonly title: string; readonly lines: readonly string[] };
+  readonly suspects?: Suspects | undefined;
   /** Sentences to follow the steps, such as what a program still waits for. */
   readonly notes?: readonly string[];
+}
+
+/** The source lines that runs which pass do not run. They are evidence, and not a verdict. */
+export interface Suspects {
+  readonly title: string;
+  /** `condition` says how an `if` or a `?:` on the line went. */
+  readonly lines: readonly (Source & {
+    readonly text: string;
+    readonly condition?: boolean | undefined;
+  })[];
 }
 
 /** The path is absolute, or relative to the module of an async plug-in. */
@@ -74,8 +87,6 @@ export interface StoryStep {
   readonly details?: readonly Detail[] | undefined;
   /** Whether `explain` shows the step, however long the list is. */
   readonly isEssential: boolean;
-  /** For apps, the number of steps just before this one that the list leaves out. */
-  readonly omitted?: number;
   /** How indirectly the step led to the failure. A short report omits the most distant steps. */
   readonly distance: number;
 }

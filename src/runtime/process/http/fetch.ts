@@ -13,6 +13,7 @@ import {
 import { agentPerBoot } from './http-agent';
 import { ClientRequest } from './http-client';
 import { type IncomingMessage, pairsOf } from './http-incoming';
+import { failedRequests, isObject } from '../execution';
 import { failure } from '../node-errors';
 import { rejectApi } from '../unsupported';
 
@@ -127,6 +128,7 @@ function exchange(
     request.method = method;
     let content: Transform | undefined;
     const fail = (error: Error) => {
+      if (isObject(error)) failedRequests.set(error, `${method} ${url}`);
       reject(error);
       content?.destroy(error);
       request.destroy();

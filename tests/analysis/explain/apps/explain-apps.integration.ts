@@ -21,7 +21,7 @@ test('a call appears where it took effect, with its line, its reply and its faul
   const interrupt = { with: 'pause', command: 'SET', for: '1s' } as const;
   const story = storyOf([app(worker), app(worker, { at: '1500ms' })], [{ at: '0s', interrupt }]);
   expect(story).toMatch(
-    /^At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\. At T, c1 was paused/,
+    /^At T, c1 violated increasing\(n\).* \(app\.mjs:7\)\.\s+Faults needed: At T, c1 was paused/s,
   );
   expect(story).toContain(`
 | c1 app.mjs:5 GET n ⇒ (nil)
@@ -52,9 +52,7 @@ test('a long story keeps its first fault, and user text stays within its column'
     [{ at: '0s', interrupt: { with: 'reset', before: 'reply' } }],
   );
   expect(story).toContain('INCR n ⇒ 1 (not received)\n!| c1 app.mjs:5 lost its connection');
-  expect(story).toMatch(
-    /INCR n \(resent\) ⇒ 2\n.*\.\.\. \d+ steps omitted.*X\| c1 \S+ threw Error: oops/s,
-  );
+  expect(story).toMatch(/INCR n \(resent\) ⇒ 2\n.*X\| c1 \S+ threw Error: oops/s);
   expect(story).not.toContain('\u001b');
 });
 
@@ -65,6 +63,6 @@ test("an audit's story has the key's last write and the logged error, but no pol
     setInterval(() => redis.get('poll'), 100);`;
   const audit = `${IOREDIS}await redis.ttl('hits'); throw new Error('no TTL');`;
   const story = storyOf([app(worker), app(audit, { at: '3s' })]);
-  expect(story).toMatch(/logged: giving up.*SET hits 1 ⇒ OK.*TTL hits ⇒ -1/s);
+  expect(story).toMatch(/logged "giving up".*SET hits 1 ⇒ OK.*TTL hits ⇒ -1/s);
   expect(story).not.toContain('poll');
 });
