@@ -20,7 +20,7 @@ export interface Branch extends SourceSite {
   /** Starts at 1. */
   readonly column: number;
   /** `default` is a default value, or the right side of an assignment such as `??=`. */
-  readonly kind: 'if' | '?:' | '&&' | '||' | '??' | 'case' | 'catch' | 'default';
+  readonly kind: 'if' | '?:' | '&&' | '||' | '??' | 'case' | 'catch' | 'default' | 'function';
   /** False if the condition was false, or if the right operand was skipped. */
   readonly isTaken: boolean;
   /** The first line of the code that it leads to, if there is any. */

@@ -72,6 +72,8 @@ export interface Probes {
   readonly when: <T>(branch: number, value: T) => T;
   readonly unless: <T>(branch: number, value: T) => T;
   readonly whenNullish: <T>(branch: number, value: T) => T;
+  /** Reports a block of a package. See `dormant-probes.ts`. */
+  readonly ran: (file: number, line: number, block: number) => void;
   /** Notes where an error came from, and returns it. */
   readonly thrown: (error: unknown) => unknown;
   /** A Redis client has created a command, which it may send much later, or more than once. */

@@ -8,6 +8,7 @@ import type { EventView } from '../host/base/events';
 import { hasEffect } from '../scenario/model/fault-traits';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import { hasPrograms } from '../scenario/model/machines';
+import { INJECTED } from '../scenario/model/step-ids';
 import type { Scenario } from '../scenario/model/scenario';
 import type { Schedule } from '../scenario/parts/schedule';
 import type { SeededScenario } from '../scenario/model/seeding';
@@ -38,6 +39,8 @@ export function neededFaults(shrunk: ShrunkFailure): NeededFaults {
   if (scenario.disk.reorder === true) present.add('reorder');
   if (!isUrgent && losesAtEnd(scenario, seed)) present.add('loss');
   const needed = new Set(isMinimal ? present : kindsIn(scenario, neededSteps));
+  if (needed.size === 0 && !isUrgent && hasPrograms(scenario))
+    for (const kind of kindsIn(scenario, injectedSteps(scenario, seed))) needed.add(kind);
   const others = { pause: withPromptTimers(scenario), 'split-read': withWholeReads(scenario) };
   for (const kind of ['pause', 'split-read'] as const) {
     const other = others[kind];
@@ -93,6 +96,15 @@ export function kindsIn(
     membership: has('leave') || faults.some((step) => hasEffect(step, 'ring')),
   };
   return FAULT_KINDS.filter((kind) => isInjected[kind]);
+}
+
+/** Returns the faults that the test runs itself, which shrinking cannot remove. */
+function injectedSteps(scenario: Scenario, seed: string): FaultStep[] {
+  function* watch(): Passes<FaultStep[]> {
+    const { plan } = yield { sinks: [], isEnough: () => false };
+    return plan.faults.filter(({ id }) => id.startsWith(INJECTED));
+  }
+  return withoutConsole(() => runPasses(seed, scenario, watch(), true));
 }
 
 /** Whether messages still wait when a schedule ends, and are lost then. */

@@ -272,7 +272,7 @@ function sendEventDetails(index: number, effects: readonly number[]): void {
     text: describe(event),
     causes: chainSteps(chain.map(named), plan).map((step) => ({
       event: step.id - 1,
-      text: step.text,
+      text: rename(history.at(step.id - 1)!, step.text),
     })),
     effects: effects.map((effect) => ({ event: effect, text: describe(history.at(effect)!) })),
   };

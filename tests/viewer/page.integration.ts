@@ -129,14 +129,15 @@ faults: [{ at: 0s, interrupt: { with: reset, before: reply } }]`,
     await page.locator('.debugger').waitFor();
     const texts = (selector: string) => page.locator(selector).allTextContents();
     expect((await texts('.words')).join()).toContain('c1 runs bug.mjs');
-    expect((await texts('.row'))[3]).toMatch(/^4.*INCR orders \(resent\) ⇒ 2bug.mjs:9$/);
+    expect((await texts('.row')).join('\n')).toMatch(/INCR orders \(resent\) ⇒ 2bug.mjs:9$/m);
+    expect((await texts('.fault-list')).join()).toMatch(/^At .* c1 lost its connection/);
     expect((await texts('.row.fault')).join()).toContain('lost its connection before the reply');
     expect((await texts('.row.failure')).join()).toContain('always(no order is counted twice)');
-    expect(await page.locator('.step-state').count()).toBe(0);
+    expect(await page.locator('.row.selected').textContent()).toContain('lost its connection');
+    expect(await page.locator('.source .current').textContent()).toContain('incr(');
+    await page.locator('.row.failure').dispatchEvent('click');
     expect(await page.locator('.site').textContent()).toBe('bug.mjs:10');
     expect(await page.locator('.source .current').textContent()).toMatch(/^ *always\(/);
-    await page.keyboard.press('ArrowUp');
-    expect(await page.locator('.source .current').textContent()).toContain('incr(');
   });
 
   test('explains a clicked course test', async () => {

@@ -3,7 +3,7 @@
 import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
-import type { Accept, Caller, Receive, SocketEvents } from '../../runtime/machine/system-calls';
+import type { Accept, Receive, SocketEvents } from '../../runtime/machine/system-calls';
 import type { AppAnswered, RecordedAppEvent } from '../../scenario/model/app-events';
 
 const STATUS_LINE = /^HTTP\/1\.\d (\d{3})/;
@@ -40,11 +40,6 @@ export class ProgramMachine extends Machine {
         events.failed(code, syscall);
       },
     });
-  }
-
-  override attach(caller: Caller): void {
-    super.attach(caller);
-    this.lan.tracer?.onAppBoot(caller, this.hardware.disk().files.losses.splice(0));
   }
 
   override listen(address: string, port: number, accept: Accept) {

@@ -11,6 +11,7 @@ import {
   type Replacements,
   type SourceSite,
 } from '../process-types';
+import { deactivateProbes } from '../dormant-probes';
 import { NAMED_FILES, PACKAGE_MARKER, PROGRAM_URL } from '../realm';
 import { SLOPPY_PROLOGUE } from '../sloppy-mode';
 import { InputError } from '../../common/input-error';
@@ -318,7 +319,14 @@ function lower(bundle: Bundle) {
   const lowering = new TraceMap(map);
   const steps = { script, inBundle, bundle: edited.bundle, bundling, lowering };
   return {
-    ...{ code: undisguise(code), sites, probedSites, branches, assertions, libraryBytes },
+    ...{
+      code: deactivateProbes(undisguise(code)),
+      sites,
+      probedSites,
+      branches,
+      assertions,
+      libraryBytes,
+    },
     forStacks: stackMappings(steps, ranges.starts),
     forDebugger: debugging && debuggerMappings(steps),
     awaiters: ranges.awaiters,
@@ -384,6 +392,10 @@ function locator(bundle: Bundle, trace: TraceMap, sites: SourceSite[]) {
   const sources = bundle.sources.map((source) => source && { ...source, ids: [] as number[] });
   const origins: Record<string, Origin> = {};
   const modules = new Set(bundle.modules);
+  const placeOf = (line: number, column: number) => {
+    const [, source, row = 0] = traceSegment(trace, line - 1, column) ?? [];
+    return source === undefined ? undefined : `${source},${row + 1}`;
+  };
   return (line: number, column: number): Origin | undefined => {
     const owner = owners[line - 1];
     if (owner === undefined) return undefined;
@@ -394,6 +406,7 @@ function locator(bundle: Bundle, trace: TraceMap, sites: SourceSite[]) {
       isLibrary: libraries.includes(owner),
       dialect: bundle.dialects[owner],
       hasChecks: checking.includes(owner),
+      ...(!isPlugin && !isOwn(owner) && packageOf(owner, entry) !== '' && { placeOf }),
     });
     const [, source = -1, row = 0, offset = 0] = traceSegment(trace, line - 1, column) ?? [];
     if (sources[source] === undefined) return origin;

@@ -23,6 +23,7 @@ import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
 import { FunctionRanges } from './function-ranges';
 import { awaits, childrenOf, ModuleScope } from './module-variables';
+import { blockProbe, rewriteBlock } from './package-blocks';
 import { SloppyModules } from './sloppy-modules';
 import { isDisguise, parseBundle, rewriteScope } from './sloppy-syntax';
 import { anchor } from './source-map';
@@ -43,6 +44,8 @@ export interface Origin {
   /** Returns the index of the position in the program's sites. Libraries have no sites. */
   readonly site?: () => number;
   readonly source?: UserSource;
+  /** For a package of an app, maps a position to the index of its file and its line: `3,120`. */
+  readonly placeOf?: (line: number, column: number) => string | undefined;
 }
 
 type Locate = (line: number, column: number) => Origin | undefined;
@@ -275,11 +278,15 @@ class Rewriter implements Editor {
     return [true, false].map((side) => body.filter((each) => this.libraries.has(each) === side));
   }
 
+  private readonly placeOf = (node: AnyNode): string | undefined =>
+    this.originOf(node)?.placeOf?.(node.loc!.start.line, node.loc!.start.column);
+
   private visitChild(value: unknown, parent: AnyNode): void {
     if (typeof value !== 'object' || value === null || !('type' in value)) return;
     const node = value as AnyNode;
     const leave = this.ranges.enter(node, parent);
-    const closeBranch = this.branches.rewrite(node, parent);
+    const closeBranch =
+      this.branches.rewrite(node, parent) ?? rewriteBlock(this, node, parent, this.placeOf);
     const close = rewriteFeatureProbe(this, node, parent, this.isInPackage);
     const closeNote = rewriteDifference(this, node, parent, this.functions.at(-1), this.sourceOf);
     const closeScope = rewriteScope(this, node, parent);
@@ -449,7 +456,7 @@ class Rewriter implements Editor {
     const count = this.isInLibrary ? ', $sim.latest.calls++' : '';
     const note = `$sim.latest.package = ${JSON.stringify(packageName)}${count}`;
     if (body.type !== 'BlockStatement') return this.wrap(body.start, body.end, `(${note}, `, ')');
-    this.insert(body.start + 1, `${note};`);
+    this.insert(body.start + 1, `${note};${blockProbe(this.placeOf(body), 'entry')}`);
     return undefined;
   }
 

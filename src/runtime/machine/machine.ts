@@ -1,7 +1,7 @@
 /** What Linux gives one process: TCP, UDP, files, ports and host names. */
 
 import { mapDefined } from '../../common/omit-undefined';
-import type { Address } from '../../host/base/address';
+import { type Address, isClient } from '../../host/base/address';
 import { type Datagram, isSegment, type Segment } from '../../host/base/segment';
 import type { DiskError } from '../../simulation/disk';
 import { ipOf } from './addresses';
@@ -56,7 +56,10 @@ export class Machine implements SystemCalls {
   attach(caller: Caller): void {
     this.calls.caller = caller;
     const { tracer } = this.lan;
-    if (tracer !== undefined) caller.followBranches(tracer.onBranch.bind(tracer));
+    if (tracer === undefined) return;
+    caller.followBranches(tracer.onBranch.bind(tracer));
+    const { hardware } = this;
+    if (isClient(hardware.self)) tracer.onAppBoot(caller, hardware.disk().files.losses.splice(0));
   }
 
   /** Handles what the network has delivered. */

@@ -2,6 +2,7 @@
 
 import type { AssertionError } from 'node:assert';
 import { EventEmitter } from 'events';
+import { formatSite } from '../process-types';
 import { captureAdvice } from './advice';
 import {
   applyBuiltInChanges,
@@ -25,7 +26,7 @@ import { lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
-import { ENGINE_FRAMES_MAX, formatStack, releaseStackHook } from './stack';
+import { ENGINE_FRAMES_MAX, formatStack, releaseStackHook, packageSiteOf } from './stack';
 import { hasReferencedTimer, monotonicMs, nextTimer, resetImmediates } from './timers';
 import { stopIfFailedProbe } from './unsupported';
 import { format } from './utilities/util';
@@ -241,7 +242,7 @@ function runJobs(): void {
   }
 }
 
-/** Adds what a message lacks: the values of an assertion, the URL of `fetch`, and the causes. */
+/** Adds what a message lacks: an assertion's values, a URL, a package's line, and the causes. */
 function describeError(error: Error & Partial<AssertionError>, depth = 0): string {
   const { name, message, cause, generatedMessage, operator = '', expected, actual } = error;
   const isEquality =
@@ -251,7 +252,11 @@ function describeError(error: Error & Partial<AssertionError>, depth = 0): strin
   const request = failedRequests.has(error) ? ` for ${failedRequests.get(error)!}` : '';
   const hasCause = cause instanceof Error && depth < CAUSES_MAX;
   const causes = hasCause ? `, caused by ${describeError(cause, depth + 1)}` : '';
-  return `${name}: ${message}${request}${values}${causes}`;
+  // A library of assertions is not where a test went wrong.
+  const isAssertion = 'matcherResult' in error || name === 'AssertionError';
+  const site = isAssertion ? undefined : packageSiteOf(error);
+  const place = site ? `\nthrown at ${formatSite(site).replace(/^node_modules\//, '')}` : '';
+  return `${name}: ${message}${request}${values}${place}${causes}`;
 }
 
 function handleUncaught(error: unknown, site: number, origin = 'uncaughtException'): void {

@@ -28,6 +28,8 @@ export const execution = {
   onLine: undefined as ((next?: number, awaited?: unknown) => void) | undefined,
   /** Called with the index of each branch that the user's code takes, if a run records them. */
   onBranch: undefined as ((branch: number) => void) | undefined,
+  /** The same for a package. Only the replay for a report sets it. */
+  onBlock: undefined as ((file: number, line: number, block: number) => void) | undefined,
 };
 
 /** Unwinds the stack of a stopped process. A `catch` gains nothing, because every step rethrows it. */

@@ -75,6 +75,7 @@ export const probes: Probes = {
     execution.onBranch?.(value === undefined || value === null ? branch : branch + 1);
     return value;
   },
+  ran: (file, line, block) => execution.onBlock?.(file, line, block),
   thrown(error) {
     originOf(error, execution.site);
     return error;

@@ -2,7 +2,8 @@
 
 import type { Caller, SystemCalls } from '../machine/system-calls';
 import { host, program } from './current-realm';
-import type { SourceSite } from '../process-types';
+import { BLOCKS } from '../dormant-probes';
+import type { Branch, SourceSite } from '../process-types';
 import { callHost, execution, siteWithCallers, unsupported } from './execution';
 import { isPending } from './language/promise';
 import { lastJobs } from './jobs';
@@ -37,6 +38,14 @@ export function callerOf(turn: (callback: () => void) => void): Caller {
     followBranches(onBranch) {
       execution.onBranch = (index) => {
         onBranch(program.branches[index]!);
+      };
+      const [blocks, known] = [Object.values(BLOCKS), new Map<number, Branch>()];
+      const { files } = program.stackMap;
+      execution.onBlock = (file, line, block) => {
+        const key = (line * files.length + file) * blocks.length + block;
+        if (!known.has(key))
+          known.set(key, { file: files[file]!, line, column: 0, ...blocks[block]! });
+        onBranch(known.get(key)!);
       };
     },
   };

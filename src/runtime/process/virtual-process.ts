@@ -1,5 +1,6 @@
 /** Installs the globals, and runs the program as a process. Each boot evaluates this module. */
 
+import { activateProbes } from '../dormant-probes';
 import type { VirtualProcess } from '../process-host';
 import { captureAdvice } from './advice';
 import { host, program, realm } from './current-realm';
@@ -23,7 +24,8 @@ export const virtualProcess: VirtualProcess = {
     );
     turn(() => {
       checkTimeZone(host.env['TZ']);
-      const main = (realm.evaluate(program.code, '$sim', probes) as () => unknown)();
+      const code = execution.onBlock ? activateProbes(program.code) : program.code;
+      const main = (realm.evaluate(code, '$sim', probes) as () => unknown)();
       if (main !== undefined) awaitMain(main as PromiseLike<unknown>);
       // Node.js evaluates an ES module in a promise job, so other jobs precede `nextTick` callbacks.
       if (program.isModule) microtasks.drain();

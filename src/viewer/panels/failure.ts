@@ -82,7 +82,7 @@ export function showFailure(
       // The last steps of programs are a client's checks, which say less than the fault.
       const fault = story.steps.findLastIndex(({ role }) => role === 'fault');
       panel.show(fault < 0 ? story.steps.length - 1 : fault);
-      const [suspect] = story.suspects?.lines ?? [];
+      const suspect = story.suspects?.lines.findLast(({ text }) => text !== undefined);
       if (suspect !== undefined) panel.showSource(suspect);
     }
     if (site !== undefined) showWhere();
@@ -129,7 +129,7 @@ function drawOpening({ faults, suspects }: ViewerStory, panel: Debugger): HTMLEl
     }),
   ]);
   return [
-    ...(faults ? [element('p', '', faults.title), element('ul', 'faults', ...items)] : []),
+    ...(faults ? [element('p', '', faults.title), element('ul', 'fault-list', ...items)] : []),
     ...(suspects ? [element('p', 'suspects', `${suspects.title}:`, ...links)] : []),
   ];
 }

@@ -158,7 +158,7 @@ export function explainFailure(
 
 function formatForPage(story: Story, { scenario }: RunRecord): ViewerStory {
   const { reads, stuck, programs, notes: more = [] } = story;
-  const notes = programs ? more : reads.map((read) => formatRead(read));
+  const notes = programs ? [...more, `${programs}.`] : reads.map((read) => formatRead(read));
   return { ...story, notes, stuckLines: stuck ? formatStuck(stuck, scenario) : [] };
 }
 

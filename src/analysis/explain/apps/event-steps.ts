@@ -91,7 +91,7 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): EventStep {
         role: 'failure',
         input: input.length > FAILURE_MAX ? input.split(': ')[0]! : input,
       };
-    const isMishap = event.kind === 'appWaiting' || event.kind === 'appDisconnected';
+    const isMishap = event.kind !== 'appAsserted' && event.kind !== 'appExited';
     if (event.kind === 'appInterrupted')
       return {
         ...step,

@@ -4,7 +4,7 @@ import type { Address } from '../../../host/base/address';
 import { formatSite } from '../../../runtime/process-types';
 import { wordsIn } from '../format/payload';
 import type { CallDescriber, Fact } from '../story/describe-calls';
-import { formatSource } from '../story/format-source';
+import { formatSource, isInPackage } from '../story/format-source';
 import { type Marks, marksOf, mishapMark, mishapOf } from '../story/passing-runs';
 import type { Observation } from '../story/select-steps';
 import { stackOf } from '../story/helpers';
@@ -42,6 +42,8 @@ export interface Candidate extends Omit<Observation<never>, 'step'> {
   readonly key: string | undefined;
   readonly isWrite: boolean;
   readonly isRecovery: boolean;
+  /** Whether only the code that it ran tells of it. */
+  readonly isSilent?: boolean;
   /** Whether it only passes a message on, or is a mere end of one, so that other steps say it all. */
   isRedundant: boolean;
 }
@@ -65,7 +67,8 @@ export function candidatesOf(
       turns[0]!.isRestart === true,
     ];
     const isStuck = turns.some((turn) => stuck.includes(turn));
-    if (text.actions.length + marks.size === 0 && !hasInput && !isRecovery && !isStuck) return [];
+    const isSilent = text.actions.length === 0 && !hasInput && !isRecovery;
+    if (isSilent && marks.size === 0 && !isStuck) return [];
     const facts = describer.factsOf(acts).flatMap(({ act }) => (act.name === 'stdout' ? [] : act));
     const commits = facts.some(
       (act) =>
@@ -82,9 +85,10 @@ export function candidatesOf(
     );
     const request = acts.map(({ message }) => message?.request ?? message).find(Boolean);
     const [, method, key] = /^([A-Z]+) ([^?]*)/.exec(request?.label ?? '') ?? [];
-    const isPlain = !isRecovery && ![...marks.values()].some(Boolean);
+    const isPlain =
+      !isRecovery && ![...marks.values()].some((code) => code && !(isSilent && isInPackage(code)));
     return {
-      ...{ text, episode, marks, hasInput, commits, isRecovery, key },
+      ...{ text, episode, marks, hasInput, commits, isRecovery, isSilent, key },
       shape: `${formatSource(text.source)} ${method ?? ''} ${facts.map(({ name }) => name).join()}`,
       values: describer.valuesOf(acts),
       isWrite: method !== 'GET' && acts.some(isReply),
@@ -179,8 +183,8 @@ function sourceOf(
   const { helpers } = trace;
   const act = facts.find(({ act }) => act.site !== undefined && act.name !== 'stdout')?.act;
   if (act === undefined) {
-    const { waits, lines } = turns.findLast((turn) => turn.lines.size > 0) ?? turns[0]!;
-    return helpers.lineOf(waits[0]?.site ?? [...lines].at(-1));
+    const { waits, lines, branches } = turns.findLast((turn) => turn.lines.size > 0) ?? turns[0]!;
+    return helpers.lineOf(waits[0]?.site ?? [...branches, ...lines].at(-1));
   }
   const line = helpers.lineOf(act.site)!;
   if (!isReply(act) || replySites.get(act.turn.node)!.size > 1) return line;

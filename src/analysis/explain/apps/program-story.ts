@@ -8,8 +8,8 @@ import { appMachines, hostNamesOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { CallDescriber } from '../story/describe-calls';
 import { formatSource } from '../story/format-source';
-import type { Marks, PassingRuns } from '../story/passing-runs';
-import { type Link, selectSteps } from '../story/select-steps';
+import type { Code, Marks, PassingRuns } from '../story/passing-runs';
+import { type Link, REPEATS_MAX, selectSteps } from '../story/select-steps';
 import { suspectLines } from '../story/suspect-lines';
 import { isSameLine, parseSource } from '../story/system-trace';
 import type { Story, StoryStep } from '../story/types';
@@ -24,8 +24,6 @@ const REACH = 4;
 const UNSEEN = Number.MAX_SAFE_INTEGER;
 /** The report follows this many of the earliest and of the latest faults. */
 const FAULTS_MAX = 3;
-/** A step that occurs more often is shown only for its first or its last time. */
-const REPEATS_MAX = 3;
 /** What each kind of link adds to the distance. */
 const DISTANCE = { direct: 1, indirect: 2 };
 
@@ -61,12 +59,13 @@ export function tellPrograms(
   // A server that fails by itself has not been waiting.
   const isTest = machines.some(({ address }) => nodeName(address) === event.node);
   const hangs = isTest ? hangsOf(end, context, passing) : [];
-  // What a test does about a failure is no cause of it.
-  const test = isTest ? parseSource(Reflect.get(event, 'source') as string)?.file : undefined;
+  // What a check does about a failure is no cause of it, and a test file is nothing but checks.
+  const check = parseSource(Reflect.get(event, 'source') as string);
+  const isCheck = (code?: Code) =>
+    code !== undefined &&
+    (isTest ? code.file === check?.file : event.kind === 'appAsserted' && isSameLine(code, check));
   const unusualOf = (marks: Marks): Marks =>
-    new Map(
-      [...marks].filter(([key, code]) => passing.rarityOf(key) && (code?.file ?? '') !== test),
-    );
+    new Map([...marks].filter(([key, code]) => passing.rarityOf(key) && !isCheck(code)));
   const stuck = hangs.map(({ turn }) => turn);
   const { all, repeats } = fold(candidatesOf(events, context, unusualOf, stuck), scenario);
 
@@ -126,7 +125,11 @@ export function tellPrograms(
 }
 
 /** Returns what led to a step and, for a fault, what it led to. */
-function linksOf(step: Candidate, all: readonly Candidate[], unrelated: ReadonlySet<Candidate>): Link<Candidate>[] {
+function linksOf(
+  step: Candidate,
+  all: readonly Candidate[],
+  unrelated: ReadonlySet<Candidate>,
+): Link<Candidate>[] {
   const { episode, key, text } = step;
   const [earlier, later] = [all.slice(0, all.indexOf(step)), all.slice(all.indexOf(step) + 1)];
   const isOwn = (each: Candidate) => each.text.node === text.node;
@@ -144,7 +147,10 @@ function linksOf(step: Candidate, all: readonly Candidate[], unrelated: Readonly
   const write = earlier.findLast((each) => key !== undefined && each.key === key && each.isWrite);
   const causes = [
     ...(step.isRedundant ? at(0, ifRelated(sender)) : at(DISTANCE.indirect, sender)),
-    ...at(DISTANCE.direct, episode ? undefined : ifRelated(earlier.findLast(isOwn))),
+    ...at(
+      DISTANCE.direct,
+      episode ? undefined : ifRelated(earlier.findLast((each) => isOwn(each) && !each.isSilent)),
+    ),
     ...at(DISTANCE.direct, ...lostWrites.slice(-2)),
     ...at(episode ? DISTANCE.indirect : DISTANCE.direct, ifRelated(write)),
     ...acts.flatMap(({ name, previous }) =>

@@ -19,7 +19,7 @@ const FAULTS_MAX = 5;
 /** The lines of one step of a program. */
 const PROGRAM_STEP_LINES = 3;
 const HEAD_LINES_MAX = 6;
-const INPUT_COLUMN_MAX = 24;
+const [INPUT_COLUMN_MAX, SOURCE_COLUMN_MAX] = [24, 22];
 /** Wider columns would leave no room for the outcome. */
 const INPUT_AND_SOURCE_MAX = 46;
 /** If the columns are wider than this, a long text continues below them. */
@@ -64,14 +64,19 @@ function wrapHead(line: string): string[] {
 
 /** Returns what follows the headline: the rest of its message, the faults and the suspect lines. */
 function openingOf({ evidence = [], faults, suspects }: Story): string[] {
-  const places = suspects?.lines.map(formatSource) ?? [];
-  const width = Math.max(...places.map(({ length }) => length));
-  const code = (suspects?.lines ?? []).map(({ text, condition }, i) =>
-    truncateLine(
-      escapeControlCharacters(`  ${places[i]!.padEnd(width)}  ${text}`.trimEnd()),
-      condition === undefined ? '' : `  [${String(condition)}]`,
-    ),
-  );
+  const lines = suspects?.lines ?? [];
+  const own = lines.filter(({ text }) => text !== undefined);
+  const width = Math.max(...own.map((line) => formatSource(line).length));
+  const tagOf = (condition?: boolean) => (condition === undefined ? '' : ` [${String(condition)}]`);
+  const code = own.map((line) => {
+    const text = `  ${formatSource(line).padEnd(width)}  ${line.text!}`;
+    return truncateLine(escapeControlCharacters(text), tagOf(line.condition));
+  });
+  const others = lines.flatMap((line, i) => {
+    const place = line.file === lines[i - 1]?.file ? `:${line.line}` : formatSource(line);
+    return own.includes(line) ? [] : place + tagOf(line.condition);
+  });
+  if (others.length > 0) code.push(`  ${others.join(', ')}`);
   const listed = abridge(faults?.lines ?? [], FAULTS_MAX).map((line) => `  ${line}`);
   return [
     ...abridge(evidence.filter(Boolean), EVIDENCE_MAX).map((line) => `  ${line}`),
@@ -172,7 +177,10 @@ function formatSteps(
   const [input, source] = [widthOf('input'), widthOf('source')];
   const isNarrow = input <= inputMax && input + source <= INPUT_AND_SOURCE_MAX;
   const table = rows.flatMap((row, i) => {
-    const left = (column: Column) => row[column].padEnd(widthOf(column));
+    const left = (column: Column) =>
+      row[column].padEnd(
+        Math.min(widthOf(column), column === 'source' ? SOURCE_COLUMN_MAX : WIDTH),
+      );
     const right = (column: Column) => row[column].padStart(widthOf(column));
     const { linesMax } = cellsOf(steps[i]!);
     const cells = [left('node'), isNarrow ? left('input') : '', left('source')];
@@ -191,7 +199,9 @@ function formatSteps(
       const text = isNarrow ? row.outcome : given + (row.outcome && ` ⇒ ${row.outcome}`);
       const [first, ...rest] = text
         .split(/(?<=[;\u21d2] )/)
-        .flatMap((phrase) => (isWhole(phrase) ? phrase : linesMax ? phrase.split(BREAK) : wordsOf(phrase)));
+        .flatMap((phrase) =>
+          isWhole(phrase) ? phrase : linesMax ? phrase.split(BREAK) : wordsOf(phrase),
+        );
       return wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
     };
     const full = wrap(row.input);

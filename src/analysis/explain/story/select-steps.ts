@@ -42,7 +42,9 @@ export interface Selected<Step> {
 }
 
 const STEPS_MAX = 100;
-const DISTANCE = { unique: 1, unusual: 3, value: 3, repeated: 3 };
+const DISTANCE = { unique: 1, unusual: 3, value: 3, repeated: 4 };
+/** More steps of one kind are routine. */
+export const REPEATS_MAX = 3;
 /** After this many unusual steps, the next ones are more likely effects, and are one farther. */
 const UNUSUAL_PER_DISTANCE = 3;
 
@@ -91,7 +93,7 @@ function unusualSteps<Step>(
   return links;
 }
 
-/** Of the steps that did the same with the same cited values, the first and the last are nearest. */
+/** Of many steps that did the same with the same cited values, only the last is near. */
 function valueSteps<Step>(
   related: ReadonlyMap<Observation<Step>, readonly string[]>,
 ): Link<Step>[] {
@@ -105,7 +107,7 @@ function valueSteps<Step>(
     const own = sets[n]!;
     const isPart = sets.some((set) => set.length > own.length && own.every((v) => set.includes(v)));
     return group.map(({ step, commits }, i): Link<Step> => {
-      const repeated = i > 0 && i < group.length - 1 ? DISTANCE.repeated : 0;
+      const repeated = group.length > REPEATS_MAX && i < group.length - 1 ? DISTANCE.repeated : 0;
       return [step, DISTANCE.value - Number(commits) - Number(!isPart) + repeated];
     });
   });

@@ -1,10 +1,12 @@
 /** Lists the source lines that set a failing run apart from the runs that passed. */
 
 import { formatSite } from '../../../runtime/process-types';
+import { isInPackage } from './format-source';
 import type { Code, Marks, PassingRuns } from './passing-runs';
 import type { Suspects } from './types';
 
-const LINES_MAX = 6;
+/** The lines of packages have no text, and so take less room. */
+const LINES_MAX = { own: 6, packages: 18, file: 8 };
 const TITLES = {
   unique: 'This code ran in no similar run that passed',
   unusual: 'This code ran only because of the faults',
@@ -27,15 +29,22 @@ export function suspectLines(
     for (const code of [...found.filter(({ kind }) => kind), ...found])
       if (!byLine.has(formatSite(code))) byLine.set(formatSite(code), code);
     if (byLine.size === 0) continue;
-    const lines = [...byLine.values()]
-      .slice(0, LINES_MAX)
-      .sort((a, b) => Number(a.file > b.file) - Number(a.file < b.file) || a.line - b.line)
+    const [own, others] = [false, true].map((isOther) =>
+      [...byLine.values()].filter((code) => isInPackage(code) === isOther),
+    );
+    // One framework's handling of an error must not crowd out the other packages.
+    const isAmongFirst = (code: Code, i: number) =>
+      others!.slice(0, i).filter(({ file }) => file === code.file).length < LINES_MAX.file;
+    const lines = own!
+      .slice(0, LINES_MAX.own)
+      .sort((a, b) => +(a.file > b.file) - +(a.file < b.file) || a.line - b.line)
+      .concat(others!.filter(isAmongFirst).slice(0, LINES_MAX.packages))
       .map((code) => {
         const { file, line, kind, isTaken } = code;
         const condition = kind === 'if' || kind === '?:' ? isTaken : undefined;
-        return { file, line, text: textOf(code)?.trim() ?? '', condition };
+        return { file, line, text: textOf(code)?.trim(), condition };
       });
-    const share = byLine.size > LINES_MAX ? ` (${LINES_MAX} of ${byLine.size} lines)` : '';
+    const share = byLine.size > lines.length ? ` (${lines.length} of ${byLine.size} lines)` : '';
     return { title: TITLES[rarity] + share, lines };
   }
   return undefined;

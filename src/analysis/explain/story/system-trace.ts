@@ -14,6 +14,7 @@ import {
 } from '../../../runtime/machine/system-calls';
 import { type Branch, formatSite, type SourceSite } from '../../../runtime/process-types';
 import { type Framing, framingAfter } from '../format/payload';
+import { isInPackage } from './format-source';
 import { Helpers } from './helpers';
 
 /** What a process did in response to one event. */
@@ -110,6 +111,8 @@ export class SystemTrace implements PluginSink, Tracer {
   /** For each pair of machines, the latest message that has been read. */
   private readonly newest = new Map<string, Message>();
   private hasLines = false;
+  /** The latest block of a package in this turn. */
+  private block: Branch | undefined;
 
   /** @param isOver whether the events that matter have ended */
   constructor(private readonly isOver: (id: number) => boolean) {}
@@ -127,6 +130,7 @@ export class SystemTrace implements PluginSink, Tracer {
       this.add(event.stream, { target: '', site: site && { ...site, callers } }, event.text);
       return;
     }
+    this.block = undefined;
     this.turn = this.isOver(id)
       ? undefined
       : { id, time, node, kind, cause, acts: [], lines: new Set(), branches: new Set(), waits: [] };
@@ -156,7 +160,8 @@ export class SystemTrace implements PluginSink, Tracer {
   }
 
   onBranch(branch: Branch): void {
-    this.turn?.branches.add(branch);
+    this.keepTurn()?.branches.add(branch);
+    if (isInPackage(branch)) this.block = branch;
   }
 
   onCall(call: SystemCall): (result: unknown) => void {
@@ -227,7 +232,9 @@ export class SystemTrace implements PluginSink, Tracer {
   ) {
     const turn = this.keepTurn();
     if (turn === undefined) return undefined;
-    const act: Act = { ...call, turn, name, data };
+    // If only a package has run, the user's line is merely the one that once started it.
+    const site = (turn.lines.size === 0 ? this.block : undefined) ?? call.site;
+    const act: Act = { ...call, site, turn, name, data };
     turn.acts.push(act);
     if (act.connection === undefined) return act;
     const end = this.endOf(act);

@@ -43,7 +43,8 @@ export interface Suspects {
   readonly title: string;
   /** `condition` says how an `if` or a `?:` on the line went. */
   readonly lines: readonly (Source & {
-    readonly text: string;
+    /** Undefined in a package. */
+    readonly text: string | undefined;
     readonly condition?: boolean | undefined;
   })[];
 }

@@ -1,5 +1,6 @@
 import { type AppSpec, cluster, type ProgramOptions } from '../../../../src';
 import { causeOf } from '../../../../src/search/cause';
+import { install } from '../../../support/app-runs';
 import { unwrap } from '../../../support/explained-runs';
 import { client, runPrograms, server } from '../../../support/programs';
 
@@ -187,4 +188,37 @@ test('a refusal names the failure that came before it', () => {
   expect(() => runPrograms(apps)).toThrow(
     /store threw "Error: no config" \(.*app.mjs:1\)\. After that/,
   );
+});
+
+describe('a mistake in a package', () => {
+  const store = serving('response.end();');
+  const reset = { at: '0s', interrupt: { with: 'reset', call: 'send', apps: ['store'] } } as const;
+
+  test('that makes it hang is placed at the branch that only the failing run took', () => {
+    const work = client(`const { send } = await import('serial');
+await send('store').catch(() => {});
+await eventually(() => send('store'), '2s');`);
+    install(
+      work,
+      'serial',
+      `let [isBusy, waiting] = [false, []];
+exports.send = async (host) => {
+  if (isBusy) await new Promise((resolve) => waiting.push(resolve));
+  isBusy = true;
+  const reply = await fetch('http://' + host).catch(() => undefined);
+  if (reply === undefined) throw new Error('no reply');
+  isBusy = false;
+  waiting.shift()?.();
+};`,
+    );
+    expect(reportOf([store, work], [reset])).toMatch(
+      /passed: serial\/index.js:6 \[true\], :3 \[true\]/,
+    );
+  });
+
+  test('that throws has its own line, and that of its caller', () => {
+    const work = client(`await call('store');\n(await import('tiny')).delayOf();`);
+    install(work, 'tiny', `exports.delayOf = (options) => {\n  return options.delay;\n};`);
+    expect(reportOf([store, work])).toMatch(/TypeError.*\(app.mjs:6\) thrown at tiny\/index.js:2/);
+  });
 });
