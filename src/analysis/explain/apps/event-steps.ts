@@ -75,7 +75,7 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): EventStep {
     const words = [call.command, ...call.args];
     // The methods of `ringsim/client` are in lower case.
     const isWrite = /^[a-z]/.test(call.command) ? call.command !== 'get' : mayWrite(words);
-    const data = /^EVAL/.test(call.command) ? call.args.slice(2) : call.args;
+    const data = call.command.startsWith('EVAL') ? call.args.slice(2) : call.args;
     const values = [...data, reply ?? ''].flatMap((each) => valuesIn(each));
     return {
       ...{ ...step, input, effects, actions: effects },
@@ -105,14 +105,15 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): EventStep {
   const change = (input: string, isRecovery: boolean): EventStep =>
     isRecovery ? { ...step, input, isRecovery } : { ...step, input, role: 'fault' };
   const crash =
-    /rashed$/.test(event.kind) && stepOf({ ...event, kind: 'crashed' } as SimulationEvent, plan);
+    (event.kind === 'crashed' || event.kind === 'clientCrashed') &&
+    stepOf({ ...event, kind: 'crashed' } as SimulationEvent, plan);
   if (crash && 'unsynced' in crash) return change('lost power', false);
   const isRecovery = RECOVERIES.some((kind) => kind === event.kind);
   if (event.kind !== 'changed') return change(describeAction(event, plan), isRecovery);
   const named = (name: string) => plan.faults.find((fault) => fault.id === name);
   const fault = named(event.step);
   const healed = fault !== undefined && 'heal' in fault ? named(fault.heal) : undefined;
-  const text = (fault && describeFault(healed ?? fault, plan.tickMicros)) || event.text;
+  const text = (fault ? describeFault(healed ?? fault, plan.tickMicros) : '') || event.text;
   if (healed) return { ...change(`end of ${text}`, true), fault: healed.id };
   const isOver = !!fault && hasEffect(fault, 'device') && faultTimeline([fault]).length === 0;
   return { ...change((fault && describeCut(fault)) ?? text, isOver), fault: event.step };

@@ -54,7 +54,7 @@ export function* explainAppEvent(
   const source = parseSource((error ?? ('source' in shown ? shown : undefined))?.source);
   const description =
     shown.kind === 'appExited' && shown.error !== ''
-      ? `${shown.node!} threw ${shown.error.trim()}`
+      ? `${shown.node} threw ${shown.error.trim()}`
       : describeEvent({ ...shown, source: '' } as SimulationEvent, plan);
   const [title = '', ...evidence] = description.split('\n');
   const what = title + (error ? ` after it logged ${firstLineOf(error.text)}` : '');
@@ -81,7 +81,7 @@ export function* explainAppEvent(
 
 /** Whether the steps of system calls already show an event. */
 function isTraced(event: SimulationEvent): boolean {
-  const isAtCall = event.kind === 'appInterrupted' && event.call === 0;
+  const isAtCall = event.kind === 'appInterrupted' && event.call === 0 && event.isIdle !== true;
   return isAtCall || event.kind === 'appLogged' || event.kind === 'clientStarted';
 }
 

@@ -101,7 +101,7 @@ export function candidatesOf(
     const shape = `${formatSource(source)} ${input.split(' ')[0]!}`;
     return {
       ...{ text, shape, isRecovery, isRedundant: false, hasInput: call !== undefined },
-      ...{ key: call?.key || undefined, values: new Set(call?.values) },
+      ...{ key: call?.key === '' ? undefined : call?.key, values: new Set(call?.values) },
       ...{ isWrite: call?.isWrite === true, commits: call?.isWrite === true },
       marks: new Map(isMishap === true ? [[mishapMark(shape), undefined]] : []),
     };

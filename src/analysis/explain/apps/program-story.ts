@@ -178,7 +178,14 @@ function fold(steps: readonly Candidate[], scenario: Scenario) {
   for (const each of steps) {
     const { node, input, actions, source, role, event } = each.text;
     const data = [...each.values, ...each.marks.keys()];
-    const key = JSON.stringify([node, input, actions, source, data, role && event]);
+    const key = JSON.stringify([
+      node,
+      input,
+      actions,
+      source,
+      data,
+      role && !each.episode && event,
+    ]);
     (groups.get(key) ?? groups.set(key, []).get(key)!).push(each);
   }
   const [hidden, repeats] = [new Set<Candidate>(), new Map<Candidate, string>()];

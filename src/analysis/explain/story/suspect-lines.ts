@@ -23,7 +23,9 @@ export function suspectLines(
 ): Suspects | undefined {
   const all = [...new Map(marks.flatMap((each) => [...each]))];
   for (const rarity of ['unique', 'unusual'] as const) {
-    const found = all.flatMap(([key, code]) => (passing.rarityOf(key) === rarity && code) || []);
+    const found = all.flatMap(([key, code]) =>
+      passing.rarityOf(key) === rarity ? (code ?? []) : [],
+    );
     const byLine = new Map<string, Code>();
     // The runs part at a branch. Other lines mostly follow from one.
     for (const code of [...found.filter(({ kind }) => kind), ...found])

@@ -122,7 +122,8 @@ export class SystemTrace implements PluginSink, Tracer {
     if (kind === 'appLogged' || kind === 'appInterrupted') {
       const event = toSimulationEvent(view);
       const act = this.turn?.acts.findLast(({ name }) => name === Reflect.get(event, 'command'));
-      if (event.kind === 'appInterrupted' && act !== undefined) act.fault = event;
+      if (event.kind === 'appInterrupted' && event.isIdle !== true && act !== undefined)
+        act.fault = event;
       if (event.kind !== 'appLogged') return;
       const [site, ...callers] = [event.source, ...(event.callers ?? [])].flatMap(
         (each) => parseSource(each) ?? [],
