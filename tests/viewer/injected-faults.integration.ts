@@ -6,6 +6,7 @@ import { describeInBrowser, tabPerTest } from '../support/tab';
 
 const a = tempDirectoryPerTest();
 const EXAMPLE = join(ROOT, 'examples/upgrade');
+const VERSIONS = /shop-1 ran v1\.js, then v2\.js from \d+ ms; shop-2 ran v1\.js\./;
 
 describeInBrowser('a run whose client injects an upgrade', () => {
   const tab = tabPerTest();
@@ -18,7 +19,8 @@ describeInBrowser('a run whose client injects an upgrade', () => {
   - { run: ${EXAMPLE}/mixed.mjs, client: true }
 faults: [{ at: 1ms, pause: { nodes: shop-2, for: 5ms } }]`,
     );
-    await runCli(a.here, 'search', 'x.yaml', '--seeds', '1', '--jobs', '1');
+    const { stdout } = await runCli(a.here, 'search', 'x.yaml', '--seeds', '1', '--jobs', '1');
+    expect(stdout).toMatch(VERSIONS);
     const file = `shrunk/${a.here.list('shrunk')[0]!}`;
     expect(a.here.read(file)).not.toContain('pause');
     const { code, fingerprint } = await runCli(a.here, 'run', file, '--save', 'saved');
@@ -27,6 +29,6 @@ faults: [{ at: 1ms, pause: { nodes: shop-2, for: 5ms } }]`,
     await tab.page.goto(pathToFileURL(a.here.at('page.html')).href);
     await tab.page.locator('.shown').last().waitFor();
     expect(await tab.page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
-    expect(await tab.page.locator('body').textContent()).toContain('upgrade of');
+    expect(await tab.page.locator('body').textContent()).toMatch(VERSIONS);
   });
 });

@@ -112,6 +112,7 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): EventStep {
   if (event.kind !== 'changed') return change(describeAction(event, plan), isRecovery);
   const named = (name: string) => plan.faults.find((fault) => fault.id === name);
   const fault = named(event.step);
+  if (fault && 'upgrade' in fault) return change('was upgraded', false);
   const healed = fault !== undefined && 'heal' in fault ? named(fault.heal) : undefined;
   const text = (fault ? describeFault(healed ?? fault, plan.tickMicros) : '') || event.text;
   if (healed) return { ...change(`end of ${text}`, true), fault: healed.id };

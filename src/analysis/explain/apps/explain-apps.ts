@@ -17,6 +17,7 @@ import { describeSteps, isFailure } from './event-steps';
 import { listFaults } from './list-faults';
 import { tellPrograms } from './program-story';
 import { StoryRecorder } from './story-recorder';
+import { Versions } from './versions';
 
 /** @param isEvidence whether `appsPass` cites the event, which may be a stuck app's last event */
 export function* explainAppEvent(
@@ -26,7 +27,8 @@ export function* explainAppEvent(
 ): Passes<Explanation> {
   const recorder = new StoryRecorder(id, (event) => !isEvidence || isFailure(event));
   const trace = new SystemTrace(() => recorder.isOver);
-  const run = yield { sinks: [recorder, trace], isEnough: () => recorder.isOver };
+  const versions = new Versions(scenario, () => recorder.isOver);
+  const run = yield { sinks: [recorder, trace, versions], isEnough: () => recorder.isOver };
   const subject = recorder.subject!;
   const passing = new PassingRuns();
   if (isEvidence || isFailure(subject)) yield* passing.collect(scenario, run.seed, 'appsPass');
@@ -65,14 +67,14 @@ export function* explainAppEvent(
   const describer = new CallDescriber(trace, scenario, hostNamesOf(scenario));
   const told = tellPrograms(scenario, describer, events, { event: subject, message, end }, passing);
   const files = new Map(machines.map(({ name, app }) => [name, fileName(app.run)]));
-  const programs = [...files]
-    .flatMap(([name, file]) =>
-      told.steps.some(({ node }) => node === name) ? `${name} runs ${file}` : [],
-    )
+  const programs = machines
+    .filter(({ name, app }) => !app.upgrade && told.steps.some(({ node }) => node === name))
+    .map(({ name }) => `${name} runs ${files.get(name)!}`)
     .join(', ');
   const stuck = recorder.isOver ? undefined : describeStuck(shown, files.get(shown.node!)!, plan);
   const story: Story = {
     ...{ ...told, headline: stuck ?? what, source, evidence, reads: [], programs },
+    notes: [...(told.notes ?? []), ...versions.describe()],
     faults: listFaults(recorder, describer, plan, passing, rename),
   };
   const text = stuck ?? `At ${eventTimeOf(subject, plan)}, ${withSource(what, source)}`;
