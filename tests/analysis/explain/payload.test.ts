@@ -41,3 +41,7 @@ test('an index file is named with its directory', () => {
   expect(formatSource({ file: '/src/raft/index.ts', line: 61 })).toBe('raft/index.ts:61');
   expect(formatSource({ file: '/src/raft/log.ts', line: 61 })).toBe('log.ts:61');
 });
+
+test('an excerpt has only the first bytes of binary data', () => {
+  expect(excerpt(readable('\x01'.repeat(40)), 52)).toBe('<01 01 01 01 ... 40 bytes>');
+});

@@ -57,6 +57,20 @@ test('single faults come next, and a crash replaces a power failure that is not 
   expect(needed).toBe('Faults needed: restart.');
 });
 
+test.each([
+  ['SIGTERM', '', '[{ at: 0s, interrupt: { with: terminate, call: send } }]'],
+  ['an injected crash', `await inject({ crash: { nodes: 'idle', restartAfter: '1ms' } });`, '[]'],
+])('%s counts as a restart', (_, work, faults) => {
+  const files = {
+    'server.js': `require('http').createServer().listen(80);`,
+    'client.mjs': `import { inject } from 'ringsim/check'; ${work}`,
+  };
+  const apps = 'apps: [{ name: idle, run: server.js }, { run: client.mjs, client: true }]';
+  const scenario = load(files, `${apps}\nfaults: ${faults}`);
+  const needed = neededFaults({ scenario, seed: '1', isMinimal: true, neededSteps: [] });
+  expect(needed.faults).toEqual(['restart']);
+});
+
 test("the program's own work counts toward the limit, equally in every attempt", () => {
   const effortMax = 2_000_000;
   expect(shrunk(counter(2), effortMax).isMinimal).toBe(true);
