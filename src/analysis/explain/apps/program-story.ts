@@ -152,7 +152,7 @@ function linksOf(
       episode ? undefined : ifRelated(earlier.findLast((each) => isOwn(each) && !each.isSilent)),
     ),
     ...at(DISTANCE.direct, ...lostWrites.slice(-2)),
-    ...at(episode ? DISTANCE.indirect : DISTANCE.direct, ifRelated(write)),
+    ...at(episode || step.isWrite ? DISTANCE.indirect : DISTANCE.direct, ifRelated(write)),
     ...acts.flatMap(({ name, previous }) =>
       name === 'read' && previous ? at(DISTANCE.indirect, withTurn(previous.turn)) : [],
     ),
