@@ -73,12 +73,14 @@ export interface ForcedChange {
 }
 
 /** The difference between a ring and the initial ring, which every node knows. */
-export interface RingDifference extends Pick<Owners, 'zones'> {
+export interface RingDifference {
   /** Owners that are not in the initial ring, sorted by address. */
   readonly added: readonly Address[];
   /** Initial owners that have since left the ring, sorted by address. */
   readonly taken: readonly Address[];
   readonly places: readonly TokenAssignment[];
+  /** The nodes that joined with a zone that the initial ring does not give them, if any. */
+  readonly zones?: readonly NodeZone[] | undefined;
 }
 
 /**
