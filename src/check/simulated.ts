@@ -7,8 +7,8 @@ import { link } from '../runtime/modules/link';
 import { DEFAULT_TIME, eventually as repeat, millisecondsOf } from './eventually';
 import { createRecorder } from './recorder';
 
-export const eventually: typeof Check.eventually = (check, time = DEFAULT_TIME) => {
-  const limitMs = millisecondsOf(time);
+export const eventually: typeof Check.eventually = (check, time) => {
+  const limitMs = millisecondsOf(time ?? DEFAULT_TIME);
   link.callHost(() => {
     if (limitMs !== undefined) link.services.waits(limitMs);
   });

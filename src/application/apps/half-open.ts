@@ -57,7 +57,8 @@ export class HalfOpenConnections {
     const { kernel } = this;
     const { host, target: peer, site } = connection.pendingRead();
     const record = (phase: AppHalfOpen['phase']) => {
-      kernel.record(host, { kind: 'appHalfOpen', phase, peer, source: formatSite(site) });
+      const event: AppHalfOpen = { kind: 'appHalfOpen', phase, peer, source: formatSite(site) };
+      kernel.record(host, event);
     };
     const lastTick = kernel.now + NOTICE_TICKS;
     const poll = () => {

@@ -1,8 +1,10 @@
 /** Faults at idle connections, faults that last, and the connections that a power failure leaves. */
 
-import { cluster } from '../../../src';
+import { cluster, type ProgramOptions } from '../../../src';
 import { outputOf, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server } from '../../support/programs';
+
+type Step = NonNullable<ProgramOptions['faults']>[number];
 
 const now = { at: '0s', during: 'faults' };
 
@@ -35,7 +37,7 @@ const powerFailure = (more: object) => ({
   interrupt: { with: 'crash', unsynced: 'lost', call: 'receive', apps: ['back'], ...more },
 });
 
-function verdictAfter(fault: object, timeoutMs?: number): string {
+function verdictAfter(fault: Step, timeoutMs?: number): string {
   const source = `await withFaults(() => call('front').catch(() => {}).then(() => sleep(1000)));
 assert.equal(await call('front'), 'ok');`;
   return verdictOf(runPrograms([front(timeoutMs), back(), client(source)], { faults: [fault] }));
