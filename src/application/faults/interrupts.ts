@@ -7,7 +7,13 @@ import type { CallFault, CallFaults, Defer, Lan } from '../../runtime/machine/la
 import type { SystemCall } from '../../runtime/machine/system-calls';
 import { formatSite, type SourceSite } from '../../runtime/process-types';
 import type { Interrupt } from '../../scenario/model/fault-plan';
-import { callsOf, isBeforeCall, isDiskError, originOf } from '../../scenario/model/interrupts';
+import {
+  callsOf,
+  isBeforeCall,
+  isDiskError,
+  methodOf,
+  originOf,
+} from '../../scenario/model/interrupts';
 import { Aborted } from '../../simulation/execution-context';
 import { type AppOptions, mustFinish } from '../../scenario/parts/apps';
 import type { Kernel } from '../../simulation/kernel';
@@ -144,7 +150,10 @@ export class Interrupts implements CallFaults {
     const isPossible =
       !['reset', 'split-read', 'delay', 'hold'].includes(step.interrupt) || 'connection' in call;
     return (
-      callsOf(step).includes(name) && (key === target || key === label) && isAtLine && isPossible
+      callsOf(step).includes(name) &&
+      [target, label, methodOf(call)].includes(key) &&
+      isAtLine &&
+      isPossible
     );
   }
 

@@ -31,6 +31,11 @@ export function isDiskError({ interrupt }: Interrupt): boolean {
   return interrupt === 'disk-error' || interrupt === 'full-disk' || interrupt === 'short-write';
 }
 
+/** Returns the first word of a call's name, such as the method of an HTTP request. */
+export function methodOf({ label }: SystemCall): string | undefined {
+  return label?.split(' ', 1)[0];
+}
+
 /** Identifies the code that makes a call. A helper's line counts once for each of its callers. */
 export function originOf({ name, site, isIdle = false }: SystemCall): string {
   return [isIdle ? 'idle' : name, ...[site, ...(site?.callers ?? [])].map(formatSite)].join(' ');

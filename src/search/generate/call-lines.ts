@@ -3,7 +3,7 @@
 import type { Address } from '../../host/base/address';
 import type { CallName, SystemCall } from '../../runtime/machine/system-calls';
 import { formatSite } from '../../runtime/process-types';
-import { originOf } from '../../scenario/model/interrupts';
+import { methodOf, originOf } from '../../scenario/model/interrupts';
 
 /** The calls of one kind that an `interrupt` step with this `line` matches. */
 export interface CallLine {
@@ -12,6 +12,8 @@ export interface CallLine {
   readonly line: string | undefined;
   /** The number of calls on each machine that made any. */
   readonly counts: ReadonlyMap<Address, number>;
+  /** Those numbers for each method, such as `PUT`, if the line sends HTTP requests. */
+  readonly methods: ReadonlyMap<string, ReadonlyMap<Address, number>>;
   /** The number of calls that the line usually makes at once, as in a broadcast. */
   readonly fanOut: number;
   readonly example: SystemCall;
@@ -20,6 +22,7 @@ export interface CallLine {
 interface Origin {
   readonly example: SystemCall;
   readonly counts: Map<Address, number>;
+  readonly methods: Map<string, Map<Address, number>>;
   calls: number;
   /** Each is a machine and a tick. */
   readonly moments: Set<string>;
@@ -51,11 +54,21 @@ export class CallLines {
   add(call: SystemCall, tick: number): void {
     const key = `${String(this.groupOf(call.host))} ${originOf(call)}`;
     if (!this.origins.has(key) && this.origins.size < ORIGINS_MAX)
-      this.origins.set(key, { example: call, counts: new Map(), calls: 0, moments: new Set() });
+      this.origins.set(key, {
+        example: call,
+        counts: new Map(),
+        methods: new Map(),
+        calls: 0,
+        moments: new Set(),
+      });
     const origin = this.origins.get(key);
     if (origin === undefined) return;
     origin.calls++;
-    origin.counts.set(call.host, (origin.counts.get(call.host) ?? 0) + 1);
+    const count = (counts = new Map<Address, number>()) =>
+      counts.set(call.host, (counts.get(call.host) ?? 0) + 1);
+    count(origin.counts);
+    const method = call.isRequest === true ? methodOf(call) : undefined;
+    if (method !== undefined) origin.methods.set(method, count(origin.methods.get(method)));
     origin.moments.add(`${call.host} ${tick}`);
   }
 
@@ -71,12 +84,13 @@ export class CallLines {
       for (const key of new Set(linesOf(example).map((line) => keyOf(example, line))))
         uses.set(key, (uses.get(key) ?? 0) + 1);
     const lines = new Map<string, CallLine>();
-    for (const { example, counts, calls, moments } of all) {
+    for (const { example, counts, methods, calls, moments } of all) {
       const usesOf = (line: string) => uses.get(keyOf(example, line))!;
       const [line] = linesOf(example).sort((a, b) => usesOf(a) - usesOf(b));
       const key = keyOf(example, line);
       const fanOut = Math.ceil(calls / moments.size - 0.25);
-      if (!lines.has(key)) lines.set(key, { name: nameOf(example), line, counts, fanOut, example });
+      if (!lines.has(key))
+        lines.set(key, { name: nameOf(example), line, counts, methods, fanOut, example });
     }
     return [...lines.values()].filter((line) =>
       own.some(({ example }) => example === line.example),

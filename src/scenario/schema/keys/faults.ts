@@ -287,7 +287,7 @@ export const FAULTS = {
       ),
       command: text('Match only this Redis command or method of `ringsim/client`.'),
       key: text(
-        'Match only calls on this key, path or peer, or with this name, such as `POST /vote`.',
+        'Match only calls on this key, path or peer, or with this name or method, such as `POST /vote` or `POST`.',
       ),
       skip: count('Number of matching calls to let pass first.', { implicitDefault: 0 }),
       distinct: flag(

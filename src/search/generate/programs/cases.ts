@@ -59,7 +59,7 @@ export function casesOf(
       place.calls.flatMap((call) =>
         lines
           .filter((line) => line.name === call && applies(place, fault, line))
-          .map((line) => caseOf(name, fault, place, line, healthy)),
+          .flatMap((line) => byMethod(caseOf(name, fault, place, line, healthy), line)),
       ),
     ),
   );
@@ -109,6 +109,17 @@ function caseOf(
   };
 }
 
+/** A lost or late write matters more than a read from the same line, so each gets its own cases. */
+function byMethod(each: Case, { methods }: CallLine): Case[] {
+  if (methods.size < 2) return [each];
+  return Array.from(methods, ([key, counts]) => ({
+    ...each,
+    title: `${each.title} of ${key}`,
+    step: { ...each.step, key },
+    counts,
+  }));
+}
+
 /** A timeout that is long, or that a run sets only once, gets delays of its own. */
 function ofLongTimeouts(cases: readonly Case[], healthy: ProgramProbe): Case[] {
   const longest = healthy.allTimeouts.findLast((each) => each <= PATIENCE_TICKS) ?? 0;
@@ -117,7 +128,7 @@ function ofLongTimeouts(cases: readonly Case[], healthy: ProgramProbe): Case[] {
     .filter(({ step }) => step.interrupt === 'hold' || step.call === 'connect')
     .map((each) => ({
       ...each,
-      title: `long delayed ${each.step.call!}`,
+      title: each.title.replace(/^\w+/, 'long delayed'),
       step: { ...each.step, interrupt: 'delay', for: outlasting(longest) },
     }));
 }

@@ -12,9 +12,14 @@ import type { ProgramProbe } from './probe';
 import type { Provocation } from './provocations';
 import { jitterOf } from './timed-kinds';
 
+/** Most runs have no more faults than this. */
+export const FAULTS_MAX = 4;
 const BROADCASTS = 8;
 
 const callsOf = ({ counts }: Case) => [...counts.values()].reduce((sum, count) => sum + count);
+
+const isRepeatable = ({ interrupt, distinct, lastsTicks }: Case['step']) =>
+  interrupt !== 'crash' && distinct !== true && lastsTicks === undefined;
 
 export class Plan {
   readonly steps: FaultStep[] = [];
@@ -55,12 +60,20 @@ export class Plan {
       this.addBroadcasts(draw, each, each.fanOut);
       return;
     }
-    const calls = callsOf(each) * (each.provocation ? 0.4 : 0.7);
-    const { skip = Math.floor((calls * (turn + draw.between(0, 0.5))) / turns) } = each.step;
-    const restart = each.step.interrupt === 'crash' && {
+    const { step, counts, provocation } = each;
+    const calls = callsOf(each) * (provocation ? 0.4 : 0.7);
+    // Later work often repairs the damage of one fault, so it hits several calls if there is room.
+    const room = Math.floor((FAULTS_MAX - Number(provocation !== undefined)) / turns);
+    const hits = isRepeatable(step) ? Math.min(room, Math.ceil(calls)) : 1;
+    const restart = step.interrupt === 'crash' && {
       restartAfter: this.lengths.fit(Math.min(Math.ceil(this.probe.ticks / 16), this.lengths.late)),
     };
-    this.addCase(each, 0, { skip, apps: [...each.counts.keys()], ...restart });
+    for (let hit = 0; hit < hits; hit++) {
+      const share = (hit * turns + turn + draw.between(0, 0.5)) / (hits * turns);
+      const { skip = Math.floor(calls * share) } = step;
+      const length = hit > 0 && this.isPlainDelay(step) && { for: this.longDelay(draw) };
+      this.addCase(each, 0, { skip, apps: [...counts.keys()], ...length, ...restart });
+    }
   }
 
   /**
@@ -78,13 +91,13 @@ export class Plan {
     const isCounted = at === undefined && (provocation !== undefined || draw.below(2) === 0);
     const skip = step.skip ?? draw.below(isCounted ? callsOf(each) : 2);
     const aim = { skip, apps: isCounted || draw.below(2) === 0 ? hosts : [oneOf(draw, hosts)] };
-    const isPlainDelay = step.interrupt === 'delay' && step.for === this.lengths.late;
-    const length = isPlainDelay && { for: this.lengths.short(draw) };
+    const length = this.isPlainDelay(step) && {
+      for: draw.below(3) === 0 ? this.longDelay(draw) : this.lengths.short(draw),
+    };
     const restart = step.interrupt === 'crash' && { restartAfter: this.downtime(draw) };
     const tick = at ?? (isCounted ? 0 : draw.below(this.probe.ticks));
-    const isSingle = restart || step.distinct === true || step.lastsTicks !== undefined;
     // Steps that are due at the same call take the following ones.
-    for (let left = isSingle ? 1 : calls; left > 0; left--)
+    for (let left = isRepeatable(step) ? calls : 1; left > 0; left--)
       this.addCase(each, tick, { ...aim, ...length, ...restart });
   }
 
@@ -96,6 +109,15 @@ export class Plan {
     const at = this.probe.ticks * draw.between(0.8, 0.95);
     if (nodes.length > 0)
       this.add('restart', at, { crash: { nodes: [...new Set(nodes)] }, restartAfter: 1 });
+  }
+
+  private isPlainDelay(step: Case['step']): boolean {
+    return step.interrupt === 'delay' && step.for === this.lengths.late;
+  }
+
+  /** Such a message arrives after its retry, and after the requests that follow that. */
+  private longDelay(draw: Stream): number {
+    return this.lengths.long(this.lengths.late * draw.between(2, 6));
   }
 
   /** Some crashes at a call last long enough to start a fail-over. */

@@ -12,7 +12,7 @@ import type { RandomRoot, Stream } from '../../../simulation/random';
 import { logUniform, oneOf, someOf } from '../random-choice';
 import { batchesOf } from './batches';
 import { type Case, casesOf } from './cases';
-import { Plan } from './plan';
+import { FAULTS_MAX, Plan } from './plan';
 import { type ProgramProbe, proberOf } from './probe';
 import { provocationsOf } from './provocations';
 import { type ProgramTargets, targetsOf } from './targets';
@@ -43,9 +43,8 @@ interface Strategy {
   readonly fill: (plan: Plan, draw: Stream, choices: Choices, turn: number) => void;
 }
 
-const FAULTS_MAX = 4;
-/** A race in a narrow window needs many attempts, so one run in `odds` repeats its faults. */
-const REPEATS = { odds: 4, max: 7 };
+/** A race in a narrow window needs many attempts, so one run in `odds` has many faults. */
+const HEAVY = { odds: 4, repeatsMax: 7 };
 const OUTAGE_WEIGHT = 3;
 
 export function generateProgramFaults(
@@ -178,12 +177,15 @@ function addUpgrades(plan: Plan, draw: Stream, choices: Choices, turn: number): 
 }
 
 function addCases(plan: Plan, draw: Stream, { probe, healthy }: Choices): void {
-  const isRepeated = draw.below(REPEATS.odds) === 0;
   const broadcasts = healthy.filter((each) => each.fanOut !== undefined && draw.below(4) === 0);
   for (const each of broadcasts) plan.addRandom(draw, each);
-  for (const each of someOf(draw, healthy, draw.integer(1, 3)))
-    for (let left = isRepeated ? logUniform(draw, 2, REPEATS.max) : 1; left > 0; left--)
-      plan.addRandom(draw, each, undefined, isRepeated ? draw.integer(1, 3) : 1);
+  const isHeavy = draw.below(HEAVY.odds) === 0;
+  const cases = someOf(draw, healthy, draw.integer(1, 3));
+  const repeats = () =>
+    isHeavy ? logUniform(draw, 2, HEAVY.repeatsMax) : Math.floor(FAULTS_MAX / cases.length);
+  for (const each of cases)
+    for (let left = repeats(); left > 0; left--)
+      plan.addRandom(draw, each, undefined, isHeavy ? draw.integer(1, 3) : 1);
   if (plan.ids.has('delay') && draw.below(2) === 0)
     plan.add('delay', 0, jitterOf(draw, probe.ticks));
 }
