@@ -16,7 +16,7 @@ EVERYDAY := build run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site screenshot distclean
 BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-client bench-page \
-  search-planted search-protocols search-mutants search-coverage
+  search-planted search-protocols search-programs search-mutants search-coverage
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
 
 BUNDLES := dist/ringsim.js dist/course.js dist/index.js dist/check.js dist/client.js dist/jest.js dist/vitest.mjs dist/page/page.js dist/apps/runtime.js
@@ -270,6 +270,10 @@ search-planted: $(GENERATED) ## Times the search for each bug planted in the sto
 search-protocols: dist/ringsim.js ## Times the search for each protocol bug
 	$(BUNDLE) tests/search/order/main.ts --outfile=.build/search-protocols.js
 	node .build/search-protocols.js
+
+search-programs: build ## Searches two clusters of programs for their bugs
+	$(BUNDLE) tests/search/programs/main.ts --outfile=.build/search-programs.js
+	node .build/search-programs.js
 
 # SEEDS=40 limits each search, and SAMPLE=2 selects other mutants.
 search-mutants: $(GENERATED) ## Reports which of 30 random mutants a search finds
