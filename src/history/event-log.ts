@@ -122,6 +122,7 @@ function isField(kind: string, name: string, field: unknown): boolean {
   if (name === 'message' || name === 'fields') return typeof field === 'object' && field !== null;
   if (name === 'places' || name === 'replacing')
     return Array.isArray(field) && field.every(isReplacement);
+  if (name === 'zones') return Array.isArray(field) && field.every(isNodeZone);
   if (Array.isArray(field)) return field.every((each) => typeof each === 'string');
   return ['string', 'number'].includes(typeof field);
 }
@@ -129,6 +130,11 @@ function isField(kind: string, name: string, field: unknown): boolean {
 function isReplacement(field: unknown): boolean {
   const { node, of } = (field ?? {}) as Partial<NodeReplacement>;
   return typeof node === 'string' && typeof of === 'string';
+}
+
+function isNodeZone(field: unknown): boolean {
+  const { node, zone } = (field ?? {}) as Readonly<Record<string, unknown>>;
+  return typeof node === 'string' && typeof zone === 'string';
 }
 
 function isOptions(field: unknown): boolean {

@@ -3,6 +3,7 @@
 import { type Address, type MemberName, nodeName, type NodeName } from '../host/base/address';
 import { nodeMessages } from '../node/node';
 import type { RingRejectionReason } from '../hash-table/ring/consensus/ring-events';
+import type { NodeZone } from '../hash-table/ring/placement/zones';
 import type { TokenAssignment } from '../hash-table/ring/consensus/ring-state';
 import type { DiskOperation } from '../host/host';
 import type { LogFile } from '../hash-table/storage/file-names';
@@ -539,6 +540,8 @@ export interface RingChangedEvent extends NodeEvent {
   readonly moving: readonly NodeName[];
   /** Joining nodes that will replace an existing owner. */
   readonly replacing: readonly NodeReplacement[];
+  /** Nodes that joined with a zone that the initial ring does not give them. `''` means no zone. */
+  readonly zones?: readonly { readonly node: NodeName; readonly zone: string }[];
 }
 
 /** A node replacement: `node` takes over the tokens of the node named in `of`. */
@@ -897,6 +900,7 @@ export const NODE_FIELDS = [
   'moving',
   'places',
   'replacing',
+  'zones',
   'home',
   'to',
   'with',
@@ -915,13 +919,15 @@ function withNodeNames(recorded: object): object {
 }
 
 /**
- * An event field that refers to nodes: one address, or a pair in which one node replaces another.
+ * An event field that refers to nodes: one address, a pair in which one node replaces another, or a
+ * node with its zone.
  */
-type NodeReference = Address | TokenAssignment;
+type NodeReference = Address | TokenAssignment | NodeZone;
 
 function namesOf(named: NodeReference | readonly NodeReference[]): unknown {
   if (typeof named === 'number') return nodeName(named);
   if ('of' in named) return { node: nodeName(named.node), of: nodeName(named.of) };
+  if ('zone' in named) return { node: nodeName(named.node), zone: named.zone };
   return named.map(namesOf);
 }
 

@@ -8,6 +8,7 @@ import { type EventView, createView, type EventName } from '../../src/host/base/
 import { ALL_KINDS } from '../support/course-runs';
 import { EVERY_ACTION } from '../support/every-action';
 import { runWith } from '../support/random-plans';
+import { scenarioOf } from '../support/yaml-files';
 
 const named = { scenario: 'a "b"\u202e', seed: '3', level: 'messages' } as const;
 
@@ -133,6 +134,15 @@ test('ringChanged events are readable with or without replacement fields', () =>
   expect(readEventLine('file', JSON.stringify(placed))).toEqual(placed);
   const wrong = JSON.stringify({ ...placed, places: ['n4'] });
   expect(() => readEventLine('file', wrong)).toThrow('expected an event or the footer');
+});
+
+test('the zone of a node that joined survives a round trip', () => {
+  const scenario = scenarioOf(`duration: 6s
+cluster: { nodes: 4, preset: production, zones: 3, later: [n4] }
+faults: [{ at: 2s, start: n4 }]`);
+  const [changed] = runScenario(scenario, { seed: '1' }).events.where({ kind: 'ringChanged' });
+  expect(changed!.zones).toEqual([{ node: 'n4', zone: 'a' }]);
+  expect(readEventLine('file', JSON.stringify(changed))).toEqual(changed);
 });
 
 test('sent events include the message contents, with node names', () => {
