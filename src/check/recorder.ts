@@ -34,8 +34,13 @@ function missingCall(operations: readonly HistoryOperation[], isRegister: boolea
   if (!isRegister) return undefined;
   const isWrite = ({ input }: HistoryOperation) => (input as { type: string }).type === 'write';
   if (completed.every(isWrite)) return 'read';
-  const hasWritten = completed.some((each) => isWrite(each) || each.output !== null);
-  return operations.some(isWrite) && !hasWritten ? 'write' : undefined;
+  if (!operations.some(isWrite)) return undefined;
+  const written = new Set(completed.filter(isWrite).map(({ key }) => key));
+  const isTested = completed.some(
+    (each) => !isWrite(each) && (each.output !== null || written.has(each.key)),
+  );
+  if (isTested) return undefined;
+  return written.size === 0 ? 'write' : 'read of a written key';
 }
 
 /** @param nowMs is used only to describe a conflict */

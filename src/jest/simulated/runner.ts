@@ -77,13 +77,17 @@ const hook = (name: string) => () => {
   scopes.at(-1)!.before.push(`${name} (${formatSite(link.site())})`);
 };
 
-/** The test runner also calls the hook, outside the simulation, and reports its other errors. */
-async function runAssertionsOf(afterEach: Body): Promise<void> {
+/**
+ * Runs a hook for its checks alone. It may also clean up what exists only outside the simulation,
+ * where the test runner calls it too, so the errors that this causes do not count.
+ */
+async function runChecksOf(afterEach: Body): Promise<void> {
   try {
     await afterEach(inert('context'));
   } catch (error) {
-    const { matcherResult, name } = Object(error) as { matcherResult?: unknown; name?: unknown };
-    if (matcherResult !== undefined || name === 'AssertionError') throw error;
+    const { name, code, message } = Object(error) as NodeJS.ErrnoException;
+    const isOwn = name === 'Error' && code === undefined && !message.includes('Matcher error');
+    if (isOwn || name === 'AssertionError' || 'matcherResult' in Object(error)) throw error;
   }
 }
 
@@ -105,9 +109,12 @@ async function runChosenTest(): Promise<void> {
     const limit = new Promise((resolve) => setTimeout(resolve, PENDING_MS));
     await Promise.race([Promise.allSettled(pendingAssertions), limit]);
   }
+  const hooks = chosen.scopes.toReversed().flatMap((scope) => scope.after);
   chosenTest.isRunning = false;
-  for (const afterEach of chosen.scopes.toReversed().flatMap((scope) => scope.after))
-    await runAssertionsOf(afterEach);
+  link.callHost(() => {
+    link.services.testEnded();
+  });
+  for (const afterEach of hooks) await runChecksOf(afterEach);
   // A test ends with its function, whatever timers and sockets it leaves behind. Only a rejection
   // that it has ignored is reported first.
   setImmediate(() => process.exit(0));
