@@ -130,7 +130,8 @@ export class GeneratedRun {
       eventualPropertiesOfStore(cluster).length + actionsOf(cluster).length > 0
         ? eventualTimesOf(this.scenario).settleTicks
         : 0;
-    let tick = this.written.durationTicks + quietTicks + pollTicks;
+    const workTicks = this.written.durationTicks + (this.programs?.extraTicks ?? 0);
+    let tick = workTicks + quietTicks + pollTicks;
     while (tick < durationTicks) {
       yield tick;
       const run = application.run();

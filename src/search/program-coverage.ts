@@ -11,7 +11,7 @@ const UNTRIED_MAX = 3;
 const TICK_MICROS = 1000;
 
 /** Returns no lines unless some fault has taken effect in programs. */
-export function programLines({ coverage, runs: all }: SearchResults): string[] {
+export function programLines({ coverage, runs: all }: SearchResults, firstSeed = 1): string[] {
   const { faults, calls, outageTicks, skipsClock } = coverage;
   const kinds = (haveRun: boolean) =>
     FAULT_KINDS.filter((name) =>
@@ -39,7 +39,7 @@ export function programLines({ coverage, runs: all }: SearchResults): string[] {
   return [
     ...lines.filter((line) => line !== false),
     ...(untried.length > 0 ? ['Not tried:', ...untried.map((line) => `  ${line}`)] : []),
-    ...(seeds > all && missed.length > 0
+    ...((firstSeed > 1 || seeds > all) && missed.length > 0
       ? [`Seeds 1 to ${seeds} aim at every fault at a system call.`]
       : []),
   ];

@@ -3,6 +3,7 @@
  * how the seeds were divided among workers or shards.
  */
 
+import { HALF_OPEN } from '../analysis/checks/apps/half-open-excuse';
 import { UNREACHED } from '../analysis/checks/apps-pass';
 import type { RunEvaluation, UnmetExpectation } from '../application/run-evaluator';
 import { NOTHING_TO_CHECK, type Verdict } from '../history/verdict';
@@ -124,7 +125,9 @@ export function seedResultOf(
       : [...caveatsOf('waiting', waiting), ...caveatsOf('sampled', sampled), ...known];
   const failed = unmet.find(({ isUndecided }) => !isUndecided);
   // Faults can keep one run from its assertions. The goals show whether any run reached them.
-  const open = unmet.filter((each) => each.isUndecided && failureOf(each).code !== UNREACHED);
+  const undecided = unmet.filter((each) => each.isUndecided && failureOf(each).code !== UNREACHED);
+  const open = undecided.filter((each) => failureOf(each).code !== HALF_OPEN);
+  if (open.length < undecided.length) caveats.push(...caveatsOf('halfOpen'));
   const closed = expected.filter(({ result }) => result !== 'unknown');
   return {
     failure: failed && failureOf(failed),

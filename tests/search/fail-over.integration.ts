@@ -135,6 +135,24 @@ for (const i of acked) assert.equal(await call('store/key' + i), 'true', 'lost')
   expect(search(scenario, 8, ['full-disk', 'restart']).failure).toContain('lost');
 });
 
+test('the outages of a run together stay within 20 s, and skip the gap between two windows', () => {
+  const source = `await withFaults(() => call('store').catch(() => {}));
+await sleep(100_000);
+await withFaults(async () => { for (let i = 0; i < 60; i++) await sleep(1000, call('store').catch(() => {})); });`;
+  const scenario = cluster({ apps: [serving('response.end();'), client(source)] });
+  const plans = seedsTo(60).map(
+    (seed) => generate(scenario, seed, { kinds: ['pause'] }).scenario.faults,
+  );
+  const totals = plans.map((plan) =>
+    plan.reduce((sum, step) => sum + Number(Reflect.get(step, 'for')), 0),
+  );
+  expect(Math.max(...totals)).toBeGreaterThan(15_000);
+  // Each of the four faults may still outlast the timeout of 500 ms.
+  expect(Math.max(...totals)).toBeLessThan(20_000 + 4 * 1250);
+  const starts = plans.flat().map((step) => Number(Reflect.get(step, 'at')));
+  expect(starts.filter((at) => at > 100 && at < 100_000)).toEqual([]);
+});
+
 describe('more places to strike', () => {
   test('a slow connect meets a timeout that is set only once', () => {
     const source = `const net = await import('node:net');
@@ -147,7 +165,7 @@ await withFaults(async () => {
     const scenario = cluster({ apps: [serving('response.end();'), client(source)] });
     const cases = [...generate(scenario, '1', { kinds: ['delay'] }).programs!.cases];
     const [, { seed }] = cases.find(
-      ([{ title, line }]) => title === 'long delayed connect' && line.endsWith(':8'),
+      ([{ title, line }]) => title.includes('connect delayed past') && line.endsWith(':8'),
     )!;
     expect(
       runSeedSync({ scenario, seed: String(seed) }, ['delay']).result.failure?.reason,
@@ -178,8 +196,9 @@ await (globalThis.queue = Promise.resolve(globalThis.queue).then(ask)); response
       'front',
     );
     const source = `await withFaults(() => call('front').catch(() => {})); await eventually(() => call('front'));`;
-    const scenario = cluster({ apps: [front, serving('response.end();'), client(source)] });
-    expect(search(scenario, 12, ['power-failure']).failure).toContain('TimeoutError');
+    const apps = [front, serving('response.end();'), client(source)];
+    const scenario = cluster({ apps, duration: '60s' });
+    expect(search(scenario, 20, ['power-failure']).failure).toContain('TimeoutError');
   });
 
   test('clocks step only if the user names that kind, and a pass says so if it matters', () => {

@@ -27,6 +27,7 @@ import {
 import { appMachines, hasPrograms, hostNamesOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
+import { HALF_OPEN, HalfOpenExcuse } from './apps/half-open-excuse';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
 import { SystemActivity } from './apps/system-activity';
@@ -46,6 +47,12 @@ interface Unfinished {
   /** Its latest event, or 0 if it never started. */
   event: number;
   readonly calls: (AppCalled & { isAnswered?: true })[];
+}
+
+interface Failure {
+  readonly problem: Problem;
+  readonly event: number;
+  readonly isExcusable: boolean;
 }
 
 export class AppsPass implements EventSink {
@@ -68,9 +75,8 @@ export class AppsPass implements EventSink {
     'invoked',
   ] as const;
   /** The first failure with each code and site. */
-  private readonly failures = new Map<string, Problem>();
+  private readonly failures = new Map<string, Failure>();
   private readonly nameOf: (machine: Address) => string;
-  private readonly evidence: number[] = [];
   /** When and where each process last wrote to stderr. */
   private readonly lastErrors = new Map<Address, { time: number; site: string; text: string }>();
   private readonly activity: ProgramActivity;
@@ -82,8 +88,9 @@ export class AppsPass implements EventSink {
   private readonly waits = new Map<string, string>();
   private hasSucceeded = false;
   private hasServerFailed = false;
-  /** Whether a connection was kept half open before any failure, and who has since noticed one. */
-  private halfOpen: { noticed?: string } | undefined;
+  private readonly halfOpen = new HalfOpenExcuse();
+  /** Whether a failure at the current event would be a client's, and follow such a connection. */
+  private isExcusable = false;
   /** Why `linearizable` is undecided, if it is. */
   private openHistory: string | undefined;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
@@ -120,11 +127,10 @@ export class AppsPass implements EventSink {
       return;
     }
     if (event.kind === 'appHalfOpen') {
-      if (event.phase === 'kept' && this.failures.size === 0) this.halfOpen ??= {};
-      if (event.phase === 'noticed' && this.halfOpen !== undefined)
-        this.halfOpen.noticed = `${this.nameOf(node)} noticed its half-open connection to ${event.peer} only after withFaults`;
+      this.halfOpen.on(event, this.nameOf(node), time);
       return;
     }
+    this.isExcusable = this.halfOpen.isPossible && this.unfinished.has(node);
     this.activity.on(node, event);
     // A violated assertion, which may be a known failure, does not count as a test that ran.
     if (event.kind !== 'appAsserted' || event.holds) this.system?.on(node, event);
@@ -202,13 +208,23 @@ export class AppsPass implements EventSink {
         !this.isStoppedByKnown(describeUnfinished(app).description, '') &&
         !this.known.excusesClient(),
     );
-    if (this.failures.size + waiting.length > 0) {
-      // A correct server may fail or delay one request on such a connection.
-      const excuse = this.halfOpen?.noticed;
-      if (excuse !== undefined)
-        return reportProblem(CHECK, 'unknown', UNREACHED, `a failure does not count: ${excuse}`);
-      const problems = [...this.failures.values(), ...waiting.map(describeUnfinished)];
-      const evidence = [...this.evidence, ...waiting.flatMap(({ event }) => event || [])];
+    const all: Failure[] = [
+      ...this.failures.values(),
+      ...waiting.map((app) => ({
+        problem: describeUnfinished(app),
+        event: app.event,
+        isExcusable: true,
+      })),
+    ];
+    if (all.length > 0) {
+      const excuse = this.halfOpen.at(now);
+      const counted = all.filter(({ isExcusable }) => !isExcusable || excuse === undefined);
+      if (counted.length === 0) {
+        const reason = `${all[0]!.problem.description}; this does not count, because ${excuse!}`;
+        return reportProblem(CHECK, 'unknown', HALF_OPEN, reason);
+      }
+      const problems = counted.map(({ problem }) => problem);
+      const evidence = counted.flatMap(({ event }) => event || []);
       const failed = reportProblems(CHECK, 'fail', problems, evidence);
       // A client that fails for lack of a reply says only "fetch failed".
       const cause = this.hasServerFailed ? undefined : this.system?.whyRejected();
@@ -316,8 +332,8 @@ export class AppsPass implements EventSink {
   private fail(event: number, code: string, site: string, description: string): void {
     const identity = `${code} ${site}`;
     if (this.failures.has(identity)) return;
-    this.failures.set(identity, { code, site, description });
-    this.evidence.push(event);
+    const { isExcusable } = this;
+    this.failures.set(identity, { problem: { code, site, description }, event, isExcusable });
   }
 }
 

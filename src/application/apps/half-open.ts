@@ -4,12 +4,10 @@ import type { Address } from '../../host/base/address';
 import type { EventView } from '../../host/base/events';
 import type { Lan, OpenConnection } from '../../runtime/machine/lan';
 import { formatSite } from '../../runtime/process-types';
-import { type AppHalfOpen, loggedBug } from '../../scenario/model/app-events';
+import { type AppHalfOpen, HALF_OPEN_TICKS, loggedBug } from '../../scenario/model/app-events';
 import type { Kernel } from '../../simulation/kernel';
 
 const POLL_TICKS = 1000;
-/** The longest default timeout of Node.js is 300 s. A server that waits longer waits forever. */
-const NOTICE_TICKS = 310_000;
 const FAILURES = ['appExited', 'appAsserted', 'appLogged'] as const;
 
 export class HalfOpenConnections {
@@ -23,18 +21,25 @@ export class HalfOpenConnections {
     private readonly kernel: Kernel,
     private readonly lan: Lan,
     private readonly isServer: (machine: Address) => boolean,
-  ) {}
+  ) {
+    // A step with `halfOpen` tests servers. A client without a timeout must still finish its work.
+    const on = () => {
+      if (lan.keptHalfOpen.size > 0) this.close((host) => !isServer(host));
+    };
+    kernel.subscribe({ kinds: ['clientStarted'], on });
+  }
 
   /**
    * Closes them, so that no later request fails on one. Only those that a step has chosen stay open.
    * @returns whether it has closed any
    */
-  close(): boolean {
+  close(isOn: (host: Address) => boolean = () => true): boolean {
     let hasClosed = false;
     for (const connection of this.lan.connections()) {
       if (!connection.isHalfOpen || this.handled.has(connection)) continue;
-      this.handled.add(connection);
       const { host, connection: id } = connection.pendingRead();
+      if (!isOn(host)) continue;
+      this.handled.add(connection);
       if (this.lan.keptHalfOpen.has(id!) && this.isServer(host)) this.watch(connection);
       else {
         connection.closeHalfOpen();
@@ -60,7 +65,7 @@ export class HalfOpenConnections {
       const event: AppHalfOpen = { kind: 'appHalfOpen', phase, peer, source: formatSite(site) };
       kernel.record(host, event);
     };
-    const lastTick = kernel.now + NOTICE_TICKS;
+    const lastTick = kernel.now + HALF_OPEN_TICKS;
     const poll = () => {
       const isNoticed = !connection.isHalfOpen || !this.lan.connections().includes(connection);
       if (isNoticed) record('noticed');

@@ -72,6 +72,7 @@ export const CALL_FAULTS: readonly Row[] = [
     places: [
       after('power failure after', ['send', 'rename'], { needs: 'disk' }),
       after('power failure after', ['receive'], { needs: 'server', isHalfOpen: true }),
+      after('half-open connection after', ['send'], { needs: 'server', isHalfOpen: true }),
       at('power failure during', ['idle'], { needs: 'server', isHalfOpen: true }),
     ],
   },

@@ -93,7 +93,9 @@ export function generate(
   if (hasPrograms(scenario)) {
     const prefix = prefixFor(scenario.faults);
     const programs = generateProgramFaults(written, seed, random, prefix, named);
-    const generated = withFaults(scenario, programs.steps, checks ?? checksOf(scenario));
+    const durationTicks = scenario.durationTicks + programs.extraTicks;
+    const expect = checks ?? checksOf(scenario);
+    const generated = withFaults({ ...scenario, durationTicks }, programs.steps, expect);
     return {
       scenario: generated,
       kinds: programs.kinds,

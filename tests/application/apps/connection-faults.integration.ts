@@ -37,10 +37,12 @@ const powerFailure = (more: object) => ({
   interrupt: { with: 'crash', unsynced: 'lost', call: 'receive', apps: ['back'], ...more },
 });
 
-function verdictAfter(fault: Step, timeoutMs?: number): string {
+function verdictAfter(fault: Step, timeoutMs?: number, duration = '10min'): string {
   const source = `await withFaults(() => call('front').catch(() => {}).then(() => sleep(1000)));
 assert.equal(await call('front'), 'ok');`;
-  return verdictOf(runPrograms([front(timeoutMs), back(), client(source)], { faults: [fault] }));
+  return verdictOf(
+    runPrograms([front(timeoutMs), back(), client(source)], { faults: [fault], duration }),
+  );
 }
 
 test('withFaults closes a half-open connection, unless the step keeps it', () => {
@@ -53,8 +55,37 @@ test.each([
   ['through a timeout that outlasts the client', {}, 200_000],
 ])('a failure does not count if the server notices the connection %s', (_, more, timeoutMs) => {
   expect(verdictAfter(powerFailure({ halfOpen: true, ...more }), timeoutMs)).toMatch(
-    /^unknown: .*front noticed its half-open connection to back:80/,
+    /^unknown: client threw .*front noticed its half-open connection to back:80/,
   );
+});
+
+test("a server's own failure counts, although it has noticed the connection", () => {
+  const buggy = server(
+    `import net from 'node:net';
+const socket = net.connect(80, 'back').on('error', () => {}).resume();
+setTimeout(() => socket.write('x'), 200);
+setTimeout(() => { socket.destroy(); throw new Error('no reply'); }, 5000);
+net.createServer().listen(80);`,
+    { name: 'front' },
+  );
+  const source = 'await withFaults(() => sleep(1000)); await sleep(4500);';
+  const faults = [powerFailure({ halfOpen: true })];
+  const run = runPrograms([buggy, back(), client(source)], { faults });
+  expect(run.events.where({ kind: 'appHalfOpen' })).not.toEqual([]);
+  expect(verdictOf(run)).toMatch(/^fail: front threw "Error: no reply"/);
+});
+
+test('a run that ends before the server could have noticed is undecided', () => {
+  const verdict = verdictAfter(powerFailure({ halfOpen: true }), undefined, '100s');
+  expect(verdict).toMatch(/^unknown: .*could still notice.*raise the duration/);
+});
+
+test('a client without a timeout gets past its own half-open connection', () => {
+  const source = `const http = await import('node:http');
+await withFaults(() => new Promise((resolve) => http.get('http://store', { agent: false }).on('error', resolve)));
+assert.equal(await call('store'), '');`;
+  const faults = [powerFailure({ halfOpen: true, apps: ['store'] })];
+  expect(verdictOf(runPrograms([server(), client(source)], { faults }))).toMatch(/^pass/);
 });
 
 test.each([

@@ -141,7 +141,7 @@ export async function printSearch(
   const needed = answer?.faults && describeNeeded(answer);
   for (const line of needed
     ? exploredLines(coverage.explored)
-    : [...notes, ...coverageLines(coverage), ...programLines(found), ...bounds])
+    : [...notes, ...coverageLines(coverage), ...programLines(found, search.seeds.first), ...bounds])
     printProse(escapeControlCharacters(line));
   for (const line of needed ? [] : goalLines) printLine(escapeControlCharacters(line));
   for (const line of knownLines) printProse(escapeControlCharacters(line));

@@ -4,19 +4,24 @@ import type { Case } from './cases';
 import type { ProgramProbe } from './probe';
 
 /** Cases share a run only if there are many, or if runs are costly, because one can mask another. */
-const BATCHES = { least: 16, most: 32, events: 30_000, casesMax: 3 };
+const BATCHES = { least: 16, most: 30, events: 30_000, casesMax: 3 };
 
-/** The cases of a batch have the same provocation. Consecutive batches differ as much as they can. */
+/**
+ * The cases of a batch have the same provocation, and the same kind, because a crash would discard
+ * a delayed message. Consecutive batches differ as much as they can.
+ */
 export function batchesOf(cases: readonly Case[], { events }: ProgramProbe): Case[][] {
   const wanted = Math.max(BATCHES.least, Math.min(BATCHES.most, BATCHES.events / events));
   const size = Math.min(Math.max(1, cases.length / wanted), BATCHES.casesMax);
-  const ofProvocations = groups(cases, ({ provocation }) => provocation).map((own) => {
-    const ofKinds = groups(own, ({ name }) => name);
-    const mixed = interleave(ofKinds.map((same) => interleave(groups(same, ({ title }) => title))));
+  const divide = (same: readonly Case[]) => {
+    const mixed = interleave(groups(same, ({ title }) => title));
     const count = Math.ceil(mixed.length / size);
     return groups(mixed, (_, i) => i % count);
-  });
-  return interleave(ofProvocations);
+  };
+  const ofProvocations = groups(cases, ({ provocation }) => provocation);
+  return interleave(
+    ofProvocations.map((own) => interleave(groups(own, ({ name }) => name).map(divide))),
+  );
 }
 
 function groups<T>(items: readonly T[], keyOf: (item: T, index: number) => unknown): T[][] {

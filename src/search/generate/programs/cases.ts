@@ -3,6 +3,7 @@
 import type { FaultKindName } from '../../../common/fault-kinds';
 import { omitUndefined } from '../../../common/omit-undefined';
 import type { Address } from '../../../host/base/address';
+import { formatSite } from '../../../runtime/process-types';
 import type { Interrupt } from '../../../scenario/model/fault-plan';
 import { CALL_FAULTS, type Fault, type Place } from '../call-faults';
 import type { CallLine } from '../call-lines';
@@ -22,24 +23,27 @@ export interface Case {
   readonly counts: ReadonlyMap<Address, number>;
   /** If the fault hits all but one call of a broadcast, the number of calls in that. */
   readonly fanOut?: number;
+  /** The time of the only call that the fault is meant for. */
+  readonly at?: number;
   /** The fault without which the line does not run. */
   readonly provocation?: Provocation;
 }
 
 /** A held request, or a lasting fault, outlasts this many timeouts, and the backoffs between them. */
 const RETRY_TIMEOUTS = 4;
-/** The keep-alive probes of `fetch` need 70 s to notice a half-open connection. */
-const HALF_OPEN_TICKS_MIN = 75_000;
+/** The most timeouts that are set only once, and get a case each. */
+const RARE_TIMEOUTS_MAX = 4;
 
 /**
  * The machines that are not servers get only network faults.
  * @param healthy the probe without faults
  */
 export function casesOf(
-  { lines, commands }: ProgramProbe,
+  probe: ProgramProbe,
   healthy: ProgramProbe,
   targets: ProgramTargets,
 ): Case[] {
+  const { lines, commands } = probe;
   const writing = lines.flatMap(({ name, counts }) => (name === 'write' ? [...counts.keys()] : []));
   const applies = ({ needs }: Place, { interrupt }: Fault, { example, fanOut }: CallLine) => {
     const { host, name, isRequest = false } = example;
@@ -75,7 +79,12 @@ export function casesOf(
         })),
     ),
   );
-  return [...ofCommands, ...ofCalls, ...ofLongTimeouts(ofCalls, healthy)];
+  return [
+    ...ofCommands,
+    ...ofCalls,
+    ...ofLongTimeouts(ofCalls, healthy),
+    ...(probe === healthy ? ofRareTimeouts(probe) : []),
+  ];
 }
 
 function caseOf(
@@ -96,8 +105,7 @@ function caseOf(
     for: ticks,
     lastsTicks: isLasting && retries,
     idleTicks: call === 'idle' ? IDLE_TICKS : undefined,
-    halfOpen:
-      healthy.windows > 0 && healthy.spareTicks >= HALF_OPEN_TICKS_MIN ? isHalfOpen : undefined,
+    halfOpen: healthy.windows.length > 0 ? isHalfOpen : undefined,
   });
   return {
     name,
@@ -120,9 +128,9 @@ function byMethod(each: Case, { methods }: CallLine): Case[] {
   }));
 }
 
-/** A timeout that is long, or that a run sets only once, gets delays of its own. */
+/** A long timeout cannot be told from that of an idle connection, so it gets cases of its own. */
 function ofLongTimeouts(cases: readonly Case[], healthy: ProgramProbe): Case[] {
-  const longest = healthy.allTimeouts.findLast((each) => each <= PATIENCE_TICKS) ?? 0;
+  const longest = healthy.timeouts.findLast((each) => each <= PATIENCE_TICKS) ?? 0;
   if (longest < lateTicksOf(healthy)) return [];
   return cases
     .filter(({ step }) => step.interrupt === 'hold' || step.call === 'connect')
@@ -131,4 +139,17 @@ function ofLongTimeouts(cases: readonly Case[], healthy: ProgramProbe): Case[] {
       title: each.title.replace(/^\w+/, 'long delayed'),
       step: { ...each.step, interrupt: 'delay', for: outlasting(longest) },
     }));
+}
+
+/** Only one request can run into such a timeout, so its time aims the delay. */
+function ofRareTimeouts({ rareTimeouts }: ProgramProbe): Case[] {
+  const reachable = rareTimeouts.filter(({ ms }) => ms <= PATIENCE_TICKS);
+  return reachable.slice(-RARE_TIMEOUTS_MAX).map(({ ms, at, request }) => ({
+    name: 'delay',
+    title: `${request.name} delayed past its timeout of ${ms} ms`,
+    line: formatSite(request.site) || 'a package',
+    step: { interrupt: 'delay', before: 'call', call: request.name, for: outlasting(ms), skip: 0 },
+    counts: new Map([[request.host, 1]]),
+    at,
+  }));
 }

@@ -15,6 +15,9 @@ export const PATIENCE_TICKS = 30_000;
 /** The rest of that time is left for the recovery, which may first sit out a backoff. */
 const OUTAGE_SHARE = 2 / 3;
 
+/** The most of `span` that one outage takes. */
+export const LONGEST_SHARE = 0.9;
+
 export const outlasting = (timeout: number): number => Math.ceil(1.25 * timeout);
 
 /** Returns a time that outlasts the usual timeouts of the programs' requests. */
@@ -25,25 +28,30 @@ export function lateTicksOf({ timeouts }: ProgramProbe): number {
 
 export class Lengths {
   readonly late: number;
-  /** The limit for short faults, which lets them end before a program with `mustFinish` starts. */
+  /** The time that the lengths of outages are shares of. */
+  readonly span: number;
+  /** The limit for a short fault, which leaves a client or an audit the time to finish. */
   private readonly shortMax: number;
-  /** The limit for one long fault, and what is left of the limit for all of them together. */
-  private readonly longMax: number;
+  /** What is left of the limit for all long faults together. */
   private left: number;
 
   constructor(
     private readonly scenario: Scenario,
     private readonly probe: ProgramProbe,
   ) {
-    const { patience, spareTicks } = probe;
-    this.late = lateTicksOf(probe);
-    this.shortMax = hasClient(scenario) ? Infinity : Math.ceil(auditTickOf(scenario) / 16);
-    this.longMax = OUTAGE_SHARE * Math.max(PATIENCE_TICKS, patience.after);
+    const { patience, spareTicks, ticks } = probe;
     const spare = hasClient(scenario) ? spareTicks / 2 : Infinity;
-    this.left = Math.min(OUTAGE_SHARE * patience.during, spare);
+    const waited = Math.min(patience.during, Math.max(PATIENCE_TICKS, patience.after));
+    this.late = lateTicksOf(probe);
+    this.shortMax = Math.max(
+      1,
+      Math.ceil(hasClient(scenario) ? spare / 4 : auditTickOf(scenario) / 16),
+    );
+    this.left = Math.min(OUTAGE_SHARE * waited, spare);
+    this.span = Math.min(ticks, this.left / LONGEST_SHARE);
   }
 
-  /** Shortens a time that is derived from the programs' timeouts, if an audit needs that. */
+  /** Shortens a time that is derived from the programs' timeouts, if the run has no room for it. */
   fit(ticks: number): number {
     return Math.min(ticks, this.shortMax);
   }
@@ -63,7 +71,7 @@ export class Lengths {
    */
   long(wanted: number, at = this.probe.ticks): number {
     const untilEnd = hasClient(this.scenario) ? Infinity : this.probe.ticks - at;
-    const granted = Math.max(0, Math.floor(Math.min(wanted, this.longMax, this.left, untilEnd)));
+    const granted = Math.max(0, Math.floor(Math.min(wanted, this.left, untilEnd)));
     this.left -= granted;
     return Math.max(granted, this.fit(this.late));
   }

@@ -18,8 +18,8 @@ const BROADCASTS = 8;
 
 const callsOf = ({ counts }: Case) => [...counts.values()].reduce((sum, count) => sum + count);
 
-const isRepeatable = ({ interrupt, distinct, lastsTicks }: Case['step']) =>
-  interrupt !== 'crash' && distinct !== true && lastsTicks === undefined;
+const isRepeatable = ({ interrupt, skip, lastsTicks }: Case['step']) =>
+  interrupt !== 'crash' && skip === undefined && lastsTicks === undefined;
 
 export class Plan {
   readonly steps: FaultStep[] = [];
@@ -38,10 +38,21 @@ export class Plan {
   add(name: FaultKindName, at: number, action: Action, ofCase?: Case): void {
     const id = `${this.prefix}${name} ${this.steps.length + 1}`;
     const window = hasClient(this.scenario) ? ({ during: 'faults' } as const) : {};
-    const tick = Math.min(Math.floor(at), this.scenario.durationTicks - 1);
+    const tick = Math.min(this.offsetOf(Math.floor(at)), this.scenario.durationTicks - 1);
     this.steps.push({ id, at: tick, ...action, ...window });
     for (const key of ofCase ? [name, ofCase] : [name])
       this.ids.set(key, [...(this.ids.get(key) ?? []), id]);
+  }
+
+  /** Skips the gaps between the calls of `withFaults`, in which a step would be dropped. */
+  private offsetOf(openTicks: number): number {
+    const { windows } = this.probe;
+    let left = openTicks;
+    for (const [i, { start, end }] of windows.entries()) {
+      if (left < end - start || i === windows.length - 1) return start - windows[0]!.start + left;
+      left -= end - start;
+    }
+    return openTicks;
   }
 
   /** Repeats a fault of a probe, or a part of it. Returns the tick at which that ends. */
@@ -123,7 +134,7 @@ export class Plan {
   /** Some crashes at a call last long enough to start a fail-over. */
   private downtime(draw: Stream): number {
     return draw.below(3) === 0
-      ? this.lengths.long(this.probe.ticks * draw.between(0.2, 0.5))
+      ? this.lengths.long(this.lengths.span * draw.between(0.2, 0.5))
       : this.lengths.short(draw);
   }
 
@@ -143,7 +154,9 @@ export class Plan {
     this.add(each.name, 0, jitterOf(draw, 2 * this.probe.ticks));
   }
 
-  private addCase(each: Case, at: number, aim: Partial<Case['step']>): void {
+  private addCase(each: Case, wanted: number, aim: Partial<Case['step']>): void {
+    // A step is armed after the calls of its own tick.
+    const at = each.at === undefined ? wanted : Math.max(0, each.at - 1);
     const { lengths, probe } = this;
     const limit = hasClient(this.scenario) ? {} : { withinTicks: Math.max(1, probe.ticks - at) };
     const step = { ...each.step, ...aim, ...limit };

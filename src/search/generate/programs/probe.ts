@@ -12,7 +12,7 @@ import { restartDelayOf } from '../../../scenario/parts/apps';
 import { type CallLine, CallLines } from '../call-lines';
 import { PROBE_SEED, runProbe } from '../run-probe';
 import { auditTickOf } from './redis-faults';
-import { Timeouts } from './timeouts';
+import { type Timeout, Timeouts } from './timeouts';
 
 /** A connection counts as idle if it has carried no data for this long. */
 export const IDLE_TICKS = 20;
@@ -30,17 +30,17 @@ export interface CommandLine {
 export interface ProgramProbe {
   readonly lines: readonly CallLine[];
   readonly commands: readonly CommandLine[];
-  /** The length of the time in which faults may fall. */
+  /** The total time in which faults may fall. */
   readonly ticks: number;
   /** The time that was left of the scenario's duration when the run ended. */
   readonly spareTicks: number;
   /** The timeouts that recur, or all of them if none does, shortest first. */
   readonly timeouts: readonly number[];
-  readonly allTimeouts: readonly number[];
+  readonly rareTimeouts: readonly Timeout[];
   readonly patience: Readonly<Timeouts['patience']>;
   readonly clockReaders: ReadonlySet<Address>;
-  /** The number of calls of `withFaults`. */
-  readonly windows: number;
+  /** The periods in which some client was inside `withFaults`. */
+  readonly windows: readonly { readonly start: number; readonly end: number }[];
   /** The number of events, which measures the cost of a run. */
   readonly events: number;
 }
@@ -75,7 +75,7 @@ function createProber(scenario: Scenario): Prober {
     if (!results.has(key)) {
       const faults = [...scenario.faults, ...steps];
       const calls = new CallLines(groupOf, healthyCalls);
-      const result = probe({ ...scenario, faults }, calls, groupOf, healthy.windows);
+      const result = probe({ ...scenario, faults }, calls, groupOf, healthy.windows.length);
       results.set(key, { ...result, commands: result.commands.filter(isNew) });
     }
     return results.get(key)!;
@@ -90,19 +90,25 @@ function probe(
   windowsMax: number,
 ): ProgramProbe {
   const commands = new Map<string, CommandLine>();
-  let [first, last] = hasClient(scenario) ? [Infinity, Infinity] : [0, lastFaultTickOf(scenario)];
-  let windows = 0;
-  const isOpen = () => (hasClient(scenario) ? apps.window.isOpen : kernel.now < last);
+  const windows: { start: number; end: number }[] = [];
+  const lastTick = lastFaultTickOf(scenario);
+  const isOpen = () => (hasClient(scenario) ? apps.window.isOpen : kernel.now < lastTick);
+  let closedTicks = 0;
+  const openTicks = () => {
+    if (!hasClient(scenario)) return Math.min(kernel.now, lastTick);
+    return closedTicks + (apps.window.isOpen ? kernel.now - windows.at(-1)!.start : 0);
+  };
   const on = (event: EventView<'appFaults' | 'appCalled'>) => {
     const { node: host, time } = event;
     if (event.kind === 'appFaults') {
-      if (event.data.phase !== 'entered') return;
-      [first, last] = [Math.min(first, time), Infinity];
-      windows++;
+      if (event.data.phase !== 'entered' || isOpen()) return;
+      const window = { start: time, end: Infinity };
+      windows.push(window);
       // `withFaults` returns only later, once the servers have recovered.
       apps.window.whenClosed(() => {
-        last = kernel.now;
-        kernel.isOver ||= windows >= windowsMax;
+        window.end = kernel.now;
+        closedTicks += window.end - window.start;
+        kernel.isOver ||= windows.length >= windowsMax;
       });
     } else if (isOpen()) {
       const { command, source: line } = event.data;
@@ -117,7 +123,7 @@ function probe(
     { kinds: ['appFaults', 'appCalled'], on },
   ]);
   const [apps, { kernel }] = [application.apps!, application];
-  const timeouts = new Timeouts(() => kernel.now, isOpen);
+  const timeouts = new Timeouts(openTicks, isOpen);
   const onCall = (call: SystemCall) => {
     if (!isOpen()) return;
     calls.add(call, kernel.now);
@@ -132,14 +138,15 @@ function probe(
   };
   poll();
   runProbe(application);
-  const recurring = timeouts.list(2);
+  const all = timeouts.list();
+  const recurring = all.filter(({ recurs }) => recurs);
   return {
     lines: calls.list(),
     commands: [...commands.values()],
-    ticks: Math.max(1, Math.min(last, kernel.now) - first),
+    ticks: Math.max(1, openTicks()),
     spareTicks: scenario.durationTicks - kernel.now,
-    timeouts: recurring.length > 0 ? recurring : timeouts.list(1),
-    allTimeouts: timeouts.list(1),
+    timeouts: (recurring.length > 0 ? recurring : all).map(({ ms }) => ms),
+    rareTimeouts: all.filter(({ recurs }) => !recurs),
     patience: timeouts.patience,
     clockReaders: timeouts.clockReaders,
     windows,

@@ -6,12 +6,14 @@
  */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
+import { HALF_OPEN_TICKS } from '../../../scenario/model/app-events';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { RandomRoot, Stream } from '../../../simulation/random';
 import { logUniform, oneOf, someOf } from '../random-choice';
 import { batchesOf } from './batches';
 import { type Case, casesOf } from './cases';
+import { LONGEST_SHARE } from './lengths';
 import { FAULTS_MAX, Plan } from './plan';
 import { type ProgramProbe, proberOf } from './probe';
 import { provocationsOf } from './provocations';
@@ -24,6 +26,8 @@ export interface ProgramFaults {
   /** The IDs of the steps of each kind that applies, and of each case with the seed that aims at it. */
   readonly kinds: ReadonlyMap<string, readonly string[]>;
   readonly cases: ReadonlyMap<Case, { readonly seed: number; readonly ids: readonly string[] }>;
+  /** The time to add to the run, so that a server can notice a half-open connection. */
+  readonly extraTicks: number;
   /** Whether a server reads the wall clock, which no seed steps. */
   readonly skipsClock: boolean;
 }
@@ -46,6 +50,7 @@ interface Strategy {
 /** A race in a narrow window needs many attempts, so one run in `odds` has many faults. */
 const HEAVY = { odds: 4, repeatsMax: 7 };
 const OUTAGE_WEIGHT = 3;
+const PROVOKED_WEIGHT = 2;
 
 export function generateProgramFaults(
   scenario: Scenario,
@@ -89,6 +94,7 @@ export function generateProgramFaults(
     steps: plan.steps,
     kinds: new Map(names.map((name) => [name, idsOf(name)])),
     cases: new Map(cases),
+    extraTicks: plan.steps.some((step) => 'halfOpen' in step) ? HALF_OPEN_TICKS : 0,
     skipsClock:
       named?.includes('clock') !== true &&
       targets.servers.some((server) => probe.clockReaders.has(server)),
@@ -139,7 +145,7 @@ function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): v
   };
   if (turn < timed.length) {
     const at = Math.floor(probe.ticks * draw.between(0.05, 0.15));
-    add(timed[turn]!, turn, at, lengths.long(probe.ticks * draw.between(0.7, 0.85), at));
+    add(timed[turn]!, turn, at, lengths.long(lengths.span * draw.between(0.7, 0.85), at));
     return;
   }
   const weighted = timed.flatMap((kind) =>
@@ -149,8 +155,9 @@ function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): v
   const count = oneOf(draw, [1, 2, 2, 2, 3, 3, FAULTS_MAX]);
   let at = draw.below(4) === 0 ? 0 : draw.below(Math.ceil(probe.ticks / (count + 1)));
   for (let i = 0; i < count; i++) {
-    const share = draw.between(0.2, Math.min(0.9, 1.2 / count));
-    const ticks = draw.below(4) === 0 ? lengths.short(draw) : lengths.long(share * probe.ticks, at);
+    const share = draw.between(0.2, Math.min(LONGEST_SHARE, 1.2 / count));
+    const ticks =
+      draw.below(4) === 0 ? lengths.short(draw) : lengths.long(share * lengths.span, at);
     if (i > 0 && healthy.length > 0 && draw.below(4) === 0)
       plan.addRandom(draw, oneOf(draw, healthy), at);
     else
@@ -191,7 +198,13 @@ function addCases(plan: Plan, draw: Stream, { probe, healthy }: Choices): void {
 }
 
 /** Ordinary lines also meet unusual states after a fault, so some of the strikes fall on them. */
-function addProvoked(plan: Plan, draw: Stream, { healthy, provoked }: Choices): void {
+function addProvoked(plan: Plan, draw: Stream, choices: Choices): void {
+  const { healthy, provoked } = choices;
+  // A few lines of recovery code must not take as many seeds as all the others.
+  if (draw.below(healthy.length || 1) >= PROVOKED_WEIGHT * provoked.length) {
+    addCases(plan, draw, choices);
+    return;
+  }
   const first = oneOf(draw, provoked);
   const provocation = first.provocation!;
   const end = plan.provoke(provocation, draw.below(2) === 0 ? 1 : draw.between(0.3, 1));

@@ -34,8 +34,10 @@ export function provocationsOf(
     (server, i, all) => all.findIndex((each) => appOf.get(each) === appOf.get(server)) === i,
   );
   const [at, middle] = [Math.floor(SHARES.start * probe.ticks), probe.ticks >> 1];
-  const lengthOf = (share: number, start = at) =>
-    new Lengths(scenario, probe).long(share * probe.ticks, start);
+  const lengthOf = (share: number, start = at) => {
+    const lengths = new Lengths(scenario, probe);
+    return lengths.long(share * lengths.span, start);
+  };
   const [outage, errors] = [lengthOf(SHARES.outage), lengthOf(SHARES.errors, probe.ticks - middle)];
   return victims.flatMap((victim: Address) => {
     const apps = [victim];
