@@ -6,7 +6,7 @@
 import type { Application, ApplicationOptions } from '../application/application';
 import { RunEvaluator } from '../application/run-evaluator';
 import type { EventSink } from '../host/base/events';
-import { hasClient } from '../scenario/model/machines';
+import { appMachines, hasClient } from '../scenario/model/machines';
 import type { Scenario } from '../scenario/model/scenario';
 import type { SeededScenario } from '../scenario/model/seeding';
 import { stepId } from '../scenario/parts/schedule';
@@ -122,12 +122,17 @@ export function* runOnce(
     ];
     const allIdle = application.idleSteps().map(({ id }) => id);
     const idle = allIdle.filter((id) => steps.includes(id));
-    const isIdle = mode === 'none' && idle.length > 0 && idle.length === steps.length;
     const allowsNoFaults =
       mode !== 'none' && hasClient(scenario) && !application.apps!.window.hasOpened;
     const record = application.run();
     const injected = application.apps?.injected.ids ?? [];
     const hasFired = (id: string): boolean => !allIdle.includes(id);
+    const isIdle =
+      (mode === 'none' && idle.length > 0 && idle.length === steps.length) ||
+      (injected.length > 0 && ![...steps, ...injected].some(hasFired));
+    const old = appMachines(scenario).filter(({ address }) =>
+      application!.apps!.canUpgrade(address),
+    );
     // A user who names kinds of fault expects the search to generate them.
     const isOnlyInjected = injected.length > 0 && typeof mode === 'string';
     const caveats = [
@@ -135,6 +140,10 @@ export function* runOnce(
       ...caveatsOf('unevaluated', run.dropped ?? []),
       ...caveatsOf('idleStep', [...idle, ...injected.filter((id) => !hasFired(id))]),
       ...caveatsOf('unfiredLine', describeUnfiredLines(record, hasFired)),
+      ...caveatsOf(
+        'notUpgraded',
+        old.map(({ name }) => name),
+      ),
       ...networkCaveats(application.lans),
       ...(isIdle ? caveatsOf('noSteps') : []),
       ...(allowsNoFaults ? caveatsOf(isOnlyInjected ? 'onlyInjected' : 'noWithFaults') : []),

@@ -64,6 +64,10 @@ test.simulate('injects', { apps, seeds: 2, knownFailures: ['fixed'] }, async () 
   await inject({ crash: 'ids' });
   await expect(next()).rejects.toThrow();
 });
+test.simulate('upgrades', { apps: [{ ...apps[0], upgrade: './v2.js' }], seeds: 1 }, async () => {
+  await inject({ upgrade: 'ids' });
+  expect(await next()).toBe('101');
+});
 test.simulate('twice', plain, counts);
 test.simulate('twice', plain, counts);
 `;
@@ -97,6 +101,7 @@ for (const name of Object.keys(RUNNERS))
   symlinkSync(join(ROOT, 'node_modules', name), here.at('node_modules', name));
 here.write('package.json', '{ "jest": { "transform": {}, "testMatch": ["**/*.test.js"] } }');
 here.write('test/server.js', SERVER);
+here.write('test/v2.js', SERVER.replace('last = 0', 'last = 100'));
 afterAll(() => {
   here.remove();
 });
@@ -120,6 +125,7 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     'leaves no state',
     'is found by a search',
     'injects',
+    'upgrades',
   ])('"%s" passes', (name) => {
     expect(resultOf(name)).toMatchObject({ status: 'passed' });
   });

@@ -231,13 +231,14 @@ export class AppsPass implements EventSink {
       const note = cause === undefined ? '' : `; ${cause}`;
       return { ...failed, reason: failed.reason + note + this.differences.describe() };
     }
-    if (this.known.stoppedBy !== undefined) {
-      const reason = `the run did not get past the known failure ${JSON.stringify(this.known.stoppedBy)}`;
-      return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, reason);
-    }
-    if (this.unfinished.size > 0) {
+    if (this.unfinished.size > 0 && this.known.stoppedBy === undefined) {
       const problems = [...this.unfinished.values()].map(describeUnfinished);
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
+    }
+    const obstacle = this.known.obstacle();
+    if (obstacle !== undefined) {
+      const reason = `the run did not get past the known failure ${JSON.stringify(obstacle)}`;
+      return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, reason);
     }
     const empty = this.system?.whyEmpty() ?? this.openHistory;
     if (empty !== undefined) return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, empty);

@@ -6,9 +6,7 @@ import type { FaultStep, Interrupt } from '../model/fault-plan';
 import { anchorAt, findAnchor } from '../model/line-anchors';
 import { appMachines } from '../model/machines';
 import type { Scenario } from '../model/scenario';
-import { INJECTED } from '../model/step-ids';
-
-const GENERATED_ID = /^(new )*generated /;
+import { INJECTED, isGenerated } from '../model/step-ids';
 
 /** Returns the number of a step's line, and the path and text of each file that it may name. */
 function filesOf({ line = '', apps }: Interrupt, scenario: Scenario) {
@@ -58,9 +56,9 @@ export function describeUnfiredLines(
   hasFired: (id: string) => boolean,
 ): string[] {
   const injected = plan.faults.filter(({ id }) => id.startsWith(INJECTED));
-  return [...scenario.faults, ...injected].flatMap((step) => {
+  const problems = [...scenario.faults, ...injected].flatMap((step) => {
     if (!('interrupt' in step) || step.line === undefined || hasFired(step.id)) return [];
-    if (step.anchor === undefined && GENERATED_ID.test(step.id)) return [];
+    if (step.anchor === undefined && isGenerated(step.id)) return [];
     const [now] = linesOf(step, scenario)!;
     const why =
       now === undefined
@@ -69,4 +67,6 @@ export function describeUnfiredLines(
     const fix = `correct its \`line\`${step.anchor === undefined ? '' : ' and remove its `anchor`'}, or remove the step and run "ringsim search --faults" (in a test, omit \`faults\`)`;
     return `the fault at ${step.line} never fired: ${why}; ${fix}`;
   });
+  // Several steps may aim at one line.
+  return [...new Set(problems)];
 }

@@ -13,8 +13,14 @@ export function requireKnownFailures({ knownFailures, apps }: Scenario): void {
     throw new InputError('knownFailures', 'needs `apps`; list another check under `expectFailure`');
 }
 
-/** Whether a text contains an entry. The entry `server.js:4` does not match `server.js:42`. */
+/**
+ * Whether a text contains an entry. A location must be whole: `store.js:4` matches
+ * `src/store.js:4`, but neither `store.js:42` nor `kv-store.js:4`.
+ */
 export function containsEntry(text: string, entry: string): boolean {
-  const [, ...rests] = text.split(entry);
-  return rests.some((rest) => !(/:\d+$/.test(entry) && /^\d/.test(rest)));
+  const parts = text.split(entry);
+  const [hasLine, hasFile] = [/:\d+$/.test(entry), /^[\w.-]\S*\.\w+:\d+$/.test(entry)];
+  return parts
+    .slice(1)
+    .some((after, i) => !(hasLine && /^\d/.test(after)) && !(hasFile && /[\w.-]$/.test(parts[i]!)));
 }

@@ -9,6 +9,11 @@ import type { FaultStep } from './fault-plan';
 /** The start of the id of each step that a client passes to `inject`, as in `inject crash #1`. */
 export const INJECTED = 'inject ';
 
+/** Whether a search generated a step. A saved reproducer has no such ids. */
+export function isGenerated(id: string): boolean {
+  return /^(new )*generated /.test(id);
+}
+
 /**
  * Returns the ids by which a `heal` step can refer to a partition or link change. For `cut #2`,
  * these are `cut #2` and `cut`.

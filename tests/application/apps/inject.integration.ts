@@ -2,11 +2,13 @@
 
 import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { cluster } from '../../../src';
+import { type AppSpec, cluster } from '../../../src';
 import { runAsWritten } from '../../../src/application/run-scenario';
 import { inject } from '../../../src/check';
 import { replayScenario } from '../../../src/history/replay-scenario';
+import { ResultAccumulator } from '../../../src/search/results';
 import { runSeedSync } from '../../../src/search/seed-run';
+import { type SearchVerdict, verdictOf as searchVerdictOf } from '../../../src/search/verdict';
 import { outputOf, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server, STORE } from '../../support/programs';
 
@@ -46,8 +48,10 @@ test.each([
 
 test('an injected step whose line never fires leaves the run undecided', () => {
   const step = `{ interrupt: { with: 'crash', call: 'any', line: 'app.mjs:99' } }`;
-  const run = runPrograms([server(), injecting(`await inject(${step}); await show();`)]);
-  expect(verdictOf(run)).toMatch(/^unknown.*app.mjs:99 never fired/);
+  const twice = `await inject(${step}); await inject(${step}); await show();`;
+  const verdict = verdictOf(runPrograms([server(), injecting(twice)]));
+  expect(verdict).toMatch(/^unknown.*app.mjs:99 never fired/);
+  expect(verdict.match(/never fired/g)).toHaveLength(1);
 });
 
 test('inject stands in for withFaults, unless the search names kinds of fault', () => {
@@ -56,6 +60,21 @@ test('inject stands in for withFaults, unless the search names kinds of fault', 
     runSeedSync({ scenario, seed: '1' }, mode).result.caveats!.map(({ kind }) => kind);
   expect(caveatsIn('survivable')).not.toContain('noWithFaults');
   expect(caveatsIn(['restart'])).toContain('noWithFaults');
+});
+
+function search(apps: AppSpec[]): SearchVerdict {
+  const results = new ResultAccumulator();
+  results.add(1, runSeedSync({ scenario: cluster({ apps }), seed: '1' }, 'survivable').result);
+  return searchVerdictOf(results.results(), 'fail');
+}
+
+test('a search is undecided if no injected step had an effect', () => {
+  const idle = `await inject({ interrupt: { with: 'disk-error', call: 'rename' } });`;
+  expect(search([server(), injecting(idle)]).problems).toEqual([
+    expect.stringContaining('none of its fault steps had an effect'),
+  ]);
+  const effective = `${idle} await inject({ crash: 'store' });`;
+  expect(search([server(), injecting(effective)]).result).toBe('pass');
 });
 
 test('inject throws under plain Node.js', () => {
@@ -92,6 +111,19 @@ await inject({ crash: { nodes: 'store', restartAfter: '1ms' } }); ${SHOW}`),
       injecting('await withFaults(() => {}); await show();'),
     ];
     expect(outputOf(runPrograms(apps, { faults }))).toEqual(['v2 a']);
+  });
+
+  test('a search accepts an injected upgrade, and names a server that stayed old', () => {
+    const [upgraded, crashed] = ['upgrade', 'crash'].map((kind) =>
+      search([
+        server(STORE, { upgrade: next.run }),
+        injecting(`await inject({ ${kind}: 'store' });`),
+      ]),
+    );
+    const note = 'Servers that no run upgraded: store';
+    expect([upgraded!.result, crashed!.result]).toEqual(['pass', 'pass']);
+    expect(upgraded!.notes).not.toContain(note);
+    expect(crashed!.notes).toContain(note);
   });
 
   test('a mistake is reported at the key', () => {

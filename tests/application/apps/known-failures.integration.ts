@@ -28,6 +28,7 @@ test.each([
   ['app.mjs:3', 'pass'],
   ["=== '/report'", 'pass'],
   ['app.mjs:4', 'fail'],
+  ['pp.mjs:3', 'fail'],
   // The report adds the time and the host name to the message.
   [' ms', 'fail'],
   ['store', 'fail'],
@@ -51,6 +52,10 @@ test.each([
     [BROKEN, client(`assert.ok(await call('store')); assert.fail('reports are broken');`)],
   ],
   ['every boot of a server', [NO_BOOT, visiting('report')]],
+  [
+    'every boot of a server that the client does not call',
+    [BROKEN, { ...NO_BOOT, name: 'worker' }, visiting('')],
+  ],
 ])('a run is undecided if a known failure ends %s', (_, apps) => {
   expect(judge(apps)).toMatch(/^unknown.*did not get past the known failure/);
 });

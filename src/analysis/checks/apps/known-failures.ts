@@ -66,6 +66,11 @@ export class KnownFailures {
     return entry !== undefined;
   }
 
+  /** Returns the entry that the run has not got past: it stopped the test, or a server cannot boot. */
+  obstacle(): string | undefined {
+    return this.stoppedBy ?? [...this.failedBoots.values()][0];
+  }
+
   /** Adds to a verdict which entries have matched. */
   addTo<V extends Verdict>(verdict: V): V {
     if (this.entries.length === 0) return verdict;
@@ -75,7 +80,9 @@ export class KnownFailures {
     }));
     const notes = knownFailures
       .filter(({ text, hasMatched }) =>
-        verdict.verdict === 'pass' ? true : hasMatched && text !== this.stoppedBy,
+        verdict.verdict === 'pass'
+          ? true
+          : hasMatched && text !== (verdict.verdict === 'fail' ? this.stoppedBy : this.obstacle()),
       )
       .map(
         ({ text, hasMatched }) =>

@@ -10,6 +10,7 @@ import type {
 } from '../../../scenario/model/app-events';
 import { appMachines, hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
+import { isGenerated } from '../../../scenario/model/step-ids';
 import { type AppMachine, isServer } from '../../../scenario/parts/apps';
 
 export class SystemActivity {
@@ -53,7 +54,9 @@ export class SystemActivity {
     if (unanswered !== undefined) return unanswered;
     if (assertions.size === 0)
       return 'no assertion ran; check the replies with node:assert, expect or ringsim/check';
-    if (!this.hasAllowedFaults && scenario.faults.some(({ during }) => during !== undefined))
+    // For generated steps, the search decides this, because `inject` may stand in for `withFaults`.
+    const written = scenario.faults.filter(({ id }) => !isGenerated(id));
+    if (!this.hasAllowedFaults && written.some(({ during }) => during !== undefined))
       return 'no client called withFaults, so the steps with `during: faults` never ran';
     return undefined;
   }
