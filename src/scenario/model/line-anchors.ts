@@ -9,6 +9,7 @@ import type { Interrupt } from './fault-plan';
 export type Anchor = NonNullable<Interrupt['anchor']>;
 
 const WORD = /[\p{L}\p{N}_$]+/gu;
+const CALLEE = /[\p{L}\p{N}_$]+(?=\()/gu;
 const STRING_OR_COMMENT =
   /("(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\[^]|[^`\\])*`|\\.)|\/\/.*|\/\*[^]*?\*\//g;
 
@@ -83,12 +84,23 @@ export function anchorAt(source: string, line: number): Anchor | undefined {
  * told from a copy: a fault at the wrong line would let a regression test pass with its bug.
  */
 export function findAnchor(source: string, anchor: Anchor): number[] {
-  const places = new Words(source).placesOf(anchor);
+  const file = new Words(source);
+  const places = file.placesOf(anchor);
   const choices = [
     places.filter(({ above, below }) => above && below),
     places.filter(({ above, below }) => above || below),
     anchor.repeated === true ? [] : places,
   ];
   const best = choices.find(({ length }) => length > 0);
-  return best?.length === 1 ? best[0]!.lines : [];
+  if (best?.length !== 1) return [];
+  const { lines } = best[0]!;
+  const code = lines.map((line) => file.lines[line - 1]).join('\n');
+  return hasGainedCall(anchor.code, code) ? [] : lines;
+}
+
+/** A formatter may join `fetch(a),` and `fetch(b)`. A fault at that line could then hit either. */
+function hasGainedCall(before: string, after: string): boolean {
+  const callsIn = (code: string, name: string): number =>
+    (code.match(CALLEE) ?? []).filter((callee) => callee === name).length;
+  return (before.match(CALLEE) ?? []).some((name) => callsIn(after, name) > callsIn(before, name));
 }

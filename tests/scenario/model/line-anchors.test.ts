@@ -32,6 +32,13 @@ test.each<[string, number, string, number[]]>([
   expect(follow(line, edited)).toEqual(expected);
 });
 
+test('a line is lost if it is joined with another call of the same function', () => {
+  const split = (first: string) => `await Promise.all([\n  ${first}(a),\n  fetch(b),\n]);`;
+  const afterJoin = (source: string) =>
+    findAnchor(source.replaceAll('\n', ''), anchorAt(source, 3)!);
+  expect([afterJoin(split('fetch')), afterJoin(split('sleep'))]).toEqual([[], [1]]);
+});
+
 test('every line is found, however often its code repeats', () => {
   const line = fc.constantFrom('a();', 'b();', 'a(b);', 'b(a, a);', '}', '', '// a');
   const property = fc.property(fc.array(line, { maxLength: 12 }), fc.nat(3), (lines, shift) => {
