@@ -13,12 +13,13 @@ const COLUMNS: readonly Column[] = [
   { head: 'if the zone fails', align: 'left' },
 ];
 
-export function formatZoneTable(zones: readonly NamedZoneLoad[]): string {
+/** @param owners the number of owners, including those without a zone */
+export function formatZoneTable(zones: readonly NamedZoneLoad[], owners: number): string {
   const rows = zones.map(({ zone, nodes, sharePerNode, withoutQuorum }) => [
     zone,
     nodes.length,
     `${(100 * sharePerNode).toFixed(1)}%`,
-    describeZoneLoss(withoutQuorum),
+    describeZoneLoss(withoutQuorum) + (2 * nodes.length < owners ? '' : '; ring changes stop'),
   ]);
   return formatTable(COLUMNS, rows);
 }

@@ -112,12 +112,15 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
         restart,
         `owners remove ${ids}`,
       ];
-    case 'ownerDown':
+    case 'ownerDown': {
+      const zone = facts.ring.ownerOf(nodes[0]!)?.zone;
+      const flags = zone === undefined ? '--spare' : `--spare --zone ${zone}`;
       return [
         `These nodes are down: ${ids}. Every key still has a quorum, but deleted and expired keys cannot be purged.`,
-        `Restart ${ids}. If that is impossible, start a new node with --spare, then run the following command, replacing NEW with its ID:`,
+        `Restart ${ids}. If that is impossible, start a new node with ${flags}, then run the following command, replacing NEW with its ID:`,
         `owners replace ${first} NEW`,
       ];
+    }
     case 'leaverDown':
       return [
         `These nodes are down: ${ids}. Every key still has a quorum.`,

@@ -37,7 +37,10 @@ test('an interrupt can name a zone instead of its nodes', () => {
 });
 
 test.each([
-  [file('{ a: [n1], b: [n1] }'), 'n1 is in zone a, and again in zone b'],
+  [
+    file('{ a: [n1], b: [n1] }'),
+    'x.yaml:2:29: cluster.zones: n1 is in zone a, and again in zone b',
+  ],
   [file('{ a: [n7] }'), 'n7'],
   [file('{ a: n1 }'), 'expected a list'],
   [file('{ "a b": [n1] }'), "a zone's name has"],
@@ -48,7 +51,10 @@ test.each([
     file('2', 'faults: [{ at: 1ms, partition: { groups: [{ zone: a }, n1] } }]'),
     'n1 is in two groups',
   ],
-  ['duration: 1s\ncluster: { nodes: 3 }\nnetwork: { zoneLatency: 5ms }', 'needs `zones`'],
+  [
+    'duration: 1s\ncluster: { nodes: 3 }\nnetwork: { zoneLatency: 5ms }',
+    'network.zoneLatency: needs `zones`',
+  ],
 ])('rejects %j', (text, problem) => {
   expect(problemsIn(text)).toEqual([expect.stringContaining(problem)]);
 });

@@ -33,3 +33,12 @@ test('the loss of two of three owners blocks the ring, and force-remove warns of
     expect.stringContaining('Shut down n2 n3 and prevent any automatic restart.'),
   ]);
 });
+
+test('the replacement of a lost owner is told to start in its zone', () => {
+  const sim = new ProductionCluster({ nodes: 3, zones: 3 }).wait(5);
+  sim.inject({ crash: { nodes: [3] } });
+  const facts = sim.wait(30).active(1)!.node.ringFacts()!;
+  expect(Object.values(diagnosisFields(facts, (nodes) => `n${nodes.join()}`))).toContainEqual(
+    expect.stringContaining('start a new node with --spare --zone c,'),
+  );
+});

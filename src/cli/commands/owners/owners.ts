@@ -161,7 +161,9 @@ const COLUMNS: readonly Column[] = [
 
 function printStatus(status: OwnersStatus, flags: string): void {
   const { members, owners: all, zones } = status;
-  const zoneOf = (id: string) => zones.find(({ nodes }) => nodes.includes(id))?.zone ?? '-';
+  // The status has the zones of owners only, so that of a spare is unknown, not absent.
+  const zoneOf = (id: string) =>
+    zones.find(({ nodes }) => nodes.includes(id))?.zone ?? (all.includes(id) ? '-' : '');
   const ids = [...new Set([...all, ...members])].sort((a, b) =>
     a.localeCompare(b, 'en', { numeric: true }),
   );
@@ -174,7 +176,7 @@ function printStatus(status: OwnersStatus, flags: string): void {
   if (zones.length === 0) printLine(formatTable(COLUMNS, rows));
   else {
     printLine(formatTable([...COLUMNS, { head: 'zone', align: 'left' }], rows));
-    printLine(formatZoneTable(zones));
+    printLine(formatZoneTable(zones, all.length));
   }
   const down = all.filter((id) => !members.includes(id));
   const progress = describeProgress(status);

@@ -56,7 +56,9 @@ export function ringLines(
     '',
     ...loadLines(load, found),
     ...theoryLines(load, found),
-    ...(found.zones.length === 0 ? [] : ['', formatZoneTable(found.zones)]),
+    ...(found.zones.length === 0
+      ? []
+      : ['', formatZoneTable(found.zones, found.ring.owners.length)]),
     ...moves.flatMap((move) => ['', `${describeChange(move)}:`, ...moveLines(move)]),
   ];
 }

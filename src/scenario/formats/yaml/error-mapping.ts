@@ -25,6 +25,7 @@ const CLUSTER_FIELDS = [
   'start',
   'starts',
   'later',
+  'zones',
   'membership',
   'parameters',
   'ring',
@@ -46,6 +47,7 @@ const FILE_KEYS: Readonly<Record<string, string>> = {
   retentionTicks: 'tombstoneRetention',
   maxMessageBytes: 'maxMessageSize',
   delay: 'latency',
+  zoneDelay: 'zoneLatency',
   batchTicks: 'batchTime',
 };
 

@@ -334,3 +334,11 @@ describe('locate', () => {
     expect((await runCli(a.here, 'locate', 'k'.repeat(1024))).code).toBe(0);
   });
 });
+
+test('says that ring changes stop without a zone that has half of the owners', async () => {
+  const zones = '{ a: [n1, n2, n3], b: [n4, n5] }';
+  a.here.write('x.yaml', `duration: 1s\ncluster: { nodes: 6, replication: {}, zones: ${zones} }`);
+  const { stdout } = await runCli(a.here, 'ring', 'x.yaml');
+  expect(stdout).toMatch(/^a +3 .* every key keeps its quorum; ring changes stop$/m);
+  expect(stdout).toMatch(/^b +2 .* every key keeps its quorum$/m);
+});
