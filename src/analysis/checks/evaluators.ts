@@ -4,6 +4,7 @@ import type { RunRecord } from '../../history/run';
 import type { Expectation } from '../../scenario/model/expectation';
 import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/scenario';
 import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-reads';
+import { overdueAtEndOf } from '../measures/overdue';
 import { AvailabilityCheck } from './store/availability';
 import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
@@ -159,8 +160,10 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const copies = sinks.replicaTracker(cluster.store?.replicas ?? 0);
     return verdictOf(sinks.add(new DamageIsNotHidden(copies, tickMicros)));
   },
-  availability: (sinks, { tickMicros }, options) =>
-    verdictOf(sinks.add(new AvailabilityCheck(options, tickMicros))),
+  availability: (sinks, { tickMicros }, options) => {
+    const check = sinks.add(new AvailabilityCheck(options, tickMicros));
+    return (run, now) => check.verdict(now, overdueAtEndOf(run));
+  },
   messageLoad: (_sinks, _, options) => (run, now) => messageLoad(run, now, options.atMost),
   detectionTime: (sinks, { tickMicros }, options) => {
     const detection = sinks.of(DetectionTracker);

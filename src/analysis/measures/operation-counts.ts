@@ -9,6 +9,7 @@ import type { Outcome } from '../../hash-table/messages/store-events';
 import type { Reason } from '../../hash-table/messages/store-messages';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { isAnswered, type OperationEnd } from '../../history/operation-span';
+import type { OverdueTest, PendingOperation } from './overdue';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {
@@ -38,12 +39,14 @@ export interface OperationCounts {
   readonly fail: OutcomeCounts & { readonly byReason: Record<FailureKind, OutcomeCounts> };
   /** Operations with an unknown outcome, including those that never completed. */
   readonly unknown: OutcomeCounts;
-  /** How many operations ended before the run did, and how many of those the store answered. */
+  /**
+   * How many operations ended, or had outlasted their timeout when the run did, and how many of those
+   * the store answered.
+   */
   readonly availability: { readonly answered: number; readonly ended: number };
 }
 
-interface InFlightOperation {
-  readonly since: number;
+interface InFlightOperation extends PendingOperation {
   /**
    * The operation's coordinator; if it crashes, the outcome is unknown. Undefined for a client's
    * operation, because the client retries after a crash.
@@ -74,12 +77,13 @@ export class OperationCounter implements EventSink {
     // events for each attempt.
     if (isClientEvent !== data.client > 0) return;
     const id = `${data.client} ${data.request}`;
-    if (kind === 'asked') this.inFlight.set(id, { since: time, coordinator: undefined });
-    else if (kind === 'invoked') this.inFlight.set(id, { since: time, coordinator: node });
-    else this.end(id, data, time);
+    if (kind === 'asked' || kind === 'invoked') {
+      const coordinator = isClientEvent ? undefined : node;
+      this.inFlight.set(id, { client: data.client, since: time, coordinator });
+    } else this.end(id, data, time);
   }
 
-  finish(): OperationCounts {
+  finish(isOverdue: OverdueTest = () => false): OperationCounts {
     const byReason = {
       notFound: this.summarize('notFound'),
       alreadyExists: this.summarize('alreadyExists'),
@@ -91,7 +95,8 @@ export class OperationCounter implements EventSink {
       this.summarize('fail'),
       this.summarize('unknown'),
     ];
-    const ended = ok.count + fail.count + unknown.count + this.abandoned;
+    const overdue = [...this.inFlight.values()].filter(isOverdue).length;
+    const ended = ok.count + fail.count + unknown.count + this.abandoned + overdue;
     return {
       ok,
       fail: { ...fail, byReason },

@@ -109,7 +109,7 @@ export const CALL_TIMEOUT_TICKS = 10_000;
  * The timeout of a step's first attempt. Each retry waits this much longer, so that retries do not
  * multiply the load on a slow cluster.
  */
-const ATTEMPT_TICKS = 1_000;
+export const ATTEMPT_TICKS = 1_000;
 /** While commits are slow, their first attempts wait twice as long as they take, up to this limit. */
 const SLOW_ATTEMPT_TICKS_MAX = 3_000;
 /** A large call's attempts wait longer, as if its bytes moved at this rate. */

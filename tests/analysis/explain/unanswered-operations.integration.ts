@@ -71,3 +71,38 @@ test('uses the replicas that a coordinator chose if the ring follows its view', 
   const { causes } = await explain('crash: [n4, n5]', '', 'nodes: 5, replication: { r: 3, w: 3 }');
   expect(causes['no quorum']).toBeGreaterThan(0);
 });
+
+describe.each(['retries: 9', 'libraryClients: 2'])(
+  'a run that ends while clients with %s wait',
+  (clients) => {
+    const file = (faults: string) => `duration: 8s
+cluster: { nodes: 3, preset: production }
+workload: { clients: 2, ${clients}, ratePerClient: 20/s, keys: 400, from: 2s }
+network: { latency: 30ms }
+faults: [${faults}]`;
+    const limit = '\nexpect: [{ availability: { atLeast: 100% } }]';
+
+    test('counts the operations that have outlasted their timeout', async () => {
+      a.here.write('x.yaml', file('{ at: 5s, crash: [n2, n3] }'));
+      const { operations } = runScenario(loadScenario(a.here.at('x.yaml')), { seed: '1' });
+      const answered = operations.filter(({ outcome }) => outcome !== 'unknown').length;
+      const late = operations.filter(
+        ({ outcome, invokedAt }) => outcome === 'unknown' && invokedAt < 7000,
+      ).length;
+      expect(late).toBeGreaterThan(0);
+      expect((await runCli(a.here, 'explain', 'x.yaml')).stdout).toContain(`no quorum: ${late}, `);
+
+      a.here.write('x.yaml', file('{ at: 5s, crash: [n2, n3] }') + limit);
+      const { code, stdout } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
+      expect(stdout).toContain(`% (${answered} of ${answered + late})`);
+      expect(code).toBe(1);
+    });
+
+    test('leaves out the operations that have just begun', async () => {
+      a.here.write('x.yaml', file('') + limit);
+      const { code, stdout } = await runCli(a.here, 'run', 'x.yaml', '--no-logs');
+      expect(stdout).toMatch(/never completed\nops answered {2}100%/);
+      expect(code).toBe(0);
+    });
+  },
+);

@@ -1,16 +1,18 @@
 /** Counts the operations that were not answered, by cause and by the time at which they began. */
 
 import { pluralize } from '../../../common/pluralize';
+import type { Reason } from '../../../hash-table/messages/store-messages';
 import type { RequestKey } from '../../../history/request-key';
 import { type Address, nodeName } from '../../../host/base/address';
 import { type EventSink, type EventView, hasKind } from '../../../host/base/events';
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { AvailabilityCheck } from '../../checks/store/availability';
+import type { OverdueTest } from '../../measures/overdue';
 import { joinWithAnd } from '../format/join-with-and';
 import { durationOf, timeOf } from '../times';
 import type { Section } from '../types';
-import { type Cause, UnansweredCauses } from './unanswered-causes';
+import { type Cause, type OpenOperation, UnansweredCauses } from './unanswered-causes';
 
 /** Maximum number of hosts that a list names. */
 const NAMED_MAX = 6;
@@ -20,7 +22,7 @@ const COLUMNS_MAX = 4;
 
 interface Tally extends Omit<Cause, 'nodes'> {
   readonly nodes: Set<Address>;
-  /** ID of the event that ended the first such operation. */
+  /** ID of the event that ended the first such operation, or that began it if it never ended. */
   readonly event: number;
   /** When each operation began. */
   readonly starts: number[];
@@ -46,7 +48,7 @@ export class UnansweredOperations implements EventSink {
     this.kinds = [...new Set([...this.causes.kinds, ...this.check.kinds])];
   }
 
-  /** ID of the event that ended the first unanswered operation. */
+  /** ID of the event that stands for the first unanswered operation. */
   get first(): number | undefined {
     return [...this.tallies.values()][0]?.event;
   }
@@ -54,6 +56,14 @@ export class UnansweredOperations implements EventSink {
   on(event: EventView): void {
     this.causes.on(event);
     if (hasKind(event, this.check.kinds)) this.check.on(event);
+  }
+
+  /** Adds the operations that are overdue. Call it once, after the last event. */
+  finish(isOverdue: OverdueTest): void {
+    for (const [id] of this.check.overdue(isOverdue)) {
+      const operation = this.causes.take(id);
+      this.count(operation, '', { id: operation.event, node: operation.origin });
+    }
   }
 
   sections(): Section[] {
@@ -87,6 +97,14 @@ export class UnansweredOperations implements EventSink {
       return;
     }
     const reason = hasKind(event, ['answered', 'completed']) ? event.data.reason : '';
+    this.count(operation, reason, event);
+  }
+
+  private count(
+    operation: OpenOperation,
+    reason: Reason,
+    event: Pick<EventView, 'id' | 'node'>,
+  ): void {
     const { name, text, nodes } = this.causes.causeOf(operation, reason);
     const tally: Tally = this.tallies.get(name) ?? {
       name,

@@ -2,6 +2,7 @@
 
 import { Expectations } from '../../../analysis/checks/expectations';
 import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
+import { overdueAtEndOf } from '../../../analysis/measures/overdue';
 import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-metrics';
 import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
@@ -38,10 +39,11 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
   const application = await startRun(scenario, seed, sinks);
   await advance(application);
   const measures = measuring.finish(application.sentByKind());
-  const expected = expectations.finish(application.run());
+  const run = application.run();
+  const expected = expectations.finish(run);
   const results = expected.map(({ result }) => result);
   const unmet = expected.filter(({ result }) => result !== 'pass');
-  const { ok, availability } = operations.finish();
+  const { ok, availability } = operations.finish(overdueAtEndOf(run));
   const hasDetector = ownerOf(scenario.cluster) === undefined;
   return {
     figures: RUN_METRICS.map(({ of, unit }) =>

@@ -28,6 +28,7 @@ import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
+import { overdueAtEndOf } from '../../../analysis/measures/overdue';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
 
 export interface ExplainRequest {
@@ -151,9 +152,8 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   const { scenario, runPasses, printTitle, again } = request;
   const last = { handled: 0, hasCrashed: false };
   const on = ({ id }: EventView) => (last.handled = id);
-  const operations = new OperationCounter();
-  const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }, operations]);
-  const evaluation = await runPasses(passes, () => (last.hasCrashed = true));
+  const passes = evaluate(scenario, [{ kinds: HANDLER_KINDS, on }]);
+  const { hasUnanswered, ...evaluation } = await runPasses(passes, () => (last.hasCrashed = true));
   // A shrunk scenario lists its failure under `expectFailure`.
   const expected = evaluation.expected?.find(({ verdict }) => verdict.verdict === 'fail');
   const failure = pickCheckToExplain(evaluation)?.name ?? expected?.verdict.check;
@@ -164,9 +164,8 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
     if (siblings === undefined) {
       const gone = evaluation.expected?.find(({ isToFail }) => isToFail);
       if (gone === undefined) {
-        const { answered, ended } = operations.finish().availability;
-        if (answered < ended) await printCheck(request, 'availability');
-        return answered < ended;
+        if (hasUnanswered) await printCheck(request, 'availability');
+        return hasUnanswered;
       }
       const line = formatVerdictLine(gone.verdict, scenario);
       throw new InputError(scenario.name, `the run does not reproduce its failure; ${line}`);
@@ -179,9 +178,15 @@ export async function printFirstProblem(request: ExplainRequest): Promise<boolea
   return true;
 }
 
-function* evaluate(scenario: Scenario, sinks: readonly EventSink[] = []): Passes<RunEvaluation> {
+function* evaluate(
+  scenario: Scenario,
+  sinks: readonly EventSink[] = [],
+): Passes<RunEvaluation & { readonly hasUnanswered: boolean }> {
   const evaluator = new RunEvaluator(scenario);
-  return evaluator.finish(yield { sinks: [...evaluator.sinks, ...sinks], isEnough: () => false });
+  const operations = new OperationCounter();
+  const run = yield { sinks: [...evaluator.sinks, ...sinks, operations], isEnough: () => false };
+  const { answered, ended } = operations.finish(overdueAtEndOf(run)).availability;
+  return { ...evaluator.finish(run), hasUnanswered: answered < ended };
 }
 
 function print(explanation: Explanation, scenario: Scenario): void {

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
+import { overdueAtEndOf } from '../../../analysis/measures/overdue';
 import { MeasureCollector } from '../../../analysis/measures/measures';
 import { CourseOutput } from '../../../course/course-output';
 import { DBG_LOG_HEAD, dbgLogLine, isStatistic, type LogEntry } from '../../../course/dbg-log';
@@ -260,7 +261,7 @@ async function record(
   await saver?.finish(run);
   return {
     run,
-    operations: operations.finish(),
+    operations: operations.finish(overdueAtEndOf(run)),
     measures: measuring.finish(application.sentByKind()),
     idleSteps: application.idleSteps(),
     evaluation: evaluator.finish(run),

@@ -226,7 +226,7 @@ export const CHECKS = {
   ),
   availability: withTimeWindow(
     check(
-      'Enough of the completed operations succeed. "Not found" and "already exists" count as successes.',
+      'Enough of the completed or stuck operations succeed. "Not found" and "already exists" count as successes.',
       { atLeast: share('Minimum success rate.') },
       {
         from: moment('Ignore operations that start before this time.', {
