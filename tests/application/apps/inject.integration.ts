@@ -135,3 +135,14 @@ await inject({ crash: { nodes: 'store', restartAfter: '1ms' } }); ${SHOW}`),
     );
   });
 });
+
+test('inject can name a zone', () => {
+  const apps = [
+    client(`import { inject } from 'ringsim/check';
+await inject({ crash: { zone: 'b' } });`),
+  ];
+  const { plan } = runAsWritten(
+    cluster({ nodes: 4, preset: 'production', zones: 2, apps, duration: '5s' }),
+  );
+  expect(plan.faults).toMatchObject([{ crash: { nodes: [3, 4] } }]);
+});

@@ -40,6 +40,7 @@ export function readStep(
   const action = buildAction(parsed.data!, [], {
     ...{ values, durationTicks, nodes: cluster.nodes, ringPreset: undefined },
     hasStore: cluster.store !== undefined,
+    zones: cluster.zones,
     clients: clientMachines(scenario),
     apps: machines.map(({ address }) => address),
     programs: machines.filter(({ app }) => isProgram(app)),
