@@ -15,7 +15,8 @@ export function testAliases(file: string): Record<string, string> {
   return {
     ...Object.fromEntries(REPLACED.map((name) => [name, testModulePath('runner')])),
     'ringsim-expect':
-      (usesVitest ? undefined : findJestExpect(file)) ?? testModulePath('vitest-expect'),
+      (usesVitest ? undefined : (findJestExpect(file) ?? findJestExpect(__filename))) ??
+      testModulePath('vitest-expect'),
   };
 }
 
@@ -24,6 +25,7 @@ export function aroundTestFile(statement: string): string {
   return `import $runner from 'ringsim/jest'; ${statement}; await $runner.runChosenTest()`;
 }
 
+/** Jest may be installed beside ringsim, whose peer it is, and not beside the test. */
 function findJestExpect(file: string): string | undefined {
   try {
     return TO_EXPECT.reduce((from, name) => createRequire(from).resolve(name), file);
