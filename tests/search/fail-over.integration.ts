@@ -84,7 +84,7 @@ response.end();`,
   test.each([
     ['inside withFaults', `eventually(() => call('store'), '6s')`, '10min'],
     ["the scenario's duration", `eventually(() => call('store'))`, '36s'],
-  ])('no outage outlasts a time limit: %s', (_, patient, duration) => {
+  ] as const)('no outage outlasts a time limit: %s', (_, patient, duration) => {
     const apps = [serving('response.end();'), working(30, patient)];
     const kinds: FaultKindName[] = ['partition', 'restart', 'pause'];
     expect(search(cluster({ apps, duration }), 12, kinds)).toMatchObject({

@@ -37,7 +37,11 @@ const powerFailure = (more: object) => ({
   interrupt: { with: 'crash', unsynced: 'lost', call: 'receive', apps: ['back'], ...more },
 });
 
-function verdictAfter(fault: Step, timeoutMs?: number, duration = '10min'): string {
+function verdictAfter(
+  fault: Step,
+  timeoutMs?: number,
+  duration: '10min' | '100s' = '10min',
+): string {
   const source = `await withFaults(() => call('front').catch(() => {}).then(() => sleep(1000)));
 assert.equal(await call('front'), 'ok');`;
   return verdictOf(

@@ -1,7 +1,8 @@
-import { loadScenario } from '../../../src';
+import { cluster, loadScenario } from '../../../src';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { runSeedSync } from '../../../src/search/seed-run';
+import { client, server, STORE } from '../../support/programs';
 
 const SYSTEM = loadScenario('examples/upgrade/system.yaml');
 const SEEDS = Array.from({ length: 120 }, (_, i) => String(i + 1));
@@ -38,4 +39,14 @@ test('the kind `upgrade` generates nothing else', () => {
     (seed) => generate(SYSTEM, seed, { kinds: ['upgrade'] }).scenario.faults,
   );
   expect(new Set(steps.map((step) => 'upgrade' in step))).toEqual(new Set([true]));
+});
+
+test('an upgrade follows even a write at the very end of withFaults', () => {
+  const upgrade = server(STORE.replaceAll("'value'", "'renamed'")).run;
+  const source = `const stored = await withFaults(() => call('store', 'a').catch(() => ''));
+assert.ok((await call('store')) >= stored, 'lost');`;
+  const scenario = cluster({ apps: [server(STORE, { upgrade }), client(source)] });
+  expect(runSeedSync({ scenario, seed: '3' }, ['upgrade']).result.failure?.reason).toContain(
+    'lost',
+  );
 });

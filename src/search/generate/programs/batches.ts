@@ -15,14 +15,19 @@ export function batchesOf(cases: readonly Case[], { events }: ProgramProbe): Cas
   const size = Math.min(Math.max(1, cases.length / wanted), BATCHES.casesMax);
   const divide = (same: readonly Case[]) => {
     const mixed = interleave(groups(same, ({ title }) => title));
-    const count = Math.ceil(mixed.length / size);
+    // A lasting fault hides whatever else its run has.
+    const count = Math.ceil(mixed.length / (isLasting(same[0]!) ? 1 : size));
     return groups(mixed, (_, i) => i % count);
   };
   const ofProvocations = groups(cases, ({ provocation }) => provocation);
   return interleave(
-    ofProvocations.map((own) => interleave(groups(own, ({ name }) => name).map(divide))),
+    ofProvocations.map((own) =>
+      interleave(groups(own, (each) => `${each.name} ${isLasting(each)}`).map(divide)),
+    ),
   );
 }
+
+const isLasting = ({ step }: Case) => step.lastsTicks !== undefined;
 
 function groups<T>(items: readonly T[], keyOf: (item: T, index: number) => unknown): T[][] {
   const byKey = new Map<unknown, T[]>();
@@ -35,7 +40,7 @@ function groups<T>(items: readonly T[], keyOf: (item: T, index: number) => unkno
 }
 
 /** Takes the first item of each list, then the second of each, and so on. */
-function interleave<T>(lists: readonly (readonly T[])[]): T[] {
+export function interleave<T>(lists: readonly (readonly T[])[]): T[] {
   const indexed = lists.flatMap((list) => [...list.entries()]);
   return indexed.sort(([a], [b]) => a - b).map(([, item]) => item);
 }

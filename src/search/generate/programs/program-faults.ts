@@ -11,7 +11,7 @@ import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { RandomRoot, Stream } from '../../../simulation/random';
 import { logUniform, oneOf, someOf } from '../random-choice';
-import { batchesOf } from './batches';
+import { batchesOf, interleave } from './batches';
 import { type Case, casesOf } from './cases';
 import { LONGEST_SHARE } from './lengths';
 import { FAULTS_MAX, Plan } from './plan';
@@ -62,11 +62,19 @@ export function generateProgramFaults(
   const choices = choicesOf(scenario, named);
   const { probe, targets, timed, healthy, provoked } = choices;
   const upgrades = targets.upgradable.length > 0 && named?.includes('upgrade') !== false;
+  const ofCalls = [
+    ...(healthy.length > 0 ? [addCases] : []),
+    ...(provoked.length > 0 ? [addProvoked] : []),
+  ];
+  // Both strategies draw on both lists, so that the longer one gets the turns that the other leaves.
+  const batches = interleave([batchesOf(healthy, probe), batchesOf(provoked, probe)]);
   const strategies: Strategy[] = [
     ...(upgrades ? [{ batches: [], fill: addUpgrades }] : []),
     ...(timed.length > 0 ? [{ batches: [], fill: addOutages }] : []),
-    ...(healthy.length > 0 ? [{ batches: batchesOf(healthy, probe), fill: addCases }] : []),
-    ...(provoked.length > 0 ? [{ batches: batchesOf(provoked, probe), fill: addProvoked }] : []),
+    ...ofCalls.map((fill, own) => ({
+      batches: batches.filter((_, i) => i % ofCalls.length === own),
+      fill,
+    })),
   ];
   const plan = new Plan(scenario, probe, prefix);
   const draw = random.stream('search: programs');
@@ -81,10 +89,10 @@ export function generateProgramFaults(
   }
   if (named?.includes('restart') !== false) plan.restartDamaged(draw);
   const idsOf = (key: FaultKindName | Case) => plan.ids.get(key) ?? [];
-  const cases = strategies.flatMap(({ batches }, first) =>
-    batches.flatMap((own, i) =>
+  const cases = strategies.flatMap((each, first) =>
+    each.batches.flatMap((own, i) =>
       own.map(
-        (each) => [each, { seed: 1 + first + i * strategies.length, ids: idsOf(each) }] as const,
+        (one) => [one, { seed: 1 + first + i * strategies.length, ids: idsOf(one) }] as const,
       ),
     ),
   );

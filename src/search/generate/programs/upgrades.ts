@@ -26,11 +26,13 @@ export function addUpgrade(
   // The old version must first write something for the new one to read.
   const start = ticks * (isPlain ? 0.25 : draw.between(0, 0.7));
   const gap = ((ticks - start) / order.length) * (isPlain ? 1 : draw.between(0.2, 1));
+  // The last write may come at the very end, so some upgrades finish only then.
+  const endsLate = turn % 3 === PLAIN_UPGRADES;
   for (const [i, server] of order.entries()) {
     // A server is back before the next one stops.
     const downtimeMax = Math.min(Math.floor(gap / 2), plan.lengths.fit(plan.lengths.late));
     const isSlow = !isPlain && downtimeMax > 0 && draw.below(2) === 0;
-    plan.add('upgrade', start + i * gap, {
+    plan.add('upgrade', endsLate && i === order.length - 1 ? ticks : start + i * gap, {
       upgrade: { nodes: [server] },
       ...(isSlow && { restartAfter: logUniform(draw, 1, downtimeMax) }),
     });
