@@ -127,6 +127,8 @@ export interface ProjectFiles {
   readonly known: Record<string, string>;
   /** Undefined in the viewer. */
   readonly read: ((path: string) => string) | undefined;
+  /** Returns the text of one of `StackMap.files`, for a report. Undefined in the viewer. */
+  readonly readPackage?: (file: string) => string | undefined;
 }
 
 /** Why a process ended. `site` is the last position that it reached in the user's files. */

@@ -2,7 +2,7 @@
 
 import { explainCheck } from '../analysis/explain/explain-check';
 import { formatExplanation } from '../analysis/explain/format-explanation';
-import { formatStory } from '../analysis/explain/story/format-story';
+import { formatStory, formatStoryInFull } from '../analysis/explain/story/format-story';
 import { crashOf, hasStory, storyOf } from '../analysis/explain/story/story';
 import { storyOfCheck } from '../analysis/explain/story-of-check';
 import { wrapLine } from '../analysis/wrap-line';
@@ -50,7 +50,10 @@ function explanationOf({ scenario, seed }: SeededScenario, check: string): strin
   const steps: string[] = [];
   const cause: string[] = [];
   for (const section of explanation) {
-    const lines = formatExplanation([section], scenario);
+    const lines =
+      section.role === 'steps' && section.code === 'apps'
+        ? formatStoryInFull(section.story, scenario, true)
+        : formatExplanation([section], scenario);
     if (lines.length === 0 || omitted.some((role) => role === section.role)) continue;
     if (section.role === 'steps' && section.code !== 'apps') steps.push('', ...lines);
     else if (cause.length < ENOUGH_LINES || section.role === 'cause') cause.push('', ...lines);

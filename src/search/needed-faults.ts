@@ -29,7 +29,7 @@ export interface ShrunkFailure extends SeededScenario {
 
 export interface NeededFaults {
   readonly faults: readonly FaultKindName[];
-  /** The other kinds of fault in the scenario, which shrinking has not had the time to test. */
+  /** The other kinds of fault in the scenario, which shrinking has not tested. */
   readonly untestedFaults: readonly FaultKindName[];
 }
 
@@ -40,7 +40,7 @@ export function neededFaults(shrunk: ShrunkFailure): NeededFaults {
   if (!isUrgent && losesAtEnd(scenario, seed)) present.add('loss');
   const needed = new Set(isMinimal ? present : kindsIn(scenario, neededSteps));
   if (needed.size === 0 && !isUrgent && hasPrograms(scenario))
-    for (const kind of kindsIn(scenario, injectedSteps(scenario, seed))) needed.add(kind);
+    for (const kind of kindsIn(scenario, injectedSteps(scenario, seed))) present.add(kind);
   const others = { pause: withPromptTimers(scenario), 'split-read': withWholeReads(scenario) };
   for (const kind of ['pause', 'split-read'] as const) {
     const other = others[kind];

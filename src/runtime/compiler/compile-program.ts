@@ -252,6 +252,10 @@ function compile(
   const importsFs = imported.some((name) => /^(node:)?fs(\/promises)?$/.test(name));
   const fileUse = !importsFs ? 'none' : CREATES_FILES.test(code) ? 'writes' : 'reads';
   const project = projectFiles(base, [entry, ...files.filter((file) => !isOwn(file))]);
+  const readPackage = (file: string) => {
+    const path = paths.find((each) => inStack(each) === file);
+    return path !== undefined && existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+  };
   return {
     file: displayPath(base, entry),
     digest: sha256(digests.join()),
@@ -272,7 +276,7 @@ return $main; ${comments}`,
       awaiters: Object.fromEntries(awaiters),
     },
     runtime: runtimeCode() + (debugging ? RUNTIME_COMMENT : ''),
-    project,
+    project: { ...project, readPackage },
     ...(isPlugin && {
       plugin: { importsDgram, importsTcp, sourceBytes, libraryBytes, fileUse },
     }),

@@ -46,12 +46,27 @@ export function errorClassOf({ error }: AppExited): string {
   return /^\w+(?=: )/.exec(error)?.[0] ?? 'thrown';
 }
 
-/** Returns an uncaught error as one line. The messages of `expect` and `assert` have several. */
+/** Matches the lines that explain the signs of a diff, as Jest, Vitest and `assert` write them. */
+const DIFF_LEGEND = /^(- Expected|\+ Received|\+ actual - expected)\b/;
+const DIFF_SIDE_MAX = 80;
+
+/**
+ * Returns an uncaught error as one line. The messages of `expect` and `assert` have several. Of a
+ * diff, only the lines that differ are kept.
+ */
 export function errorLineOf({ error }: AppExited): string {
-  return error
-    .trim()
-    .replace(/\s*\n\s*/g, '; ')
-    .replaceAll(':; ', ': ');
+  const lines = error.trim().split(/\s*\n\s*/);
+  const legend = lines.findIndex((line) => DIFF_LEGEND.test(line));
+  const text = (legend < 1 ? lines : lines.slice(0, legend)).join('; ').replaceAll(':; ', ': ');
+  if (legend < 1) return text;
+  const diff = lines.slice(legend).filter((line) => !DIFF_LEGEND.test(line));
+  const sides = Object.entries({ missing: '-', unexpected: '+' }).flatMap(([name, sign]) => {
+    const changed = diff.flatMap((line) => (line.startsWith(sign) ? line.slice(1).trim() : []));
+    const side = changed.join(' ').replace(/,$/, '');
+    const shown = side.length > DIFF_SIDE_MAX ? `${side.slice(0, DIFF_SIDE_MAX)}...` : side;
+    return side === '' ? [] : `${name} ${shown}`;
+  });
+  return `${text.replace(/:$/, '')}: ${sides.join('; ')}`;
 }
 
 /** Identifies a Redis command or a call of `ringsim/client`. */

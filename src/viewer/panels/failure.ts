@@ -82,7 +82,9 @@ export function showFailure(
       // The last steps of programs are a client's checks, which say less than the fault.
       const fault = story.steps.findLastIndex(({ role }) => role === 'fault');
       panel.show(fault < 0 ? story.steps.length - 1 : fault);
-      const suspect = story.suspects?.lines.findLast(({ text }) => text !== undefined);
+      const suspect = story.suspects?.lines.findLast(
+        ({ text, passesError }) => text !== undefined && !passesError,
+      );
       if (suspect !== undefined) panel.showSource(suspect);
     }
     if (site !== undefined) showWhere();

@@ -58,9 +58,14 @@ test('single faults come next, and a crash replaces a power failure that is not 
 });
 
 test.each([
-  ['SIGTERM', '', '[{ at: 0s, interrupt: { with: terminate, call: send } }]'],
-  ['an injected crash', `await inject({ crash: { nodes: 'idle', restartAfter: '1ms' } });`, '[]'],
-])('%s counts as a restart', (_, work, faults) => {
+  ['SIGTERM', '', '[{ at: 0s, interrupt: { with: terminate, call: send } }]', 'faults'],
+  [
+    'an injected crash',
+    `await inject({ crash: { nodes: 'idle', restartAfter: '1ms' } });`,
+    '[]',
+    'untestedFaults',
+  ],
+] as const)('%s counts as a restart', (_, work, faults, list) => {
   const files = {
     'server.js': `require('http').createServer().listen(80);`,
     'client.mjs': `import { inject } from 'ringsim/check'; ${work}`,
@@ -68,7 +73,7 @@ test.each([
   const apps = 'apps: [{ name: idle, run: server.js }, { run: client.mjs, client: true }]';
   const scenario = load(files, `${apps}\nfaults: ${faults}`);
   const needed = neededFaults({ scenario, seed: '1', isMinimal: true, neededSteps: [] });
-  expect(needed.faults).toEqual(['restart']);
+  expect(needed).toEqual({ faults: [], untestedFaults: [], [list]: ['restart'] });
 });
 
 test("the program's own work counts toward the limit, equally in every attempt", () => {

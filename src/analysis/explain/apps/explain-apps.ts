@@ -1,6 +1,7 @@
 /** Explains an event of a user's program by its calls and the faults, without the cluster's messages. */
 
 import type { SimulationEvent } from '../../../history/event';
+import { nodeName } from '../../../host/base/address';
 import { appMachines, hostNamesOf } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { describeEvent } from '../format/describe-event';
@@ -71,7 +72,10 @@ export function* explainAppEvent(
     .filter(({ name, app }) => !app.upgrade && told.steps.some(({ node }) => node === name))
     .map(({ name }) => `${name} runs ${files.get(name)!}`)
     .join(', ');
-  const stuck = recorder.isOver ? undefined : describeStuck(shown, files.get(shown.node!)!, plan);
+  // System calls are not events, so a program's last event may come long before its last turn.
+  const last = [...trace.turns.values()].findLast(({ node }) => nodeName(node) === subject.node);
+  const latest = { ...shown, time: Math.max(shown.time, last?.time ?? 0) };
+  const stuck = recorder.isOver ? undefined : describeStuck(latest, files.get(shown.node!)!, plan);
   const story: Story = {
     ...{ ...told, headline: stuck ?? what, source, evidence, reads: [], programs },
     notes: [...(told.notes ?? []), ...versions.describe()],

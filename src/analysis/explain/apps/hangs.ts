@@ -6,7 +6,7 @@ import { stackOf } from '../story/helpers';
 import { marksOf, type PassingRuns, waitMark } from '../story/passing-runs';
 import { isSameLine, type Turn } from '../story/system-trace';
 import { timeOf } from '../times';
-import { isReply, type ProgramContext } from './program-steps';
+import { calleeOf, isReply, type ProgramContext } from './program-steps';
 
 /** Anything that began more recently may just be in progress. */
 const LONG_WAIT_TICKS = 1000;
@@ -55,9 +55,14 @@ function stuckAwaits(
     const [, caller] = stackOf(site);
     const lines = caller && context.trace.helpers.isCaller(caller) ? [site, caller] : [site];
     const where = [...new Set(lines.map(formatSource))].join(', called from ');
+    // A function that returns a promise has no `await` of its own.
+    const callee = calleeOf(turn, site);
+    const after = callee
+      ? ` The call at ${formatSource(site)} last ran ${formatSource(callee)}.`
+      : '';
     return {
       turn,
-      text: `${context.nameOf(turn.node)} has waited since ${timeOf(turn.time, context)} at ${where}.`,
+      text: `${context.nameOf(turn.node)} has waited since ${timeOf(turn.time, context)} at ${where}.${after}`,
     };
   });
 }
@@ -65,8 +70,8 @@ function stuckAwaits(
 function openRequests(turns: readonly Turn[], context: ProgramContext): Hang[] {
   const { trace, describer, nameOf } = context;
   const open = turns.flatMap(({ acts }) =>
-    acts.flatMap(({ name, message }) =>
-      name === 'send' && message?.isOpen === true ? message : [],
+    acts.flatMap(({ name, message, fault }) =>
+      name === 'send' && message?.isOpen === true && fault?.fault !== 'reset' ? message : [],
     ),
   );
   return firstOfEach(open, ({ origin, label }) => `${origin.node} ${label!}`).map((message) => {

@@ -1,15 +1,16 @@
 /** Turns the system calls of servers and clients into steps. */
 
 import type { Address } from '../../../host/base/address';
-import { formatSite } from '../../../runtime/process-types';
+import { formatSite, type SourceSite } from '../../../runtime/process-types';
 import { wordsIn } from '../format/payload';
 import type { CallDescriber, Fact } from '../story/describe-calls';
 import { formatSource, isInPackage } from '../story/format-source';
 import { type Marks, marksOf, mishapMark, mishapOf } from '../story/passing-runs';
 import type { Observation } from '../story/select-steps';
 import { stackOf } from '../story/helpers';
-import type { Act, SystemTrace, Turn } from '../story/system-trace';
-import type { StoryStep } from '../story/types';
+import type { ProgramSources } from '../story/program-sources';
+import { type Act, isSameLine, type SystemTrace, type Turn } from '../story/system-trace';
+import type { Source, StoryStep } from '../story/types';
 import type { TickLength } from '../times';
 import { type EventStep, PLAIN_STEP } from './event-steps';
 
@@ -17,6 +18,8 @@ import { type EventStep, PLAIN_STEP } from './event-steps';
 const REPLY_LINES_MAX = 5;
 /** With its input, a step of this many characters fills three lines of a report. */
 const STEP_WIDTH = 165;
+/** How much a fact matters: as a fault, an error, for a value of the failure, or as a reply or write. */
+const RANK = { fault: 16, error: 6, value: 3, commit: 2 };
 
 /** A turn, with the later ones that only continue it after a disk operation or a connect. */
 export interface Episode {
@@ -29,6 +32,7 @@ export interface Episode {
 export interface ProgramContext extends TickLength {
   readonly trace: SystemTrace;
   readonly describer: CallDescriber;
+  readonly sources: ProgramSources;
   readonly nameOf: (host: Address) => string;
   readonly clients: readonly string[];
   readonly replySites: ReturnType<typeof replySitesOf>;
@@ -137,35 +141,54 @@ export function describeEpisode(episode: Episode, context: ProgramContext): Stor
   const { turns, acts } = episode;
   const { id, time, node, kind, isRestart, losses = [] } = turns[0]!;
   const facts = describer.factsOf(acts);
-  const source = sourceOf(episode, facts, context);
+  // A step is placed at its fault, if it has one.
+  const located = facts.filter(({ act }) => act.site !== undefined && act.name !== 'stdout');
+  const first = located.find(({ act }) => act.fault !== undefined) ?? located[0];
+  const source = sourceOf(episode, first?.act, context);
+  const caller = first && libraryCallerOf(first.act, source, context);
   const lost = losses.map((loss) => `lost ${loss}`);
-  const actions = [...lost, ...describer.locate(facts, source)];
+  const textsOf = (some: readonly Fact[]) => [
+    ...lost,
+    ...describer
+      .locate(some, source)
+      .map((text, i) =>
+        caller && some[i] === first ? `${text} (called from ${formatSource(caller)})` : text,
+      ),
+    ...(some.length < facts.length ? [`${facts.length - some.length} more`] : []),
+  ];
   const inputs: Partial<Record<string, string>> = {
     clientStarted: isRestart ? 'restart' : 'start',
     timer: 'timer',
     stored: 'disk',
   };
   const input = describer.inputOf(acts) ?? inputs[kind] ?? 'network';
-  const main = mainFacts(facts, STEP_WIDTH - input.length, describer.values);
-  const more = facts.length > main.length ? [`${facts.length - main.length} more`] : [];
+  const rankOf = (fact: Fact) => rankOfFact(fact, describer.values);
+  const top = Math.max(...facts.map(rankOf));
+  const main = mainFacts(facts, STEP_WIDTH - input.length, rankOf);
+  const atLeast = (rank: number) => textsOf(main.filter((fact) => rankOf(fact) >= rank));
   return {
     ...PLAIN_STEP,
     ...{ event: id, lastEvent: turns.at(-1)!.id, time, node: nameOf(node), source },
     input,
     briefInput: describer.inputOf(acts, true),
     role: acts.some(({ fault }) => fault) ? 'fault' : undefined,
-    effects: [...lost, ...describer.locate(main, source), ...more],
-    actions,
+    effects: textsOf(main),
+    briefEffects: [atLeast(Math.min(top, RANK.value)), atLeast(Math.min(top, RANK.fault))],
+    actions: textsOf(facts),
   };
 }
 
-/** Keeps the facts that fit: first errors, then replies and writes, and last the console. */
-function mainFacts(facts: readonly Fact[], width: number, values: readonly string[]): Fact[] {
-  const rankOf = ({ act, text }: Fact) =>
-    4 * Number(act.fault !== undefined || mishapOf(act) !== undefined) +
-    2 * Number(isReply(act) || act.name === 'write') +
-    Number(wordsIn(text).some((word) => values.includes(word))) -
-    2 * Number(act.name === 'stdout');
+function rankOfFact({ act, text }: Fact, values: readonly string[]): number {
+  return (
+    RANK.fault * Number(act.fault !== undefined) +
+    RANK.error * Number(mishapOf(act) !== undefined) +
+    RANK.value * Number(wordsIn(text).some((word) => values.includes(word))) +
+    RANK.commit * (Number(isReply(act) || act.name === 'write') - Number(act.name === 'stdout'))
+  );
+}
+
+/** Keeps the facts that fit, by their rank. */
+function mainFacts(facts: readonly Fact[], width: number, rankOf: (fact: Fact) => number): Fact[] {
   const kept = facts
     .toSorted((a, b) => rankOf(b) - rankOf(a))
     .filter(
@@ -174,17 +197,39 @@ function mainFacts(facts: readonly Fact[], width: number, values: readonly strin
   return facts.filter((fact) => kept.includes(fact));
 }
 
-/** Chooses the line of the first action, or else the line at which the program stopped. */
+/** If an act's line is in a file that serves as a library, returns the line that called into it. */
+function libraryCallerOf(act: Act, line: Source | undefined, { trace, sources }: ProgramContext) {
+  // The caller of a reply or of a socket's error has merely started the server.
+  const isOrdered = act.args !== undefined || (act.name === 'send' && !isReply(act));
+  const stack = isOrdered ? stackOf(act.site) : [];
+  const index = stack.findIndex((each) => isSameLine(each, line));
+  const caller = index < 0 ? undefined : stack.slice(index).find(({ file }) => file !== line!.file);
+  return caller && trace.helpers.isCaller(caller) && sources.imports(caller, line!)
+    ? caller
+    : undefined;
+}
+
+/** Returns the last line that a turn ran in the functions that a line called. */
+export function calleeOf({ lines }: Turn, site: Source): Source | undefined {
+  const isInside = (line: SourceSite) =>
+    !isSameLine(line, site) && line.callers?.some((each) => isSameLine(each, site)) === true;
+  return stackOf([...lines].findLast(isInside))[0];
+}
+
+/** Chooses the line of an action, or else the line at which the program stopped. */
 function sourceOf(
   { turns }: Episode,
-  facts: readonly Fact[],
-  { trace, replySites }: ProgramContext,
+  act: Act | undefined,
+  { trace, replySites, sources }: ProgramContext,
 ) {
   const { helpers } = trace;
-  const act = facts.find(({ act }) => act.site !== undefined && act.name !== 'stdout')?.act;
   if (act === undefined) {
-    const { waits, lines, branches } = turns.findLast((turn) => turn.lines.size > 0) ?? turns[0]!;
-    return helpers.lineOf(waits[0]?.site ?? [...branches, ...lines].at(-1));
+    const turn = turns.findLast(({ lines }) => lines.size > 0) ?? turns[0]!;
+    const wait = turn.waits[0]?.site;
+    // A library that waits for the callback of its user has decided nothing.
+    const callee = wait && calleeOf(turn, wait);
+    if (callee && callee.file !== wait.file && !sources.imports(wait, callee)) return callee;
+    return helpers.lineOf(wait ?? [...turn.branches, ...turn.lines].at(-1));
   }
   const line = helpers.lineOf(act.site)!;
   if (!isReply(act) || replySites.get(act.turn.node)!.size > 1) return line;

@@ -9,6 +9,7 @@ import type { Scenario } from '../../../scenario/model/scenario';
 import type { CallDescriber } from '../story/describe-calls';
 import { formatSource } from '../story/format-source';
 import type { Code, Marks, PassingRuns } from '../story/passing-runs';
+import { ProgramSources } from '../story/program-sources';
 import { type Link, REPEATS_MAX, selectSteps } from '../story/select-steps';
 import { suspectLines } from '../story/suspect-lines';
 import { isSameLine, parseSource } from '../story/system-trace';
@@ -51,6 +52,7 @@ export function tellPrograms(
   const context = {
     trace,
     describer,
+    sources: new ProgramSources(programsOf(scenario)),
     nameOf,
     clients,
     tickMicros,
@@ -90,11 +92,10 @@ export function tellPrograms(
       ? UNSEEN
       : (selected.distances.get(step) ?? UNSEEN);
   const nearest = all.toSorted((a, b) => distanceOf(a) - distanceOf(b));
-  const sources = programsOf(scenario).map((program) => program.sources);
   const suspects = suspectLines(
     nearest.map(({ marks }) => marks),
     passing,
-    ({ file, line }) => sources.find((each) => file in each)?.[file]!.split('\n')[line - 1],
+    context.sources,
   );
 
   const kept = nearest.slice(0, STEPS_MAX).filter((each) => distanceOf(each) <= REACH);
@@ -104,9 +105,11 @@ export function tellPrograms(
     const step = episode ? describeEpisode(episode, context) : candidate.text;
     const cause = shown.findIndex((each) => episode?.cause && each.episode === episode.cause);
     const often = repeats.get(candidate) ?? '';
-    const ran = [...marks.values()].find((code) =>
-      suspects?.lines.some((l) => isSameLine(l, code)),
+    const listed = [...marks.values()].filter((code) =>
+      suspects?.lines.some((line) => !line.passesError && isSameLine(line, code)),
     );
+    // A `catch` that keeps an error to itself says more than the branches around it.
+    const ran = listed.find((code) => code!.kind === 'catch') ?? listed[0];
     const isNamed =
       !ran || isSameLine(ran, step.source) || step.effects.join().includes(formatSite(ran));
     const more = isNamed ? [] : [`ran ${formatSource(ran)}`];
@@ -115,6 +118,7 @@ export function tellPrograms(
       input: step.input + often,
       briefInput: step.briefInput && step.briefInput + often,
       ...{ effects: [...more, ...step.effects], actions: [...more, ...step.actions] },
+      briefEffects: step.briefEffects?.map((each, i) => (i === 0 ? [...more, ...each] : each)),
       // The opening lists the faults, so a short report can do without their own steps.
       distance: !episode && step.role === 'fault' && !step.source ? REACH : distanceOf(candidate),
       cause: cause < 0 ? undefined : cause,

@@ -172,7 +172,8 @@ export class CallDescriber {
       if (sent !== undefined && last?.text.startsWith(sent))
         facts[facts.length - 1] = { ...last, text: `${last.text}, ${to!}` };
       else if (text !== undefined && text !== last?.text) facts.push({ act, text });
-      if (act.fault !== undefined && act.result?.code === undefined)
+      // An error and a short write speak for themselves.
+      if (act.fault && act.fault.fault !== 'short-write' && act.result?.code === undefined)
         facts.push({ act, text: this.describeFault(act) });
     }
     return facts;
@@ -184,7 +185,7 @@ export class CallDescriber {
     return facts.map(({ act, text }) => {
       const line = this.trace.helpers.lineOf(act.site);
       // A reply from another file comes from a function that sends them all.
-      const isRoutine = text.startsWith('replied') && line?.file !== source?.file;
+      const isRoutine = /^(replied|tried to reply)/.test(text) && line?.file !== source?.file;
       if (line === undefined || isRoutine || isSameLine(line, previous)) return text;
       return withSource(text, (previous = line));
     });
@@ -259,6 +260,7 @@ export class CallDescriber {
       return `${isAlone ? `${own} delayed` : `the network delayed ${it}`} by ${length}`;
     if (kind === 'hold')
       return `${isAlone ? `${own} held` : `the network held ${it}`} until a retry`;
+    if (kind === 'short-write') return `had a short write to ${target}`;
     const gerund = { send: 'sending', receive: 'receiving' }[name as string];
     return describeAppEvent(fault!, this.ticks, gerund ? `${gerund} ${it}` : `${name} ${target}`);
   }
@@ -273,9 +275,10 @@ export class CallDescriber {
       const status = /^\d+/.exec(title)?.[0];
       const isAsked = acts.some((each) => each.message === message.request);
       const request = isAsked ? '' : `to${title.slice(status?.length)}`;
+      const isSent = act.fault?.fault !== 'reset' || act.fault.before !== 'call';
       const words = status
-        ? ['replied', status, content, request]
-        : ['sent', title, content, 'to', peer];
+        ? [isSent ? 'replied' : 'tried to reply', status, content, request]
+        : [isSent ? 'sent' : 'tried to send', title, content, 'to', peer];
       return words.filter(Boolean).join(' ');
     }
     const request = message && `${this.payloadOf(message).name} to ${peer}`;

@@ -19,7 +19,7 @@ const FAULTS_MAX = 5;
 /** The lines of one step of a program. */
 const PROGRAM_STEP_LINES = 3;
 const HEAD_LINES_MAX = 6;
-const [INPUT_COLUMN_MAX, SOURCE_COLUMN_MAX] = [24, 22];
+const [INPUT_COLUMN_MAX, SOURCE_COLUMN_MAX, SUSPECT_COLUMN_MAX] = [24, 22, 28];
 /** Wider columns would leave no room for the outcome. */
 const INPUT_AND_SOURCE_MAX = 46;
 /** If the columns are wider than this, a long text continues below them. */
@@ -48,7 +48,8 @@ export function formatStory(story: Story, scenario: Scenario, linesMax = Infinit
   const hasTimes = needsTimes(steps, scenario);
   for (const nearest = byRelevance(story); ; nearest.pop()) {
     const rows = formatSteps(steps, nearest, isOfPrograms ? 0 : INPUT_COLUMN_MAX, (step) => ({
-      linesMax: isOfPrograms ? PROGRAM_STEP_LINES : undefined,
+      isCompact: isOfPrograms,
+      isLimited: isOfPrograms,
       time: hasTimes ? timeOf(step.time, scenario) : '',
       input: inputOf(step, nearest.includes(steps[step.cause ?? -1]!)),
       outcome: outcomeOf(step),
@@ -65,18 +66,15 @@ function wrapHead(line: string): string[] {
 /** Returns what follows the headline: the rest of its message, the faults and the suspect lines. */
 function openingOf({ evidence = [], faults, suspects }: Story): string[] {
   const lines = suspects?.lines ?? [];
-  const own = lines.filter(({ text }) => text !== undefined);
-  const width = Math.max(...own.map((line) => formatSource(line).length));
-  const tagOf = (condition?: boolean) => (condition === undefined ? '' : ` [${String(condition)}]`);
-  const code = own.map((line) => {
-    const text = `  ${formatSource(line).padEnd(width)}  ${line.text!}`;
-    return truncateLine(escapeControlCharacters(text), tagOf(line.condition));
+  const width = Math.min(
+    SUSPECT_COLUMN_MAX,
+    Math.max(...lines.map((line) => formatSource(line).length)),
+  );
+  const code = lines.map(({ text = '', outcome, ...line }) => {
+    const whole = `  ${formatSource(line).padEnd(width)}  ${text}`.trimEnd();
+    const tag = outcome === undefined ? '' : ` [${outcome}]`;
+    return truncateLine(escapeControlCharacters(whole), tag);
   });
-  const others = lines.flatMap((line, i) => {
-    const place = line.file === lines[i - 1]?.file ? `:${line.line}` : formatSource(line);
-    return own.includes(line) ? [] : place + tagOf(line.condition);
-  });
-  if (others.length > 0) code.push(`  ${others.join(', ')}`);
   const listed = abridge(faults?.lines ?? [], FAULTS_MAX).map((line) => `  ${line}`);
   return [
     ...abridge(evidence.filter(Boolean), EVIDENCE_MAX).map((line) => `  ${line}`),
@@ -85,11 +83,15 @@ function openingOf({ evidence = [], faults, suspects }: Story): string[] {
   ].flatMap(wrapHead);
 }
 
-/** Renders the steps for `explain`: more of them, with all their details and the same numbers. */
-export function formatStoryInFull(story: Story, ticks: TickLength): string[] {
+/**
+ * Renders the steps for `explain`: more of them, with all their details and the same numbers.
+ * @param isLimited whether a step may take only as many lines as in a report
+ */
+export function formatStoryInFull(story: Story, ticks: TickLength, isLimited = false): string[] {
   const { reads, steps, stuck, programs, notes: more = [] } = story;
   const shown = byRelevance(story).filter((step, i) => i < EXPLAINED_STEPS || step.isEssential);
   const rows = formatSteps(steps, shown, 0, ({ time, role, input, circumstances, ...step }) => ({
+    isLimited,
     mark: role && MARKS[role],
     time: timeOf(time, ticks),
     input: circumstances.length === 0 ? input : `${input} (${circumstances.join('; ')})`,
@@ -146,7 +148,8 @@ export function outcomeOf({ changes, effects, sent }: StoryStep): string {
 
 interface Cells extends Record<'time' | 'input' | 'outcome', string> {
   readonly mark?: string | undefined;
-  readonly linesMax?: number | undefined;
+  readonly isCompact?: boolean;
+  readonly isLimited: boolean;
 }
 
 /**
@@ -182,31 +185,37 @@ function formatSteps(
         Math.min(widthOf(column), column === 'source' ? SOURCE_COLUMN_MAX : WIDTH),
       );
     const right = (column: Column) => row[column].padStart(widthOf(column));
-    const { linesMax } = cellsOf(steps[i]!);
+    const { isCompact = false, isLimited } = cellsOf(steps[i]!);
+    const linesMax = isLimited ? PROGRAM_STEP_LINES : Infinity;
     const cells = [left('node'), isNarrow ? left('input') : '', left('source')];
     // The report of programs has no room for numbers, nor for the blank cells of a fault.
-    const used = linesMax
+    const used = isCompact
       ? [right('time'), ...(row.node === '' ? [] : cells)]
       : [right('number'), right('time'), ...cells];
     const head = `${row.mark}${used.filter((cell) => cell !== '').join('  ')}  `;
     const indent = ' '.repeat(
-      !isNarrow && (linesMax || head.length > WIDE_HEAD)
+      !isNarrow && (isCompact || head.length > WIDE_HEAD)
         ? WIDE_INDENT
         : Math.min(head.length + 2, WIDTH / 2),
     );
-    const isWhole = (phrase: string) => !linesMax && head.length + 2 + phrase.length <= WIDTH;
-    const wrap = (given: string) => {
-      const text = isNarrow ? row.outcome : given + (row.outcome && ` ⇒ ${row.outcome}`);
+    const isWhole = (phrase: string) => !isCompact && head.length + 2 + phrase.length <= WIDTH;
+    const wrap = (given: string, outcome: string) => {
+      const text = isNarrow ? outcome : given + (outcome && ` ⇒ ${outcome}`);
       const [first, ...rest] = text
         .split(/(?<=[;\u21d2] )/)
         .flatMap((phrase) =>
-          isWhole(phrase) ? phrase : linesMax ? phrase.split(BREAK) : wordsOf(phrase),
+          isWhole(phrase) ? phrase : isCompact ? phrase.split(BREAK) : wordsOf(phrase),
         );
       return wrapWords([head + first!, ...rest], WIDTH, { indent, splitsLongWords: true });
     };
-    const full = wrap(row.input);
-    const brief = full.length > (linesMax ?? Infinity) ? steps[i]!.briefInput : undefined;
-    const lines = brief === undefined ? full : wrap(escapeControlCharacters(brief));
+    const { briefInput, briefEffects = [] } = steps[i]!;
+    const brief = escapeControlCharacters(briefInput ?? '') || row.input;
+    const [main = row.outcome, least = main] = briefEffects.map((effects) =>
+      escapeControlCharacters(effects.join('; ')),
+    );
+    // Routine effects give way first, then the content of the input, and last the other values.
+    const versions = [wrap(row.input, row.outcome), wrap(row.input, main), wrap(brief, main)];
+    const lines = versions.find(({ length }) => length <= linesMax) ?? wrap(brief, least);
     const kept = lines.slice(0, linesMax).map((line) => line.trimEnd());
     return kept.length < lines.length
       ? kept.with(-1, truncateLine(`${kept.at(-1)!} ${lines[kept.length]!.trim()}`, ''))

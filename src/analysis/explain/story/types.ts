@@ -41,11 +41,13 @@ export interface Story {
 /** The source lines that runs which pass do not run. They are evidence, and not a verdict. */
 export interface Suspects {
   readonly title: string;
-  /** `condition` says how an `if` or a `?:` on the line went. */
   readonly lines: readonly (Source & {
-    /** Undefined in a package. */
+    /** Undefined if the file is missing, as those of packages are in the viewer. */
     readonly text: string | undefined;
-    readonly condition?: boolean | undefined;
+    /** How the decision on the line went, if the rest of the line may be usual. */
+    readonly outcome: string | undefined;
+    /** Whether it starts a block that only passes an error on. */
+    readonly passesError: boolean;
   })[];
 }
 
@@ -82,6 +84,8 @@ export interface StoryStep {
   readonly sent: readonly { readonly event: number; readonly name: string; readonly to: string }[];
   /** Its other effects, such as a recorded event or the result of an operation. */
   readonly effects: readonly string[];
+  /** For a step that is too long: only its effects that matter, and then only the main one. */
+  readonly briefEffects?: readonly (readonly string[])[] | undefined;
   /** Everything that it did, in order and in full. `explain` shows this for `sent` and `effects`. */
   readonly actions: readonly string[];
   /** What only the viewer shows, such as a whole request. */

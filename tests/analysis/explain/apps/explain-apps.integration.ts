@@ -1,4 +1,5 @@
 import { cluster, type AppSpec, type ScenarioSpec } from '../../../../src';
+import { causeOf } from '../../../../src/search/cause';
 import { app, IOREDIS } from '../../../support/app-runs';
 import { explainedCheck, unwrap } from '../../../support/explained-runs';
 
@@ -65,4 +66,18 @@ test("an audit's story has the key's last write and the logged error, but no pol
   const story = storyOf([app(worker), app(audit, { at: '3s' })]);
   expect(story).toMatch(/logged "giving up".*SET hits 1 ⇒ OK.*TTL hits ⇒ -1/s);
   expect(story).not.toContain('poll');
+});
+
+test('a step of a report takes at most three lines', () => {
+  const worker = `${IOREDIS}const words = Array(12).fill('a few words '.repeat(9));
+    await redis.eval('return ARGV -- ' + words[0], 0, ...words);
+    throw new Error('oops');`;
+  const scenario = cluster({ nodes: 3, preset: 'production', duration: '4s', apps: [app(worker)] });
+  const stepOf = (lines: readonly string[]) =>
+    /^.* EVAL .*(\n {7,}.*)*/m.exec(lines.join('\n'))![0];
+  const whole = stepOf(explainedCheck(scenario, '1', 'appsPass')[0]!.lines);
+  expect(whole.split('\n').length).toBeGreaterThan(3);
+  expect(stepOf(causeOf({ scenario, seed: '1' }, { check: 'appsPass' })).split('\n')).toHaveLength(
+    3,
+  );
 });

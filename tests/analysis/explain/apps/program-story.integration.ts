@@ -1,3 +1,5 @@
+import { renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { type AppSpec, cluster, type ProgramOptions } from '../../../../src';
 import { causeOf } from '../../../../src/search/cause';
 import { install } from '../../../support/app-runs';
@@ -75,7 +77,7 @@ test('a torn write is called torn, and an error is placed where it was thrown', 
   const report = reportOf([store, work], [{ at: '0s', interrupt }]);
   expect(report).toMatch(/^store exited with code 1 after it logged SyntaxError.*\(app.mjs:15\)/);
   expect(report).toMatch(/app.mjs:9 PUT .*wrote log .* without fsync; lost power after write log/);
-  expect(report).toContain('restart ⇒ lost a part of a torn write to log');
+  expect(report).toContain('restart ⇒ ran app.mjs:16; lost a part of a torn write to log');
 });
 
 test('a hang is placed at its await, with the request that got no reply', () => {
@@ -174,6 +176,9 @@ test('a failed fetch has its URL and cause, and a diff keeps its lines', () => {
   const work = client(
     `await call('store');\nassert.deepStrictEqual({ a: 1, b: 2 }, { a: 1, b: 3 });`,
   );
+  expect(runPrograms([store, work]).expected[0]!.verdict.reason).toContain(
+    'deep-equal: missing { a: 1, b: 3 }; unexpected { a: 1, b: 2 }',
+  );
   const lines = causeOf(
     { scenario: cluster({ apps: [store, work] }), seed: '1' },
     { check: 'appsPass' },
@@ -212,7 +217,7 @@ exports.send = async (host) => {
 };`,
     );
     expect(reportOf([store, work], [reset])).toMatch(
-      /passed: serial\/index.js:6 \[true\], :3 \[true\]/,
+      /passed: serial\/index.js:3 if \(isBusy\) await .* \[true\] serial\/index.js:6 if \(reply === undefined\)/,
     );
   });
 
@@ -221,4 +226,90 @@ exports.send = async (host) => {
     install(work, 'tiny', `exports.delayOf = (options) => {\n  return options.delay;\n};`);
     expect(reportOf([store, work])).toMatch(/TypeError.*\(app.mjs:6\) thrown at tiny\/index.js:2/);
   });
+});
+
+describe('a program with shared wrappers', () => {
+  const WRAPPERS = `import * as fs from 'node:fs';
+import { createServer } from 'node:http';
+export async function rpc(host) {
+  try {
+    await fetch('http://' + host);
+  } catch (error) {
+    const wrapped = new Error('no reply');
+    throw wrapped;
+  }
+}
+export function serve(handler) {
+  createServer(async (request, response) => {
+    response.end(await handler(request.url));
+  }).listen(80);
+}
+export function append(file, text) {
+  fs.writeSync(fs.openSync(file, 'a'), text);
+}`;
+
+  /** The code starts at line 3. */
+  function wrapped(code: string): AppSpec {
+    const app = server(`// A comment is no suspect.
+import { append, rpc, serve } from './wrappers.mjs';
+${code}`);
+    writeFileSync(join(dirname(app.run), 'wrappers.mjs'), WRAPPERS);
+    return app;
+  }
+
+  test('has its hang placed in the handler, and the passing on of its error ranked last', () => {
+    const store = wrapped(`let isBusy = false;
+serve(() => {
+  if (isBusy)
+    return new Promise(() => {});
+  isBusy = true;
+  return rpc('mirror').then(() => String((isBusy = false)), () => 'failed');
+});`);
+    const work = client(`await call('store');\nawait eventually(() => call('store'), '5s');`);
+    const interrupt = { with: 'reset', call: 'send', line: 'wrappers.mjs:5' } as const;
+    const report = reportOf([store, mirror, work], [{ at: '0s', interrupt }]);
+    expect(report).toMatch(/passed: app.mjs:5 if \(isBusy\) \[true\].* wrappers.mjs:6 } catch/);
+    expect(report).not.toMatch(/const wrapped|ran wrappers/);
+    expect(report).toMatch(/tried to send GET \/ to mirror \(called from app.mjs:8\)/);
+    expect(report).toMatch(/store app.mjs:[56] GET \/ from client/);
+    expect(report).toMatch(/The call at wrappers.mjs:13 last ran app.mjs:[56]\./);
+    expect(report).not.toContain('store never got a reply');
+  });
+
+  test('has a long step placed at its fault, which keeps its whole text', () => {
+    const store = wrapped(`serve(() => {
+  append('the-first-of-several-files', 'a routine line of some length');
+  append('the-second-of-several-files', 'another routine line of some length');
+  append('the-third-of-several-files', 'the start of a record, and the end of it');
+  return 'stored';
+});`);
+    const work = client(`await call('store/a-long-path', 'x'.repeat(60));\nassert.fail('no');`);
+    const interrupt = { with: 'short-write', call: 'write', line: 'app.mjs:6' } as const;
+    const report = reportOf([store, work], [{ at: '0s', interrupt }]);
+    expect(report).toContain('had a short write to the-third-of-several-files (app.mjs:6)');
+    expect(report).toMatch(/store app.mjs:6 PUT .*a short write: "the start of a recor"/);
+  });
+});
+
+test('a client that hangs was last active at its last system call', () => {
+  const store = serving(`if (body === '') response.end();`);
+  const work = client(
+    `await call('store');\nawait sleep(400_000);\nawait fetch('http://store', { method: 'PUT', body: 'x' });`,
+  );
+  expect(reportOf([store, work])).toMatch(/last active at 400\.\d+ s/);
+});
+
+test('the lines of a new version are suspects, but its comments are not', () => {
+  const run = server(`// A comment.
+require('node:http').createServer((_, response) => response.end('new')).listen(80);`).run;
+  const next = run.replace(/mjs$/, 'cjs');
+  renameSync(run, next);
+  const work = client(
+    `await call('store');\nawait sleep(3000);\nassert.equal(await call('store'), '');`,
+  );
+  const report = reportOf(
+    [{ ...serving('response.end();'), upgrade: next }, work],
+    [{ at: '1s', upgrade: 'store' }],
+  );
+  expect(report).toContain('passed: app.cjs:2 require');
 });
