@@ -7,7 +7,7 @@ import type { Expectation } from '../scenario/model/expectation';
 import { explainCheck } from '../analysis/explain/explain-check';
 import { explainEvent } from '../analysis/explain/explain-event';
 import type { Passes } from '../analysis/explain/passes';
-import { replayScenario } from '../history/replay-scenario';
+import { replayUntil } from '../history/replay-scenario';
 import type { Explanation } from '../analysis/explain/types';
 
 export interface CheckToExplain {
@@ -32,13 +32,13 @@ export function explainRun(
   now: number,
   what: number | CheckToExplain,
 ): Explanation {
-  const replayed = { ...replayScenario(run), durationTicks: now };
+  const replayed = replayUntil(run, now);
   return runPasses(run.seed, withCheck(replayed, what), explanationOf(replayed, what));
 }
 
 /** Replays a run up to tick `now`, once for each pass of an analysis. */
 export function replayPasses<T>(run: RunRecord, now: number, passes: Passes<T>): T {
-  return runPasses(run.seed, { ...replayScenario(run), durationTicks: now }, passes);
+  return runPasses(run.seed, replayUntil(run, now), passes);
 }
 
 /** The passes that produce the explanation of one event or of the verdict of one check. */

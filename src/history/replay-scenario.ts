@@ -43,6 +43,16 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
   };
 }
 
+/**
+ * Returns a scenario that replays a run up to tick `now`. A run that its clients have ended keeps its
+ * time limit, because a report compares it with runs that may take longer.
+ */
+export function replayUntil(run: RunRecord, now: number): Scenario {
+  const replayed = replayScenario(run);
+  const hasEnded = hasPrograms(replayed) && run.counts.ticks !== undefined;
+  return hasEnded ? replayed : { ...replayed, durationTicks: now };
+}
+
 export function seededReplay(run: Pick<RunRecord, 'scenario' | 'plan' | 'seed'>): SeededScenario {
   return { scenario: replayScenario(run), seed: run.seed };
 }

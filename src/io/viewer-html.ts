@@ -100,7 +100,12 @@ function withPrograms(run: ViewerRun): ViewerRun {
   const ticks = hasPrograms(scenario) ? readProjectFiles(run)?.counts.ticks : undefined;
   // The timeline should end with the clients, not with their time limit.
   const shown = ticks === undefined ? scenario : endingAt(scenario, ticks);
-  return { ...run, scenario: shown, programs: programsOf(scenario) };
+  return {
+    ...run,
+    scenario: shown,
+    limitTicks: scenario.durationTicks,
+    programs: programsOf(scenario),
+  };
 }
 
 /**

@@ -16,7 +16,7 @@ import {
 } from '../application/explain-run';
 import { describeMistakes } from '../course/mistakes/describe-mistakes';
 import { withoutConsole } from '../simulation/leak-guard';
-import { replayScenario } from '../history/replay-scenario';
+import { replayScenario, replayUntil } from '../history/replay-scenario';
 import { matcherLogOf } from '../search/assertion';
 import { causeOf } from '../search/cause';
 import { hasStory } from '../analysis/explain/story/story';
@@ -62,7 +62,7 @@ function storyLines(run: ObservedRun, what: number | CheckToExplain | undefined)
   if (typeof what !== 'object' || asRecorded(run)) return [];
   const { expectation } = what;
   if (!hasStory(run.scenario, expectation.check)) return [];
-  const replayed = { ...replayScenario(run.record()), durationTicks: run.now };
+  const replayed = replayUntil(run.record(), run.now);
   const scenario = { ...replayed, expect: [expectation], expectFailure: [] };
   const options = { check: expectation.check, linesTaken: MESSAGE_LINES_MAX };
   const lines = causeOf({ scenario, seed: run.seed }, options);
@@ -91,7 +91,7 @@ function writePage(file: string, run: ObservedRun): string {
   const why = whyNotShown(run.scenario);
   if (why !== undefined) return `Cannot write ${file}: ${run.scenario.name} ${why}`;
   // Show an unfinished run only up to its current time.
-  const scenario = { ...replayScenario(run.record()), durationTicks: Math.max(1, run.now) };
+  const scenario = replayUntil(run.record(), Math.max(1, run.now));
   try {
     const recorded = asRecorded(run);
     if (recorded === undefined) writeFileSync(file, renderRerun(scenario, run.seed));

@@ -131,8 +131,11 @@ function withCode({ scenario, modules = {}, programs = [] }: ViewerRun): Scenari
 function runOnce(given: ViewerRun): void {
   const { seed } = given;
   const scenario = withCode(given);
-  states = new NodeInspector(({ sinks, variant = { scenario, seed } }) =>
-    createApplication(variant.scenario, variant.seed, sinks),
+  const durationTicks = given.limitTicks ?? scenario.durationTicks;
+  states = new NodeInspector(({ sinks, variant }) =>
+    variant === undefined
+      ? createApplication(scenario, seed, sinks)
+      : createApplication({ ...variant.scenario, durationTicks }, variant.seed, sinks),
   );
   const evaluator = new RunEvaluator(scenario);
   const linearizable = [...scenario.expect, ...scenario.expectFailure].flatMap((expectation) =>

@@ -76,6 +76,25 @@ describeInBrowser('a failure of user code', () => {
     expect(await tab.page.locator('.ring').isVisible()).toBe(false);
   });
 
+  test('of programs is compared with a passing run that takes longer', async () => {
+    a.here.write(
+      'server.js',
+      `require('http').createServer((_, response) => response.end()).listen(80);`,
+    );
+    a.here.write(
+      'client.js',
+      `fetch('http://store').then(() => setTimeout(() => require('assert').ok(true), 1000),
+  () => process.exit(1));`,
+    );
+    a.here.write(
+      'x.yaml',
+      `apps: [{ name: store, run: server.js }, { run: client.js, client: true }]
+faults: [{ at: 0s, interrupt: { with: reset, call: send, apps: [store] } }]`,
+    );
+    await open('view');
+    expect(await tab.page.locator('.words').innerText()).toContain('Faults needed:');
+  });
+
   test('has its steps, state and source on the first screen, and the same steps in an SVG', async () => {
     const { page } = tab;
     a.here.write('election.js', ELECTION.content);

@@ -26,6 +26,8 @@ export interface ViewerRun {
   readonly sources?: Readonly<Record<string, string>>;
   /** The compiled programs of the scenario's `apps`. */
   readonly programs?: readonly CompiledProgram[];
+  /** The time limit of programs, if `scenario` ends earlier. Similar runs may need all of it. */
+  readonly limitTicks?: number;
   /** The file or directory named on the command line. It labels the run in a comparison. */
   readonly given?: string;
   /** For a run with generated faults, the shell command that minimizes it. */
