@@ -9,7 +9,7 @@ import { hasHybridTime } from '../hash-table/clock/hybrid-clock';
 import { stampsWrites } from '../scenario/parts/clients';
 import type { Expectation } from '../scenario/model/expectation';
 import { type Caveat, caveatsOf } from './caveats';
-import type { FaultKind } from './generate/cluster/fault-kind';
+import type { FaultKind } from './generate/fault-kind';
 import { assumes, CHECK_TRAITS, needsStore } from '../scenario/model/check-traits';
 import { type FaultClass, risksOf, takesDown, targetOf } from '../scenario/model/fault-traits';
 import { lastingFaultsOf } from './lasting-faults';

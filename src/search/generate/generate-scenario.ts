@@ -128,7 +128,8 @@ export function generate(
   const joined = has('late join') ? withNewcomer(stored, random) : stored;
   const durationTicks = scenario.durationTicks + convergenceTicksOf(joined);
   const withKeys = shape === 'overlap' ? withOverlapKeys : withEpisodes;
-  const actions = generateActions(scenario, steps, random, prefixFor(scenario.faults));
+  const prefix = prefixFor(scenario.faults);
+  const actions = generateActions(scenario, steps, random, prefix, roundTripTicksOf(scenario));
   const generated: Scenario = {
     ...joined,
     cluster: beyond ? joined.cluster : withLongerGrace(joined, steps, durationTicks),

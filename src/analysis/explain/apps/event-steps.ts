@@ -106,7 +106,7 @@ function describeStep(recorded: RecordedStep, plan: TimedPlan): EventStep {
     isRecovery ? { ...step, input, isRecovery } : { ...step, input, role: 'fault' };
   const crash =
     (event.kind === 'crashed' || event.kind === 'clientCrashed') &&
-    stepOf({ ...event, kind: 'crashed' } as SimulationEvent, plan);
+    stepOf({ ...event, kind: 'crashed' }, plan);
   if (crash && 'unsynced' in crash) return change('lost power', false);
   const isRecovery = RECOVERIES.some((kind) => kind === event.kind);
   if (event.kind !== 'changed') return change(describeAction(event, plan), isRecovery);

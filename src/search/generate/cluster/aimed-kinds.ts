@@ -8,7 +8,7 @@ import type { Address } from '../../../host/base/address';
 import { ringMessages } from '../../../hash-table/ring/consensus/ring-messages';
 import type { EventPattern, FaultStep } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
-import type { FaultKind, FaultKinds, FaultTargets, Span } from './fault-kind';
+import type { FaultKind, FaultKinds, FaultTargets, Span } from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
 
 /** Each sender needs its own step, so this keeps the plans of large clusters short. */

@@ -14,7 +14,7 @@ import {
   oneNode,
   someNodes,
   type Span,
-} from './fault-kind';
+} from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
 
 /** Maximum number of on/off cycles of an intermittent fault. */

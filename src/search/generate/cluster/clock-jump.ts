@@ -6,7 +6,7 @@
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { RandomRoot, Stream } from '../../../simulation/random';
-import type { FaultTargets, Span } from './fault-kind';
+import type { FaultTargets, Span } from '../fault-kind';
 import { logUniform, oneOf } from '../random-choice';
 
 /**

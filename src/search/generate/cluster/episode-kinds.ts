@@ -4,7 +4,7 @@ import type { Address } from '../../../host/base/address';
 import type { FaultStep, Target } from '../../../scenario/model/fault-plan';
 import type { LinkSettings } from '../../../simulation/network/links';
 import type { Stream } from '../../../simulation/random';
-import type { FaultKinds, FaultTargets, Span } from './fault-kind';
+import type { FaultKinds, FaultTargets, Span } from '../fault-kind';
 import { logUniform, oneOf } from '../random-choice';
 
 /** In a larger cluster, several nodes share their link faults, which bounds the number of steps. */

@@ -11,7 +11,7 @@ import { ringPlan, type Scenario, startingNodes } from '../../../scenario/model/
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { isWithoutValue, type OperationStep, type Script } from '../../../scenario/parts/workload';
 import type { RandomRoot, Stream } from '../../../simulation/random';
-import type { FaultTargets, Period } from './fault-kind';
+import type { FaultTargets, Period } from '../fault-kind';
 import { roundTripTicksOf } from './fault-targets';
 import { logUniform, oneOf, someOf } from '../random-choice';
 

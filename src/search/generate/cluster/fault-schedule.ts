@@ -11,7 +11,7 @@ import {
   FOCUSES,
   type Observed,
   type Period,
-} from './fault-kind';
+} from '../fault-kind';
 import { AIMED_KINDS } from './aimed-kinds';
 import { BASIC_KINDS } from './basic-kinds';
 import { EPISODE_KINDS, LINK_KINDS } from './episode-kinds';

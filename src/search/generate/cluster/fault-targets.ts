@@ -25,7 +25,7 @@ import type { RandomRoot } from '../../../simulation/random';
 import type { FaultTolerance } from '../../fault-tolerance';
 import { lastingFaultsOf } from '../../lasting-faults';
 import { survivesClockJumps } from './clock-jump';
-import type { FaultTargets } from './fault-kind';
+import type { FaultTargets } from '../fault-kind';
 import { probeOf, timeoutScaleOf } from '../plugins/probe';
 import { oneOf, someOf } from '../random-choice';
 import {

@@ -4,7 +4,7 @@
  */
 
 import type { FaultStep, Target } from '../../../scenario/model/fault-plan';
-import { type FaultKinds, someNodes, type Span } from './fault-kind';
+import { type FaultKinds, someNodes, type Span } from '../fault-kind';
 import { oneOf } from '../random-choice';
 
 /**

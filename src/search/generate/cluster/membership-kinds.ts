@@ -11,7 +11,7 @@ import {
   links,
   someNodes,
   type Span,
-} from './fault-kind';
+} from '../fault-kind';
 import { oneOf, someOf } from '../random-choice';
 
 /** The kinds that change the ring. A ring change cannot finish while an owner that gains keys is dead. */

@@ -4,7 +4,7 @@ import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Script } from '../../../scenario/parts/workload';
 import type { RandomRoot } from '../../../simulation/random';
-import type { FaultKind } from './fault-kind';
+import type { FaultKind } from '../fault-kind';
 import { someOf } from '../random-choice';
 
 const VALUES = 4;

@@ -6,7 +6,7 @@
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
 import { BASIC_KINDS } from './basic-kinds';
-import { type FaultKind, type FaultKinds, type FaultTargets, type Span } from './fault-kind';
+import { type FaultKind, type FaultKinds, type FaultTargets, type Span } from '../fault-kind';
 import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { logUniform, oneOf, someOf } from '../random-choice';
 import { RING_KINDS } from './ring-kinds';

@@ -8,7 +8,7 @@ import { expectedOperationCount } from '../../../scenario/parts/clients';
 import { numberIn, withNumbers } from '../../../scenario/parts/field-ranges';
 import type { OperationStep, Script } from '../../../scenario/parts/workload';
 import type { RandomRoot } from '../../../simulation/random';
-import type { Period } from './fault-kind';
+import type { Period } from '../fault-kind';
 import { roundTripTicksOf } from './fault-targets';
 import { logUniform, oneOf } from '../random-choice';
 

@@ -9,7 +9,7 @@ import {
   missedWrites,
   someNodes,
   type Span,
-} from './fault-kind';
+} from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
 
 const CONSENSUS_MESSAGES = [

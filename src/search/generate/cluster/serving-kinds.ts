@@ -11,7 +11,7 @@ import {
   isolating,
   someNodes,
   type Span,
-} from './fault-kind';
+} from '../fault-kind';
 import { memoryPressure } from './memory-pressure';
 import { logUniform, oneOf, someOf } from '../random-choice';
 

@@ -5,7 +5,7 @@
 
 import type { Action, FaultStep, Target } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
-import type { FaultKind, FaultKinds, FaultTargets, Span } from './fault-kind';
+import type { FaultKind, FaultKinds, FaultTargets, Span } from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
 
 const TIMES_MAX = 30;

@@ -7,7 +7,7 @@ import type { Address } from '../../../host/base/address';
 import type { Action, FaultStep } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
 import { logUniform, oneOf, someOf } from '../random-choice';
-import { type FaultKind, type FaultKinds, type FaultTargets, missedWrites } from './fault-kind';
+import { type FaultKind, type FaultKinds, type FaultTargets, missedWrites } from '../fault-kind';
 
 /** A ring change with few keys takes up to about this many round trips. */
 const RING_CHANGE_ROUND_TRIPS = 64;

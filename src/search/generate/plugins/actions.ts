@@ -4,7 +4,6 @@ import { actionsOf } from '../../../scenario/model/cluster-plugins';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { RandomRoot } from '../../../simulation/random';
-import { roundTripTicksOf } from '../cluster/fault-targets';
 import { logUniform, oneOf } from '../random-choice';
 
 /** Many actions conflict, whereas few leave the damage of one visible. */
@@ -18,6 +17,7 @@ export function generateActions(
   faults: readonly FaultStep[],
   random: RandomRoot,
   prefix: string,
+  roundTripTicks: number,
 ): FaultStep[] {
   const names = actionsOf(scenario.cluster);
   if (names.length === 0) return [];
@@ -30,7 +30,7 @@ export function generateActions(
   for (let left = logUniform(draw, ...ACTIONS_PER_RUN); left > 0; left--) {
     // Half of the actions are still under way when another action or a fault begins.
     const rivals = oneOf(draw, [[], [], ticks, faultTicks]);
-    const lead = draw.integer(0, Math.ceil(roundTripTicksOf(scenario)));
+    const lead = draw.integer(0, Math.ceil(roundTripTicks));
     ticks.push(rivals.length > 0 ? oneOf(draw, rivals) - lead : draw.integer(0, lastTick));
   }
   return ticks

@@ -4,7 +4,7 @@ import type { FaultKindName } from '../../../common/fault-kinds';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import { CALLS_OF_FAULT, callsOf } from '../../../scenario/model/interrupts';
 import type { Stream } from '../../../simulation/random';
-import type { FaultKind, FaultKinds, FaultTargets, Span } from '../cluster/fault-kind';
+import type { FaultKind, FaultKinds, FaultTargets, Span } from '../fault-kind';
 import { CALL_FAULTS, type Fault } from '../call-faults';
 import { logUniform, oneOf } from '../random-choice';
 import { omitUndefined } from '../../../common/omit-undefined';

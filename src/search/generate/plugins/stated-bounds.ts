@@ -8,7 +8,7 @@ import {
   type FaultTargets,
   oneNode,
   someNodes,
-} from '../cluster/fault-kind';
+} from '../fault-kind';
 import { logUniform, oneOf } from '../random-choice';
 
 /** Returns kinds that reach the bounds and never exceed them. Without any sizes, nothing changes. */

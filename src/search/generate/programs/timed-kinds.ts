@@ -4,7 +4,7 @@ import type { FaultKindName } from '../../../common/fault-kinds';
 import type { Address } from '../../../host/base/address';
 import type { Action } from '../../../scenario/model/fault-plan';
 import type { Stream } from '../../../simulation/random';
-import { isolating, links, someNodes } from '../cluster/fault-kind';
+import { isolating, links, someNodes } from '../fault-kind';
 import { logUniform, oneOf, someOf } from '../random-choice';
 import type { ProgramTargets } from './targets';
 

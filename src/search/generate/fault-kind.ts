@@ -1,14 +1,14 @@
 /** The definition of a kind of generated fault, and helpers that several kinds share. */
 
-import type { Contention } from '../../../analysis/state/cluster-health';
-import type { FaultKindName } from '../../../common/fault-kinds';
-import type { Address } from '../../../host/base/address';
-import type { FaultBounds } from '../../../plugins/running/adapted-plugin';
-import type { FaultStep, Target } from '../../../scenario/model/fault-plan';
-import type { Stream } from '../../../simulation/random';
-import type { FaultClass } from '../../../scenario/model/fault-traits';
-import { oneOf, someOf } from '../random-choice';
-import type { CallLine } from '../call-lines';
+import type { Contention } from '../../analysis/state/cluster-health';
+import type { FaultKindName } from '../../common/fault-kinds';
+import type { Address } from '../../host/base/address';
+import type { FaultBounds } from '../../plugins/running/adapted-plugin';
+import type { FaultStep, Target } from '../../scenario/model/fault-plan';
+import type { Stream } from '../../simulation/random';
+import type { FaultClass } from '../../scenario/model/fault-traits';
+import { oneOf, someOf } from './random-choice';
+import type { CallLine } from './call-lines';
 
 /** The parts of a scenario that faults can target. */
 export interface FaultTargets {
