@@ -28,8 +28,13 @@ export function debuggerComments(
   const sources = paths.map((path) => pathToFileURL(path).href);
   const ignoreList = paths.flatMap((path, i) => (isOwn(path) ? i : []));
   const map = JSON.stringify({ version: 3, sources, names, mappings, ignoreList });
-  // A breakpoint applies to every script with the same URL.
-  return `
-//# sourceURL=ringsim:///${sha256(code + paths.join()).slice(0, 12)}/${PROGRAM_URL}
-//# sourceMappingURL=data:application/json;base64,${Buffer.from(map).toString('base64')}`;
+  const directives = {
+    // A breakpoint applies to every script with the same URL.
+    sourceURL: `ringsim:///${sha256(code + paths.join()).slice(0, 12)}/${PROGRAM_URL}`,
+    sourceMappingURL: `data:application/json;base64,${Buffer.from(map).toString('base64')}`,
+  };
+  // Test runners would take a literal directive for that of ringsim's own bundle.
+  return Object.entries(directives)
+    .map(([name, url]) => `\n//# ${name}=${url}`)
+    .join('');
 }
