@@ -101,10 +101,13 @@ dist/vitest.mjs: dist/core.js
 # `view` inlines these into one HTML file. simulator.ts and reader.ts run in web workers.
 PAGE_ENTRIES := page.ts page.css colours.css steps.css page.html simulator.ts \
   $(addprefix playground/,playground.ts playground.css playground.html reader.ts)
+FOR_BROWSER := $(BIN)/esbuild --bundle --minify --platform=browser --target=es2023 --format=iife \
+  --log-level=warning $(STRICT) --alias:crypto=./src/simulation/no-entropy.ts
+# Only a client can call `inject`, whose reader of steps would add 170 KB to every page.
 dist/page/page.js: $(DEPENDENCIES) $(SOURCES) $(PAGE) Makefile
-	$(BIN)/esbuild $(addprefix src/viewer/,$(PAGE_ENTRIES)) --bundle --minify --entry-names=[name] \
-	  --platform=browser --target=es2023 --format=iife --log-level=warning $(STRICT) \
-	  --alias:crypto=./src/simulation/no-entropy.ts --loader:.html=copy $(METAFILE) --outdir=$(@D)
+	$(FOR_BROWSER) src/viewer/simulator.ts --outfile=$(@D)/client-simulator.js
+	$(FOR_BROWSER) $(addprefix src/viewer/,$(PAGE_ENTRIES)) --entry-names=[name] --external:'*/read-step' \
+	  --loader:.html=copy $(METAFILE) --outdir=$(@D)
 
 # The code that runs inside a simulated application's process.
 dist/apps/runtime.js: $(DEPENDENCIES) $(SOURCES) Makefile scripts/build/app-runtime.ts src/runtime/process/node-api.json

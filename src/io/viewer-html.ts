@@ -12,7 +12,7 @@ import { PACKAGE_ROOT } from '../common/bundle';
 import type { RunRecord } from '../history/run';
 import { endingAt } from '../search/times';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
-import { hasPrograms, workloadClientsOf } from '../scenario/model/machines';
+import { hasClient, hasPrograms, workloadClientsOf } from '../scenario/model/machines';
 import { programsOf } from '../scenario/builder/programs';
 import type { HistoryWindow } from '../recording/merge/window';
 import { readLuaBinary } from '../lua/binary';
@@ -39,7 +39,10 @@ export function readViewerAsset(name: string): string {
  */
 export function renderViewerHtml(...runs: readonly ViewerRun[]): string {
   const data = embedText('run', scriptSafeJson(runs.map(withModules).map(withPrograms)));
-  return renderPage('page', data, '', runs.some(mayRunScripts));
+  const worker = runs.some(({ scenario }) => hasClient(scenario))
+    ? 'client-simulator'
+    : 'simulator';
+  return renderPage('page', data, '', runs.some(mayRunScripts), worker);
 }
 
 /** Makes the page warn if its run has another fingerprint than the run in Node.js. */
@@ -125,14 +128,21 @@ export function renderPlaygroundHtml(home?: string): string {
  * Assembles an HTML page with its styles, scripts and data inlined.
  * @param data the element from which the script reads its input
  * @param hasLua whether to embed the Lua engine, which adds 130 KB
+ * @param worker the bundle that runs the scenario
  */
-function renderPage(name: string, data: string, editor: string, hasLua: boolean): string {
+function renderPage(
+  name: string,
+  data: string,
+  editor: string,
+  hasLua: boolean,
+  worker = 'simulator',
+): string {
   const [style, script] = [readViewerAsset(`${name}.css`), readViewerAsset(`${name}.js`)];
   const parts: Readonly<Record<string, string>> = {
     policy: `<meta http-equiv="Content-Security-Policy" content="${contentSecurityPolicy(style, script)}" />`,
     style: `<style>${style}</style>`,
     editor,
-    simulator: embedWorker('simulator', hasLua ? luaDefinition() : ''),
+    simulator: embedWorker('simulator', hasLua ? luaDefinition() : '', worker),
     data,
     page: `<script>${script}</script>`,
     licences: embedText(
@@ -149,8 +159,8 @@ function embedText(id: string, text: string): string {
 }
 
 /** Embeds the script of a web worker. The workers are most of the page, so they are compressed. */
-function embedWorker(name: string, prefix = ''): string {
-  return embedCompressed(name, prefix + readViewerAsset(`${name}.js`));
+function embedWorker(name: string, prefix = '', bundle = name): string {
+  return embedCompressed(name, prefix + readViewerAsset(`${bundle}.js`));
 }
 
 function embedCompressed(id: string, text: string): string {
