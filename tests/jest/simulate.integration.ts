@@ -41,7 +41,7 @@ describe('with a check afterward', () => {
   const seen = [];
   afterEach(() => MOCKS.clearAllMocks());
   afterEach(() => expect(seen).not.toContain('1'));
-  afterEach(async () => void (await import('node:child_process')).execSync('true'));
+  afterEach(() => void require('node:child_process').execSync('true'));
   test.simulate('leaves a wrong state', plain, async () => seen.push(await next()));
   test.simulate('leaves no state', plain, counts);
 });

@@ -119,6 +119,7 @@ test('linearizable finds a lost write, but allows one whose outcome is unknown',
     const source = `const record = linearizable();
 await record({ key: 'k', value: 'a' }, () => ${write});
 await record({ key: 'other', value: 'b' }, () => {});
+await record({ key: 'other' }, () => 'b');
 await withFaults(() => sleep(100));
 await record({ key: 'k' }, async () => (await call('store')) || undefined);`;
     const faults = [{ at: '0s', during: 'faults', crash: { nodes: 'store', unsynced: 'lost' } }];

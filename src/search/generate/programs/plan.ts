@@ -49,7 +49,7 @@ export class Plan {
     const { windows } = this.probe;
     let left = openTicks;
     for (const [i, { start, end }] of windows.entries()) {
-      if (left < end - start || i === windows.length - 1) return start - windows[0]!.start + left;
+      if (left <= end - start || i === windows.length - 1) return start - windows[0]!.start + left;
       left -= end - start;
     }
     return openTicks;
@@ -81,7 +81,8 @@ export class Plan {
     };
     for (let hit = 0; hit < hits; hit++) {
       const share = (hit * turns + turn + draw.between(0, 0.5)) / (hits * turns);
-      const { skip = Math.floor(calls * share) } = step;
+      // Each earlier hit causes a retry, which must get through.
+      const { skip = Math.max(hit, Math.floor(calls * share)) + hit } = step;
       const length = hit > 0 && this.isPlainDelay(step) && { for: this.longDelay(draw) };
       this.addCase(each, 0, { skip, apps: [...counts.keys()], ...length, ...restart });
     }
