@@ -1,14 +1,7 @@
 /** The boundary between a user's program, which runs as a virtual process, and the simulator. */
 
 import type { SystemCalls } from './machine/system-calls';
-import type { CompiledProgram, EndCall, ProcessEnd, SourceSite } from './process-types';
-
-/** Has 1 at the index of each branch and site of a program that has run. */
-export interface Hits {
-  readonly branches: Uint8Array;
-  /** If it is undefined, `branches` need be right only for `catch` blocks. */
-  readonly sites: Uint8Array | undefined;
-}
+import type { CompiledProgram, EndCall, Hits, ProcessEnd, SourceSite } from './process-types';
 
 /**
  * What the simulator provides to one boot of a program. A method must not call back into the

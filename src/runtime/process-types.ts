@@ -145,3 +145,10 @@ export type ProcessEnd = { readonly site: SourceSite | undefined } & (
 
 /** Reports that a call has got its reply, or else why it never will. */
 export type EndCall = (failure?: 'timed out' | 'was aborted' | 'failed') => unknown;
+
+/** Has 1 at the index of each branch and site of a program that has run. */
+export interface Hits {
+  readonly branches: Uint8Array;
+  /** If it is undefined, `branches` need be right only for `catch` blocks. */
+  readonly sites: Uint8Array | undefined;
+}

@@ -1,6 +1,6 @@
 /** Counts the seeds of a search that ran each line and branch of the user's programs. */
 
-import type { Hits } from '../runtime/process-host';
+import type { Hits } from '../runtime/process-types';
 import { type CompiledProgram, formatSite, type SourceSite } from '../runtime/process-types';
 import { type AppOptions, isServer } from '../scenario/parts/apps';
 

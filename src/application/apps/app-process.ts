@@ -5,10 +5,11 @@ import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
 import type { SocketEvents } from '../../runtime/machine/system-calls';
-import type { Hits, ProcessHost, VirtualProcess } from '../../runtime/process-host';
+import type { ProcessHost, VirtualProcess } from '../../runtime/process-host';
 import {
   type CompiledProgram,
   formatSite,
+  type Hits,
   type ProcessEnd,
   type SourceSite,
 } from '../../runtime/process-types';
