@@ -1,7 +1,11 @@
 /** Counts the seeds of a search that ran each line and branch of the user's programs. */
 
-import type { Hits } from '../runtime/process-types';
-import { type CompiledProgram, formatSite, type SourceSite } from '../runtime/process-types';
+import {
+  type CompiledProgram,
+  formatSite,
+  type Hits,
+  type SourceSite,
+} from '../runtime/process-types';
 import { type AppOptions, isServer } from '../scenario/parts/apps';
 
 /** A line, or one of its branches, and the number of seeds that ran it. */

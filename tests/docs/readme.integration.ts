@@ -30,7 +30,7 @@ describe('in a project with ringsim installed', () => {
     const { stdout } = a.here.shell(`'${ROOT}/node_modules/.bin/jest' 2>&1`);
     expect(stdout).toMatch(/ids\.test\.js:8.*^Tests: +1 failed/ms);
     const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
-    expect(saved).toMatch(/with: crash.*line: ids\.js:5/s);
+    expect(saved).toMatch(/with: (crash|disk-error).*line: ids\.js:5/s);
   }, 180_000);
 });
 

@@ -49,7 +49,9 @@ describe.each(['ioredis', 'ioredis5'])('%s', (name) => {
     );
     expect(end).toMatchObject({
       kind: 'uncaught',
-      message: 'ReplyError: WRONGTYPE not a hash',
+      message: expect.stringMatching(
+        /^ReplyError: WRONGTYPE not a hash\nthrown at .*redis.*:\d+$/,
+      ) as string,
       site: { file: 'main.mjs', line: 3 },
     });
   });

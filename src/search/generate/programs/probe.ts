@@ -76,7 +76,9 @@ function createProber(scenario: Scenario): Prober {
       const faults = [...scenario.faults, ...steps];
       const calls = new CallLines(groupOf, healthyCalls);
       const result = probe({ ...scenario, faults }, calls, groupOf, healthy.windows.length);
-      results.set(key, { ...result, commands: result.commands.filter(isNew) });
+      // The fault itself leaves connections idle, so those show no new code.
+      const lines = result.lines.filter(({ name }) => name !== 'idle');
+      results.set(key, { ...result, lines, commands: result.commands.filter(isNew) });
     }
     return results.get(key)!;
   };
