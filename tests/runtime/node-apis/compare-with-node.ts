@@ -56,6 +56,38 @@ const PLUGIN = `const { fields } = require('ringsim');
       return {};
     } };`;
 
+/** The lines that a case logged on each side. */
+export interface Outputs {
+  readonly real: readonly string[];
+  readonly simulated: readonly unknown[];
+}
+
+/** Runs all cases on Node.js, and returns a function that simulates one of them. */
+export function runCases(prelude: string, bodies: readonly string[]): (index: number) => Outputs {
+  const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
+  const directory = writeFiles({
+    'cases.js': `${prelude}\nconst CASES = [${functions.join()}]; exports.count = CASES.length; ${RUNNER}`,
+    'on-node.js': ON_NODE,
+    'plugin.js': PLUGIN.replace('WORDS', JSON.stringify(bodies.map((_, i) => `case${i}`))),
+  });
+  const node = spawnSync(process.execPath, ['on-node.js'], {
+    cwd: directory,
+    encoding: 'utf8',
+    maxBuffer: Infinity,
+  });
+  if (node.status !== 0) throw new Error(`Node.js could not run the cases: ${node.stderr}`);
+  const real = JSON.parse(node.stdout) as string[][];
+
+  return (index) => {
+    const file = join(directory, 'case.yaml');
+    const cluster = `{ nodes: 2, membership: { index: case${index} } }`;
+    writeFileSync(file, `protocol: ./plugin.js\nduration: 60s\ncluster: ${cluster}`);
+    const { events } = runScenario(loadScenario(file), { seed: 1 });
+    const simulated = events.where({ kind: 'storeEvent' }).map(({ fields }) => fields['line']);
+    return { real: real[index]!, simulated };
+  };
+}
+
 /**
  * Declares a test for each case. A case can call `log(...values)`, and `await attempt(work)`, which
  * logs the result or the error of a function. Both sides must log and return the same values; an
@@ -67,27 +99,14 @@ const PLUGIN = `const { fields } = require('ringsim');
  */
 export function compareWithNode(prelude: string, cases: Cases): void {
   const names = Object.keys(cases);
-  let directory: string;
-  let expected: string[][];
+  let outputsOf: (index: number) => Outputs;
 
   beforeAll(() => {
-    const functions = Object.values(cases).map((body) => `async (log, attempt) => {\n${body}\n}`);
-    directory = writeFiles({
-      'cases.js': `${prelude}\nconst CASES = [${functions.join()}]; exports.count = CASES.length; ${RUNNER}`,
-      'on-node.js': ON_NODE,
-      'plugin.js': PLUGIN.replace('WORDS', JSON.stringify(names.map((_, i) => `case${i}`))),
-    });
-    const real = spawnSync(process.execPath, ['on-node.js'], { cwd: directory, encoding: 'utf8' });
-    if (real.status !== 0) throw new Error(`Node.js could not run the cases: ${real.stderr}`);
-    expected = JSON.parse(real.stdout) as string[][];
+    outputsOf = runCases(prelude, Object.values(cases));
   });
 
   test.each(names)('%s', (name) => {
-    const [index, file] = [names.indexOf(name), join(directory, 'case.yaml')];
-    const cluster = `{ nodes: 2, membership: { index: case${index} } }`;
-    writeFileSync(file, `protocol: ./plugin.js\nduration: 60s\ncluster: ${cluster}`);
-    const { events } = runScenario(loadScenario(file), { seed: 1 });
-    const lines = events.where({ kind: 'storeEvent' }).map(({ fields }) => fields['line']);
-    expect(lines).toEqual(expected[index]);
+    const { simulated, real } = outputsOf(names.indexOf(name));
+    expect(simulated).toEqual(real);
   });
 }
