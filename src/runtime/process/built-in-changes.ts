@@ -75,6 +75,12 @@ export function share<T>(value: T, name: string): T {
   return value;
 }
 
+/** Like `share`, for a proxy that evaluates a module when its properties are read. */
+export function shareUnread<T extends object>(view: T, name: string): T {
+  if (program.plugin) sharedObjects.set(view, name);
+  return view;
+}
+
 /**
  * Returns an object that the program is about to change.
  * @param key the only property that will change, if that is known

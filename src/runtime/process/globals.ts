@@ -92,6 +92,10 @@ class SharedArrayBuffer extends ArrayBuffer {
   declare readonly resizable: boolean;
   declare readonly resize: (length: number) => void;
 
+  override get byteLength(): number {
+    return Reflect.get(ArrayBuffer.prototype, 'byteLength', shared(this));
+  }
+
   get growable(): boolean {
     return this.resizable;
   }
@@ -101,6 +105,12 @@ class SharedArrayBuffer extends ArrayBuffer {
       throw new RangeError('SharedArrayBuffer.prototype.grow: Invalid length parameter');
     this.resize(length);
   }
+}
+
+/** Packages tell the two kinds of buffer apart by whether a getter throws. */
+function shared(buffer: unknown): unknown {
+  if (buffer instanceof SharedArrayBuffer) return buffer;
+  throw new TypeError('The receiver is not a SharedArrayBuffer');
 }
 
 export function installGlobals(): void {

@@ -1,9 +1,10 @@
 /** The closed list of built-in modules. Each is evaluated when the program first imports it. */
 
+import { propertyOf, setProperty } from '../built-ins';
 import type { ProcessLink } from '../process-host';
 import { MODULE_SUFFIXES, NAMED_FILES, type Probes } from '../realm';
 import { latest } from './advice';
-import { share } from './built-in-changes';
+import { share, shareUnread } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
 import { bufferFunctions } from './utilities/buffer';
 import { partialApi } from './complete-api';
@@ -45,25 +46,34 @@ const link: ProcessLink = {
 /** Many libraries import `assert` and never call it, and it is slow to evaluate. */
 function lazyAssert(load: () => AnyFunction): unknown {
   const members = new Map<unknown, unknown>();
-  return new Proxy(() => undefined, {
+  const view: AnyFunction = new Proxy(() => undefined, {
     apply(_, __, args: unknown[]) {
       if (latest.package === '') callHost(() => host.onAssert?.(currentSite()));
       return load()(...args);
     },
     has: (_, key) => key in load(),
+    ownKeys: () => Reflect.ownKeys(load()),
+    getOwnPropertyDescriptor(_, key) {
+      const found = propertyOf(load(), key);
+      if (found?.writable) found.value = Reflect.get(view, key) as unknown;
+      // A proxy must report a property that its target lacks as configurable.
+      return found && { ...found, configurable: true };
+    },
+    defineProperty: (_, key, given) => setProperty(load(), key, given),
+    deleteProperty: (_, key) => setProperty(load(), key),
     get(_, key) {
       if (key === '__esModule') return undefined;
       const member: unknown = Reflect.get(load(), key);
       const isAssertion = Object.hasOwn(load(), key) && /^[a-z]/.test(String(key));
       if (!host.onAssert || typeof member !== 'function' || !isAssertion) return member;
-      if (!members.has(member))
-        members.set(
-          member,
-          lazyAssert(() => member as AnyFunction),
-        );
+      if (!members.has(member)) {
+        const observed = lazyAssert(() => member as AnyFunction);
+        members.set(member, observed).set(observed, observed);
+      }
       return members.get(member);
     },
   });
+  return shareUnread(view, 'assert');
 }
 
 const assert = () => (require('./utilities/assert') as typeof import('./utilities/assert')).assert;

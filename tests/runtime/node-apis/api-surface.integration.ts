@@ -210,6 +210,12 @@ compareWithNode(
       Error.prepareStackTrace = (error) => original(error, ['a', 'b']) + '!';
       log(new TypeError('text').stack);
       Error.prepareStackTrace = original;`,
+    'packages copy modules, and recognize buffers by their getters': `
+      const copy = util._extend({ ...load('assert') }, { a: 1 });
+      log(copy.a, copy.ok(true), Object.hasOwn(load('assert/strict'), 'equal'), util._extend({}, 'text'));
+      const { get } = Object.getOwnPropertyDescriptor(SharedArrayBuffer.prototype, 'byteLength');
+      copy.throws(() => get.call(new ArrayBuffer(1)), TypeError);
+      return get.call(new SharedArrayBuffer(4));`,
     'a UDP port is not shared unless both sockets have reuseAddr': `
       const [first, second] = [false, true].map((reuseAddr) => dgram.createSocket({ type: 'udp4', reuseAddr, ipv6Only: false }));
       await events.once(first.bind(0, '127.0.0.1'), 'listening');

@@ -88,6 +88,8 @@ export const util = {
     Object.setPrototypeOf(child.prototype, parent.prototype as object);
     Object.assign(child, { super_: parent });
   },
+  _extend: (target: object, source: unknown) =>
+    typeof source === 'object' ? Object.assign(target, source) : target,
   isBuffer: (value: unknown) => Buffer.isBuffer(value),
   isDeepStrictEqual(actual: unknown, expected: unknown): boolean {
     const { comparisons } = require('./assert') as typeof import('./assert');
