@@ -10,6 +10,9 @@ export const web = () => require('./web-streams') as typeof import('./web-stream
 export const stream = require('stream') as Record<string, object>;
 
 Object.defineProperty(stream, 'name', { value: 'Stream' });
+// Without this, a destroyed Duplex never calls the callbacks of its buffered writes.
+const methodsOf = (type: string) => (stream[type] as { prototype: Functions }).prototype;
+methodsOf('Duplex')['destroy'] = methodsOf('Writable')['destroy']!;
 // The package has these functions, but not the code behind them.
 for (const type of ['Readable', 'Writable', 'Duplex'] as const) {
   for (const name of ['fromWeb', 'toWeb']) {
