@@ -10,7 +10,7 @@ import {
   undoBuiltInChanges,
   watchSharedObjects,
 } from './built-in-changes';
-import { active } from './context';
+import { leaveScope } from './context';
 import { host, program, realm } from './current-realm';
 import {
   siteWithCallers,
@@ -105,7 +105,7 @@ export function beginTurn(changes?: Changes, isGuarded?: boolean): void {
   };
   setErrorHooks(ENGINE_FRAMES_MAX, formatStack);
   // An error may have ended the last turn, which can belong to another boot.
-  active.context = undefined;
+  leaveScope();
   // Any function leads to this constructor, whose code would see the real globals.
   functionPrototype.constructor = VirtualFunction;
   useSort('own');

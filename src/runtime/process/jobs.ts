@@ -1,13 +1,12 @@
 /** The `nextTick` queue and the microtask queue. */
 
-import { active, type Context } from './context';
+import { active, leaveScope, type Scope } from './context';
 import { callHost, execution, HEAVY_STEPS, spend } from './execution';
 import { invalidType } from './node-errors';
 
-interface Job {
+interface Job extends Scope {
   readonly run: () => void;
   readonly site: number;
-  readonly context: Context;
   next: Job | undefined;
 }
 
@@ -19,7 +18,7 @@ class JobQueue {
     return this.first === undefined;
   }
 
-  add(run: () => void, site = execution.site, from: { context: Context } = active): void {
+  add(run: () => void, site = execution.site, from: Scope = active): void {
     spend(HEAVY_STEPS);
     const job = { run, site, context: from.context, next: undefined };
     if (this.first === undefined) this.first = job;
@@ -36,12 +35,12 @@ class JobQueue {
     for (let job = this.first; job !== undefined; job = this.first) {
       this.first = job.next;
       execution.site = job.site;
-      active.context = job.context;
+      active.scope = job;
       execution.jobs++;
       spend(1);
       job.run();
     }
-    active.context = undefined;
+    leaveScope();
   }
 }
 

@@ -1,6 +1,6 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
-import { active } from './context';
+import { active, newScope } from './context';
 import { host } from './current-realm';
 import { callHost, execution, stopRunaway } from './execution';
 import { requireCallback } from './jobs';
@@ -46,7 +46,7 @@ export function monotonicMs(): number {
 class Timeout {
   readonly #id = ++timers.queue.lastId;
   readonly #site = execution.site;
-  readonly #context = active.context;
+  readonly #scope = newScope();
   #hasRef = true;
   #isCleared = false;
   #remove: (() => void) | undefined;
@@ -80,6 +80,9 @@ class Timeout {
   }
 
   refresh(): this {
+    // A timer that has fired starts anew, with the stores of the caller.
+    if (!timers.queue.active.has(this.#id) && active.scope !== this.#scope)
+      this.#scope.context = active.context;
     this.#unschedule();
     if (!this.#isCleared) this.#schedule();
     return this;
@@ -98,7 +101,7 @@ class Timeout {
   fire(): void {
     this.#unschedule();
     execution.site = this.#site;
-    active.context = this.#context;
+    active.scope = this.#scope;
     try {
       this.callback(...this.args);
     } finally {

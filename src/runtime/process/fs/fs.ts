@@ -2,7 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { EventEmitter } from 'events';
-import { bindContext } from '../context';
+import { active, newScope } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { requireCallback } from '../jobs';
@@ -36,9 +36,11 @@ function runNow(steps: Steps): unknown {
 /** Throws if the arguments are invalid. Otherwise, it calls `done`, but never at once. */
 function runLater(steps: Steps, done: Done): void {
   const { site } = execution;
+  const scope = newScope();
   const proceed = (step: ReturnType<Steps['next']>) => {
     if (step.done) return;
     const resume = () => {
+      active.scope = scope;
       keepAlive(steps, false);
       let next;
       try {
@@ -52,7 +54,7 @@ function runLater(steps: Steps, done: Done): void {
     };
     keepAlive(steps, true);
     systemCall((machine) => {
-      machine.awaitDisk(step.value, turn.bind(undefined, bindContext(resume), site));
+      machine.awaitDisk(step.value, turn.bind(undefined, resume, site));
     });
   };
   const first = steps.next();

@@ -1,11 +1,11 @@
 /** The module `async_hooks`, without the hooks. */
 
-import { active, bindContext, runInContext } from '../context';
+import { active, bindContext, newScope, runInScope } from '../context';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
 export class AsyncResource {
-  readonly #context = active.context;
+  readonly #scope = newScope();
 
   static bind(callback: AnyFunction, _type?: string, self?: unknown): AnyFunction {
     return new AsyncResource().bind(callback, self);
@@ -13,12 +13,12 @@ export class AsyncResource {
 
   bind(callback: AnyFunction, self?: unknown): AnyFunction {
     const target = self === undefined ? callback : callback.bind(self);
-    const bound = bindContext(target, { context: this.#context });
+    const bound = bindContext(target, this.#scope);
     return Object.defineProperty(bound, 'length', { value: callback.length });
   }
 
   runInAsyncScope(callback: AnyFunction, self?: unknown, ...args: unknown[]): unknown {
-    return runInContext(this.#context, () => callback.apply(self, args));
+    return runInScope(this.#scope, () => callback.apply(self, args));
   }
 
   emitDestroy(): this {
@@ -27,8 +27,7 @@ export class AsyncResource {
 }
 
 export class AsyncLocalStorage {
-  /** A new key makes all earlier stores unreachable. */
-  #key = {};
+  readonly #key = { isEnabled: false };
 
   static bind(callback: AnyFunction): AnyFunction {
     return AsyncResource.bind(callback);
@@ -39,22 +38,44 @@ export class AsyncLocalStorage {
   }
 
   getStore(): unknown {
-    return active.context?.get(this.#key);
+    return this.#key.isEnabled ? active.scope.context?.get(this.#key) : undefined;
   }
 
   run(store: unknown, callback: AnyFunction, ...args: unknown[]): unknown {
-    return runInContext(new Map(active.context).set(this.#key, store), () => callback(...args));
+    if (Object.is(store, this.getStore())) return callback(...args);
+    const outer = active.scope.context?.get(this.#key);
+    this.#key.isEnabled = true;
+    this.#set(store);
+    try {
+      return callback(...args);
+    } finally {
+      this.#set(outer);
+    }
   }
 
+  /** In Node.js 20, this only hides the store, and a `run` in the callback reveals it again. */
   exit(callback: AnyFunction, ...args: unknown[]): unknown {
-    return this.run(undefined, callback, ...args);
+    const { isEnabled } = this.#key;
+    this.disable();
+    try {
+      return callback(...args);
+    } finally {
+      this.#key.isEnabled ||= isEnabled;
+    }
   }
 
   enterWith(store: unknown): void {
-    active.context = new Map(active.context).set(this.#key, store);
+    this.#key.isEnabled = true;
+    this.#set(store);
   }
 
   disable(): void {
-    this.#key = {};
+    this.#key.isEnabled = false;
+  }
+
+  #set(store: unknown): void {
+    const stores = new Map(active.scope.context).set(this.#key, store);
+    if (store === undefined) stores.delete(this.#key);
+    active.scope.context = stores;
   }
 }

@@ -16,6 +16,13 @@ export class Choices extends Stream {
     return this.between(0, 1) < probability;
   }
 
+  /** Replaces each `$name` with one of the texts in `parts[name]`, which can have such names too. */
+  expand(text: string, parts: Readonly<Record<string, readonly string[]>>): string {
+    return text.replace(/\$(\w+)/g, (_, name: string) =>
+      this.expand(this.pick(parts[name]!), parts),
+    );
+  }
+
   /** Returns from `min` to `max` results of `make`. */
   list<T>(min: number, max: number, make: (index: number) => T): T[] {
     return Array.from({ length: this.integer(min, max) }, (_, index) => make(index));
