@@ -192,8 +192,10 @@ $(TEST_PACKAGES)/$(DEPENDENCIES): $(TEST_PACKAGES)/package-lock.json
 	npm ci --prefix $(TEST_PACKAGES) --ignore-scripts --no-audit --no-fund
 	@touch $@
 
+# A suite that runs a plug-in leaves threads and memory behind, whose CPU time would count against the
+# time limits of later suites. The memory limit replaces a worker before they pile up.
 test-integration: build types $(TEST_PACKAGES)/$(DEPENDENCIES) ## Runs the tests that need processes, a browser or many runs
-	$(JEST) --testMatch '**/*.integration.ts'
+	$(JEST) --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB
 
 # Needs Node.js 22.18 or later; npm skips the binding on older ones.
 test-lsm: build ## Tests lsm storage with RocksDB

@@ -22,16 +22,10 @@ import {
 import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
 
 /**
- * Number of events per batch when a plug-in runs. Each batch must finish within the time
- * limit.
+ * The number of events that must finish within the time limit. It is small, so that a scenario with
+ * slow events, such as one with large values, is never mistaken for an infinite loop.
  */
-const WATCHED_EVENTS = 2000;
-
-/**
- * Number of events per batch for built-in code. It is small, so that a scenario with slow events,
- * such as one with large values, is never mistaken for an infinite loop.
- */
-const BUILT_IN_EVENTS = 200;
+const BATCH_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
 
@@ -86,11 +80,10 @@ async function advanceWithin(
     return application.advance(maxEvents, endTick);
   runLimits.isHeapFull = isHeapFull;
   const handled = application.trackHandlers();
-  const batch = userCode === undefined ? BUILT_IN_EVENTS : WATCHED_EVENTS;
   let left = maxEvents;
   const piece = () => {
-    const isDone = application.advance(Math.min(left, batch), endTick);
-    left -= batch;
+    const isDone = application.advance(Math.min(left, BATCH_EVENTS), endTick);
+    left -= BATCH_EVENTS;
     return isDone || left <= 0 ? isDone : undefined;
   };
   // Apply the time limit inside `withLeakGuard`. A timeout skips `finally` blocks, so with the
