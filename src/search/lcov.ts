@@ -1,5 +1,6 @@
 /** Writes coverage in the tracefile format of LCOV, which `genhtml` and most editors read. */
 
+import { groupBy } from '../common/group-by';
 import { InputError } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import type { CodeCount } from './code-coverage';
@@ -16,8 +17,8 @@ export function validateCoverage(place: string, output: string, { name, apps }: 
 }
 
 export function formatLcov(counts: readonly CodeCount[]): string {
-  const byFile = new Map(counts.map(({ file }) => [file, [] as CodeCount[]]));
-  for (const each of counts.toSorted((a, b) => a.line - b.line)) byFile.get(each.file)!.push(each);
+  const sorted = counts.toSorted((a, b) => a.line - b.line);
+  const byFile = groupBy(sorted, ({ file }) => file);
   return [...byFile.keys()]
     .sort()
     .map((file) => formatRecord(file, byFile.get(file)!))

@@ -2,6 +2,7 @@
  * The viewer's web worker. It runs the scenario, stores its history and answers queries about it.
  */
 
+import { timedPlanOf } from '../analysis/explain/times';
 import { siteSuffix } from '../common/failure-site';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
 import { chainSteps } from '../analysis/explain/format/causal-chain';
@@ -254,11 +255,7 @@ function ringOrder({ cluster }: Scenario): number[] {
 }
 
 function sendEventDetails(index: number, effects: readonly number[]): void {
-  const plan = {
-    faults: run!.plan.faults,
-    tickMicros: run!.scenario.tickMicros,
-    scenario: run!.scenario,
-  };
+  const plan = timedPlanOf(run!);
   const event = history.at(index)!;
   const chain = [];
   for (let cause = history.at(event.cause - 1); cause !== undefined;) {

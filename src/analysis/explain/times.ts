@@ -29,6 +29,10 @@ export interface TimedPlan extends TickLength, IdStyle, Pick<RunRecord['plan'], 
   readonly scenario?: RunRecord['scenario'] | undefined;
 }
 
+export function timedPlanOf({ plan, scenario }: Pick<RunRecord, 'plan' | 'scenario'>): TimedPlan {
+  return { faults: plan.faults, tickMicros: scenario.tickMicros, scenario };
+}
+
 /** The id and tick of an event. */
 export interface Moment {
   readonly id: number;

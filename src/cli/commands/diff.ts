@@ -1,6 +1,7 @@
 /** `diff`: shows where two saved runs diverge, the cause, and the consequences. */
 
 import type { Argv } from 'yargs';
+import { timedPlanOf } from '../../analysis/explain/times';
 import type { RunRecord } from '../../history/run';
 import { RunChecks } from '../../analysis/checks/run-checks';
 import { Ancestry } from '../../analysis/explain/trace/ancestry';
@@ -125,11 +126,7 @@ async function inspectDivergence(
 ): Promise<DivergencePoint> {
   const ancestry = new Ancestry(id, 0);
   const run = await driveRun(seeded, [ancestry, consequences.sinkFor(side, id)]);
-  const plan = {
-    faults: run.plan.faults,
-    tickMicros: run.scenario.tickMicros,
-    scenario: run.scenario,
-  };
+  const plan = timedPlanOf(run);
   const { event } = ancestry;
   if (event === undefined) return { event, chain: [], plan };
   const trace = new EventTrace(seeded.scenario, ancestry.chain(), { on: () => undefined });

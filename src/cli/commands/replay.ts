@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import type { Argv } from 'yargs';
+import { timedPlanOf } from '../../analysis/explain/times';
 import type { RunRecord } from '../../history/run';
 import type { ExpectationResult, Verdict } from '../../history/verdict';
 import { RunChecks } from '../../analysis/checks/run-checks';
@@ -255,8 +256,7 @@ async function compareWithSavedEvents(file: string, saved: SavedRun): Promise<Ev
   }
 }
 
-function formatEventLine(line: string | undefined, { plan, scenario }: SavedRun): string {
+function formatEventLine(line: string | undefined, saved: SavedRun): string {
   const event = line === undefined ? undefined : readEventLine(EVENTS_FILE, line);
-  const timedPlan = { faults: plan.faults, tickMicros: scenario.tickMicros, scenario };
-  return event === undefined ? 'no more events' : describeEventWithTime(event, timedPlan);
+  return event === undefined ? 'no more events' : describeEventWithTime(event, timedPlanOf(saved));
 }

@@ -40,11 +40,7 @@ const CAN_BE_INTERRUPTED = isMainThread && process.platform !== 'win32';
  * immediately before this call.
  * @throws TimeLimitError if the limit is exceeded; `catch` and `finally` blocks in `work` do not run
  */
-export function withTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): T {
-  return limited(work, limitMs);
-}
-
-function limited<T>(work: (beginNext?: () => void) => T, limitMs: number): T {
+export function withTimeLimit<T>(work: (beginNext?: () => void) => T, limitMs = LIMIT_MS): T {
   // A debugger may stop and step through the work for any time.
   if (isInspected()) return work();
   return CAN_BE_INTERRUPTED ? withWatchdog(work, limitMs) : withWallClockLimit(work, limitMs);
@@ -94,7 +90,7 @@ export function runSlicesWithTimeLimit<T>(
       beginNext?.();
     }
   };
-  return limited(turn, limitMs);
+  return withTimeLimit(turn, limitMs);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Grades the create and delete tests, which require four success lines per key. */
 
+import { groupBy } from '../../common/group-by';
 import { COURSE_TIMES, INVALID_KEY } from '../timeline';
 import { describeDiscarded } from './grading-budget';
 import { type RowExplanation, createRow, type RubricRow } from './rubric-row';
@@ -139,12 +140,5 @@ function gradeInvalidDelete(
 }
 
 function groupedByKey(lines: readonly OutcomeLine[]): Map<string, OutcomeLine[]> {
-  const groups = new Map<string, OutcomeLine[]>();
-  for (const line of lines) {
-    const key = /key=([^,]*)/i.exec(line.entry.text)?.[1] ?? '';
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [line]);
-    else group.push(line);
-  }
-  return groups;
+  return groupBy(lines, ({ entry }) => /key=([^,]*)/i.exec(entry.text)?.[1] ?? '');
 }

@@ -4,6 +4,7 @@
  */
 
 import type { SourceMapSegment, TraceMap } from '@jridgewell/trace-mapping';
+import { binarySearch } from '../../common/binary-search';
 import type { FunctionRanges } from './function-ranges';
 
 /** Unicode reserves these two for internal use, so no source text has them. */
@@ -107,11 +108,5 @@ function lineStarts(text: string): number[] {
 
 /** Returns the index of the last number that is at most `value`, or -1. */
 function lastAtMost(sorted: readonly number[], value: number): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! <= value) low = middle + 1;
-    else high = middle;
-  }
-  return low - 1;
+  return binarySearch(0, sorted.length, (index) => sorted[index]! > value) - 1;
 }

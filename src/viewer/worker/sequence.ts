@@ -6,7 +6,7 @@
 
 import type { Outage } from '../../analysis/state/lifecycles';
 import { describeEvent } from '../../analysis/explain/format/describe-event';
-import { type Moment, type TimedPlan, timeOf } from '../../analysis/explain/times';
+import { type Moment, type TimedPlan, timeOf, timedPlanOf } from '../../analysis/explain/times';
 import type { Passes, PassResult } from '../../analysis/explain/passes';
 import { type Explanation, type Diagram, sectionOf } from '../../analysis/explain/types';
 import { type SentEvent, type SimulationEvent, toSimulationEvent } from '../../history/event';
@@ -78,11 +78,7 @@ export function* sequenceOf(
   const run = yield* replay(diagram.last, (view) => {
     if (ids.has(view.id)) events.set(view.id, toSimulationEvent(view));
   });
-  const plan = {
-    faults: run.plan.faults,
-    tickMicros: run.scenario.tickMicros,
-    scenario: run.scenario,
-  };
+  const plan = timedPlanOf(run);
   const source = { events, plan, diagram, isGeneral: told !== undefined, verdict };
 
   const outages = diagram.disruptions.outages.slice(-DISRUPTIONS_MAX);

@@ -1,5 +1,6 @@
 /** Tells the selector how the steps of programs depend on each other, and words its choice. */
 
+import { groupsOf } from '../../../common/group-by';
 import type { SimulationEvent } from '../../../history/event';
 import { nodeName } from '../../../host/base/address';
 import { formatSite } from '../../../runtime/process-types';
@@ -178,22 +179,13 @@ function linksOf(
 
 /** Leaves out the steps that only repeat others, such as a client's polling. */
 function fold(steps: readonly Candidate[], scenario: Scenario) {
-  const groups = new Map<string, Candidate[]>();
-  for (const each of steps) {
-    const { node, input, actions, source, role, event } = each.text;
-    const data = [...each.values, ...each.marks.keys()];
-    const key = JSON.stringify([
-      node,
-      input,
-      actions,
-      source,
-      data,
-      role && !each.episode && event,
-    ]);
-    (groups.get(key) ?? groups.set(key, []).get(key)!).push(each);
-  }
+  const groups = groupsOf(steps, ({ text, values, marks, episode }) => {
+    const { node, input, actions, source, role, event } = text;
+    const data = [...values, ...marks.keys()];
+    return JSON.stringify([node, input, actions, source, data, role && !episode && event]);
+  });
   const [hidden, repeats] = [new Set<Candidate>(), new Map<Candidate, string>()];
-  for (const group of [...groups.values()].filter(({ length }) => length > REPEATS_MAX)) {
+  for (const group of groups.filter(({ length }) => length > REPEATS_MAX)) {
     // An unusual step matters when it begins, and a poll when the failure reads it.
     const [first, last] = [group[0]!, group.at(-1)!];
     const [kept, other] = first.marks.size > 0 ? [first, last] : [last, first];

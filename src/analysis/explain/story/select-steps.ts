@@ -3,6 +3,7 @@
  * which steps handled the values that the failure names. The nearer a step, the more it matters.
  */
 
+import { groupsOf } from '../../../common/group-by';
 import { citedValues } from './cited-values';
 import { type Marks, type PassingRuns } from './passing-runs';
 
@@ -97,13 +98,12 @@ function unusualSteps<Step>(
 function valueSteps<Step>(
   related: ReadonlyMap<Observation<Step>, readonly string[]>,
 ): Link<Step>[] {
-  const groups = new Map<string, Observation<Step>[]>();
-  for (const [each, values] of related) {
-    const key = `${each.shape} ${values.join()}`;
-    (groups.get(key) ?? groups.set(key, []).get(key)!).push(each);
-  }
-  const sets = [...groups.values()].map(([first]) => related.get(first!)!);
-  return [...groups.values()].flatMap((group, n) => {
+  const groups = groupsOf(
+    [...related.keys()],
+    (each) => `${each.shape} ${related.get(each)!.join()}`,
+  );
+  const sets = groups.map(([first]) => related.get(first!)!);
+  return groups.flatMap((group, n) => {
     const own = sets[n]!;
     const isPart = sets.some((set) => set.length > own.length && own.every((v) => set.includes(v)));
     return group.map(({ step, commits }, i): Link<Step> => {

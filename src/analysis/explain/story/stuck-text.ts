@@ -1,5 +1,6 @@
 /** Renders the end of a liveness failure. Its length does not grow with the cluster or the run. */
 
+import { groupsOf } from '../../../common/group-by';
 import { pluralize } from '../../../common/pluralize';
 import { abridge } from '../format/abridge';
 import { cutText } from '../format/state-diff';
@@ -82,10 +83,4 @@ function firstOf<T>(items: readonly T[], max: number, show: (item: T) => string[
 function listOf(items: readonly string[]): string {
   const sorted = [...new Set(items)].sort().sort((a, b) => a.length - b.length);
   return abridge(sorted, ITEMS_MAX).join(', ');
-}
-
-function groupsOf<T>(items: readonly T[], keyOf: (item: T) => string): T[][] {
-  const groups = new Map(items.map((item) => [keyOf(item), [] as T[]]));
-  for (const item of items) groups.get(keyOf(item))!.push(item);
-  return [...groups.values()];
 }

@@ -1,5 +1,6 @@
 /** Divides cases among the first seeds of a search, so that each is tried once. */
 
+import { groupsOf } from '../../../common/group-by';
 import type { Case } from './cases';
 import type { ProgramProbe } from './probe';
 
@@ -14,30 +15,20 @@ export function batchesOf(cases: readonly Case[], { events }: ProgramProbe): Cas
   const wanted = Math.max(BATCHES.least, Math.min(BATCHES.most, BATCHES.events / events));
   const size = Math.min(Math.max(1, cases.length / wanted), BATCHES.casesMax);
   const divide = (same: readonly Case[]) => {
-    const mixed = interleave(groups(same, ({ title }) => title));
+    const mixed = interleave(groupsOf(same, ({ title }) => title));
     // A lasting fault hides whatever else its run has.
     const count = Math.ceil(mixed.length / (isLasting(same[0]!) ? 1 : size));
-    return groups(mixed, (_, i) => i % count);
+    return groupsOf(mixed, (_, i) => i % count);
   };
-  const ofProvocations = groups(cases, ({ provocation }) => provocation);
+  const ofProvocations = groupsOf(cases, ({ provocation }) => provocation);
   return interleave(
     ofProvocations.map((own) =>
-      interleave(groups(own, (each) => `${each.name} ${isLasting(each)}`).map(divide)),
+      interleave(groupsOf(own, (each) => `${each.name} ${isLasting(each)}`).map(divide)),
     ),
   );
 }
 
 const isLasting = ({ step }: Case) => step.lastsTicks !== undefined;
-
-function groups<T>(items: readonly T[], keyOf: (item: T, index: number) => unknown): T[][] {
-  const byKey = new Map<unknown, T[]>();
-  for (const [index, item] of items.entries()) {
-    const key = keyOf(item, index);
-    if (!byKey.has(key)) byKey.set(key, []);
-    byKey.get(key)!.push(item);
-  }
-  return [...byKey.values()];
-}
 
 /** Takes the first item of each list, then the second of each, and so on. */
 export function interleave<T>(lists: readonly (readonly T[])[]): T[] {
