@@ -7,7 +7,6 @@ import { OperationCounter } from '../../src/analysis/measures/operation-counts';
 import type { OperationName } from '../../src/hash-table/messages/store-messages';
 import type { Outcome } from '../../src/hash-table/messages/store-events';
 import { type EventSink, type EventName, createView } from '../../src/host/base/events';
-import { liveBytes } from '../support/heap';
 import { COURSE_PLAN } from '../support/course-plan';
 
 /** Repeatedly emits writes with every outcome, and writes whose coordinator crashes. */
@@ -63,17 +62,29 @@ class Busy {
 /** Enough rounds to fill every bounded table; each round adds two writes with unknown outcomes. */
 const ROUNDS = 6_000;
 
-// The last column is the heap growth allowed, in bytes.
-test.each<[string, () => EventSink, number]>([
-  ['StaleReadDetector', () => new StaleReadDetector(), 500_000],
-  ['ReplicaTracker', () => new ReplicaTracker(3, COURSE_PLAN), 100_000],
-  ['AvailabilityCheck', () => new AvailabilityCheck({ atLeast: 0 }), 50_000],
-  ['OperationCounter', () => new OperationCounter(), 50_000],
-])('%s uses bounded memory', (_name, make, slack) => {
+/** Counts the values that an object retains. Unlike the heap's size, it ignores compiled code. */
+function retainedValues(root: object): number {
+  const objects = new Set([root]);
+  let count = 0;
+  for (const object of objects) {
+    const entries = object instanceof Map || object instanceof Set ? [...object.entries()] : [];
+    for (const value of [Object.values(object), ...entries].flat() as unknown[]) {
+      count++;
+      if (typeof value === 'object' && value !== null) objects.add(value);
+    }
+  }
+  return count;
+}
+
+test.each<[string, () => EventSink]>([
+  ['StaleReadDetector', () => new StaleReadDetector()],
+  ['ReplicaTracker', () => new ReplicaTracker(3, COURSE_PLAN)],
+  ['AvailabilityCheck', () => new AvailabilityCheck({ atLeast: 0 })],
+  ['OperationCounter', () => new OperationCounter()],
+])('%s uses bounded memory', (_name, make) => {
   const busy = new Busy([make()]);
-  // A full Map doubles its capacity once more, when it first runs out of room for deleted entries.
   busy.operate(2 * ROUNDS);
-  const early = liveBytes();
+  const early = retainedValues(busy);
   busy.operate(ROUNDS);
-  expect(liveBytes() - early).toBeLessThan(slack);
+  expect(retainedValues(busy)).toBeLessThanOrEqual(early);
 });
