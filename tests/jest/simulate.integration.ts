@@ -40,7 +40,11 @@ test.simulate('is not awaited', plain, async () => {
 describe('with a check afterward', () => {
   const seen = [];
   afterEach(() => MOCKS.clearAllMocks());
-  afterEach(() => expect(seen).not.toContain('1'));
+  afterEach(() => expect(process.env.NODE_ENV).toBe('test'));
+  afterEach(() => {
+    if (process.env.PRINT_SEEN) console.log(seen);
+    expect(seen).not.toContain('1');
+  });
   afterEach(() => void require('node:child_process').execSync('true'));
   test.simulate('leaves a wrong state', plain, async () => seen.push(await next()));
   test.simulate('leaves no state', plain, counts);

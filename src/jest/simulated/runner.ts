@@ -77,15 +77,31 @@ const hook = (name: string) => () => {
   scopes.at(-1)!.before.push(`${name} (${formatSite(link.site())})`);
 };
 
+/** Collects the stack frames that use `process.env`, which lacks the test runner's variables. */
+function watchEnvironment(): ReadonlySet<string | undefined> {
+  const frames = new Set<string | undefined>();
+  let { env } = process;
+  Object.defineProperty(process, 'env', {
+    get() {
+      frames.add(new Error().stack?.split('\n')[1]);
+      return env;
+    },
+    set: (given: typeof env) => void (env = given),
+  });
+  return frames;
+}
+
 /**
- * Runs a hook for its checks alone. It may also clean up what exists only outside the simulation,
- * where the test runner calls it too, so the errors that this causes do not count.
+ * Runs a hook for its checks alone. It may also use what exists only outside the simulation, where
+ * the test runner calls it too, so the errors that this causes do not count.
  */
 async function runChecksOf(afterEach: Body): Promise<void> {
+  const envReaders = watchEnvironment();
   try {
     await afterEach(inert('context'));
   } catch (error) {
-    const { name, code, message } = Object(error) as NodeJS.ErrnoException;
+    const { name, code, message, stack = '' } = Object(error) as NodeJS.ErrnoException;
+    if (stack.split('\n').some((frame) => envReaders.has(frame))) return;
     const isOwn = name === 'Error' && code === undefined && !message.includes('Matcher error');
     if (isOwn || name === 'AssertionError' || 'matcherResult' in Object(error)) throw error;
   }
