@@ -313,3 +313,15 @@ require('node:http').createServer((_, response) => response.end('new')).listen(8
   );
   expect(report).toContain('passed: app.cjs:2 require');
 });
+
+test('the list of faults says if a connection was kept half open', () => {
+  const work = client(`await withFaults(() => call('store'));`);
+  const interrupt = { with: 'crash', unsynced: 'lost', call: 'receive' } as const;
+  const reportWith = (halfOpen: boolean) =>
+    reportOf(
+      [serving('response.end();'), work],
+      [{ at: '0s', interrupt: { ...interrupt, halfOpen } }],
+    );
+  expect(reportWith(true)).toMatch(/lost power.*; the connection stayed half open\./);
+  expect(reportWith(false)).not.toContain('half open');
+});
