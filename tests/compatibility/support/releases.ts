@@ -7,7 +7,7 @@ import { execute } from '../../../bench/compare/builds';
 import { APPLICATION, ROOT } from '../../support/cli-program';
 
 /** The release that this checkout is, or will become. */
-export const CURRENT = '0.8';
+export const CURRENT = '0.9';
 
 const COMMITS = {
   '0.2': '4f7a8e443e16f619210aac304d86763bff9ed24b',
@@ -16,6 +16,7 @@ const COMMITS = {
   '0.5': '0dd7592c91d1ae099d06f441b9467a528e837b45',
   '0.6': '7687e59e449e604b2588ba85c194e3680f8558c0',
   '0.7': '352b008fae4ccc1550c605057c0870fe7abd1593',
+  '0.8': '05deb68948db1b5cfd753f86dc8097b751b0d8b0',
 };
 
 export type Release = keyof typeof COMMITS | typeof CURRENT;
@@ -25,15 +26,14 @@ export const EARLIER_RELEASES = Object.keys(COMMITS) as Release[];
 /** Returns the path of a release's launcher. The first call builds the release. */
 export function applicationOf(release: Release): string {
   if (release === CURRENT) return APPLICATION;
-  return join(checkoutOf(COMMITS[release], ['dist/ringsim.js']), 'Application');
+  const directory =
+    release === '0.8' ? releaseWithoutZones() : checkoutOf(COMMITS[release], ['dist/ringsim.js']);
+  return join(directory, 'Application');
 }
 
 /** Returns the directory of release 0.8.0, the last without zones, with its server and client library. */
 export function releaseWithoutZones(): string {
-  return checkoutOf('05deb68948db1b5cfd753f86dc8097b751b0d8b0', [
-    'dist/ringsim.js',
-    'dist/client.js',
-  ]);
+  return checkoutOf(COMMITS['0.8'], ['dist/ringsim.js', 'dist/client.js']);
 }
 
 function checkoutOf(commit: string, targets: readonly string[]): string {
