@@ -6,6 +6,7 @@
 
 import {
   changedKeys,
+  type Descriptor,
   PER_TURN,
   type Properties,
   propertiesOf,
@@ -65,17 +66,32 @@ export function watchSharedObjects(): void {
   if (program.plugin) runtimeObjects.watch(false);
 }
 
+/** The value behind each getter of `accessorOf`. */
+const initialValues = new Map<unknown, unknown>();
+
 /** The boots of a plug-in also share the objects of the runtime. */
 export function share<T>(value: T, name: string): T {
   if (!program.plugin || !isObject(value) || sharedObjects.has(value)) return value;
   sharedObjects.set(value, name);
   if (!proxyTargets.has(value)) runtimeObjects.add(value, name);
-  for (const key of Object.getOwnPropertyNames(value))
-    share(getOwnPropertyDescriptor(value, key)!.value, `${name}.${key}`);
+  for (const key of Object.getOwnPropertyNames(value)) {
+    const property: Descriptor = getOwnPropertyDescriptor(value, key)!;
+    share(property.value ?? initialValues.get(property.get), `${name}.${key}`);
+  }
   return value;
 }
 
-/** Like `share`, for a proxy that evaluates a module when its properties are read. */
+/** Returns the accessors of a value that each boot can replace for itself. */
+export function accessorOf(name: string, value: unknown, hasSetter: boolean): PropertyDescriptor {
+  const cell = shareUnread({ value }, name);
+  const get = () => cell.value;
+  initialValues.set(get, value);
+  return hasSetter
+    ? { get, set: (given: unknown) => (changing(cell, 'value').value = given) }
+    : { get };
+}
+
+/** Like `share`, but does not read the object's properties, which may evaluate a module. */
 export function shareUnread<T extends object>(view: T, name: string): T {
   if (program.plugin) sharedObjects.set(view, name);
   return view;

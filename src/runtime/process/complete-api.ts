@@ -1,19 +1,22 @@
 /** Gives a simulated module the shape of the real one, so that a gap stops the run by name. */
 
-import { propertyOf, setProperty } from '../built-ins';
+import { type Descriptor, isSame, propertyOf, setProperty } from '../built-ins';
+import { accessorOf } from './built-in-changes';
 import { realm } from './current-realm';
 import { isObject } from './execution';
-import { rejectApi, unsupportedApi } from './unsupported';
+import { optional, rejectApi, unsupportedApi } from './unsupported';
 
 /** A module, a class or a prototype of Node.js 20, as `scripts/build/node-api.js` describes it. */
 interface Shape {
-  /** Both are lists of names, separated by spaces. */
-  readonly members?: string;
-  readonly accessors?: string;
+  /**
+   * Lists of names, separated by spaces, by their flags: `e`numerable, `w`ritable, `c`onfigurable,
+   * `a`ccessor, `i`nherited and `u`ndefined. `@iterator` is `Symbol.iterator`, and `*` is every
+   * key that is not in `constants`.
+   */
+  readonly members?: Record<string, string>;
   readonly constants?: Record<string, unknown>;
   /** The members that have members of their own. A class has the part `prototype`. */
   readonly parts?: Record<string, Shape>;
-  readonly tag?: string;
   /** Whether a class also works without `new`. */
   readonly isCallable?: true;
 }
@@ -23,10 +26,13 @@ type Constructor = new (...args: unknown[]) => object;
 
 export const NODE_API = require('./node-api.json') as Record<string, Shape>;
 
-const { setPrototypeOf } = Reflect;
+const { getPrototypeOf, setPrototypeOf } = Reflect;
 
 /** Programs call these functions with `new` too, which an arrow function does not allow. */
 const FACTORY = /^(create[A-Z]|(connect|request|get)$)/;
+
+/** A class can be completed under two names, and these must not then count as working. */
+const missingGetters = new Set<unknown>();
 
 const isClass = (value: unknown) => propertyOf(value as object, 'prototype')?.writable === false;
 
@@ -35,47 +41,125 @@ function define(target: object, key: PropertyKey, value: unknown, enumerable = f
   setProperty(target, key, { value, enumerable, writable: true, configurable: true });
 }
 
-/** Adds the constants of a module, and stand-ins for whatever it and its classes lack. */
-export function partialApi<T extends object>(name: string, api: T, shape = NODE_API[name]): T {
-  const { members, accessors, constants = {}, parts = {}, tag } = shape ?? {};
-  const fields = api as Record<string, unknown>;
-  const add = name.endsWith('.prototype')
-    ? define.bind(undefined, api)
-    : (key: string, value: unknown) => (fields[key] = value);
-  for (const key in parts) {
-    // A getter stands for a member that is slow to evaluate.
-    const part: unknown = propertyOf(api, key)?.value;
-    const whole = isObject(part) ? completed(`${name}.${key}`, part, parts[key]) : part;
-    if (whole !== part) fields[key] = whole;
+/** Gives a module and its classes each property of the real ones, with its descriptor. */
+export function partialApi<T extends object>(
+  path: string,
+  api: T,
+  shape = NODE_API[path] ?? {},
+): T {
+  const { members = {}, constants = {}, parts } = shape;
+  if (parts?.['prototype'] && 'prototype' in api)
+    completed(`${path}.prototype`, api.prototype as object, parts['prototype']);
+  for (const [flags, list] of Object.entries(members)) {
+    const names =
+      list === '*' ? Object.keys(api).filter((key) => !(key in constants)) : list.split(' ');
+    for (const name of names) completeMember(path, api, shape, name, flags);
   }
-  for (const key of members?.split(' ') ?? []) {
-    if (!(key in api)) add(key, unsupportedApi(`${name}.${key}`));
-    else if (name in NODE_API && FACTORY.test(key))
-      fields[key] = constructible(fields[key] as Factory);
-  }
-  for (const key of accessors?.split(' ') ?? []) {
-    if (key in api) continue;
-    setProperty(api, key, {
-      configurable: true,
-      get: () => rejectApi(`${name}.${key}`),
-      set(this: object, value: unknown) {
-        define(this, key, value, true);
-      },
-    });
-  }
-  for (const key in constants) if (!(key in api)) add(key, constants[key]);
-  if (tag !== undefined) define(api, Symbol.toStringTag, tag);
   return api;
 }
 
+function completeMember(
+  path: string,
+  api: object,
+  { constants, parts }: Shape,
+  name: string,
+  flags: string,
+): void {
+  // A browser may lack a symbol.
+  const key = name.startsWith('@')
+    ? (Reflect.get(Symbol, name.slice(1)) as symbol | undefined)
+    : name;
+  if (key === undefined || (flags.includes('i') && key in api)) return;
+  const member =
+    path === 'global'
+      ? name
+      : key === name
+        ? `${path}.${name}`
+        : `${path}[Symbol.${name.slice(1)}]`;
+  const own = propertyOf(api, key);
+  const found: Descriptor | undefined =
+    key === Symbol.toStringTag ? own : (own ?? inherited(api, key));
+  const [enumerable, configurable] = [flags.includes('e'), flags.includes('c')];
+  const isField = flags.includes('a') && path.endsWith('.prototype');
+  // A getter stays one, because it may stand for a value that is slow to evaluate.
+  if (isField || found?.get) {
+    if (missingGetters.has(found?.get)) return;
+    const accessors = found?.get ? (found as object) : field(key, () => found!.value);
+    setProperty(
+      api,
+      key,
+      found ? { ...accessors, enumerable, configurable } : missingField(member, key),
+    );
+    return;
+  }
+  let value: unknown = found ? found.value : constants?.[name];
+  // In a template, `os.hostname` and the like stand for their results.
+  if (key === Symbol.toPrimitive && typeof api === 'function') value = api;
+  if (!found && value === undefined && !flags.includes('u')) value = unsupportedApi(member);
+  else if (isObject(value)) {
+    if (parts && Object.hasOwn(parts, name))
+      value = completed(member, found ? value : asDictionary(value), parts[name]);
+    if (path in NODE_API && FACTORY.test(name)) value = constructible(value as Factory);
+  }
+  const writable = flags.includes('w');
+  const property = flags.includes('a')
+    ? { ...accessorOf(member, value, writable), enumerable, configurable }
+    : { value, writable, enumerable, configurable };
+  if (!configurable || !isSame(own, property)) setProperty(api, key, property);
+}
+
+/** V8 takes quadratic time to change the flags of an object that is not a hash table. */
+function asDictionary(table: object): object {
+  return Object.setPrototypeOf({ __proto__: null, ...table }, Object.prototype) as object;
+}
+
+/** A simulated class may inherit a member that the real one has as its own. */
+function inherited(object: object, key: PropertyKey): PropertyDescriptor | undefined {
+  const base = key in object ? getPrototypeOf(object) : null;
+  return base ? (propertyOf(base, key) ?? inherited(base, key)) : undefined;
+}
+
+/** Stops the run unless the instance has the field. It is not enumerable, so that copying works. */
+function missingField(member: string, key: PropertyKey): PropertyDescriptor {
+  // Packages test for an internal field, so reading one must be harmless.
+  const missing = () => (member.includes('._') ? unsupportedApi : rejectApi)(member);
+  missingGetters.add(missing);
+  return field(key, missing);
+}
+
+/** An accessor of a prototype, for what a simulated instance has as its own property. */
+function field(key: PropertyKey, get: () => unknown): PropertyDescriptor {
+  return {
+    configurable: true,
+    get,
+    set(this: object, value: unknown) {
+      define(this, key, value, true);
+    },
+  };
+}
+
 /** Completes a class, a prototype or a function. Its name is the last part of `path`. */
-export function completed<T extends object>(path: string, value: T, shape: Shape = {}): T {
-  if (realm.sharedObjects.has(value)) return value;
+function completed<T extends object>(path: string, value: T, shape: Shape = {}): T {
+  if (realm.sharedObjects.has(value) || !optional(value)) return value;
   partialApi(path, value, shape);
   const name = path.slice(path.lastIndexOf('.') + 1);
   // The bundler renames classes.
-  if (/^[A-Z]/.test(name)) setProperty(value, 'name', { value: name, configurable: true });
+  if (typeof value === 'function' && /^[A-Z]/.test(name))
+    setProperty(value, 'name', { value: name, configurable: true });
   return shape.isCallable && isClass(value) ? (callable(value as Constructor) as T) : value;
+}
+
+const doneGlobals = new Set<unknown>();
+
+/** Completes the globals that a file exports together, because an instance of one leads to the others. */
+export function completeGlobals(file: unknown): Record<string, unknown> {
+  const [all, { parts }] = [file as Record<string, object>, NODE_API['global']!];
+  for (const name in all) {
+    if (parts![name] === undefined || doneGlobals.has(name)) continue;
+    doneGlobals.add(name);
+    completed(name, all[name]!, parts![name]);
+  }
+  return all;
 }
 
 function constructible(create: Factory): Factory {

@@ -4,12 +4,13 @@ import { Buffer } from 'buffer';
 import { latest } from './advice';
 import { completeBuffer } from './utilities/buffer';
 import { share } from './built-in-changes';
-import { completed, NODE_API, partialApi } from './complete-api';
+import { completeGlobals, NODE_API, partialApi } from './complete-api';
 import { program } from './current-realm';
 import { virtualConsole } from './utilities/console';
 import { random } from './utilities/random';
 import { subtleCrypto, webCrypto } from './utilities/web-crypto';
-import { DateTimeFormat, VirtualDate } from './language/date';
+import { VirtualDate } from './language/date';
+import { DateTimeFormat } from './language/date-format';
 import { VirtualFunction } from './language/function';
 import { queueMicrotask } from './jobs';
 import { portableMath } from './language/math';
@@ -21,33 +22,21 @@ import { structuredClone } from './utilities/structured-clone';
 import { timerFunctions } from './timers';
 import { loading, unsupportedApi, withStandIns } from './unsupported';
 
-const { members, parts } = NODE_API['global']!;
-
-let eventClasses: Record<string, unknown> | undefined;
-
-/** Completes the classes together, because an instance of one leads to the others. */
-function completeAll(classes: Record<string, unknown>): Record<string, unknown> {
-  for (const name in parts)
-    if (name in classes) completed(name, classes[name] as object, parts[name]);
-  return classes;
-}
-
 /** Returns a global that is prepared when the program first reads it. */
 function lateGlobal(name: string): unknown {
   if (/Stream|QueuingStrategy/.test(name))
     return Reflect.get(requireModule('node:stream/web') as object, name);
-  if (name === 'Atomics')
-    return (require('./utilities/atomics') as typeof import('./utilities/atomics')).Atomics;
+  if (name === 'Atomics') return completeGlobals(require('./utilities/atomics'))[name];
+  if (name === 'WebAssembly') return completeGlobals(require('./utilities/web-assembly'))[name];
   if (name === 'CryptoKey' || name === 'SubtleCrypto') return subtleCrypto()[name];
-  if (name === 'WebAssembly')
-    return (require('./utilities/web-assembly') as typeof import('./utilities/web-assembly'))
-      .WebAssembly;
-  const events = (eventClasses ??= completeAll(
-    require('./utilities/abort') as Record<string, unknown>,
-  ));
+  const events = completeGlobals(require('./utilities/abort'));
   if (!/^(fetch|Headers|Request|Response)$/.test(name)) return events[name] ?? unsupportedApi(name);
-  return completeAll(require('./http/fetch') as Record<string, unknown>)[name];
+  return completeGlobals(require('./http/fetch'))[name];
 }
+
+/** Not a getter, because test doubles replace only a function that is a data property. */
+const fetch = (...args: unknown[]): unknown =>
+  Reflect.apply(lateGlobal('fetch') as () => unknown, undefined, args);
 
 /** Node.js 20 lacks these, so a package must not find them. In the user's code, they stop the run. */
 const OF_LATER_VERSIONS = ['EventSource', 'WebSocket'];
@@ -123,11 +112,16 @@ export function installGlobals(): void {
   completeBuffer();
   Object.assign(Math, portableMath, { random });
   Object.assign(globalThis, timerFunctions, {
-    FinalizationRegistry: completed('FinalizationRegistry', FinalizationRegistry),
-    WeakRef: completed('WeakRef', WeakRef),
-    ...{ Buffer: completed('Buffer', Buffer), queueMicrotask, structuredClone },
+    ...{
+      Buffer,
+      FinalizationRegistry,
+      SharedArrayBuffer,
+      WeakRef,
+      queueMicrotask,
+      structuredClone,
+    },
+    fetch,
     eval: unsupportedApi('eval'),
-    SharedArrayBuffer: completed('SharedArrayBuffer', SharedArrayBuffer),
     Date: VirtualDate,
     Function: VirtualFunction,
     Intl: withStandIns('Intl', { DateTimeFormat }),
@@ -140,6 +134,8 @@ export function installGlobals(): void {
       Object.assign(virtualProcess, processResources, { getBuiltinModule: requireModule }),
     ),
   });
-  for (const name of [...members!.split(' '), ...OF_LATER_VERSIONS, 'Atomics', 'WebAssembly'])
-    if (!(name in globalThis)) defineLate(name);
+  const names = Object.values(NODE_API['global']!.members!).join(' ').split(' ');
+  for (const name of [...names, ...OF_LATER_VERSIONS])
+    if (/^[A-Z]/.test(name) && !(name in globalThis)) defineLate(name);
+  partialApi('global', globalThis);
 }

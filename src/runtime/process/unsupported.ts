@@ -47,7 +47,10 @@ const standIns = new WeakSet();
 export const optional = (value: unknown) => (standIns.has(value as object) ? undefined : value);
 
 export const optionalIn = (owner: unknown, key: string) =>
-  owner === globalThis && standIns.has(Reflect.get(globalThis, key) as object) ? {} : owner;
+  (owner === globalThis || key.startsWith('_')) &&
+  standIns.has(Reflect.get(Object(owner) as object, key) as object)
+    ? {}
+    : owner;
 
 /** Returns a function that stops the run, as do all of its properties. */
 export function unsupportedApi(name: string): unknown {

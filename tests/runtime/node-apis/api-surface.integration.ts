@@ -1,13 +1,15 @@
 /**
  * Walks the API of the Node.js that runs this suite, and looks for each part of it in the simulator.
- * It does not read `node-api.json`, so it also fails if that file is out of date.
+ * Under the release that `node-api.json` describes, it also fails if that file is out of date.
  */
 
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { writeFiles } from '../process/test-machine';
+import { PACKAGE_ROOT } from '../../../src/common/bundle';
+import { outputOf, run, writeFiles } from '../process/test-machine';
+import { FIND_DIFFERENCES, LIST_PROPERTIES, type Property } from './api-properties';
 import { compareWithNode } from './compare-with-node';
 
 /** Runs on both sides. Objects that no export leads to come from `instances`. */
@@ -77,45 +79,63 @@ const LIST = `${COMMON}
   const isPublic = (key) => !/^(_|(constructor|length|name|prototype|caller|arguments|super_|withoutStackTrace)$)/.test(key);
   const namesOf = (object) => Object.getOwnPropertyNames(object).filter(isPublic);
   const inherited = (object) => (object && object !== Object.prototype ? [...namesOf(object), ...inherited(Object.getPrototypeOf(object))] : []);
-  const members = [];
-  function walk(path, object, depth) {
-    for (const key of path.length === 1 && object instanceof events ? inherited(object) : namesOf(object)) {
-      const isGetter = path.at(-1) === 'prototype' && Object.getOwnPropertyDescriptor(object, key).get;
-      const value = isGetter ? null : object[key];
-      if (value === undefined) continue;
-      const isClass = typeof value === 'function' && value.name === key && /^[A-Z]/.test(key);
-      members.push({ path: [...path, key], type: isGetter || value === null ? undefined : typeof value, isClass,
-        isCallable: isClass && path[0] !== 'global' && /^function \\w+\\((?!\\) { \\[native)/.test(value) });
-      if (typeof value !== 'function' || depth === 0) continue;
-      walk([...path, key], value, 0);
-      if (isClass && value.prototype) walk([...path, key, 'prototype'], value.prototype, 0);
-    }
-  }
+  const classes = [];
   // Loading domain or repl changes other modules.
-  for (const name of ['global', ...load('module').builtinModules])
-    if (!/^(_|domain$|repl$)/.test(name)) walk([name], load(name), 1);
+  for (const name of ['global', ...load('module').builtinModules].filter((each) => !/^(_|domain$|repl$)/.test(each)))
+    for (const key of namesOf(load(name))) {
+      const value = load(name)[key];
+      if (typeof value === 'function' && value.name === key && /^[A-Z]/.test(key))
+        classes.push({ path: [name, key], isCallable: name !== 'global' && /^function \\w+\\((?!\\) { \\[native)/.test(value) });
+    }
   (async () => {
     const fields = await instances((all) => Object.entries(all).flatMap(([name, object]) =>
       [...new Set(inherited(object))].filter((key) => ![undefined, null].includes(object[key])).map((key) => [name, key])));
     const options = [];
     for (const name in WITH_OPTIONS) options.push([name, (await optionsRead(name)).read]);
-    process.stdout.write(JSON.stringify({ members, fields, options }), () => process.exit());
+    process.stdout.write(JSON.stringify({ classes, fields, options }), () => process.exit());
   })();`;
 
 interface Api {
-  members: { path: string[] }[];
+  classes: { path: string[] }[];
   fields: [instance: string, key: string][];
   options: [call: string, names: string[]][];
 }
 
-const cwd = writeFiles({ 'list.js': LIST });
-const real = JSON.parse(
-  execFileSync(process.execPath, ['--no-warnings', 'list.js'], {
-    cwd,
-    encoding: 'utf8',
-    maxBuffer: 2 ** 24,
-  }),
-) as Api;
+const cwd = writeFiles({ 'list.js': LIST, 'properties.js': LIST_PROPERTIES });
+const onNode = (file: string): unknown =>
+  JSON.parse(
+    execFileSync(process.execPath, ['--no-warnings', file], {
+      cwd,
+      encoding: 'utf8',
+      maxBuffer: 2 ** 24,
+    }),
+  );
+const real = onNode('list.js') as Api;
+
+/** Returns a line for each member and constant of a description. It ends with the member's name. */
+function linesOf(description: unknown, path = ''): string[] {
+  return Object.entries(description as object).flatMap(([key, value]: [string, unknown]) => {
+    if (path.endsWith(' members'))
+      return String(value)
+        .split(' ')
+        .map((name) => `${path} ${key} ${name}`);
+    return Object(value) === value ? linesOf(value, `${path} ${key}`) : `${path} ${key}`;
+  });
+}
+
+/** Returns the names of the members that this release of Node.js has added or changed. */
+function namesOfOtherRelease(): Set<string | undefined> {
+  const text = readFileSync(join(PACKAGE_ROOT, 'src/runtime/process/node-api.json'), 'utf8');
+  const recorded = JSON.parse(text) as { global: { version: string } };
+  if (recorded.global.version === process.version) return new Set();
+  const known = new Set(linesOf(recorded));
+  const present = linesOf(onNode(join(PACKAGE_ROOT, 'scripts/build/node-api.js')));
+  return new Set(present.filter((line) => !known.has(line)).map((line) => line.split(' ').at(-1)));
+}
+const changed = namesOfOtherRelease();
+const isDescribed = ({ path }: { path: string[] }) =>
+  !path.slice(1).some((key) => changed.has(key));
+const properties = (onNode('properties.js') as Property[]).filter(isDescribed);
 
 /** A member is public if the type declarations of Node.js have it. */
 const declarations = dirname(require.resolve('@types/node/package.json'));
@@ -141,15 +161,25 @@ const WITHOUT_EFFECT = {
   'a name has one address': 'hints verbatim order',
 };
 
-/** Node.js does not document these. `--no-warnings` adds the second. */
-const ABSENT = /^process\.(moduleLoadList|noProcessWarnings)/;
+/** The differences that the manual lists, and those of the test environment. */
+const KNOWN = [
+  // These are evaluated on first use.
+  /^global\.(Atomics|WebAssembly|Event|EventTarget|CustomEvent): accessor configurable, not data writable configurable/,
+  /^(path(\/posix)?\.win32|process\.mainModule|readline\.promises|url\.Url|util\.types): accessor enumerable configurable, not data enumerable/,
+  // Jest defines these in its realm.
+  /^global\.(Symbol\.(asyncD|d)ispose|Error\.prepareStackTrace): data enumerable/,
+  // A stream would call a stand-in for these.
+  /^(fs\.\w+Stream|net\.Socket)\.prototype\.(_construct: absent|_writev: null)/,
+];
 
 /** These are declared only for other classes. */
 const UNDOCUMENTED = /^(server\.highWaterMark|(in|out)put\.(flags|mode|flush)|input\.end)$/;
 
 const api = {
-  members: real.members.filter(({ path }) => !ABSENT.test(path.join('.'))),
-  fields: real.fields.filter((each) => declared.has(each[1]) && !UNDOCUMENTED.test(each.join('.'))),
+  classes: real.classes.filter(isDescribed),
+  fields: real.fields.filter(
+    (each) => declared.has(each[1]) && !changed.has(each[1]) && !UNDOCUMENTED.test(each.join('.')),
+  ),
   options: real.options.map(([call, names]) => [
     call,
     names.filter(
@@ -161,9 +191,31 @@ const api = {
 };
 
 test('the walk reaches the whole API', () => {
-  expect(api.members.length).toBeGreaterThan(3000);
+  expect(properties.length).toBeGreaterThan(4000);
+  expect(api.classes.length).toBeGreaterThan(150);
   expect(api.fields.length).toBeGreaterThan(500);
   expect(api.options.flatMap(([, names]) => names).length).toBeGreaterThan(50);
+});
+
+test('every own property has the kind and descriptor of the real one, or stops the run', () => {
+  const list = JSON.stringify(JSON.stringify(properties));
+  const lines = outputOf({ 'main.js': FIND_DIFFERENCES, 'properties.json': list });
+  expect(lines.filter((line) => !KNOWN.some((each) => each.test(line)))).toEqual([]);
+});
+
+test('code that tests for a missing internal member takes its fallback', () => {
+  const source = `const udp = require('dgram').createSocket('udp4'), own = { a: 1, _kill() { return this.a; } };
+    console.log(typeof process._kill, '_kill' in process, process._kill?.(), udp._handle?.fd, udp?._handle == null, udp._handle || 2, own._kill?.());
+    udp.close();`;
+  expect(outputOf({ 'main.js': source })).toEqual(['undefined false undefined undefined true 2 1']);
+});
+
+test.each([
+  [`const { _errnoException } = require('util'); _errnoException()`, 'util._errnoException'],
+  [`require('dgram').createSocket('udp4')._handle.ref()`, 'dgram.Socket.prototype._handle.ref'],
+])('%s stops the run by name', (source, name) => {
+  const message: unknown = expect.stringContaining(`${name} is not available`);
+  expect(run({ 'main.js': source }).end).toMatchObject({ kind: 'unsupported', message });
 });
 
 // Each case returns the gaps that it finds, and Node.js has none.
@@ -171,27 +223,19 @@ compareWithNode(
   `${COMMON}
   const API = ${JSON.stringify(api)};
   const isStandIn = (value) => typeof value?.noSuchMember === 'function';
-  /** The members that have an owner which works. */
-  const reachable = () => API.members.flatMap((member) => {
-    let owner = load(member.path[0]);
-    for (const key of member.path.slice(1, -1)) owner = isStandIn(owner) ? owner : owner?.[key];
-    return isStandIn(owner) ? [] : { ...member, name: member.path.join('.'), key: member.path.at(-1), owner };
-  });`,
+  const classes = () => API.classes.map(({ path, isCallable }) => ({ name: path.join('.'), owner: load(path[0]), key: path[1], isCallable }));`,
   {
-    'every member of a module, a global or a class works or has a stand-in': `
-      return reachable().filter(({ owner, key, type }) => !(key in Object(owner)) ||
-        (type && (typeof owner[key] !== type || owner[key] === null) && !isStandIn(owner[key]))).map(({ name }) => name);`,
     'classes have their names': `
-      return reachable().filter(({ isClass, owner, key }) => isClass && !isStandIn(owner[key]) && owner[key].name !== key).map(({ name }) => name);`,
+      return classes().filter(({ owner, key }) => !isStandIn(owner[key]) && owner[key].name !== key).map(({ name }) => name);`,
     'a constructor that is a function can initialize an object of a subclass': `
       const ARGUMENTS = { 'crypto.Hash': ['md5'], 'crypto.Hmac': ['md5', 'key'], 'dgram.Socket': ['udp4'], 'fs.ReadStream': ['file'],
         'fs.WriteStream': ['file'], 'http.ServerResponse': [{ method: 'GET', url: '/' }], 'readline.Interface': [stream.Readable.from([])],
         'http.ClientRequest': [{ createConnection: () => new stream.PassThrough() }] };
       fs.writeFileSync('file', '');
       const gaps = [], streamsClosed = [];
-      for (const { name, owner, key, isCallable, path } of reachable()) {
+      for (const { name, owner, key, isCallable } of classes()) {
         // Each of these needs something real, or is not meant to be called by a program.
-        if (!isCallable || isStandIn(owner[key]) || path.length > 2 || /^(assert|buffer|child|cluster|console|crypto.(?!H)|fs.Stats|tls|tty|http2|https.Server|zlib.Brotli)/.test(name)) continue;
+        if (!isCallable || isStandIn(owner[key]) || /^(assert|buffer|child|cluster|console|crypto.(?!H)|fs.Stats|tls|tty|http2|https.Server|zlib.Brotli)/.test(name)) continue;
         const self = Object.create(owner[key].prototype);
         try { owner[key].apply(self, ARGUMENTS[name] ?? []); } catch (error) { gaps.push(name + ': ' + error.message); }
         self.on?.('error', ignore);
@@ -216,6 +260,16 @@ compareWithNode(
       const { get } = Object.getOwnPropertyDescriptor(SharedArrayBuffer.prototype, 'byteLength');
       copy.throws(() => get.call(new ArrayBuffer(1)), TypeError);
       return get.call(new SharedArrayBuffer(4));`,
+    'modules and objects can be copied, and accessors can be assigned': `
+      const copy = (object) => { const all = {}; for (const key in object) all[key] = object[key]; return all; };
+      for (const name of load('module').builtinModules) if (!/^(domain|repl)$/.test(name)) copy(load(name));
+      await instances((all) => Object.values(all).forEach(copy));
+      const { ReadStream } = fs, os = load('os');
+      fs.ReadStream = 1;
+      log(fs.ReadStream, Object.keys(globalThis).sort(), String(os.type), console._stdout === process.stdout);
+      fs.ReadStream = ReadStream;`,
+    'modules load in the opposite order too': `
+      return load('module').builtinModules.filter((name) => !/^(_|domain$|repl$)/.test(name)).reverse().every(load);`,
     'a UDP port is not shared unless both sockets have reuseAddr': `
       const [first, second] = [false, true].map((reuseAddr) => dgram.createSocket({ type: 'udp4', reuseAddr, ipv6Only: false }));
       await events.once(first.bind(0, '127.0.0.1'), 'listening');

@@ -49,6 +49,12 @@ test.each(
     'dates in the default locale': `for (const date of [new Date(0), new Date(2024, 10, 5, 12, 30, 9)]) {
       const options = { year: 'numeric', month: '2-digit', day: '2-digit', hour: 'numeric', minute: 'numeric', second: 'numeric' };
       console.log(date.toLocaleString(), date.toLocaleDateString(), date.toLocaleTimeString(), new Intl.DateTimeFormat(undefined, options).format(date)); }`,
+    'date formats in UTC': `const fields = (style) => Object.fromEntries('year month day hour minute second'.split(' ').map((name) => [name, style]));
+      const extras = [{}, { hour12: false, era: 'short' }, { hour12: true, weekday: 'short' }, { hourCycle: 'h23', fractionalSecondDigits: 2 }, { timeZoneName: 'short' }];
+      const all = [{}, { year: '2-digit', month: '2-digit', day: 'numeric' }, { timeZone: 'Etc/UTC', timeZoneName: 'short' }, ...extras.flatMap((each) => ['numeric', '2-digit'].map((style) => ({ ...fields(style), ...each })))];
+      for (const format of all.map((options) => new Intl.DateTimeFormat('en-US', options)))
+        for (const time of [0, 1730809809987, -7e13, 3723004]) console.log(format.format(time), JSON.stringify(format.formatToParts(time)));
+      console.log(Object.entries(Intl.DateTimeFormat('en-US').resolvedOptions()).sort().join());`,
     streams: `const Stream = require('stream'), { Socket } = require('net');
       console.log(Stream === Stream.Stream, Stream === Stream.Readable, new Stream() instanceof require('events'));
       console.log(new Socket().allowHalfOpen, new Socket({ allowHalfOpen: true }).allowHalfOpen);`,

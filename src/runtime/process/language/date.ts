@@ -3,7 +3,7 @@
 import { host, realm } from '../current-realm';
 import { noteDifference } from '../differences';
 import { callHost, isObject } from '../execution';
-import { rejectApi, withStandIns } from '../unsupported';
+import { DATE_FIELDS, formatDate, type Options, TIME_FIELDS } from './date-format';
 
 const { NativeDate } = realm;
 const FIELDS = ['FullYear', 'Month', 'Date', 'Day', 'Hours', 'Minutes', 'Seconds', 'Milliseconds'];
@@ -48,44 +48,13 @@ function formatter(pattern: string): (this: Date) => string {
   };
 }
 
-type Options = Readonly<Record<string, unknown>>;
-
-/** Returns the date and the time in the numeric format of the locale en-US. */
-function localeParts(date: Date, options: Options = {}): string[] {
-  if (Number.isNaN(date.getTime())) return ['Invalid Date'];
-  const field = (name: string, value: number) =>
-    options[name] === '2-digit' ? `0${value}`.slice(-2) : value;
-  const hours = date.getHours();
-  return [
-    [
-      field('month', date.getMonth() + 1),
-      field('day', date.getDate()),
-      field('year', date.getFullYear()),
-    ].join('/'),
-    `${field('hour', hours % 12 || 12)}${date.toISOString().slice(-11, -5)} ${hours < 12 ? 'AM' : 'PM'}`,
-  ];
-}
-
 /** Programs use these methods in log lines, so a locale or an option does not stop the run. */
-function localeFormatter(select: (parts: string[]) => string | undefined) {
+function localeFormatter(fields: Options) {
   return function (this: Date, locale: unknown = 'en-US', options?: Options) {
     if (locale !== 'en-US' || options !== undefined)
       noteDifference('formats a date with a locale or options, which are ignored');
-    return select(localeParts(this));
+    return Number.isNaN(this.getTime()) ? 'Invalid Date' : formatDate(this, fields);
   };
-}
-
-/** Supports only the timestamps of loggers: all six fields as numbers, in the default locale. */
-export function DateTimeFormat(locale = 'en-US', options: Options = {}): object {
-  const isSupported =
-    locale === 'en-US' &&
-    Object.keys(options).sort().join() === 'day,hour,minute,month,second,year' &&
-    Object.values(options).every((style) => style === 'numeric' || style === '2-digit');
-  const format = (time = wallMs()) =>
-    isSupported
-      ? localeParts(new Date(time), options).join(', ')
-      : rejectApi('this Intl.DateTimeFormat');
-  return withStandIns('Intl.DateTimeFormat', { format });
 }
 
 const TIME = '$5 GMT+0000 (Coordinated Universal Time)';
@@ -98,9 +67,9 @@ const methods: Record<string, unknown> = {
   toString: formatter(`$1 $3 $2 $4 ${TIME}`),
   toDateString: formatter('$1 $3 $2 $4'),
   toTimeString: formatter(TIME),
-  toLocaleString: localeFormatter((parts) => parts.join(', ')),
-  toLocaleDateString: localeFormatter((parts) => parts[0]),
-  toLocaleTimeString: localeFormatter((parts) => parts.at(-1)),
+  toLocaleString: localeFormatter({ ...DATE_FIELDS, ...TIME_FIELDS }),
+  toLocaleDateString: localeFormatter(DATE_FIELDS),
+  toLocaleTimeString: localeFormatter(TIME_FIELDS),
 };
 for (const field of FIELDS) {
   methods[`get${field}`] = Reflect.get(NativeDate.prototype, `getUTC${field}`);

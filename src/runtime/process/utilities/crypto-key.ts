@@ -46,11 +46,15 @@ export class CryptoKey {
   static {
     for (const name of ['type', 'algorithm', 'extractable', 'usages'])
       Object.defineProperty(this.prototype, name, {
+        configurable: true,
         get(this: Partial<CryptoKey>) {
           return this[FIELDS]?.[name];
         },
       });
-    Object.defineProperty(this.prototype, Symbol.toStringTag, { value: 'CryptoKey' });
+    Object.defineProperty(this.prototype, Symbol.toStringTag, {
+      value: 'CryptoKey',
+      configurable: true,
+    });
   }
 }
 

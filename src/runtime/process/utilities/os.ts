@@ -68,7 +68,7 @@ export const processResources = {
   ...{ getuid: userId, geteuid: userId, getgid: userId, getegid: userId },
   getgroups: () => [USER_ID],
   memoryUsage: Object.assign(memoryUsage, { rss: () => MEMORY.rss }),
-  availableMemory: os.freemem,
+  availableMemory: () => MEMORY.free,
   constrainedMemory: () => 0,
   umask: (mask?: unknown) => (mask === undefined ? UMASK : rejectApi('a change of process.umask')),
   // Code takes no time.

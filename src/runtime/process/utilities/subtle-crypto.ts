@@ -2,7 +2,7 @@
 
 import type { Buffer } from 'buffer';
 import type * as NodeCrypto from 'node:crypto';
-import { partialApi } from '../complete-api';
+import { completeGlobals } from '../complete-api';
 import { refuse } from '../execution';
 import { DOMException } from './abort';
 import { afterComputing, nodeCrypto, SECRET } from './crypto';
@@ -11,7 +11,7 @@ import {
   algorithmOf,
   BLOCK_BITS,
   copyOf,
-  type CryptoKey,
+  CryptoKey,
   fromJwk,
   type Given,
   hashOf,
@@ -21,7 +21,7 @@ import {
   toJwk,
 } from './crypto-key';
 
-export { CryptoKey } from './crypto-key';
+export { CryptoKey };
 
 const crypto = nodeCrypto as unknown as typeof NodeCrypto;
 
@@ -89,9 +89,9 @@ export class SubtleCrypto {
         });
       Object.defineProperty(this.prototype, name, { value, writable: true, configurable: true });
     }
-    const shape = { members: 'encrypt decrypt wrapKey unwrapKey' };
-    partialApi('SubtleCrypto.prototype', this.prototype, shape);
   }
 }
+
+completeGlobals({ CryptoKey, SubtleCrypto });
 
 export const subtle = new SubtleCrypto();
