@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../../scenario.schema.json
-# During a partition, one replica and one node with a hint acknowledge a write. Both lose their
-# disks, so the write is lost although only one replica failed.
+# During a partition, one replica stores a write, and another node keeps it as a hint, which counts
+# toward the quorum. Both lose their disks, so the write is lost although only one replica failed.
 name: a write is lost with its hint
 duration: 60s
 cluster:
