@@ -63,7 +63,11 @@ export interface Outputs {
 }
 
 /** Runs all cases on Node.js, and returns a function that simulates one of them. */
-export function runCases(prelude: string, bodies: readonly string[]): (index: number) => Outputs {
+export function runCases(
+  prelude: string,
+  bodies: readonly string[],
+  settings = '',
+): (index: number) => Outputs {
   const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
   const directory = writeFiles({
     'cases.js': `${prelude}\nconst CASES = [${functions.join()}]; exports.count = CASES.length; ${RUNNER}`,
@@ -81,7 +85,7 @@ export function runCases(prelude: string, bodies: readonly string[]): (index: nu
   return (index) => {
     const file = join(directory, 'case.yaml');
     const cluster = `{ nodes: 2, membership: { index: case${index} } }`;
-    writeFileSync(file, `protocol: ./plugin.js\nduration: 60s\ncluster: ${cluster}`);
+    writeFileSync(file, `protocol: ./plugin.js\nduration: 60s\ncluster: ${cluster}\n${settings}`);
     const { events } = runScenario(loadScenario(file), { seed: 1 });
     const simulated = events.where({ kind: 'storeEvent' }).map(({ fields }) => fields['line']);
     return { real: real[index]!, simulated };

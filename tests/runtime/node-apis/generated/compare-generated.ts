@@ -39,11 +39,13 @@ function seedsOf(count: number): number[] {
  * Declares a test for each seed. `make test-slow` runs `count` seeds, and other targets an eighth of
  * them. `RINGSIM_CASES=17` or `RINGSIM_CASES=1-5000` selects the seeds instead.
  * @param generate returns the body of a case, which follows the rules of `compareWithNode`
+ * @param settings more keys of the scenario, in YAML
  */
 export function compareGenerated(
   prelude: string,
   count: number,
   generate: (random: Choices) => string,
+  settings = '',
 ): void {
   const programOf = (seed: number) =>
     generate(new Choices(...new RandomRoot(String(seed)).keys('program')));
@@ -56,7 +58,11 @@ export function compareGenerated(
     if (batch?.start !== start)
       batch = {
         start,
-        outputsOf: runCases(prelude, seeds.slice(start, start + BATCH_SIZE).map(programOf)),
+        outputsOf: runCases(
+          prelude,
+          seeds.slice(start, start + BATCH_SIZE).map(programOf),
+          settings,
+        ),
       };
     try {
       const { simulated, real } = batch.outputsOf(index - start);
