@@ -13,6 +13,13 @@ export const NAMED_FILES = 'ringsim.files';
 /** What `require` may add to a path. */
 export const MODULE_SUFFIXES = ['', '.js', '.json', '.ts', '/index.js', '/index.json', '/index.ts'];
 
+/** The CommonJS modules of a bundle, which a computed name can load, by their paths. */
+export interface ModuleTable {
+  readonly files: Record<string, () => unknown>;
+  /** The scope of a name is `require`, `import`, or the only file in which it has that meaning. */
+  readonly names: readonly (readonly [scope: string, name: string, file: string])[];
+}
+
 /** What the runtime receives from outside, as the variable `$realm`. */
 export interface Realm {
   readonly host: ProcessHost;
@@ -133,5 +140,7 @@ export interface Probes {
   readonly delegate: (iterable: unknown) => object;
   readonly asyncHelpers: object;
   /** The program sets the names of Node.js's modules, unresolved imports and installed packages. */
-  readonly externals: Record<'builtIn' | 'missing' | 'installed', readonly string[]>;
+  readonly externals: Record<'builtIn' | 'missing' | 'installed', readonly string[]> & {
+    table?: () => ModuleTable;
+  };
 }

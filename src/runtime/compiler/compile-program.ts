@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { builtinModules, isBuiltin } from 'node:module';
-import { dirname, relative, resolve, sep } from 'node:path';
+import { dirname, isAbsolute, relative, resolve, sep } from 'node:path';
 import type { TraceMap } from '@jridgewell/trace-mapping';
 import type { Metafile } from 'esbuild';
 import {
@@ -10,6 +10,7 @@ import {
   mapReplacements,
   type Replacements,
   type SourceSite,
+  WORKING_DIRECTORY,
 } from '../process-types';
 import { deactivateProbes } from '../dormant-probes';
 import { NAMED_FILES, PACKAGE_MARKER, PROGRAM_URL } from '../realm';
@@ -19,6 +20,7 @@ import { isInspected } from './inspector';
 import { type Built, compilerErrors, loadEsbuild } from './esbuild';
 import { unreadable } from '../../common/system-error';
 import { bundleProgram, installedPackages, PRELUDE } from './bundle-program';
+import { computedNames } from './computed-names';
 import { breakOnStart, debuggerComments, RUNTIME_COMMENT } from './debugger';
 import { cached, sha256 } from './disk-cache';
 import { TYPESCRIPT } from './external-imports';
@@ -88,9 +90,9 @@ export function compileProgram(
       bundleProgram(entry, base, replacements, isPlugin, texts, isTest);
     const first = bundle();
     if (known?.version !== versionOf(first, known?.inputs ?? [])) {
-      const { built, inputs } = completed(first, bundle, entry, base, isPlugin);
+      const { built, inputs, table } = completed(first, bundle, entry, base, isPlugin);
       if (!isPlugin && !isTest) rejectSimulator(built.metafile, base);
-      const program = compile(built, entry, base, replacements, isPlugin, isTest);
+      const program = compile(built, table, entry, base, replacements, isPlugin, isTest);
       known = { program, inputs, version: versionOf(first, inputs) };
     }
   } catch (error) {
@@ -144,10 +146,17 @@ function completed(
       file.endsWith('.json') ? [] : namedIn(file, base, loaders.some(isUsers)),
     ),
   );
+  const { files, names } = computedNames(first.metafile, [...new Set(loaders)], isUsers);
+  const loadable = commonJsModules(first);
+  if (loaders.length > 0) for (const file of files) if (!loadable.has(file)) named.add(file);
+  // This follows `virtualPath`.
+  const show = (path: string) =>
+    isAbsolute(path)
+      ? `${WORKING_DIRECTORY}/${displayPath(base, path).replace(/^(\.\.\/)+/, '')}`
+      : path;
   const prelude = (files: string[]) => {
     const table = files.map(
-      (file) =>
-        `${JSON.stringify(displayPath(base, file))}: () => require(${JSON.stringify(file)})`,
+      (file) => `${JSON.stringify(show(file))}: () => require(${JSON.stringify(file)})`,
     );
     const text = `globalThis[Symbol.for('${NAMED_FILES}')] = { ${table.join()} }`;
     return files.length > 0 ? { [entry + PRELUDE]: text } : {};
@@ -173,7 +182,22 @@ function completed(
   const emitted = withDecoratorMetadata(typed, built.outputFiles[1]!.text);
   if (Object.keys(emitted).length > 0) built = bundle({ ...texts, ...emitted });
   const settings = ['tsconfig.json', 'package.json'].flatMap((name) => nearest(name, entry) ?? []);
-  return { built, inputs: [...filesOf(built.metafile), ...named, ...settings] };
+  const modules = Array.from(
+    commonJsModules(built),
+    ([file, load]) => `${JSON.stringify(show(file))}: ${load}`,
+  );
+  const shown = JSON.stringify(names.map((each) => each.map(show)));
+  const table =
+    loaders.length > 0
+      ? `$sim.externals.table = () => ({ files: { ${modules.join()} }, names: ${shown} });`
+      : '';
+  return { built, table, inputs: [...filesOf(built.metafile), ...named, ...settings] };
+}
+
+/** Returns the name of the function that loads each CommonJS file of a bundle. */
+function commonJsModules({ outputFiles }: Built): Map<string, string> {
+  const found = outputFiles[1]!.text.matchAll(/^\/\/ (.+)\nvar (\S+) = __commonJS\(\{$/gm);
+  return new Map(Array.from(found, ([, file, load]) => [resolve(file!), load!]));
 }
 
 function rejectSimulator(metafile: Metafile, base: string): void {
@@ -187,6 +211,7 @@ function rejectSimulator(metafile: Metafile, base: string): void {
 
 function compile(
   { outputFiles, metafile }: Built,
+  table: string,
   entry: string,
   base: string,
   replacements: Replacements,
@@ -223,6 +248,7 @@ function compile(
   const debugging = isInspected() ? { first: breakOnStart() } : undefined;
   const { code, sites, probedSites, branches, assertions, libraryBytes, ...maps } = cached(lower, {
     text: marked.join('') + marker(''),
+    table,
     sources: userSources(map, entry, base, isPlugin),
     ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
   });
@@ -286,6 +312,7 @@ return $main; ${comments}`,
 /** Everything that `lower` depends on. It must read no file, because its result is cached. */
 interface Bundle {
   readonly text: string;
+  readonly table: string;
   readonly map: SourceMap;
   readonly sources: ReturnType<typeof userSources>;
   readonly owners: readonly (string | undefined)[];
@@ -309,6 +336,7 @@ function lower(bundle: Bundle) {
     locator(bundle, bundling, sites),
     isPlugin,
     debugging?.first ?? '',
+    bundle.table,
   );
   const { probedSites, branches, ranges, assertions, libraryBytes } = edited;
   const { script, inBundle } = removeAnchors(edited.script);

@@ -22,7 +22,7 @@ import { ExternalImports } from './external-imports';
 import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
 import { FunctionRanges } from './function-ranges';
-import { awaits, childrenOf, ModuleScope } from './module-variables';
+import { awaits, childrenOf, isReference, ModuleScope } from './module-variables';
 import { blockProbe, rewriteBlock } from './package-blocks';
 import { SloppyModules } from './sloppy-modules';
 import { isDisguise, parseBundle, rewriteScope } from './sloppy-syntax';
@@ -97,8 +97,15 @@ const { Promise, Buffer } = globalThis;`;
  * with the anchors of `source-map.ts`. Also returns its branches, its functions, the sites of the
  * assertions that should be reached, and the size of the code that a boot may skip.
  * @param first statements that precede the user's own
+ * @param table a statement that starts every boot, in the scope of the bundle
  */
-export function instrument(bundle: string, locate: Locate, isPlugin: boolean, first: string) {
+export function instrument(
+  bundle: string,
+  locate: Locate,
+  isPlugin: boolean,
+  first: string,
+  table: string,
+) {
   const { code, program } = parseBundle(bundle);
   const libraries = libraryStatements(program, locate);
   const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
@@ -111,7 +118,7 @@ export function instrument(bundle: string, locate: Locate, isPlugin: boolean, fi
     (list) => `var ${list.join()};`,
   ).join('\n');
   const main = (head: string, body: string) =>
-    `${hasTopLevelAwait ? 'async ' : ''}function $main() {'use strict';\n${head}\ntry {${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
+    `${hasTopLevelAwait ? 'async ' : ''}function $main() {'use strict';\n${head}\ntry {${table}${body}\n} catch ($error) { throw $sim.thrown($error) }\n}`;
   const libraryBytes = libraries.reduce((sum, { start, end }) => sum + end - start, 0);
   const probes = (runs.join('') + moved).matchAll(/\(\$frame \+ (\d+)/g);
   const probedSites = [...new Set(Array.from(probes, ([, site]) => Number(site)))];
@@ -216,6 +223,7 @@ class Rewriter implements Editor {
     const leaveModule = this.moduleBodies.has(node) ? this.enterModule(node) : undefined;
     this.sloppy.rewrite(node, parent);
     this.imports.rewrite(node, parent);
+    this.rewriteComputedLoad(node, parent);
     if (parent !== undefined) this.markStatement(node, parent);
     for (const object of changedObjects(node)) this.changed.add(object);
     const isExecutor =
@@ -324,7 +332,8 @@ class Rewriter implements Editor {
             closeLazy();
           };
         }
-        this.rewriteComputedLoad(node);
+        if ('name' in node.callee && node.callee.name === '__glob')
+          this.replace(node.callee, '$sim.glob');
         if (this.isTypeScriptImport(node))
           return this.wrap(node.start, node.end, '$sim.callable(', ')');
         if (this.isDirectEval(node)) {
@@ -501,15 +510,13 @@ class Rewriter implements Editor {
     return this.functions.length === 0 && hasBody && /^__(commonJS|esm)$/.test(callee);
   }
 
-  /** A computed name may be relative to the file, and may lack its extension. */
-  private rewriteComputedLoad({ callee, arguments: [name] }: CallExpression | NewExpression): void {
-    if (callee.type !== 'Identifier' || name?.type === 'Literal') return;
-    if (callee.name === '__glob') this.replace(callee, '$sim.glob');
-    if (callee.name === '__require')
-      this.replace(
-        callee,
-        `$sim.requireFrom(${JSON.stringify(this.originOf(callee)?.file ?? '')})`,
-      );
+  /** A computed name may be relative to the file, even if another file calls its `require`. */
+  private rewriteComputedLoad(node: AnyNode, parent: AnyNode | undefined): void {
+    if (node.type !== 'Identifier' || node.name !== '__require') return;
+    const file = this.originOf(node)?.file;
+    if (file === undefined || !isReference(node, parent)) return;
+    if (/^(\.|\("[^"]*"\))/.test(this.code.slice(node.end))) return;
+    this.replace(node, `($sim.requireFrom(${JSON.stringify(file)}))`);
   }
 
   private rewriteModuleSyntax(node: AnyNode): void {

@@ -4,17 +4,21 @@
  */
 
 import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { MODULE_SUFFIXES } from '../realm';
 
 /** Matches what the bundler leaves of a `require` or `import()` that it could not follow. */
-export const COMPUTED_LOAD = /\b(__require|import)\((?!"[^"]*"\)|\))|\bcreateRequire\b/;
+export const COMPUTED_LOAD =
+  /\b(__require|import|module\d*\.require)\((?!"[^"]*"\)|\))|\bcreateRequire\b|[=:?(,] ?__require[,;)]/;
 
 /** Matches a string, or the consecutive strings of a call such as `join`, unless it is an import. */
 const STRINGS =
-  /(?<!\b(?:from|import|require)\s*\(?\s*)(['"`])[\w@./*{}$-]+\1(\s*,\s*(['"`])[\w@./*{}$-]+\3)*/g;
+  /(?<!\b(?:from|import|require)\s*\(?\s*(?!`\$))(['"`])[\w@./*{}$-]+\1(\s*,\s*(['"`])[\w@./*{}$-]+\3)*/g;
 const PATH_LINE = /__dirname|import\.meta|['"`]\.\.?\//;
 const READS_OWN_DIRECTORY = /\breaddir(Sync)?\(\s*(__dirname|import\.meta\.dirname)\s*[,)]/;
+/** Matches a file's directory, unless a literal name follows it. */
+const OWN_DIRECTORY =
+  /(__dirname|import\.meta\.dirname)(?!(\s*[,+]\s*['"`]|\})\/?[\w.])|['"]\.\/['"]\s*\+|`\.\/\$\{/;
 const MODULE = /(?<!\.(test|spec|d))\.([cm]?[jt]s|json)$/;
 /** A directory with more modules than this holds something else, such as data. */
 const FILES_MAX = 1000;
@@ -40,12 +44,20 @@ export function namedIn(file: string, base: string, isLoader: boolean): string[]
   );
   return [...new Set(paths)]
     .filter((path) => !(file + sep).startsWith(join(path, sep)))
+    .filter((path) => !relative(dirname(file), path).split(sep).includes('node_modules'))
     .flatMap((path) => MODULE_SUFFIXES.flatMap((suffix) => modulesAt(path + suffix, true)))
     .concat(isLoader && READS_OWN_DIRECTORY.test(source) ? modulesAt(dirname(file), false) : []);
 }
 
+/** Like `namedIn`, for a file of a package. */
+export function namedInPackage(file: string, isLoader: boolean): string[] {
+  const hasSiblings = isLoader && OWN_DIRECTORY.test(readFileSync(file, 'utf8'));
+  const siblings = hasSiblings ? modulesAt(dirname(file), false) : [];
+  return [...namedIn(file, dirname(file), false), ...siblings];
+}
+
 function modulesAt(path: string, recursive: boolean): string[] {
-  if (path.split(sep).includes('node_modules') || !existsSync(path)) return [];
+  if (basename(path) === 'node_modules' || !existsSync(path)) return [];
   if (!statSync(path).isDirectory()) return MODULE.test(path) ? [path] : [];
   const names = readdirSync(path).filter(
     (name) => !name.startsWith('.') && (recursive || MODULE.test(name)),

@@ -2,7 +2,7 @@
 
 import { propertyOf, setProperty } from '../built-ins';
 import type { ProcessLink } from '../process-host';
-import { MODULE_SUFFIXES, NAMED_FILES, type Probes } from '../realm';
+import { MODULE_SUFFIXES, type ModuleTable, NAMED_FILES, type Probes } from '../realm';
 import { latest } from './advice';
 import { share, shareUnread } from './built-in-changes';
 import { virtualConsole } from './utilities/console';
@@ -19,7 +19,7 @@ import { virtualPath, virtualProcess } from './process';
 import { timerPromises } from './utilities/timer-promises';
 import { cryptoModule } from './utilities/web-crypto';
 import { timerFunctions } from './timers';
-import { refuseFeature, unsupportedApi } from './unsupported';
+import { loading, refuseFeature, unsupportedApi } from './unsupported';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -168,15 +168,11 @@ function isBuiltIn(name: string): boolean {
 }
 
 export function requireModule(name: string): unknown {
-  if (isBuiltIn(name)) return requireBuiltIn(name.replace(/^node:/, ''));
   resolveModule(name);
-  const fix = IS_PATH.test(name)
-    ? 'write its path or its directory in your code, as a string that starts with ./'
-    : 'load it with `require` or `import` and a literal name';
-  refuseFeature(`the module ${name} was not compiled into the program; ${fix}`);
+  return loadModule(name, virtualPath(program.file), 'require');
 }
 
-type Files = Record<string, (name?: string) => unknown>;
+type Files = ModuleTable['files'];
 const IS_PATH = /^([./]|file:)/;
 
 export function findModule(files: Files, path: string): Files[string] | undefined {
@@ -185,16 +181,45 @@ export function findModule(files: Files, path: string): Files[string] | undefine
 }
 
 /** @param parent the path or URL that relative names start from */
-function namedFile(name: string, parent: unknown): Files[string] | undefined {
-  const files = Reflect.get(globalThis, Symbol.for(NAMED_FILES)) as Files | undefined;
-  if (files === undefined || !IS_PATH.test(name)) return undefined;
-  const { pathname } = new URL(name, new URL(String(parent), 'file:///'));
-  const entries = Object.entries(files).map(([file, load]) => [virtualPath(file), load] as const);
-  return findModule(Object.fromEntries(entries), decodeURIComponent(pathname).replace(/\/$/, ''));
+function loadModule(name: string, parent: unknown, how: 'require' | 'import'): unknown {
+  if (isBuiltIn(name)) return requireBuiltIn(name.replace(/^node:/, ''));
+  const code = how === 'import' ? 'ERR_MODULE_NOT_FOUND' : undefined;
+  const pathOf = (url: string) =>
+    decodeURIComponent(new URL(url, new URL(String(parent), 'file:///')).pathname);
+  const { files = {}, names = [] } = externals.table?.() ?? {};
+  const known = names.filter((each) => each[1] === name);
+  const own = known.find(([scope]) => scope === pathOf(''));
+  const file = (own ?? known.find(([scope]) => scope === how) ?? known[0])?.[2];
+  const path = file ?? (IS_PATH.test(name) ? pathOf(name).replace(/\/$/, '') : '');
+  const named = Reflect.get(globalThis, Symbol.for(NAMED_FILES)) as Files | undefined;
+  const load = findModule(Object.assign(files, named), path);
+  if (load) return load();
+  resolveModule(name, code);
+  if (!file && isAbsent(path)) throwNotFound(name, code);
+  const fix =
+    !own && !IS_PATH.test(name)
+      ? `add the line \`() => ${how}('${name}');\` to your code`
+      : path.includes('/node_modules/')
+        ? `add the line \`() => ${how}('./PATH');\` to your code, with the relative path of ${path.slice(virtualPath('').length)}`
+        : 'write its path or its directory in your code, as a string that starts with ./';
+  refuseFeature(`the module ${name} was not compiled into the program; ${fix}`);
+}
+
+/** Whether a path in the project names no file, as when a package looks for optional settings. */
+function isAbsent(path: string): boolean {
+  if (!path.startsWith(virtualPath(''))) return false;
+  const directory = path.slice(0, path.lastIndexOf('/') + 1);
+  const { known, read } = program.project;
+  const names = (known[directory] ??= read?.(directory) ?? '').split('\0');
+  const paths = ['/', ...MODULE_SUFFIXES].map((suffix) => path + suffix);
+  if (names.some((name) => [...paths, path.replace(/js$/, 'ts')].includes(directory + name)))
+    return false;
+  // The program may have written the file, unless its packages are still loading.
+  return loading.isPackage || !paths.some(files().fs['existsSync'] as AnyFunction);
 }
 
 export function requireFrom(parent: unknown): typeof requireModule {
-  const load = (name: string) => (namedFile(name, parent) ?? requireModule)(name);
+  const load = (name: string) => loadModule(name, parent, 'require');
   return Object.defineProperties(Object.assign(load, requireModule), CACHE_PROPERTY);
 }
 
@@ -231,17 +256,17 @@ export function moduleFields(file: string): object {
   const filename = virtualPath(file);
   const path = filename.slice(0, filename.lastIndexOf('/'));
   const id = file === program.file ? '.' : filename;
-  return { id, filename, path, paths: [], children: [], require: requireModule };
+  const load = (name: string) => loadModule(name, filename, 'require');
+  return { id, filename, path, paths: [], children: [], require: load };
 }
 
 /** Returns the namespace that `import` gives for a module that the bundler could not follow. */
 export function importModule(given: string | URL, file = ''): unknown {
   const specifier = String(given);
-  const load = namedFile(specifier, virtualPath(file));
-  const exports = load && (Object(load()) as { __esModule?: boolean });
-  if (exports) return exports.__esModule ? exports : namespaceOf(exports);
-  if (!isBuiltIn(specifier)) resolveModule(specifier, 'ERR_MODULE_NOT_FOUND');
-  return namespaceOf(requireModule(specifier) as object);
+  const exports = Object(loadModule(specifier, virtualPath(file), 'import')) as {
+    __esModule?: boolean;
+  };
+  return !isBuiltIn(specifier) && exports.__esModule ? exports : namespaceOf(exports);
 }
 
 export function namespaceOf(module: object): object {

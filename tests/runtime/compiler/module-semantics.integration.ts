@@ -198,6 +198,71 @@ describe('a computed name', () => {
     });
   });
 
+  const LOADER = { 'node_modules/loader/index.js': 'module.exports = (name) => require(name);' };
+  const DUAL = {
+    'node_modules/dual/package.json': `{ "exports": { "import": "./a.mjs", "require": "./b.js" } }`,
+    'node_modules/dual/a.mjs': `export const kind = 'import';`,
+    'node_modules/dual/b.js': `exports.kind = 'require';`,
+  };
+
+  test.each([
+    `const directory = join(__dirname, 'kinds');\nmodule.exports = require(join(directory, name));`,
+    'module.exports = require(`${__dirname}/kinds/${name}.js`);',
+    `const path = './kinds/' + name;\nmodule.exports = module.require(path);`,
+    `const load = require;\nmodule.exports = load('./kinds/one');`,
+    `module.exports = require(join(__dirname, name));`,
+    `module.exports = require('loader')(__dirname + '/kinds/' + name);`,
+  ])("finds a package's own files: %s", (source) => {
+    expectSameAsNode({
+      'main.js': `console.log(require('shapes'));`,
+      'node_modules/shapes/index.js': `const { join } = require('path'); let name = 'one';\n${source}`,
+      'node_modules/shapes/kinds/one.js': 'module.exports = 1;',
+      'node_modules/shapes/one.js': 'module.exports = 2;',
+      ...LOADER,
+    });
+  });
+
+  test('finds a package that the program imports, and the literal names of createRequire', () => {
+    expectSameAsNode({
+      'main.mjs': `import load from 'loader'; import driver from 'driver'; import modern from 'modern';
+        console.log(load('driver') === driver, modern);`,
+      'node_modules/driver/index.js': 'exports.a = 1;',
+      'node_modules/modern/package.json': '{ "main": "a.mjs", "version": "1.2.3" }',
+      'node_modules/modern/a.mjs': `import { createRequire } from 'module'; const require = createRequire(import.meta.url);
+        export default require('./package.json').version + require('dual').kind;`,
+      ...LOADER,
+      ...DUAL,
+    });
+  });
+
+  test('throws for a file that does not exist', () => {
+    expectSameAsNode({
+      'main.js': `require('optional');`,
+      'node_modules/optional/index.js': `for (const name of ['./absent', process.cwd() + '/no/settings.js'])
+        try { require(name); } catch ({ code }) { console.log(code); }`,
+    });
+  });
+
+  test.each([
+    [`console.log(load('dual').kind);`, 'require'],
+    [`import 'dual'; console.log(load('dual').kind);`, 'require'],
+    [`import 'dual'; console.log((await import(['dual'][0])).kind);`, 'import'],
+    [`console.log(load('../dual/b').kind);`, 'require'],
+    [`import 'twice'; console.log(load('twice'));`, 'inner'],
+  ])("stops the run for another package's module, with advice that works: %s", (source, output) => {
+    const files = {
+      'main.mjs': `import load from 'loader'; ${source}`,
+      'node_modules/twice/index.js': `module.exports = 'outer';`,
+      'node_modules/loader/node_modules/twice/index.js': `module.exports = 'inner';`,
+      ...LOADER,
+      ...DUAL,
+    };
+    const { message } = run(files).end as { message: string };
+    const [, line = '', path = ''] = /`(.+?)`(?:.* path of (\S+)\.)?/.exec(message) ?? [];
+    files['main.mjs'] += line.replace('PATH', path);
+    expect(outputOf(files)).toEqual([output]);
+  });
+
   test('stops the run for any other file, with advice that works', () => {
     const files = {
       'main.js': `console.log(require(atob('${btoa('./hidden/one')}')));`,
