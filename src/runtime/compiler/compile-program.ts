@@ -39,6 +39,9 @@ const GLOBAL_FETCH = /\b(globalThis|global|self)\.fetch\b|(?<![\w$.'"])fetch\b(?
 /** Matches the directory of the installed package that a path is in. */
 const PACKAGE = /^.*[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/;
 
+/** Matches a line of a comment that can name a type with `import()`. */
+const DOC_COMMENT = /^\s*(\/\*)?\* /;
+
 const REPLACEABLE = /^(?!ringsim([/:]|$))[@#]?\w[\w.:-]*(\/[\w.-]+)*$/;
 
 /** Matches a call of `fs` that can create a file, but not the event named `open`. */
@@ -138,7 +141,7 @@ function completed(
   const isUsers = (file: string) => packageOf(file, entry) === '' && !isOwn(file);
   const lines = first.outputFiles[1]!.text.split('\n');
   const loaders = bundledFiles(lines, first.metafile).flatMap((file, i) =>
-    file && COMPUTED_LOAD.test(lines[i]!) ? file : [],
+    file && COMPUTED_LOAD.test(lines[i]!) && !DOC_COMMENT.test(lines[i]!) ? file : [],
   );
   const sources = loaders.length > 0 ? filesOf(first.metafile).filter(isUsers) : [];
   const named = new Set(
@@ -162,22 +165,23 @@ function completed(
     return files.length > 0 ? { [entry + PRELUDE]: text } : {};
   };
   let built = first;
+  let tried = '';
   const canRun = (files: string[]) => {
     try {
-      const { metafile } = bundle(prelude(files));
+      const { metafile } = (built = bundle(prelude(files)));
+      tried = files.join();
       const misplaced = isPlugin ? ['ringsim/check', 'ringsim/client'] : ['ringsim'];
       return misplaced.every((name) => importersOf(name, metafile).length === 0);
     } catch {
       return false;
     }
   };
-  const texts = prelude(
-    accepted(
-      [...named].filter((file) => file !== entry && !file.endsWith(sep)),
-      canRun,
-    ),
+  const added = accepted(
+    [...named].filter((file) => file !== entry && !file.endsWith(sep)),
+    canRun,
   );
-  if (entry + PRELUDE in texts) built = bundle(texts);
+  const texts = prelude(added);
+  if (added.join() !== tried) built = bundle(texts);
   const typed = filesOf(built.metafile).filter((file) => TYPESCRIPT.test(file) && isUsers(file));
   const emitted = withDecoratorMetadata(typed, built.outputFiles[1]!.text);
   if (Object.keys(emitted).length > 0) built = bundle({ ...texts, ...emitted });
