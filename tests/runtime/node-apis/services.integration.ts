@@ -33,6 +33,12 @@ describe('servers', () => {
       const url = await app.listen({ port: 0, host });
       log(await post(url), await post(url, {}), (await app.inject({ method: 'POST', url: '/', payload: { a: 2 } })).json());
       await app.close();`,
+    'http-proxy': `
+      const proxy = ${load('http-proxy')}.createProxyServer({ xfwd: true });
+      proxy.on('error', ({ code }, _, response) => response.writeHead(502).end(code));
+      const backend = (request, response) => request.url === '/reset' ? request.socket.destroy() : echo(request, response);
+      await serving(backend, (target) => serving((request, response) => proxy.web(request, response, { target }), async (url) =>
+        log(await post(url + '/a?b=1'), await post(url + '/reset'))));`,
     Koa: `
       const app = new (${load('koa')})({ asyncLocalStorage: true, keys: ['key'] });
       app.use(async (context) => { context.cookies.set('a', 'b', { signed: true }); context.body = [await text(context.req), app.currentContext.path]; });
