@@ -180,6 +180,31 @@ describe('the kernel', () => {
     ]);
   });
 
+  test.each([
+    [`http.get('http://n2').on('error', report)`, ['n1 11 s ETIMEDOUT']],
+    [`http.get('http://n2', { agent: false }).on('error', report)`, []],
+    [`fetch('http://n2').catch(({ cause }) => report(cause))`, ['n1 70 s ETIMEDOUT']],
+  ])('probes a dead peer of %s with the result %j', (request, expected) => {
+    const body = `const http = require('http'), report = ({ code }) => note(Math.round(host.monotonicNow() / 1000) + ' s ' + code);
+      if (host.self === 2) http.createServer(() => {}).listen(80);
+      else setTimeout(() => ${request}, 20);`;
+    const yaml = 'duration: 100s\nfaults: [{ at: 100ms, crash: { nodes: n2, unsynced: lost } }]';
+    expect(notesOf(load(body, yaml, 'async: true'))).toEqual(expected);
+  });
+
+  test.each([
+    [0, 4],
+    [2000, 0],
+    [30_000, 28],
+  ])('with a keepAliveTimeout of %i ms, sees fetch disconnect after %i s', (limitMs, seconds) => {
+    const body = `if (host.self === 1) setTimeout(() => fetch('http://n2'), 20);
+      else require('http').createServer({ keepAliveTimeout: ${limitMs} }, ({ socket }, response) => {
+        socket.on('end', () => note(Math.round(host.monotonicNow() / 1000)));
+        response.end();
+      }).listen(80);`;
+    expect(notesOf(load(body, 'duration: 40s', 'async: true'))).toEqual([`n2 ${seconds}`]);
+  });
+
   test('does not give up on a paused peer', () => {
     const yaml = 'duration: 1000s\nfaults: [{ at: 10ms, pause: { nodes: n2, for: 990s } }]';
     expect(notesOf(load(PEERS(`socket.setKeepAlive(true, 60000); ${WRITE}`), yaml))).toEqual([

@@ -53,6 +53,62 @@ compareWithNode(PRELUDE, {
   'requestTimeout also covers the headers': `
     const server = http.createServer({ connectionsCheckingInterval: 10 }, log);
     return answer(Object.assign(server, { headersTimeout: 0, requestTimeout: 50 }), 'GET /');`,
+  'a slow request survives until the periodic check': `
+    const server = http.createServer({ requestTimeout: 1, connectionsCheckingInterval: 600000 }, echo);
+    return answer(server, 'GE', GET().slice(2));`,
+  'the time limits of a server are validated': `
+    for (const options of [{ requestTimeout: 7 }, { requestTimeout: 0 }, { requestTimeout: 7, headersTimeout: 8 },
+      { requestTimeout: 0, headersTimeout: 8 }, { keepAliveTimeout: -1 }, { keepAliveTimeout: '1' }])
+      try { log(http.createServer(options).headersTimeout); } catch ({ code }) { log(code); }`,
+  'requests beyond maxRequestsPerSocket get 503': `
+    const server = Object.assign(http.createServer(echo), { maxRequestsPerSocket: 2 });
+    return answer(server.on('dropRequest', ({ url }) => log(url)), GET('/a', '') + GET('/b', '') + GET('/c'));`,
+  'stray bytes after a request are rejected without a line break': `
+    return answer(() => {}, GET('/', '') + '[1]');`,
+  'a request that is destroyed in the queue passes its connection on': `
+    const agent = new http.Agent({ keepAlive: true, maxSockets: 1 });
+    await serving(http.createServer(echo).on('connection', () => log('connection')), async (url) => {
+      const [first, second, third] = [1, 2, 3].map(() => http.get(url, { agent }));
+      trace(log, 'second', second, 'socket error close').destroy();
+      log(await Promise.all([first, third].map(reply)), third.reusedSocket);
+    });`,
+  'the callback of end does not get the error of a write': `
+    const write = (_bytes, _encoding, done) => done(new Error('broken'));
+    const request = http.request({ createConnection: () => new (require('stream').Duplex)({ read() {}, write }) });
+    await closed(trace(log, 'request', request, 'finish error close').end(log));`,
+  'a pipeline that fails leaves a request its connection, but not a response': `
+    const failing = () => new (require('stream').Transform)({ transform: (_bytes, _encoding, done) => done(new Error('full')) });
+    const text = GET('/', 'Connection: close\\r\\nContent-Length: 9\\r\\n') + 'a';
+    log(await answer((request, response) => pipeline(request, failing(), ({ message }) => response.end(message)), text));
+    log(await answer((_, response) => pipeline(['a'], failing(), response, () => {}), GET()));`,
+  'fetch derives headers from those of the program': `
+    await serving(({ rawHeaders }, response) => response.end(mask(rawHeaders)), async (url) => {
+      for (const init of [{ headers: { 'If-Match': 'a' } }, { headers: { Range: 'bytes=0-1' } }, { headers: { Connection: 'close' } },
+        { method: 'DELETE', body: Readable.from([Buffer.from('a')]), duplex: 'half' }])
+        log(await (await fetch(url, init)).text());
+    });`,
+  'a redirect drops credentials and the headers of a body': `
+    const headers = { 'Proxy-Authorization': 'a', Cookie: 'b', 'Content-Language': 'c', Other: 'd' };
+    await serving((request, response) => response.end(mask(request.rawHeaders)), (location) =>
+      serving((_, response) => response.writeHead(303, { location }).end(), async (url) =>
+        log(await (await fetch(url, { method: 'PUT', body: 'x', headers })).text())));`,
+  'fetch repeats or rejects some responses': `
+    for (const [status, location = ''] of [[421], [407], [302, 'http://a b'], [302, 'mailto:a']])
+      await serving((_, response) => (log(status), response.writeHead(status, { location }).end()), (url) =>
+        fetch(url).then(({ status }) => log(status), (error) => log(brief(error), brief(error.cause))));`,
+  'fetch decodes a list of codings': `
+    const packed = zlib.gzipSync('text');
+    for (const [coding, body] of [['X-Gzip', packed], ['gzip, deflate', zlib.deflateSync(packed)], ['gzip, other', 'plain'],
+      ['gzip', 'not gzip'], ['gzip', ''], ['gzip', packed.subarray(0, -8)]])
+      await serving((_, response) => response.setHeader('Content-Encoding', coding).end(body), async (url) =>
+        (await fetch(url)).text().then(log, (error) => log(brief(error), error.cause.code)));`,
+  'an abort also discards a body that has arrived': `
+    return serving(echo, async (url) => {
+      const controller = new AbortController(), response = await fetch(url, controller);
+      await sleep(20);
+      controller.abort('why');
+      return response.text().catch(brief);
+    });`,
   'maxTotalSockets limits the connections to all hosts': `
     const agent = new http.Agent({ maxTotalSockets: 1 }), handler = (request, response) => response.end(request.url);
     await serving(handler, (a) => serving(handler, async (b) => {
@@ -99,7 +155,7 @@ compareWithNode(PRELUDE, {
     }, 'PUT /a?b=c HT', 'TP/1.1\\r\\nHost: a\\r\\nHost: b\\r\\nX: 1\\r\\nx: 2\\r\\nCookie: a\\r\\nCookie: b\\r\\nSet-Cookie: c\\r\\n',
       'Connection: close\\r\\nTransfer-Encoding: chunked\\r\\n\\r\\n3\\r\\na', 'bc\\r\\n0\\r\\nT: 1\\r\\n\\r\\n');`,
   'a server rejects bad requests': `
-    for (const text of ['nonsense\\r\\n\\r\\n', 'GET / HTTP/1.1\\r\\n\\r\\n', GET('/', 'Content-Length: -1\\r\\n'),
+    for (const text of ['nonsense\\r\\n\\r\\n', 'GET / HTTP/1.1\\r\\n\\r\\n', GET('/', 'Content-Length: -1\\r\\n'), GET('/', 'Content-Length: 0\\r\\n'.repeat(2)),
       GET('/', 'X: ' + 'x'.repeat(17000) + '\\r\\n'), GET('/', 'Expect: magic\\r\\nConnection: close\\r\\n')])
       log(await answer(echo, text));`,
   'misuse of a response': `
@@ -135,7 +191,8 @@ compareWithNode(PRELUDE, {
     await closed(trace(log, 'request', http.get(url), 'response error close'));
     await fetch(url).catch((error) => log(brief(error), brief(error.cause)));`,
   'a connection that ends before, within or at the end of a response': `
-    for (const text of ['', 'HTTP/1.1 200 OK\\r\\nContent-Length: 5\\r\\n\\r\\nab', 'HTTP/1.1 200 OK\\r\\n\\r\\nab'])
+    for (const text of ['', 'HTTP/1.1 200 OK\\r\\nContent-Length: 5\\r\\n\\r\\nab', 'HTTP/1.1 200 OK\\r\\n\\r\\nab',
+      'HTTP/1.0 200 OK\\r\\nContent-Length: 5\\r\\n\\r\\nab'])
       await serving(replying(text), async (url) => {
         trace(log, 'request', http.get(url, (response) => trace(log, 'response', response.resume(), 'aborted error end close')), 'error');
         await sleep(100);

@@ -113,7 +113,7 @@ const GROUPS: Record<string, Group> = {
       ...PARSER,
       rejectNonStandardBodyWrites: 'true',
     }),
-    unobserved: { ...TCP, 'timeouts are exact': 'connectionsCheckingInterval' },
+    unobserved: { ...TCP, 'the tests of http cover it': 'connectionsCheckingInterval' },
   },
   'http.Agent': {
     declared: '@types/node/http.d.ts AgentOptions',

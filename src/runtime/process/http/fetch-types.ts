@@ -4,7 +4,7 @@ import { Buffer } from 'buffer';
 import { Readable, Stream } from 'stream';
 import { consumers, web } from '../streams/stream';
 import type { WebReadable } from '../streams/web-streams';
-import { AbortSignal } from '../utilities/abort';
+import { AbortSignal, DOMException } from '../utilities/abort';
 import { validateHeaderName, validateHeaderValue } from './http-outgoing';
 import { rejectApi, rejectOptions } from '../unsupported';
 
@@ -110,6 +110,9 @@ function sourceOf(body: unknown): [Source, string?] {
   return [Buffer.from((body as { toString(): string }).toString()), `${type};charset=UTF-8`];
 }
 
+/** The signal of the request to which a response belongs. */
+export const signalsOfResponses = new WeakMap<Body, AbortSignal>();
+
 class Body {
   readonly headers: Headers;
   #source: Source;
@@ -160,6 +163,8 @@ class Body {
   }
 
   async bytes(): Promise<Uint8Array> {
+    if (!this.bodyUsed && signalsOfResponses.get(this)?.aborted)
+      throw new DOMException('The operation was aborted.', 'AbortError');
     const source = Body.take(this) ?? Buffer.alloc(0);
     return new Uint8Array(source instanceof Readable ? await consumers.buffer(source) : source);
   }
@@ -239,7 +244,7 @@ export class Request extends Body {
   }
 }
 
-export const NO_BODY_STATUSES = [204, 205, 304];
+export const NO_BODY_STATUSES = [101, 204, 205, 304];
 
 interface ResponseInit {
   readonly status?: number;

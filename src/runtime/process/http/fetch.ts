@@ -1,5 +1,6 @@
 /** `fetch`, with the headers, errors and time limit of the one in Node.js. */
 
+import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
 import { PassThrough, Readable, type Transform } from 'stream';
 import {
@@ -9,8 +10,9 @@ import {
   Request,
   type RequestInit,
   Response,
+  signalsOfResponses,
 } from './fetch-types';
-import { agentPerBoot } from './http-agent';
+import { Agent, agentPerBoot, keepAliveHintMs } from './http-agent';
 import { ClientRequest } from './http-client';
 import { type IncomingMessage, pairsOf } from './http-incoming';
 import { failedRequests, isObject } from '../execution';
@@ -22,7 +24,27 @@ export { Headers, Request, Response };
 const REDIRECTS_MAX = 20;
 const CONNECT_TIMEOUT_MS = 10_000;
 const SILENCE_TIMEOUT_MS = 300_000;
-const agent = agentPerBoot({ keepAlive: true, timeout: 4000 });
+/** An idle connection is closed `margin` before the time that the server has announced. */
+const IDLE_MS = { default: 4000, margin: 2000, max: 600_000 };
+
+function rejectStrayBytes(this: Socket): void {
+  this.destroy();
+}
+
+class Pool extends Agent {
+  override keepSocketAlive(socket: Socket): boolean {
+    const hintMs = keepAliveHintMs(socket);
+    const idleMs = hintMs === undefined ? IDLE_MS.default : hintMs - IDLE_MS.margin;
+    if (idleMs > 0) socket.setTimeout(Math.min(idleMs, IDLE_MS.max)).on('data', rejectStrayBytes);
+    return idleMs > 0;
+  }
+
+  override reuseSocket(socket: Socket): void {
+    socket.off('data', rejectStrayBytes);
+  }
+}
+
+const agent = agentPerBoot(() => new Pool({ keepAlive: true, keepAliveMsecs: 60_000 }));
 
 /** The Fetch standard blocks the ports of other protocols. */
 const BLOCKED_PORTS =
@@ -36,7 +58,6 @@ const DEFAULT_HEADERS = {
   'accept-language': '*',
   'sec-fetch-mode': 'cors',
   'user-agent': 'node',
-  'accept-encoding': 'gzip, deflate',
 };
 const NO_CACHE = { pragma: 'no-cache', 'cache-control': 'no-cache' };
 const CACHE_HEADERS: Record<string, Record<string, string>> = {
@@ -45,13 +66,34 @@ const CACHE_HEADERS: Record<string, Record<string, string>> = {
   'no-cache': { 'cache-control': 'max-age=0' },
 };
 
-/** Node.js reports a close differently from a reset, which has a system call. */
-function networkError(message: string, error: Error & { code?: string }): Error {
-  const isClose = error.code === 'ECONNRESET' && !('syscall' in error);
-  const closed = Object.assign(failure('UND_ERR_SOCKET', 'other side closed'), {
-    name: 'SocketError',
-  });
-  return new TypeError(message, { cause: isClose ? closed : error });
+const CONDITION = /^if-((un)?modified-since|(none-)?match|range)$/i;
+const BODY_HEADERS = 'type length encoding language location'
+  .split(' ')
+  .map((name) => `content-${name}`);
+const CREDENTIALS = ['authorization', 'proxy-authorization', 'cookie'];
+
+type CodedError = Error & { code?: string };
+
+const named = (name: string, code: string, message: string) =>
+  Object.assign(failure(`UND_ERR_${code}`, message), { name: `${name}Error` });
+
+/** Translates an error of `http`, where a reset differs from a close by its system call. */
+function networkError(message: string, cause: CodedError): Error {
+  if (cause.code === 'ECONNRESET' && !('syscall' in cause))
+    cause = named('Socket', 'SOCKET', 'other side closed');
+  else if (cause.code === 'HPE_HEADER_OVERFLOW')
+    cause = named('HeadersOverflow', 'HEADERS_OVERFLOW', 'Headers Overflow Error');
+  else if (String(cause.code).startsWith('HPE_')) cause.name = 'HTTPParserError';
+  return new TypeError(message, { cause });
+}
+
+/** Returns the streams that decode a body. If any coding is unknown, the body stays as it is. */
+function decodersOf(header = ''): Transform[] {
+  const codings = header.toLowerCase().split(/ *, */);
+  if (!codings.every((name) => /^((x-)?gzip|deflate|br)$/.test(name))) return [];
+  if (codings.includes('br')) rejectApi('Brotli in fetch');
+  const zlib = require('../utilities/zlib') as typeof import('../utilities/zlib');
+  return codings.map(zlib.createUnzip);
 }
 
 /** Returns the reason why Node.js does not send a request, if there is one. */
@@ -70,8 +112,11 @@ export async function fetch(input: Request | URL | string, init?: RequestInit): 
   let request = new Request(input, init);
   let body = Request.take(request);
   for (let redirects = 0; ; redirects++) {
-    const response = await exchange(request, body);
+    let response = await exchange(request, body);
+    if (response.status === 421 && !(body instanceof Readable))
+      response = await exchange(request, body);
     const { status } = response;
+    if (status === 407) throw networkError('fetch failed', new Error());
     const location = /^30[12378]$/.test(String(status)) ? response.headers.get('location') : null;
     const { url, method, headers, redirect, signal, cache, mode } = request;
     if (location === null || redirect === 'manual')
@@ -84,12 +129,15 @@ export async function fetch(input: Request | URL | string, init?: RequestInit): 
     if (redirects === REDIRECTS_MAX)
       throw networkError('fetch failed', new Error('redirect count exceeded'));
     const becomesGet = status === 303 ? method !== 'HEAD' : status < 303 && method === 'POST';
+    if (!URL.canParse(location, url))
+      throw networkError('fetch failed', failure('ERR_INVALID_URL', 'Invalid URL', TypeError));
     const next = new URL(location, url);
+    if (!/^https?:$/.test(next.protocol))
+      throw networkError('fetch failed', new Error('URL scheme must be a HTTP(S) scheme'));
     if (becomesGet) body = null;
     if (body instanceof Readable) throw networkError('fetch failed', new Error());
-    for (const name of becomesGet ? ['content-type', 'content-length'] : []) headers.delete(name);
-    if (next.origin !== new URL(url).origin)
-      ['authorization', 'cookie'].forEach(headers.delete.bind(headers));
+    for (const name of becomesGet ? BODY_HEADERS : []) headers.delete(name);
+    if (next.origin !== new URL(url).origin) CREDENTIALS.forEach(headers.delete.bind(headers));
     request = new Request(next, {
       method: becomesGet ? 'GET' : method,
       headers,
@@ -109,19 +157,26 @@ function exchange(
   signal.throwIfAborted();
   const problem = objection(port, headers, body);
   if (problem) throw networkError('fetch failed', problem);
+  const closes = method === 'HEAD' || /^close$/i.test(headers.get('connection') ?? '');
   const all = [
     ['host', host],
-    ['connection', 'keep-alive'],
+    ['connection', closes ? 'close' : 'keep-alive'],
     ...Headers.asWritten(headers).filter(([name]) => !/^(host|connection)$/i.test(name)),
   ];
+  const isConditional = cache === 'default' && all.some(([name]) => CONDITION.test(name!));
   const defaults = Object.entries({
     ...DEFAULT_HEADERS,
     'sec-fetch-mode': mode,
-    ...CACHE_HEADERS[cache],
+    ...(isConditional ? NO_CACHE : CACHE_HEADERS[cache]),
+    'accept-encoding': headers.has('range') ? 'identity' : 'gzip, deflate',
   });
   all.push(...defaults.filter(([name]) => !headers.has(name)));
-  if (Buffer.isBuffer(body) && !headers.has('content-length'))
-    all.push(['content-length', String(body.length)]);
+  if (body && !headers.has('content-length'))
+    all.push(
+      body instanceof Readable
+        ? ['transfer-encoding', 'chunked']
+        : ['content-length', String(body.length)],
+    );
   return new Promise<Response>((resolve, reject) => {
     const request = new ClientRequest(url, { method, headers: all, agent: agent.get() });
     // The constructor has changed it to uppercase.
@@ -129,6 +184,7 @@ function exchange(
     let content: Transform | undefined;
     const fail = (error: Error) => {
       if (isObject(error)) failedRequests.set(error, `${method} ${url}`);
+      forgetSignal();
       reject(error);
       content?.destroy(error);
       request.destroy();
@@ -141,29 +197,44 @@ function exchange(
     };
     const forgetSignal = signal.removeEventListener.bind(signal, 'abort', abort);
     signal.addEventListener('abort', abort);
-    request.on('error', onError).on('error', forgetSignal);
-    request.on('socket', (socket: NonNullable<ClientRequest['socket']>) => {
+    // Without keep-alive, a close or a reset ends the body, and only a length shows that it is cut.
+    const endsBody = ({ code }: CodedError) =>
+      content && !request.shouldKeepAlive && code === 'ECONNRESET';
+    request.on('error', (error: Error) => {
+      if (!request.res?.complete && !endsBody(error)) onError(error);
+    });
+    request.on('continue', () => {
+      onError(named('Socket', 'SOCKET', 'bad response'));
+    });
+    request.on('upgrade', () => {
+      onError(named('Socket', 'SOCKET', 'bad upgrade'));
+    });
+    request.on('socket', (socket: Socket) => {
       socket.setTimeout(socket.connecting ? CONNECT_TIMEOUT_MS : SILENCE_TIMEOUT_MS);
       if (socket.connecting) socket.once('connect', () => socket.setTimeout(SILENCE_TIMEOUT_MS));
     });
     request.on('timeout', () => {
       const phase = request.socket!.connecting ? 'Connect' : content ? 'Body' : 'Headers';
-      onError(failure(`UND_ERR_${phase.toUpperCase()}_TIMEOUT`, `${phase} Timeout Error`));
+      onError(named(`${phase}Timeout`, `${phase.toUpperCase()}_TIMEOUT`, `${phase} Timeout Error`));
     });
     request.on('response', (message: IncomingMessage) => {
       const [status, statusText] = [message.statusCode!, message.statusMessage!];
       const hasBody = method !== 'HEAD' && !NO_BODY_STATUSES.includes(status);
-      const isCompressed =
-        hasBody && /^(gzip|deflate)$/.test(message.headers['content-encoding'] ?? '');
+      const decoders = decodersOf(hasBody ? message.headers['content-encoding'] : '');
       // Reading ahead frees the connection even if the program ignores a short body.
-      content = isCompressed
-        ? (require('../utilities/zlib') as typeof import('../utilities/zlib')).createUnzip()
-        : new PassThrough();
-      // The message only says that it was aborted. The request knows whether a reset did that.
+      content = new PassThrough();
+      const first = decoders.reduce((next, decoder) => {
+        decoder.on('error', onError).pipe(next);
+        return decoder;
+      }, content);
+      message.pipe(first);
       message.on('error', (error: Error) => {
-        onError(request.errored ?? error);
+        const mismatch = 'Response body length does not match content-length header';
+        if (!endsBody(error)) onError(error);
+        else if (message.headers['content-length'] === undefined) first.end(message.read());
+        else
+          onError(named('ResponseContentLengthMismatch', 'RES_CONTENT_LENGTH_MISMATCH', mismatch));
       });
-      message.pipe(content);
       content.on('error', () => undefined).on('close', () => message.destroy());
       content.on('close', forgetSignal);
       if (!hasBody) content.resume();
@@ -171,10 +242,11 @@ function exchange(
         headers: pairsOf(message.rawHeaders),
       });
       immutableHeaders.add(response.headers);
+      signalsOfResponses.set(response, signal);
       // A server may send a status that the constructor rejects.
       resolve(Object.assign(response, { status, statusText, ok: status < 300 }));
     });
-    if (body instanceof Readable) body.on('error', onError).pipe(request);
+    if (body instanceof Readable) body.on('error', onError).pipe(request as unknown as Transform);
     else request.end(body);
   });
 }

@@ -2,6 +2,9 @@
 
 import type { Socket } from 'node:net';
 import { EventEmitter } from 'events';
+import type { ClientRequest } from './http-client';
+import type { HttpSocket } from './http-outgoing';
+import { KEEP_ALIVE_MARGIN_MS } from './http-server';
 import { net } from '../net/net';
 import { timers } from '../timers';
 
@@ -10,12 +13,6 @@ export interface Target {
   readonly port?: number | string | undefined;
   readonly path?: string | undefined;
   readonly timeout?: number | undefined;
-}
-
-interface Waiter {
-  onSocket(socket: Socket | undefined, error?: Error | null): void;
-  reusedSocket: boolean;
-  readonly destroyed: boolean;
 }
 
 export type Connect = (
@@ -42,6 +39,13 @@ export function connectWith(connect: Connect, target: Target, done: Parameters<C
   if (socket) once(null, socket);
 }
 
+/** Returns how long the server has said that it keeps an idle connection open. */
+export function keepAliveHintMs({ _httpMessage: request }: HttpSocket): number | undefined {
+  const header = (request as ClientRequest | undefined)?.res?.headers['keep-alive'];
+  const seconds = /^timeout=(\d+)/.exec(header ?? '')?.[1];
+  return seconds === undefined ? undefined : Number(seconds) * 1000;
+}
+
 export class Agent extends EventEmitter {
   defaultPort = 80;
   protocol = 'http:';
@@ -49,10 +53,10 @@ export class Agent extends EventEmitter {
   maxSockets: number;
   maxFreeSockets: number;
   maxTotalSockets: number;
-  keepAliveMsecs: number | undefined;
+  keepAliveMsecs: number;
   readonly sockets: Lists<Socket> = {};
   readonly freeSockets: Lists<Socket> = {};
-  readonly requests: Lists<[Waiter, Target]> = {};
+  readonly requests: Lists<[ClientRequest, Target]> = {};
 
   constructor(readonly options: Partial<Agent & Target> & { scheduling?: string } = {}) {
     super();
@@ -61,20 +65,22 @@ export class Agent extends EventEmitter {
     this.maxSockets = Number(options.maxSockets) || Infinity;
     this.maxFreeSockets = Number(options.maxFreeSockets) || 256;
     this.maxTotalSockets = options.maxTotalSockets ?? Infinity;
-    this.keepAliveMsecs = options.keepAliveMsecs;
+    this.keepAliveMsecs = Number(options.keepAliveMsecs) || 1000;
   }
 
   get totalSocketCount(): number {
     return [this.sockets, this.freeSockets].flatMap((lists) => Object.values(lists).flat()).length;
   }
 
-  /** Probes are sent only on request: one a second for each idle connection would slow a search. */
   keepSocketAlive(socket: Socket): boolean {
-    if (this.keepAliveMsecs !== undefined) socket.setKeepAlive(true, this.keepAliveMsecs);
+    const limitMs = (keepAliveHintMs(socket) ?? Infinity) - KEEP_ALIVE_MARGIN_MS;
+    if (limitMs <= 0) return false;
+    socket.setKeepAlive(true, this.keepAliveMsecs);
+    socket.setTimeout(Math.min(this.options.timeout ?? 0, limitMs));
     return true;
   }
 
-  reuseSocket(_socket: Socket, request: Waiter): void {
+  reuseSocket(_socket: Socket, request: ClientRequest): void {
     request.reusedSocket = true;
   }
 
@@ -86,7 +92,7 @@ export class Agent extends EventEmitter {
     return net.connect(target) as unknown as Socket;
   }
 
-  addRequest(request: Waiter, target: Target): void {
+  addRequest(request: ClientRequest, target: Target): void {
     const name = this.getName(target);
     const free = this.freeSockets[name]?.filter(({ writable }) => writable);
     const reused = free?.at(this.options.scheduling === 'fifo' ? 0 : -1);
@@ -101,26 +107,28 @@ export class Agent extends EventEmitter {
     else this.#connect(request, target);
   }
 
-  createSocket(_request: Waiter, target: Target, done: Parameters<Connect>[1]): void {
+  createSocket(_request: ClientRequest, target: Target, done: Parameters<Connect>[1]): void {
     connectWith(this.createConnection.bind(this), target, done);
   }
 
-  #connect(request: Waiter, target: Target): void {
+  #connect(request: ClientRequest, target: Target): void {
     // The agent's options override those of the request.
     const options = { ...target, ...this.options, path: target.path };
+    if (this.keepAlive)
+      Object.assign(options, { keepAlive: true, keepAliveInitialDelay: this.keepAliveMsecs });
     this.createSocket(request, options, (error, socket) => {
       if (socket) this.#lend(this.#watch(socket, this.getName(target)), request, target);
       else request.onSocket(undefined, error);
     });
   }
 
-  #lend(socket: Socket, request: Waiter, target: Target): void {
+  #lend(socket: Socket, request: ClientRequest, target: Target): void {
     (this.sockets[this.getName(target)] ??= []).push(socket);
     request.onSocket(socket.ref().setTimeout(target.timeout ?? this.options.timeout ?? 0));
   }
 
   /** A request emits `free` when it is done with a socket, and `agentRemove` after an upgrade. */
-  #watch(socket: Socket, name: string): Socket {
+  #watch(socket: HttpSocket, name: string): Socket {
     const release = (isReusable: boolean) => {
       remove(this.sockets, name, remove(this.freeSockets, name, socket));
       if (isReusable) (this.freeSockets[name] ??= []).push(socket.unref());
@@ -136,12 +144,20 @@ export class Agent extends EventEmitter {
     const listeners = Object.entries({
       timeout: dropIfFree,
       error: dropIfFree,
-      data: dropIfFree,
       close: release.bind(undefined, false),
       free: () => {
-        release(true);
-        const hasRoom = this.keepAlive && !this.freeSockets[name]?.[this.maxFreeSockets];
-        if (!hasRoom || !this.keepSocketAlive(socket)) dropIfFree();
+        const next = socket.writable && remove(this.requests, name, this.requests[name]?.[0]);
+        const hasRoom = this.keepAlive && !this.freeSockets[name]?.[this.maxFreeSockets - 1];
+        if (next) this.#lend(remove(this.sockets, name, socket)!, ...next);
+        else if (
+          hasRoom &&
+          socket.writable &&
+          socket._httpMessage &&
+          this.keepSocketAlive(socket)
+        ) {
+          socket._httpMessage = null;
+          release(true);
+        } else socket.destroy();
       },
       agentRemove: () => {
         for (const [event, listener] of listeners) socket.off(event, listener);
@@ -159,10 +175,10 @@ export class Agent extends EventEmitter {
 }
 
 /** The boots of a plug-in share this module, but each has its own timers and connections. */
-export function agentPerBoot(options: Agent['options']): { get(): Agent; set(agent: Agent): void } {
+export function agentPerBoot(create: () => Agent): { get(): Agent; set(agent: Agent): void } {
   const agents = new WeakMap<object, Agent>();
   const set = (agent: Agent) => agents.set(timers.queue, agent);
-  return { get: () => agents.get(timers.queue) ?? set(new Agent(options)).get(timers.queue)!, set };
+  return { get: () => agents.get(timers.queue) ?? set(create()).get(timers.queue)!, set };
 }
 
-export const globalAgent = agentPerBoot({ keepAlive: true, timeout: 5000 });
+export const globalAgent = agentPerBoot(() => new Agent({ keepAlive: true, timeout: 5000 }));

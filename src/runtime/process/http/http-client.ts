@@ -2,8 +2,9 @@
 
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
+import { finished, type Writable } from 'stream';
 import type { EndCall } from '../../process-types';
-import { abortable, type AbortSignal } from '../utilities/abort';
+import { abortError, type AbortSignal } from '../utilities/abort';
 import { active, bindContext, runInContext } from '../context';
 import { host as simulator } from '../current-realm';
 import { currentSite } from '../execution';
@@ -11,13 +12,17 @@ import { Agent, type Connect, connectWith, globalAgent, type Target } from './ht
 import {
   IncomingMessage,
   MAX_HEADER_SIZE,
-  NEXT,
   type Pairs,
   readMessages,
   UNSUPPORTED_OPTIONS,
 } from './http-incoming';
-import { type Done, type HeaderList, OutgoingMessage, validateHeaderName } from './http-outgoing';
-import { KEEP_ALIVE_MARGIN_MS, labelOf } from './http-server';
+import {
+  type HeaderList,
+  type HttpSocket,
+  OutgoingMessage,
+  validateHeaderName,
+} from './http-outgoing';
+import { labelOf } from './http-server';
 import { nextTick } from '../jobs';
 import { failure } from '../node-errors';
 import { rejectOptions } from '../unsupported';
@@ -41,6 +46,8 @@ interface Options extends Target {
 
 const USUALLY_WITHOUT_BODY = /^(GET|HEAD|DELETE|OPTIONS|TRACE|CONNECT)$/;
 
+const hangUp = () => failure('ECONNRESET', 'socket hang up');
+
 function optionsOf([first, second]: unknown[]): Options {
   const url = typeof first === 'string' ? new URL(first) : first;
   const given = url instanceof URL ? { ...urlToHttpOptions(url), ...(second as object) } : url;
@@ -59,14 +66,12 @@ export class ClientRequest extends OutgoingMessage {
   aborted = false;
   reusedSocket = false;
   readonly #options: Options;
-  /** Whether the socket now belongs to the agent, or to the protocol of an upgrade. */
-  #isReleased = false;
   /** A pooled socket has the context of the request that opened it. */
   readonly #context = active.context;
-  readonly #endCall: EndCall | undefined;
+  #endCall: EndCall | undefined;
 
   constructor(...args: unknown[]) {
-    super({ autoDestroy: false });
+    super();
     const options = (this.#options = optionsOf(args));
     const { agent, createConnection, auth, method = 'GET', path = '/' } = options;
     if (agent === false) this.agent = new Agent();
@@ -96,11 +101,14 @@ export class ClientRequest extends OutgoingMessage {
     this.shouldKeepAlive =
       !!this.agent && (this.agent.keepAlive || this.agent.maxSockets < Infinity);
     if (typeof args.at(-1) === 'function') this.once('response', args.at(-1) as () => void);
-    if (options.signal) {
-      const untilClosed = (resolve: (value: unknown) => void) =>
-        this.on('close', resolve).off.bind(this, 'close', resolve);
-      abortable(options.signal, untilClosed).catch((error: unknown) =>
-        this.destroy(error as Error),
+    const { signal } = options;
+    const abort = () => this.destroy(abortError(signal!));
+    if (signal?.aborted) abort();
+    else if (signal) {
+      signal.addEventListener('abort', abort);
+      finished(
+        this as unknown as Writable,
+        signal.removeEventListener.bind(signal, 'abort', abort),
       );
     }
     if (this.hasHeader('expect')) this.flushHeaders();
@@ -122,78 +130,125 @@ export class ClientRequest extends OutgoingMessage {
     this._storeHead(line, label, defaults, !USUALLY_WITHOUT_BODY.test(this.method));
   }
 
-  onSocket(socket: Socket | undefined, error?: Error | null): void {
-    // The socket may fail before the next tick.
-    if (socket && !this.destroyed) runInContext(this.#context, this.#listenTo.bind(this, socket));
-    nextTick(() => {
-      if (!socket) this.destroy(error!);
-      else if (this.destroyed) socket.destroy();
-      else this.emit('socket', (this.socket = socket));
+  onSocket(socket: HttpSocket | undefined, error?: Error | null): void {
+    runInContext(this.#context, () => {
+      // The socket may fail before the next tick.
+      const release = socket && this.#listenTo(socket);
+      nextTick(() => {
+        if (socket && !this.destroyed) {
+          socket._httpMessage = this;
+          this.emit('socket', (this.socket = socket));
+          if (socket.writable) this._flush();
+          return;
+        }
+        release?.();
+        if (socket?.emit('free') === false) socket.destroy();
+        this.#settle('failed');
+        error ??= this.errored ?? (this.aborted ? null : hangUp());
+        if (error) this.emit('error', error);
+        this._emitClose();
+      });
     });
   }
 
-  #listenTo(socket: Socket): void {
-    const listeners = Object.entries<(error: Error) => unknown>({
-      error: (error: Error) => this.destroy(error),
-      end: () => socket.destroy(),
-      close: () => this.destroy(),
-      timeout: () => [this, this.res].map((each) => each?.emit('timeout')),
-    }).map(([name, listener]) => [name, bindContext(listener)] as const);
+  /** Tells the simulator how the request ended. Only the first outcome counts. */
+  #settle(...outcome: Parameters<EndCall>): void {
+    this.#endCall?.(...outcome);
+    this.#endCall = undefined;
+  }
+
+  /** Returns a function that leaves the socket to its next user. */
+  #listenTo(socket: HttpSocket): () => void {
+    const disconnect = (error?: Error) => {
+      if (!this.res && !socket._hadError) error ??= hangUp();
+      this.#settle('failed');
+      if (error) {
+        socket._hadError = true;
+        this.emit('error', error);
+      }
+      stopReading();
+      socket.destroy();
+    };
+    const onSystemEvent = bindContext(disconnect);
+    const listeners = Object.entries({
+      // An error from `destroy` has the context of that call.
+      error: (error: Error) => {
+        ('syscall' in Object(error) ? onSystemEvent : disconnect)(error);
+      },
+      end: onSystemEvent,
+      close: bindContext(() => {
+        this.destroyed = true;
+        if (!this.res) disconnect();
+        else if (!this.res.complete) this.res.destroy(failure('ECONNRESET', 'aborted'));
+        this._emitClose();
+        stopReading();
+      }),
+      timeout: bindContext(() => [this, this.res].map((each) => each?.emit('timeout'))),
+    });
     const release = () => {
       stopReading();
       for (const [name, listener] of listeners) socket.off(name, listener);
-      this.#isReleased = true;
     };
     const onEnd = () => {
-      if (this.destroyed) return;
-      if (!this.writableFinished) this.once('finish', onEnd);
-      else if (!this.shouldKeepAlive || !socket.writable) socket.end(() => socket.destroy());
+      if (!this.shouldKeepAlive) {
+        if (socket.writable) socket.end(() => socket.destroy());
+      } else if (!this.writableFinished) this.once('finish', onEnd);
       else {
         release();
-        this.destroy();
-        const hint = /^timeout=(\d+)/.exec(this.res!.headers['keep-alive'] ?? '')?.[1];
-        const serverMs = Number(hint ?? Infinity) * 1000 - KEEP_ALIVE_MARGIN_MS;
-        if (serverMs <= 0) socket.destroy();
-        else socket.setTimeout(Math.min(this.agent?.options.timeout ?? 0, serverMs)).emit('free');
+        [this.destroyed, this.res!.socket] = [true, null];
+        nextTick(() => {
+          this._emitClose();
+          socket.emit('free');
+        });
       }
     };
-    const stopReading = readMessages(socket, 'RESPONSE', {
+    const stopReading = readMessages(socket, 'response', {
       Message: IncomingMessage,
       maxHeaderSize: this.#options.maxHeaderSize ?? MAX_HEADER_SIZE,
-      onError: (error) => this.destroy(error),
+      onError: (error) => {
+        socket.destroy();
+        disconnect(error);
+      },
       onHead: (response, keepsAlive) => {
         const status = response.statusCode!;
-        if (response.upgrade || this.method === 'CONNECT') return NEXT.upgrade;
-        if (status === 100) this.emit('continue');
-        if (status < 200) this.emit('information', response);
-        if (status < 200 || this.destroyed) return NEXT.noBody;
-        const hasBody = this.method !== 'HEAD' && status !== 304 && status !== 204;
-        this.shouldKeepAlive &&= keepsAlive;
-        this.#endCall?.();
-        this.res = Object.assign(response, { req: this }).on('end', onEnd);
-        if (!this.emit('response', response)) response.resume();
-        return hasBody ? NEXT.body : NEXT.noBody;
+        if (this.res) socket.destroy();
+        else if ((response.upgrade ||= this.method === 'CONNECT')) return 'upgrade';
+        else if (status >= 100 && status < 200 && status !== 101) {
+          if (status === 100) this.emit('continue');
+          this.emit('information', response);
+        } else {
+          this.shouldKeepAlive &&= keepsAlive;
+          this.#settle();
+          this.res = Object.assign(response, { req: this }).on('end', onEnd);
+          if (this.aborted || !this.emit('response', response)) response._dump();
+          if (this.method === 'HEAD') return 'no body';
+        }
+        return 'body';
       },
       onUpgrade: (response, rest) => {
         release();
-        this.#endCall?.();
-        this.res = response;
+        this.#settle();
+        [this.res, socket._httpMessage] = [response, null];
         socket.emit('agentRemove');
         const event = this.method === 'CONNECT' ? 'connect' : 'upgrade';
         if (!this.emit(event, response, socket, rest)) socket.destroy();
-        this.destroy();
+        this._emitClose();
       },
     });
     for (const [name, listener] of listeners) socket.on(name, listener);
     if (this.#options.timeout !== undefined) socket.setTimeout(this.#options.timeout);
+    return release;
   }
 
-  override _destroy(error: Error | null, done: Done): void {
-    if (this.res === null) this.#endCall?.(this.socket?.destroyed ? 'failed' : 'was aborted');
-    if (!this.#isReleased) this.socket?.destroy();
-    if (this.res?.complete === false) this.res.destroy(failure('ECONNRESET', 'aborted'));
-    const isQuiet = this.res !== null || (this.aborted && this.socket === null);
-    done(error ?? (isQuiet ? null : failure('ECONNRESET', 'socket hang up')));
+  /** As in Node.js, an upload stalls if the whole response arrives first. */
+  protected override _onDrained(): void {
+    if (!this.res?.complete) super._onDrained();
+  }
+
+  override destroy(error?: Error): this {
+    this.#settle('was aborted');
+    if (!this.destroyed) this.res?._dump();
+    return super.destroy(error);
   }
 
   abort(): void {

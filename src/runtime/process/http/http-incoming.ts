@@ -1,15 +1,12 @@
 /** Turns the bytes of a socket into HTTP requests or responses. */
 
 import type { Socket } from 'node:net';
-import { HTTPParser } from 'http-parser-js';
-import { Readable } from 'stream';
+import { finished, Readable } from 'stream';
 import { bindContext } from '../context';
-import { failure } from '../node-errors';
+import { type Kind, type Next, Parser } from './http-parser';
+import { nextTick } from '../jobs';
 
 export const MAX_HEADER_SIZE = 16_384;
-
-// The parser counts a body toward its limit if a chunk ends with it, so `headError` checks the size.
-Object.assign(HTTPParser, { encoding: 'latin1', maxHeaderSize: Infinity });
 
 /** Node.js keeps only the first of several headers with one of these names. */
 const SINGLE =
@@ -54,13 +51,19 @@ export class IncomingMessage extends Readable {
   upgrade = false;
   complete = false;
   aborted = false;
+  /** `stream` recognizes a message by these two, and then spares the socket of a request. */
+  _consuming = false;
+  _dumped = false;
+  declare readonly _readableState: { readingMore: boolean };
 
-  constructor(public socket: Socket) {
+  constructor(public socket: Socket | null) {
     // Packages that inject requests pass no socket.
-    super({ highWaterMark: (socket as Socket | undefined)?.readableHighWaterMark });
+    super({ highWaterMark: socket?.readableHighWaterMark });
+    // Reading ahead would make a message that the program ignores look consumed.
+    this._readableState.readingMore = true;
   }
 
-  get connection(): Socket {
+  get connection(): Socket | null {
     return this.socket;
   }
 
@@ -73,28 +76,37 @@ export class IncomingMessage extends Readable {
   }
 
   setTimeout(delayMs: number, listener?: () => void): this {
-    this.socket.setTimeout(delayMs);
+    this.socket!.setTimeout(delayMs);
     return listener ? this.on('timeout', listener) : this;
   }
 
   override _read(): void {
-    if (!this.complete) this.socket.resume();
+    if (!this._consuming) this._readableState.readingMore = false;
+    this._consuming = true;
+    if (!this.complete) this.socket?.resume();
+  }
+
+  /** Discards the rest of the body. */
+  _dump(): void {
+    this._dumped = true;
+    this.removeAllListeners('data').resume();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    if (!this.readableEnded || !this.complete) {
-      this.aborted = true;
-      this.emit('aborted');
-      this.socket.destroy(error ?? undefined);
-    }
-    done(this.listenerCount('error') > 0 ? error : null);
+    const report = () => {
+      nextTick(() => {
+        done(this.listenerCount('error') > 0 ? error : null);
+      });
+    };
+    this.aborted = !this.readableEnded || !this.complete;
+    if (this.aborted) this.emit('aborted');
+    if (this.aborted && this.socket?.destroyed === false)
+      finished(this.socket.destroy(error ?? undefined), report);
+    else report();
   }
 }
 
-/** What follows a head, as the parser numbers it. After an upgrade, the bytes are not HTTP. */
-export const NEXT = { body: 0, noBody: 1, upgrade: 2 } as const;
-
-export type Part = 'head' | 'body' | undefined;
+export type Part = Parser['incomplete'];
 
 /** The options and properties of servers and requests that would change how they parse or send. */
 export const UNSUPPORTED_OPTIONS = `insecureHTTPParser joinDuplicateHeaders uniqueHeaders
@@ -103,80 +115,54 @@ export const UNSUPPORTED_OPTIONS = `insecureHTTPParser joinDuplicateHeaders uniq
 interface Reader {
   readonly Message: typeof IncomingMessage;
   readonly maxHeaderSize: number;
-  onHead(message: IncomingMessage, keepsAlive: boolean): number;
+  onHead(message: IncomingMessage, keepsAlive: boolean): Next;
   onUpgrade(message: IncomingMessage, rest: Buffer): void;
   onError(error: Error): void;
   /** Called after each chunk and each message, with the part of a message that is incomplete. */
   onWait?(part: Part): void;
 }
 
-const parseError = (code: string, reason: string) => failure(code, `Parse Error: ${reason}`);
-
-/** Makes the checks of Node.js that the parser omits. */
-function headError({ headers, rawHeaders, url }: IncomingMessage, limit: number) {
-  const length = headers['content-length'];
-  if (url.length + rawHeaders.join('').length >= limit)
-    return parseError('HPE_HEADER_OVERFLOW', 'Header overflow');
-  const isValid = length === undefined || (/^\d+$/.test(length) && !headers['transfer-encoding']);
-  return isValid ? undefined : parseError('HPE_INVALID_CONTENT_LENGTH', 'Invalid Content-Length');
-}
-
-/** Returns a function that stops reading. */
-export function readMessages(socket: Socket, type: 'REQUEST' | 'RESPONSE', reader: Reader) {
-  const parser = new HTTPParser(type);
-  let message: IncomingMessage;
-  let error: Error | undefined;
-  parser[HTTPParser.kOnHeadersComplete] = (info) => {
-    const { versionMajor, versionMinor, headers, url, statusCode, statusMessage } = info;
-    const httpVersion = `${versionMajor}.${versionMinor}`;
-    message = Object.assign(
-      new reader.Message(socket),
-      { httpVersionMajor: versionMajor, httpVersionMinor: versionMinor, httpVersion },
-      { rawHeaders: headers, headers: joined(headers), upgrade: info.upgrade },
-      type === 'REQUEST'
-        ? { method: HTTPParser.methods[info.method], url }
-        : { statusCode, statusMessage },
-    );
-    error = headError(message, reader.maxHeaderSize);
-    const next = error ? NEXT.upgrade : reader.onHead(message, info.shouldKeepAlive);
-    message.upgrade = info.upgrade = next === NEXT.upgrade;
-    return next;
-  };
-  parser[HTTPParser.kOnBody] = (chunk) => {
-    if (!message.push(chunk)) socket.pause();
-  };
-  parser[HTTPParser.kOnHeaders] = (rawTrailers) => {
-    Object.assign(message, { rawTrailers, trailers: joined(rawTrailers) });
-  };
-  parser[HTTPParser.kOnMessageComplete] = () => {
-    message.complete = true;
-    reader.onWait?.(undefined);
-    message.push(null);
-    socket.resume();
-  };
-  const onData = bindContext((chunk: Buffer) => {
-    const used = parser.execute(chunk);
-    if (typeof used !== 'number')
-      error = parseError((used as { code?: string }).code ?? 'HPE_INVALID_METHOD', 'Not HTTP');
-    if (error) {
-      stop();
-      reader.onError(error);
-    } else if ((message as IncomingMessage | undefined)?.upgrade) {
-      stop();
-      Reflect.set(socket, 'readableFlowing', null);
-      reader.onUpgrade(message, chunk.subarray(used as number));
-    } else {
-      const { state, line } = parser as unknown as { state: string; line: string };
-      if (state.startsWith('BODY')) reader.onWait?.('body');
-      else if (state === 'HEADER' || line !== '') reader.onWait?.('head');
-    }
+/** Returns a function that stops reading, and gives an error if that cuts off a message. */
+export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => Error | undefined {
+  let message: IncomingMessage | undefined;
+  const parser = new Parser(kind, reader.maxHeaderSize, {
+    onHead: ({ start, rawHeaders, upgrade, keepsAlive }) => {
+      const httpVersion = start[kind === 'request' ? 2 : 0]!.slice('HTTP/'.length);
+      const [httpVersionMajor, httpVersionMinor] = httpVersion.split('.').map(Number);
+      message = Object.assign(
+        new reader.Message(socket),
+        { httpVersionMajor, httpVersionMinor, httpVersion },
+        { rawHeaders, headers: joined(rawHeaders), upgrade },
+        kind === 'request'
+          ? { method: start[0], url: start[1] }
+          : { statusCode: Number(start[1]), statusMessage: start[2] },
+      );
+      return reader.onHead(message, keepsAlive);
+    },
+    onBody: (bytes) => {
+      if (!message!._dumped && !message!.push(bytes)) socket.pause();
+    },
+    onComplete: (rawTrailers) => {
+      reader.onWait?.(undefined);
+      Object.assign(message!, { complete: true, rawTrailers, trailers: joined(rawTrailers) }).push(
+        null,
+      );
+      socket.resume();
+    },
   });
-  // The end of the connection completes a response that has no length.
-  const onEnd = () => {
-    if (parser.finish() && type === 'REQUEST')
-      reader.onError(failure('HPE_INVALID_EOF_STATE', 'Parse Error'));
-  };
-  const stop = () => void socket.off('data', onData).off('end', onEnd);
-  socket.on('data', onData).on('end', onEnd).resume();
-  return stop;
+  const onData = bindContext((bytes: Buffer) => {
+    const used = parser.read(bytes);
+    if (parser.error) reader.onError(parser.error);
+    else if (parser.state === 'upgraded') {
+      Reflect.set(socket.off('data', onData), 'readableFlowing', null);
+      reader.onUpgrade(message!, bytes.subarray(used));
+    } else if (message?.complete && message.statusCode! >= 200) socket.off('data', onData);
+    else if (parser.incomplete) reader.onWait?.(parser.incomplete);
+  });
+  socket.on('data', onData).resume();
+  return bindContext(() => {
+    socket.off('data', onData);
+    if (parser.error === undefined) parser.finish();
+    return parser.error;
+  });
 }

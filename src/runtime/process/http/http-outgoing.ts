@@ -2,19 +2,22 @@
 
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
-import { Writable } from 'stream';
+import { Stream } from 'stream';
 import { type Pairs, pairsOf } from './http-incoming';
 import { nextTick } from '../jobs';
 import { labelNextWrite } from '../net/net';
-import { failure } from '../node-errors';
+import { failure, invalidType } from '../node-errors';
 import { rejectOptions } from '../unsupported';
 
-export type Done = (error?: Error | null) => void;
+/** Packages that shut a server down read `_httpMessage` to tell whether a connection is busy. */
+export type HttpSocket = Socket & { _httpMessage?: OutgoingMessage | null; _hadError?: boolean };
+type Done = (error?: Error | null) => void;
 type Value = string | number | readonly string[];
 export type HeaderList = Record<string, Value> | readonly Value[];
 
 /** The number of characters of a body that reports show. */
 const SUMMARY_LENGTH = 60;
+const HIGH_WATER_MARK = 16_384;
 
 export function validateHeaderName(name: unknown, label = 'Header name'): void {
   if (typeof name === 'string' && /^[\w^`!#$%&'*+.|~-]+$/.test(name)) return;
@@ -48,8 +51,26 @@ function summaryOf(body: Buffer): string {
   return start === text ? text : `${start}...`;
 }
 
-export abstract class OutgoingMessage extends Writable {
-  socket: Socket | null = null;
+const latin1 = (text: string) => Buffer.from(text, 'latin1');
+const callbackOf = (args: unknown[]) =>
+  args.find((each) => typeof each === 'function') as Done | undefined;
+
+/** It is not a `Writable`: a failed write does not destroy it, and its socket decides when it closes. */
+export abstract class OutgoingMessage extends Stream {
+  socket: HttpSocket | null = null;
+  writable = true;
+  destroyed = false;
+  errored: Error | null | undefined = null;
+  writableCorked = 0;
+  writableObjectMode = false;
+  /** The number of bytes that have not been passed to the socket. */
+  outputSize = 0;
+  /** `stream` recognizes a message by these four. */
+  _closed = false;
+  _defaultKeepAlive = true;
+  _removedConnection = false;
+  _removedContLen = false;
+  _headerSent = false;
   shouldKeepAlive = true;
   chunkedEncoding = false;
   useChunkedEncodingByDefault = true;
@@ -65,7 +86,9 @@ export abstract class OutgoingMessage extends Writable {
   #trailers: Pairs<Value> = [];
   /** The name in faults and reports, while the head has not been sent. */
   #label: string | undefined;
-  #isComplete = false;
+  /** The writes of one tick leave together. `body` is the part of `bytes` that reports show. */
+  readonly #output: { bytes: Buffer[]; body: Buffer; done: Done | undefined }[] = [];
+  #needsDrain = false;
 
   abstract _implicitHeader(): void;
 
@@ -75,6 +98,34 @@ export abstract class OutgoingMessage extends Writable {
 
   get connection(): Socket | null {
     return this.socket;
+  }
+
+  get _headers(): object {
+    return this.getHeaders();
+  }
+
+  get closed(): boolean {
+    return this._closed;
+  }
+
+  get writableEnded(): boolean {
+    return this.finished;
+  }
+
+  get writableFinished(): boolean {
+    return this.finished && this.writableLength === 0;
+  }
+
+  get writableLength(): number {
+    return this.outputSize + (this.socket?.writableLength ?? 0);
+  }
+
+  get writableHighWaterMark(): number {
+    return this.socket?.writableHighWaterMark ?? HIGH_WATER_MARK;
+  }
+
+  get writableNeedDrain(): boolean {
+    return this.#needsDrain && !this.destroyed && !this.finished;
   }
 
   protected _requireNoHead(action: string): void {
@@ -165,7 +216,9 @@ export abstract class OutgoingMessage extends Writable {
   }
 
   flushHeaders(): void {
-    if (!this.finished) this.write('');
+    if (this._header === null) this._implicitHeader();
+    this.#enqueue(latin1(''));
+    this._flush();
   }
 
   setTimeout(delayMs: number, listener?: () => void): this {
@@ -183,78 +236,115 @@ export abstract class OutgoingMessage extends Writable {
     else this.once('socket', use);
   }
 
-  override write(...args: unknown[]): boolean {
-    if (this.finished) return this.#rejectWrite(args.at(-1));
-    if (this._header === null) this._implicitHeader();
-    // The writes of one tick leave together.
-    if (this.writableCorked === 0) {
-      this.cork();
-      nextTick(this.uncork.bind(this));
-    }
-    return super.write(...(args as [unknown]));
+  cork(): void {
+    this.writableCorked++;
   }
 
-  override end(...args: unknown[]): this {
-    const [chunk, encoding] = args.filter((each) => typeof each !== 'function');
-    if (this.finished && chunk) this.#rejectWrite(args.at(-1));
-    if (this.finished) return chunk ? this : super.end(...(args as []));
-    if (this._header === null) {
-      this._contentLength = Buffer.byteLength((chunk ?? '') as string, encoding as BufferEncoding);
+  uncork(): void {
+    if (this.writableCorked > 0) this.writableCorked--;
+    this._flush();
+  }
+
+  write(chunk: unknown, ...rest: unknown[]): boolean {
+    const [body, done] = [bodyOf(chunk, rest[0]), callbackOf(rest)];
+    if (this.finished || this.destroyed) return this.#rejectWrite(done);
+    if (this._header === null) this._implicitHeader();
+    if (!this._hasBody) {
+      if (done) nextTick(done);
+      return true;
+    }
+    if (this.#output.length === 0) nextTick(this._flush.bind(this));
+    this.#enqueue(body, done);
+    const hasRoom = !this.socket?.destroyed && this.writableLength < this.writableHighWaterMark;
+    this.#needsDrain ||= !hasRoom;
+    return hasRoom;
+  }
+
+  end(...args: unknown[]): this {
+    const done = callbackOf(args);
+    const hasChunk = !!args[0] && args[0] !== done;
+    if (this.finished && hasChunk) {
+      if (!this.destroyed) this.#rejectWrite(done);
+    } else if (this.writableFinished)
+      done?.(failure('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'));
+    else if (done) this.once('finish', done);
+    if (this.finished) return this;
+    const body = bodyOf(hasChunk ? args[0] : '', args[1]);
+    if (this._header === null && !(hasChunk && this.destroyed)) {
+      this._contentLength = body.length;
       this._implicitHeader();
     }
-    this.finished = true;
-    this.cork();
-    return super.end(...(args as []));
+    const finish = () => this.socket?._hadError ?? this.emit('finish');
+    const last = this.chunkedEncoding ? `0\r\n${linesOf(this.#trailers)}` : '';
+    if (this._headerSent && !hasChunk && !last && this.writableLength === 0) nextTick(finish);
+    else this.#enqueue(this._hasBody ? body : latin1(''), finish, last);
+    [this.finished, this.writableCorked] = [true, 0];
+    this._flush();
+    return this;
   }
 
-  /** Unlike other streams, a message survives this error. */
-  #rejectWrite(callback: unknown): false {
-    const error = failure('ERR_STREAM_WRITE_AFTER_END', 'write after end');
+  destroy(error?: Error): this {
+    if (this.destroyed) return this;
+    [this.destroyed, this.errored] = [true, error];
+    this._withSocket((socket) => socket.destroy(error));
+    return this;
+  }
+
+  _emitClose(): void {
+    if (this._closed) return;
+    this.destroyed = this._closed = true;
+    this.emit('close');
+  }
+
+  protected _onDrained(): void {
+    this.#needsDrain = false;
+    this.emit('drain');
+  }
+
+  #rejectWrite(done: Done | undefined): false {
+    const error = this.finished
+      ? failure('ERR_STREAM_WRITE_AFTER_END', 'write after end')
+      : failure('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed');
     nextTick(() => {
-      if (typeof callback === 'function') (callback as Done)(error);
+      done?.(error);
       if (!this.destroyed) this.emit('error', error);
     });
     return false;
   }
 
-  override _writev(chunks: { chunk: Buffer }[], done: Done): void {
-    const body = Buffer.concat(this._hasBody ? chunks.map(({ chunk }) => chunk) : []);
-    const isChunk = this.chunkedEncoding && body.length > 0;
-    // A stream passes all that it has buffered, so nothing follows these chunks after `end`.
-    this.#isComplete = this.finished;
-    const label = this.#label;
-    this.#label = undefined;
-    const before =
-      (label ? this._header! : '') + (isChunk ? `${body.length.toString(16)}\r\n` : '');
-    let after = isChunk ? '\r\n' : '';
-    if (this.chunkedEncoding && this.finished) after += `0\r\n${linesOf(this.#trailers)}`;
-    const bytes = Buffer.concat([
-      Buffer.from(before, 'latin1'),
-      body,
-      Buffer.from(after, 'latin1'),
-    ]);
-    this._withSocket((socket) => {
-      // A failure of the socket destroys the message, which reports it.
-      const written: Done = (error) => {
-        if (error && !this.destroyed) this.once('close', done.bind(undefined, error));
-        else done(error);
-      };
-      if (label) labelNextWrite(socket, { name: label, summary: summaryOf(body) });
-      if (!socket.writable) written(failure('ERR_STREAM_DESTROYED', 'The socket is closed'));
-      else if (bytes.length === 0) done();
-      else socket.write(bytes, written);
-    });
+  /** As in Node.js, a write to a destroyed socket never calls back. */
+  #enqueue(body: Buffer, done?: Done, after = ''): void {
+    let before = this._headerSent ? '' : (this._header ?? '');
+    this._headerSent = true;
+    if (this.socket?.destroyed) return;
+    if (this.chunkedEncoding && body.length > 0)
+      [before, after] = [`${before}${body.length.toString(16)}\r\n`, `\r\n${after}`];
+    this.outputSize += before.length + body.length + after.length;
+    this.#output.push({ bytes: [latin1(before), body, latin1(after)], body, done });
   }
 
-  override _final(done: Done): void {
-    if (this.#isComplete) done();
-    else this._writev([], done);
+  _flush(): void {
+    const { socket } = this;
+    if (!socket || this.writableCorked > 0 || this.#output.length === 0) return;
+    if (socket.writableEnded) return;
+    const [output, name] = [this.#output.splice(0), this.#label];
+    [this.outputSize, this.#label] = [0, undefined];
+    if (name)
+      labelNextWrite(socket, {
+        name,
+        summary: summaryOf(Buffer.concat(output.map(({ body }) => body))),
+      });
+    socket.write(Buffer.concat(output.flatMap(({ bytes }) => bytes)), (error) => {
+      if (!error && this.writableNeedDrain && this.writableLength === 0) this._onDrained();
+      for (const { done } of output) done?.(error);
+    });
+    if (this.finished) this.emit('prefinish');
   }
 }
 
-// Unlike other streams, a message can be ended after its connection has closed.
-Object.defineProperty(OutgoingMessage.prototype, 'writableEnded', {
-  get(this: OutgoingMessage) {
-    return this.finished;
-  },
-});
+function bodyOf(chunk: unknown, encoding: unknown): Buffer {
+  if (typeof chunk === 'string') return Buffer.from(chunk, encoding as BufferEncoding);
+  if (chunk instanceof Uint8Array) return Buffer.from(chunk.buffer, chunk.byteOffset, chunk.length);
+  if (chunk !== null) throw invalidType('chunk', 'string or an instance of Buffer or Uint8Array');
+  throw failure('ERR_STREAM_NULL_VALUES', 'May not write null values to stream', TypeError);
+}

@@ -7,22 +7,23 @@ import { utcNow } from '../language/date';
 import {
   IncomingMessage,
   MAX_HEADER_SIZE,
-  NEXT,
   type Pairs,
   type Part,
   readMessages,
   UNSUPPORTED_OPTIONS,
 } from './http-incoming';
-import { type Done, type HeaderList, OutgoingMessage, validateHeaderValue } from './http-outgoing';
+import {
+  type HeaderList,
+  type HttpSocket,
+  OutgoingMessage,
+  validateHeaderValue,
+} from './http-outgoing';
+import { STATUS_CODES } from './http-parser';
+import { nextTick } from '../jobs';
 import { net } from '../net/net';
-import { failure } from '../node-errors';
+import { failure, invalidType, outOfRange } from '../node-errors';
 import { monotonicMs, type Timeout, timerFunctions } from '../timers';
-import { NODE_API } from '../complete-api';
 import { rejectOptions, unsupportedApi } from '../unsupported';
-
-export const { STATUS_CODES } = NODE_API['http']!.constants as {
-  STATUS_CODES: Record<number, string>;
-};
 
 /** A server keeps an idle connection this much longer than it tells its clients. */
 export const KEEP_ALIVE_MARGIN_MS = 1000;
@@ -38,12 +39,17 @@ export class ServerResponse extends OutgoingMessage {
   statusCode = 200;
   statusMessage: string | undefined;
   override sendDate = true;
+  maxRequestsOnConnectionReached = false;
   _keepAliveTimeout = 0;
+  _maxRequestsPerSocket = 0;
+  _expect_continue = false;
+  _sent100 = false;
+  readonly #onClose = this._emitClose.bind(this);
   /** A router may change the request's URL. */
   readonly #request: string;
 
   constructor(readonly req: IncomingMessage) {
-    super({ highWaterMark: (req.socket as Socket | undefined)?.writableHighWaterMark });
+    super();
     this.useChunkedEncodingByDefault = req.httpVersion !== '1.0';
     this._hasBody = req.method !== 'HEAD';
     this.#request = labelOf(req.method!, req.url);
@@ -65,16 +71,21 @@ export class ServerResponse extends OutgoingMessage {
     if (code < 200 || code === 204 || code === 304) this._hasBody = false;
     if (!this.useChunkedEncodingByDefault && !this.hasHeader('content-length'))
       this.shouldKeepAlive = false;
+    // The client may or may not send the body that it has announced.
+    if (this._expect_continue && !this._sent100) this.shouldKeepAlive = false;
     const defaults: Pairs = this.sendDate ? [['Date', utcNow()]] : [];
-    defaults.push(['Connection', this.shouldKeepAlive ? 'keep-alive' : 'close']);
-    if (this.shouldKeepAlive && this._keepAliveTimeout > 0 && !this.hasHeader('connection'))
-      defaults.push(['Keep-Alive', `timeout=${Math.floor(this._keepAliveTimeout / 1000)}`]);
+    const invitesMore = this.shouldKeepAlive && !this.maxRequestsOnConnectionReached;
+    const max = this._maxRequestsPerSocket > 0 ? `, max=${this._maxRequestsPerSocket}` : '';
+    defaults.push(['Connection', invitesMore ? 'keep-alive' : 'close']);
+    if (invitesMore && this._keepAliveTimeout > 0 && !this.hasHeader('connection'))
+      defaults.push(['Keep-Alive', `timeout=${Math.floor(this._keepAliveTimeout / 1000)}${max}`]);
     const line = `HTTP/1.1 ${code} ${this.statusMessage}`;
     this._storeHead(line, `${code} ${this.#request}`, defaults, this._hasBody);
     return this;
   }
 
   writeContinue(): void {
+    this._sent100 = true;
     this._withSocket((socket) => socket.write('HTTP/1.1 100 Continue\r\n\r\n'));
   }
 
@@ -82,24 +93,26 @@ export class ServerResponse extends OutgoingMessage {
     this._withSocket((socket) => socket.write('HTTP/1.1 102 Processing\r\n\r\n'));
   }
 
-  assignSocket(socket: Socket): void {
+  assignSocket(socket: HttpSocket): void {
+    socket.on('close', this.#onClose)._httpMessage = this;
     this.emit('socket', (this.socket = socket));
+    if (socket.writable) this._flush();
   }
 
-  detachSocket(): void {
-    this.socket = null;
-  }
-
-  override _destroy(error: Error | null, done: Done): void {
-    if (!this.writableFinished) this._withSocket((socket) => socket.destroy(error ?? undefined));
-    done();
+  detachSocket(socket: HttpSocket): void {
+    this.socket = socket.off('close', this.#onClose)._httpMessage = null;
   }
 }
 
-const DEFAULTS = {
+const TIMES_MS = {
   keepAliveTimeout: 5000,
   headersTimeout: 60_000,
   requestTimeout: 300_000,
+  connectionsCheckingInterval: 30_000,
+};
+
+const DEFAULTS = {
+  ...TIMES_MS,
   maxHeaderSize: MAX_HEADER_SIZE,
   requireHostHeader: true,
   IncomingMessage,
@@ -116,6 +129,8 @@ export class Server extends NetServer {
   declare keepAliveTimeout: number;
   declare headersTimeout: number;
   declare requestTimeout: number;
+  declare connectionsCheckingInterval: number;
+  #listeningSinceMs = 0;
   readonly #options: typeof DEFAULTS;
   /** Each function says whether its connection is idle. One that has yet to send a request is not. */
   readonly #connections = new Map<Socket, () => boolean>();
@@ -124,11 +139,16 @@ export class Server extends NetServer {
     const given = omitUndefined({ ...(typeof args[0] === 'object' && args[0]) });
     super({ ...given, allowHalfOpen: true });
     rejectOptions('http', given, UNSUPPORTED_OPTIONS);
-    const { keepAliveTimeout, headersTimeout, requestTimeout } = (this.#options = {
-      ...DEFAULTS,
-      ...given,
-    });
-    Object.assign(this, { keepAliveTimeout, headersTimeout, requestTimeout });
+    this.#options = { ...DEFAULTS, ...given };
+    for (const name of Object.keys(TIMES_MS) as (keyof typeof TIMES_MS)[]) {
+      this[name] = this.#options[name];
+      if (typeof this[name] !== 'number') throw invalidType(name, 'number');
+      if (!Number.isInteger(this[name]) || this[name] < 0) throw outOfRange(name);
+    }
+    if (!('headersTimeout' in given))
+      this.headersTimeout = Math.min(this.headersTimeout, this.requestTimeout);
+    if (this.headersTimeout > (this.requestTimeout || Infinity)) throw outOfRange('headersTimeout');
+    this.on('listening', () => (this.#listeningSinceMs = monotonicMs()));
     if (typeof args.at(-1) === 'function') this.on('request', args.at(-1) as () => void);
     this.on('connection', this.#serve.bind(this));
   }
@@ -166,23 +186,27 @@ export class Server extends NetServer {
         Boolean,
       );
       if (startMs === undefined || limits.length === 0) return;
-      deadline = timerFunctions
-        .setTimeout(expire, startMs + Math.min(...limits) - monotonicMs())
-        .unref();
+      // Node.js notices an expired limit only at its next periodic check.
+      const [dueMs, periodMs] = [
+        startMs + Math.min(...limits),
+        this.connectionsCheckingInterval || 1,
+      ];
+      const checkMs = dueMs + periodMs - ((dueMs - this.#listeningSinceMs) % periodMs);
+      deadline = timerFunctions.setTimeout(expire, checkMs - monotonicMs()).unref();
     };
     const onError = (error: Error & { code?: string }) => {
       socket.off('error', onError).on('error', () => undefined);
       if (this.emit('clientError', error, socket)) return;
       const status = ERROR_STATUS[error.code!] ?? 400;
-      if (socket.writable && responses[0]?.headersSent !== true)
+      if (socket.writable && responses[0]?._headerSent !== true)
         socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]!}\r\nConnection: close\r\n\r\n`);
       socket.destroy(error);
     };
     const onFinish = () => {
       const response = responses.shift()!;
-      // Discards a body that the handler has not read.
-      if (response.req.readableFlowing === null) response.req.resume();
-      response.detachSocket();
+      if (!response.req._consuming && !response.req.readableFlowing) response.req._dump();
+      response.detachSocket(socket);
+      nextTick(response._emitClose.bind(response));
       if (!response.shouldKeepAlive) socket.end(() => socket.destroy());
       else if (responses.length > 0) responses[0]!.assignSocket(socket);
       else if (this.keepAliveTimeout > 0)
@@ -190,7 +214,11 @@ export class Server extends NetServer {
     };
     const listeners = Object.entries({
       error: onError,
-      end: () => socket.end(),
+      end: () => {
+        const error = stopReading();
+        if (error) onError(error);
+        else socket.end();
+      },
       timeout: () => {
         const [response] = responses;
         const request = response?.req.complete === false ? response.req : undefined;
@@ -202,17 +230,14 @@ export class Server extends NetServer {
       close: () => {
         deadline?.close();
         this.#connections.delete(socket);
-        for (const response of responses) {
-          response.destroy();
-          response.req.destroy(failure('ECONNRESET', 'aborted'));
-        }
+        for (const { req } of responses) req.destroy(failure('ECONNRESET', 'aborted'));
       },
     });
     const expire = () => {
-      onError(failure('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'));
+      if (this.listening) onError(failure('ERR_HTTP_REQUEST_TIMEOUT', 'Request timeout'));
     };
     const eventOf = ({ method }: IncomingMessage) => (method === 'CONNECT' ? 'connect' : 'upgrade');
-    readMessages(socket, 'REQUEST', {
+    const stopReading = readMessages(socket, 'request', {
       Message: this.#options.IncomingMessage,
       maxHeaderSize: this.#options.maxHeaderSize,
       onError,
@@ -220,14 +245,15 @@ export class Server extends NetServer {
       onHead: (request, keepsAlive) => {
         socket.setTimeout(this.timeout);
         if (request.upgrade && (request.method === 'CONNECT' || this.listenerCount('upgrade') > 0))
-          return NEXT.upgrade;
+          return 'upgrade';
         request.upgrade = false;
         const response = new this.#options.ServerResponse(request).on('finish', onFinish);
-        response.shouldKeepAlive = keepsAlive && ++requests !== this.maxRequestsPerSocket;
+        response.shouldKeepAlive = keepsAlive;
+        response._maxRequestsPerSocket = this.maxRequestsPerSocket;
         response._keepAliveTimeout = this.keepAliveTimeout;
         if (responses.push(response) === 1) response.assignSocket(socket);
-        this.#dispatch(request, response);
-        return NEXT.body;
+        this.#dispatch(request, response, ++requests);
+        return 'body';
       },
       onUpgrade: (request, rest) => {
         onWait(undefined);
@@ -244,16 +270,23 @@ export class Server extends NetServer {
     );
   }
 
-  #dispatch(request: IncomingMessage, response: ServerResponse): void {
+  /** @param count the number of requests on the connection, including this one */
+  #dispatch(request: IncomingMessage, response: ServerResponse, count: number): void {
     const { host, expect } = request.headers;
-    if (host === undefined && request.httpVersion === '1.1' && this.#options.requireHostHeader)
+    const limit = this.maxRequestsPerSocket || Infinity;
+    response.maxRequestsOnConnectionReached = count >= limit;
+    if (request.httpVersion !== '1.1') this.emit('request', request, response);
+    else if (host === undefined && this.#options.requireHostHeader)
       response.writeHead(400, { Connection: 'close' }).end();
-    else if (expect === undefined) this.emit('request', request, response);
-    else if (!/\b100-continue\b/i.test(expect)) {
-      if (!this.emit('checkExpectation', request, response)) response.writeHead(417).end();
-    } else if (!this.emit('checkContinue', request, response)) {
+    else if (count > limit) {
+      this.emit('dropRequest', request, request.socket);
+      response.writeHead(503).end();
+    } else if (expect === undefined) this.emit('request', request, response);
+    else if (/\b100-continue\b/i.test(expect)) {
+      response._expect_continue = true;
+      if (this.emit('checkContinue', request, response)) return;
       response.writeContinue();
       this.emit('request', request, response);
-    }
+    } else if (!this.emit('checkExpectation', request, response)) response.writeHead(417).end();
   }
 }

@@ -138,7 +138,8 @@ function deliver(work: () => Buffer, done: TransformCallback): void {
   }
 }
 
-export const createUnzip = () => new Zlib('Unzip');
+/** The decoder of `fetch`, which accepts truncated input. */
+export const createUnzip = () => new Zlib('Unzip', { finishFlush: Z_FULL_FLUSH });
 
 const api: Record<string, unknown> = {};
 for (const format of Object.keys(FORMATS) as (keyof typeof FORMATS)[]) {
