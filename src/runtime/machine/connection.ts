@@ -45,6 +45,8 @@ export interface Owner {
 /** It outlives its socket until the peer has closed too. */
 export class Connection implements HostSocket, OpenConnection {
   readonly addresses: NonNullable<HostSocket['addresses']>;
+  isForgotten = false;
+  writeError: HostSocket['writeError'];
   /** Undefined once the socket is closed. */
   private events: SocketEvents | undefined;
   /** The other end, once that has accepted the connection. */
@@ -56,7 +58,6 @@ export class Connection implements HostSocket, OpenConnection {
   private hasSentEnd = false;
   private hasReceivedEnd = false;
   private isReset = false;
-  private isForgotten = false;
   private hasCrashed = false;
   private isPaused = false;
   private keepAliveMs: number | undefined;
@@ -77,8 +78,10 @@ export class Connection implements HostSocket, OpenConnection {
   private inbox = '';
   private inboxLabel: string | undefined;
   private last: 'end' | Failure | 'reported' | undefined;
+  /** Node.js reports a reset as an orderly end if it finds it together with the last bytes. */
+  private hidesReset = false;
   private bytesRead = 0;
-  /** The bytes that have arrived, and the most that can, once the writer has crashed. */
+  /** The bytes that have arrived, and the most that can, once the writer has closed or crashed. */
   private bytesReceived = 0;
   private bytesAccepted = Infinity;
 
@@ -138,13 +141,13 @@ export class Connection implements HostSocket, OpenConnection {
       this.enqueue({ ...content, ...previous, data: (previous?.data ?? '') + data });
     };
     if (!this.isReset) calls.make('send', describe, send, this.abort);
-    if (this.isReset) this.events?.failed(this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET', 'write');
+    if (this.isReset) this.writeError = this.hasReceivedEnd ? 'EPIPE' : 'ECONNRESET';
   }
 
   /** Returns the segment that tells the peer, unless that no longer waits for this end. */
   onCrashed(): Segment | undefined {
     this.hasCrashed = true;
-    this.other?.keepOnly(this.bytesWritten - Math.max(0, this.bytesUnread - WINDOW_BYTES));
+    this.discardUnsent();
     if (this.hasSentEnd || this.other?.isReset === true) return undefined;
     return { ...this.segmentOf({ type: 'close' }), sequence: this.sent };
   }
@@ -213,12 +216,17 @@ export class Connection implements HostSocket, OpenConnection {
     if (this.hasReceivedEnd) this.forget();
   }
 
-  close(): void {
+  close(cancelsEnd = false): void {
     this.trace('closed');
     this.events = undefined;
     this.setKeepAlive(undefined);
+    this.discardUnsent();
     if (this.inbox === '') this.end();
-    else this.reset();
+    else {
+      if (cancelsEnd && this.outbox.at(-1)?.type === 'end')
+        this.enqueue({ ...this.outbox.pop(), type: 'data' });
+      this.reset();
+    }
   }
 
   reset(): void {
@@ -298,10 +306,14 @@ export class Connection implements HostSocket, OpenConnection {
     this.fail('ECONNRESET');
   };
 
-  /** Discards the input that never left the crashed writer, although the simulation has sent it. */
+  /** Bytes beyond the window have not left the process, although the simulation has sent them. */
+  private discardUnsent(): void {
+    this.other?.keepOnly(this.bytesWritten - Math.max(0, this.bytesUnread - WINDOW_BYTES));
+  }
+
   private keepOnly(bytes: number): void {
-    this.bytesAccepted = bytes;
-    const excess = Math.min(this.bytesReceived - bytes, this.inbox.length);
+    this.bytesAccepted = Math.min(this.bytesAccepted, bytes);
+    const excess = Math.min(this.bytesReceived - this.bytesAccepted, this.inbox.length);
     if (excess <= 0) return;
     this.inbox = this.inbox.slice(0, -excess);
     this.bytesReceived -= excess;
@@ -345,7 +357,9 @@ export class Connection implements HostSocket, OpenConnection {
 
   /** Hands over one chunk, so that the jobs which it causes run before the next one. */
   private readonly read = (): void => {
-    const { events, inbox, last } = this;
+    const { events, inbox } = this;
+    const last = this.hidesReset ? 'end' : this.last;
+    this.hidesReset = false;
     if (events === undefined || this.isPaused) return;
     if (inbox === '') {
       if (last === 'end') this.trace('ended');
@@ -364,6 +378,7 @@ export class Connection implements HostSocket, OpenConnection {
       if (this.inbox === '') return undefined;
       if (fault?.kind === 'split-read') length = Math.max(1, length - (length >> 2) - 1);
       this.inbox = inbox.slice(length);
+      this.hidesReset = last === 'ECONNRESET' && this.inbox === '';
       events.data(bytesOf(inbox.slice(0, length)));
       return { count: length, available: inbox.length };
     };

@@ -117,6 +117,10 @@ export interface HostSocket {
     Record<'localPort' | 'remotePort', number>;
   /** Whether the last write completes only with `drained` or `failed`. */
   readonly isFull?: boolean;
+  /** Whether the connection was reset, or has ended in both directions. */
+  readonly isForgotten?: boolean;
+  /** Why the last write has failed at once, if it has. */
+  readonly writeError?: 'ECONNRESET' | 'EPIPE' | undefined;
   /**
    * Called only after `connected`. A write can hold several commands or part of one.
    * @param origins the origin of each command that starts in `bytes`; the last entry, which exists
@@ -125,8 +129,11 @@ export interface HostSocket {
   write(bytes: Uint8Array, origins: readonly CommandOrigin[], label?: WriteLabel): void;
   /** Sends FIN. The process still reads replies, and waits for `ended` or `failed`. */
   end(): void;
-  /** Releases the socket. Later events are ignored. */
-  close(): void;
+  /**
+   * Releases the socket. Later events are ignored.
+   * @param cancelsEnd whether an `end` of this turn has not reached the kernel yet
+   */
+  close(cancelsEnd?: boolean): void;
   reset?(): void;
   /** Stops or resumes the calls of `data` and `ended`. */
   setPaused?(isPaused: boolean): void;
@@ -140,10 +147,7 @@ export interface SocketEvents {
   drained(): void;
   /** The peer has sent FIN. */
   ended(): void;
-  failed(
-    code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'EPIPE',
-    syscall?: 'read' | 'write',
-  ): void;
+  failed(code: 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT', syscall?: 'read' | 'write'): void;
 }
 
 export interface Endpoint {

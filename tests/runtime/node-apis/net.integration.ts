@@ -1,3 +1,4 @@
+import { expectSameAsNode } from '../process/test-machine';
 import { compareWithNode } from './compare-with-node';
 
 const PRELUDE = `const net = require('net'), { once } = require('events');
@@ -48,6 +49,10 @@ compareWithNode(PRELUDE, {
     log(client.localPort === socket.remotePort, client.remotePort === socket.address().port);
     log(new net.Socket().address(), new net.Socket().remoteAddress, net.createServer().address());
     client.destroy(), socket.destroy();`,
+  'the lookup of a name': `const [server, port] = await listen();
+    const client = net.connect({ port, host: 'localhost', family: 4 }).on('lookup', log);
+    await closed(client.end());
+    server.close();`,
   'a closed port': `const [server, port] = await listen();
     await closed(server.close());
     const client = net.connect(port, HOST);
@@ -76,6 +81,13 @@ compareWithNode(PRELUDE, {
     client.write('last');
     client.destroy();
     return Promise.all([watch(client), watch(socket)]);`,
+  'destroy discards what the kernel has not taken': `for (const [method, isLater] of [['write', false], ['end', false], ['write', true]]) {
+      const [client, socket] = await pair();
+      const written = new Promise((resolve) => client[method](Buffer.alloc(16 << 20), resolve));
+      if (isLater) await once(socket, 'readable');
+      client.destroy();
+      log(await closed(socket.resume()), socket.bytesRead > 0, socket.bytesRead < 16 << 20, (await written)?.code);
+    }`,
   'destroy with an error': `const [client, socket] = await pair();
     client.destroy(new Error('mine'));
     return Promise.all([watch(client), watch(socket)]);`,
@@ -152,4 +164,12 @@ compareWithNode(PRELUDE, {
     const client = net.connect({ port, host: HOST, signal: controller.signal }, () => controller.abort());
     log((await watch(client)).map((each) => each.code ?? each));
     server.close();`,
+});
+
+test('a process exits although its sockets hold unread input', () => {
+  expectSameAsNode({
+    'main.js': `${PRELUDE}
+      process.on('exit', () => console.log('exit'));
+      pair().then((sockets) => sockets.forEach((socket) => socket.end('unread')));`,
+  });
 });

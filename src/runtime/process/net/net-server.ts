@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'events';
 import type { HostListener, HostSocket, SocketEvents } from '../../machine/system-calls';
-import { active, type Context, runInContext } from '../context';
+import { active, newScope, type Scope } from '../context';
 import { keepAlive, turn } from '../event-loop';
 import { execution } from '../execution';
 import { nextTick } from '../jobs';
@@ -26,6 +26,8 @@ export class Server extends EventEmitter {
   allowHalfOpen: boolean;
   readonly #options: Options;
   #listener: HostListener | undefined;
+  /** Node.js binds only after it has looked up the host, even if that is an IP address. */
+  #isResolving = false;
   #address = '';
   #connections = 0;
   #hasRef = true;
@@ -39,7 +41,7 @@ export class Server extends EventEmitter {
   }
 
   get listening(): boolean {
-    return this.#listener !== undefined;
+    return this.#listener !== undefined && !this.#isResolving;
   }
 
   listen(...args: unknown[]): this {
@@ -49,29 +51,41 @@ export class Server extends EventEmitter {
     }
     const callback = args.at(-1);
     if (typeof callback === 'function') this.once('listening', args.pop() as () => void);
-    const { host: name = '0.0.0.0', port: given, signal } = targetOf(args);
+    const { host, port: given, signal } = targetOf(args);
+    const name = host ?? '0.0.0.0';
     // On any other address, this option has no effect.
     if (name === '::') rejectOptions('net', args[0], ['ipv6Only']);
     const port = portOf(given ?? 0);
     const address = (this.#address = name === 'localhost' ? '127.0.0.1' : name);
-    const accept = this.#accept.bind(this, execution.site, active.context);
-    this.#listener = systemCall((machine) => machine.listen(address, port, accept));
-    this.#setRef(this.#hasRef);
+    const accept = this.#accept.bind(this, execution.site, newScope());
+    this.#listener?.close();
+    const listener = (this.#listener = systemCall((machine) =>
+      machine.listen(address, port, accept),
+    ));
+    const announce = () => {
+      if (this.#listener !== listener) return;
+      this.#isResolving = false;
+      this.#setRef(this.#hasRef);
+      if (listener) nextTick(() => this.listening && this.emit('listening'));
+      else {
+        const error = systemError('listen', 'EADDRINUSE', { address, port });
+        error.message = `listen EADDRINUSE: address already in use ${address}:${port}`;
+        nextTick(() => this.emit('error', error));
+      }
+    };
     signal?.addEventListener('abort', () => this.close());
     if (signal?.aborted) nextTick(() => this.close());
-    if (this.#listener) nextTick(() => this.listening && this.emit('listening'));
-    else {
-      const error = systemError('listen', 'EADDRINUSE', { address, port });
-      error.message = `listen EADDRINUSE: address already in use ${address}:${port}`;
-      nextTick(() => this.emit('error', error));
-    }
+    this.#isResolving = true;
+    if (host) nextTick(announce);
+    else announce();
     return this;
   }
 
-  #accept(site: number, context: Context, connection: HostSocket): SocketEvents {
+  #accept(site: number, scope: Scope, connection: HostSocket): SocketEvents {
     const socket = new Socket({ ...this.#options, allowHalfOpen: this.allowHalfOpen });
     const events = adopt(socket, connection, site);
     turn(() => {
+      active.scope = scope;
       if (this.#connections >= (this.maxConnections ?? Infinity)) {
         socket.destroy();
         this.emit('drop', connection.addresses);
@@ -80,7 +94,8 @@ export class Server extends EventEmitter {
       this.#connections++;
       socket.server = this;
       if (this.#options.pauseOnConnect) socket.pause();
-      runInContext(context, () => this.emit('connection', socket));
+      else socket.read(0);
+      this.emit('connection', socket);
     }, site);
     return events;
   }
@@ -108,9 +123,9 @@ export class Server extends EventEmitter {
   }
 
   address(): { address: string; family: string; port: number } | null {
-    if (this.#listener === undefined) return null;
+    if (!this.listening) return null;
     const family = this.#address.includes(':') ? 'IPv6' : 'IPv4';
-    return { address: this.#address, family, port: this.#listener.port };
+    return { address: this.#address, family, port: this.#listener!.port };
   }
 
   getConnections(callback: (...args: unknown[]) => void): this {

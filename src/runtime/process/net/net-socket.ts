@@ -9,7 +9,7 @@ import type {
   WriteLabel,
 } from '../../machine/system-calls';
 import { takeCommandOrigins } from '../redis/command-sites';
-import { active, runInContext } from '../context';
+import { active, bindContext, newScope, type Scope } from '../context';
 import { program } from '../current-realm';
 import { noteDifference } from '../differences';
 import { keepAlive, turn } from '../event-loop';
@@ -18,14 +18,24 @@ import { nextTick } from '../jobs';
 import { failure, invalidType, type Peer, portOf, systemError } from '../node-errors';
 import { type Timeout, timerFunctions } from '../timers';
 import { rejectOptions } from '../unsupported';
+// It corrects `Duplex.prototype.destroy`.
+import '../streams/stream';
+import { lookup } from './dns';
 import { systemCall } from '../system-call';
 
 type Done = (error?: Error | null) => void;
 type Write = [origins: CommandOrigin[], label: WriteLabel | undefined, site: number];
 
+interface Internals {
+  _undestroy(): void;
+  readonly _writableState: { needDrain: boolean };
+}
+
 interface Target {
   readonly allowHalfOpen?: boolean;
   readonly highWaterMark?: number;
+  readonly readableHighWaterMark?: number;
+  readonly writableHighWaterMark?: number;
   readonly host?: string | undefined;
   readonly family?: unknown;
   readonly localAddress?: string;
@@ -42,6 +52,8 @@ const ROUTE_OPTIONS = ['localPort', 'blockList', 'lookup'];
 /** Linux counts this time in whole seconds, and has this default. */
 const KEEP_ALIVE_MS = { min: 1000, default: 7_200_000 };
 
+const closedError = () => failure('ERR_SOCKET_CLOSED', 'Socket is closed');
+
 /** Names the next write of a socket in faults, schedules and reports. */
 export let labelNextWrite: (socket: object, label: WriteLabel) => void;
 /** Gives a new socket a connection that a server has accepted. */
@@ -49,25 +61,23 @@ export let adopt: (socket: Socket, connection: HostSocket, site: number) => Sock
 
 export class Socket extends Duplex {
   connecting = false;
-  bytesRead = 0;
   timeout: number | undefined;
-  localAddress: string | undefined;
-  localPort: number | undefined;
-  localFamily: string | undefined;
-  remoteAddress: string | undefined;
-  remotePort: number | undefined;
-  remoteFamily: string | undefined;
   server: { _release(): void } | undefined;
   #connection: HostSocket | undefined;
-  #isConnected = false;
+  /** The stores that the connection's events see. An accepted connection has none. */
+  #scope: Scope = { context: undefined };
+  #peer: Peer | undefined;
+  #knownPeer: Peer | undefined;
+  #isReading = false;
   #hasRef = true;
   #idleTimer: Timeout | undefined;
   #keepAliveMs: number | undefined;
+  #bytesRead = 0;
   #bytesSent = 0;
   #label: WriteLabel | undefined;
   /** The writes that the stream has buffered. */
   #writes: Write[] = [];
-  /** Completes the write that waits for the connection, or for the peer to read. */
+  /** Completes the write that waits for the peer to read. */
   #pendingWrite: Done | undefined;
 
   static {
@@ -83,7 +93,9 @@ export class Socket extends Duplex {
 
   constructor(options: Target = {}) {
     const { allowHalfOpen = false, highWaterMark, signal } = options;
-    super({ allowHalfOpen, emitClose: false, highWaterMark });
+    const { readableHighWaterMark, writableHighWaterMark } = options;
+    const limits = { highWaterMark, readableHighWaterMark, writableHighWaterMark };
+    super({ allowHalfOpen, emitClose: false, ...limits });
     // An aborted signal destroys the socket at once, which needs its fields.
     if (signal) addAbortSignal(signal, this);
     rejectOptions('net', options, UNSUPPORTED_OPTIONS);
@@ -91,7 +103,7 @@ export class Socket extends Duplex {
   }
 
   get pending(): boolean {
-    return !this.#isConnected;
+    return this.#connection === undefined || this.connecting;
   }
 
   get readyState(): string {
@@ -100,18 +112,50 @@ export class Socket extends Duplex {
     return this.writable ? 'writeOnly' : 'closed';
   }
 
+  get bytesRead(): number {
+    return this.#bytesRead;
+  }
+
   get bytesWritten(): number {
     return this.#bytesSent + this.writableLength;
   }
 
-  get bufferSize(): number {
-    return this.writableLength;
+  get bufferSize(): number | undefined {
+    return this.#connection && this.writableLength;
   }
 
-  address(): object {
-    return this.#isConnected
-      ? { address: this.localAddress, family: 'IPv4', port: this.localPort }
-      : {};
+  get localAddress(): string | undefined {
+    return this.address().address;
+  }
+
+  get localPort(): number | undefined {
+    return this.address().port;
+  }
+
+  get localFamily(): string | undefined {
+    return this.address().family;
+  }
+
+  get remoteAddress(): string | undefined {
+    return this.#askPeer()?.address;
+  }
+
+  get remotePort(): number | undefined {
+    return this.#askPeer()?.port;
+  }
+
+  get remoteFamily(): string | undefined {
+    return this.remoteAddress && 'IPv4';
+  }
+
+  /** The peer's address outlives the connection only if the program has asked for it before. */
+  #askPeer(): Peer | undefined {
+    return (this.#knownPeer ??= this.#connection?.isForgotten ? undefined : this.#peer);
+  }
+
+  address(): { address?: string | undefined; family?: string; port?: number | undefined } {
+    const own = this.#connection?.addresses;
+    return this.pending ? {} : { address: own?.localAddress, family: 'IPv4', port: own?.localPort };
   }
 
   connect(...args: unknown[]): this {
@@ -122,10 +166,12 @@ export class Socket extends Duplex {
     }
     // eslint-disable-next-line @typescript-eslint/prefer-nullish-coalescing -- so does Node.js
     const [name, port] = [target.host || 'localhost', portOf(target.port)];
-    if (this.destroyed) (this as unknown as { _undestroy(): void })._undestroy();
-    else if (this.#connection !== undefined) refuse('net.Socket.connect needs an unused socket');
+    if (this.#connection !== undefined) refuse('net.Socket.connect needs an unused socket');
+    (this as unknown as Internals)._undestroy();
     const listener = args.at(-1);
     if (typeof listener === 'function') this.once('connect', listener as () => void);
+    [this.#scope, this.#knownPeer] = [newScope(), undefined];
+    this.#bytesRead = this.#bytesSent = 0;
     const events = this.#events(execution.site, { address: name, port });
     this.#connection = systemCall((machine) => machine.connect(name, port, events));
     if (this.#connection === undefined) {
@@ -136,32 +182,36 @@ export class Socket extends Duplex {
     }
     checkRoute(target, this.#connection.addresses?.localAddress);
     this.connecting = true;
+    lookup(name, (_: null, address: string, family: number) => {
+      if (this.connecting && !/^[\d.]+$|:/.test(name))
+        this.emit('lookup', null, address, family, name);
+      if (this.connecting) this.emit('connectionAttempt', address, port, family);
+    });
     if (target.keepAlive) this.setKeepAlive(true, target.keepAliveInitialDelay);
     if (target.timeout !== undefined) this.setTimeout(target.timeout);
     return this.#setRef(this.#hasRef);
   }
 
   #onConnected(target?: Peer): void {
-    const { addresses = { remoteAddress: target!.address, remotePort: target!.port } } =
-      this.#connection!;
-    Object.assign(this, addresses, {
-      connecting: false,
-      localFamily: 'IPv4',
-      remoteFamily: 'IPv4',
-    });
-    this.#isConnected = true;
+    const { addresses } = this.#connection!;
+    this.#peer = addresses
+      ? { address: addresses.remoteAddress, port: addresses.remotePort }
+      : target;
+    this.connecting = false;
+    this.#setReading(this.#isReading);
     this.#connection!.setKeepAlive?.(this.#keepAliveMs);
   }
 
   #events(site: number, target?: Peer): SocketEvents {
-    const { context } = active;
     const deliver = (callback: () => void) => {
       const connection = this.#connection;
       if (this.destroyed) return;
       turn(() => {
         if (this.#connection !== connection) return;
         this.#idleTimer?.refresh();
-        runInContext(context, callback);
+        // What `enterWith` sets on 'connect' does not reach later events.
+        active.scope = this.connecting ? { ...this.#scope } : this.#scope;
+        callback();
       }, site);
     };
     return {
@@ -170,12 +220,13 @@ export class Socket extends Duplex {
           this.#onConnected(target);
           this.emit('connect');
           this.emit('ready');
+          if (!this.isPaused()) this.read(0);
         });
       },
       data: (bytes) => {
         deliver(() => {
-          this.bytesRead += bytes.length;
-          if (!this.push(Buffer.from(bytes))) this.#connection?.setPaused?.(true);
+          this.#bytesRead += bytes.length;
+          if (!this.push(Buffer.from(bytes))) this.#setReading(false);
         });
       },
       drained: () => {
@@ -183,6 +234,7 @@ export class Socket extends Duplex {
       },
       ended: () => {
         deliver(() => {
+          this.#setReading(false);
           this.push(null);
           this.read(0);
         });
@@ -206,7 +258,13 @@ export class Socket extends Duplex {
       return false;
     }
     this.#writes.push(this.#describeWrite());
-    return super.write(...(args as [unknown]));
+    const state = (this as unknown as Internals)._writableState;
+    const { needDrain } = state;
+    const hasRoom = super.write(...(args as [unknown]));
+    if (hasRoom || this.writableLength > 0) return hasRoom;
+    // A chunk that the kernel takes at once causes no backpressure, whatever its size.
+    state.needDrain = needDrain;
+    return this.writable;
   }
 
   #describeWrite(): Write {
@@ -216,72 +274,86 @@ export class Socket extends Duplex {
   }
 
   override _write(chunk: Buffer, _encoding: string, done: Done): void {
+    this._writev([{ chunk }], done);
+  }
+
+  override _writev(chunks: { chunk: Buffer }[], done: Done): void {
     // `end(chunk)` does not call `write`.
-    const [origins, label, site] = this.#writes.shift() ?? this.#describeWrite();
+    const writes = chunks.map(() => this.#writes.shift() ?? this.#describeWrite());
     this.#idleTimer?.refresh();
-    if (this.#connection === undefined) {
-      done(failure('ERR_SOCKET_CLOSED', 'Socket is closed'));
-      return;
-    }
-    this.#pendingWrite = (error) => {
-      this.#bytesSent += chunk.length;
-      done(error);
+    const abandon = () => {
+      const message = 'Socket closed before the connection was established';
+      done(failure('ERR_SOCKET_CLOSED_BEFORE_CONNECTION', message));
     };
+    if (this.connecting) this.once('close', abandon);
     this.#whenConnected((connection) => {
+      this.off('close', abandon);
+      if (connection === undefined) {
+        done(closedError());
+        return;
+      }
+      this.#pendingWrite = bindContext((error) => {
+        for (const { chunk } of chunks) this.#bytesSent += chunk.length;
+        done(error);
+      });
       const outer = execution.site;
-      execution.site = site;
-      callHost(connection.write.bind(connection, chunk, origins, label));
+      for (const [index, [origins, label, site]] of writes.entries()) {
+        execution.site = site;
+        callHost(connection.write.bind(connection, chunks[index]!.chunk, origins, label));
+      }
       execution.site = outer;
-      if (connection.isFull !== true) this.#completeWrite();
+      const { writeError, isFull } = connection;
+      if (writeError) this.#completeWrite(systemError('write', writeError));
+      else if (isFull) this.#setRef(this.#hasRef);
+      else this.#completeWrite();
     });
   }
 
   #completeWrite(error?: Error): void {
     const done = this.#pendingWrite;
     this.#pendingWrite = undefined;
+    this.#setRef(this.#hasRef);
     done?.(error);
   }
 
   override _final(done: Done): void {
-    if (this.#connection === undefined) done();
+    if (this.pending) this.once('connect', this._final.bind(this, done));
     else {
-      this.#whenConnected((connection) => {
-        callHost(connection.end.bind(connection));
-        done();
-      });
+      callHost(() => this.#connection?.end());
+      timerFunctions.setImmediate(done.bind(undefined, null));
     }
   }
 
-  #whenConnected(action: (connection: HostSocket) => void): void {
-    const connection = this.#connection!;
-    if (this.#isConnected) action(connection);
-    else {
-      this.once('connect', () => {
-        if (this.#connection === connection) action(connection);
-      });
-    }
+  /** As in Node.js, an action whose attempt fails applies to the socket's next connection. */
+  #whenConnected(action: (connection: HostSocket | undefined) => void): void {
+    if (this.connecting) this.once('connect', this.#whenConnected.bind(this, action));
+    else action(this.#connection);
   }
 
   override _read(): void {
-    this.#connection?.setPaused?.(false);
+    this.#setReading(true);
+  }
+
+  #setReading(isReading: boolean): void {
+    this.#isReading = isReading;
+    this.#connection?.setPaused?.(!isReading);
+    this.#setRef(this.#hasRef);
   }
 
   override _destroy(error: Error | null, done: Done): void {
-    const canceled = this.#isConnected
-      ? systemError('write', 'ECANCELED')
-      : failure(
-          'ERR_SOCKET_CLOSED_BEFORE_CONNECTION',
-          'Socket closed before the connection was established',
-        );
-    this.connecting = this.#isConnected = false;
+    const [connection, write] = [this.#connection, this.#pendingWrite];
+    this.connecting = this.#isReading = false;
     this.#idleTimer?.close();
-    callHost(() => this.#connection?.close());
-    this.#connection = undefined;
+    callHost(() => connection?.close(!this.writableFinished));
+    this.#connection = this.#peer = this.#pendingWrite = undefined;
     this.#writes = [];
     keepAlive(this, false);
     done(error);
-    this.#completeWrite(canceled);
-    timerFunctions.setImmediate(() => this.emit('close', error !== null));
+    // Node.js 20 reports no error for the write that it cuts short.
+    if (write) timerFunctions.setImmediate(write.bind(undefined, null));
+    const close = () => this.emit('close', error !== null);
+    if (connection) timerFunctions.setImmediate(bindContext(close, this.#scope));
+    else nextTick(() => this.emit('close'));
     this.server?._release();
   }
 
@@ -292,13 +364,11 @@ export class Socket extends Duplex {
   }
 
   resetAndDestroy(): this {
-    if (this.#connection === undefined)
-      return this.destroy(failure('ERR_SOCKET_CLOSED', 'Socket is closed'));
     this.#whenConnected((connection) => {
-      if (!connection.reset)
+      if (connection && !connection.reset)
         refuse('net.Socket.resetAndDestroy is not available on a connection to the store');
-      connection.reset();
-      this.destroy();
+      connection?.reset?.();
+      this.destroy(connection ? undefined : closedError());
     });
     return this;
   }
@@ -322,7 +392,7 @@ export class Socket extends Duplex {
   setKeepAlive(isEnabled = false, delayMs = 0): this {
     const periodMs = delayMs >= KEEP_ALIVE_MS.min ? delayMs : KEEP_ALIVE_MS.default;
     this.#keepAliveMs = isEnabled ? periodMs : undefined;
-    if (this.#isConnected) callHost(() => this.#connection!.setKeepAlive?.(this.#keepAliveMs));
+    if (!this.pending) callHost(() => this.#connection!.setKeepAlive?.(this.#keepAliveMs));
     return this;
   }
 
@@ -336,7 +406,9 @@ export class Socket extends Duplex {
 
   #setRef(hasRef: boolean): this {
     this.#hasRef = hasRef;
-    keepAlive(this, hasRef && this.#connection !== undefined);
+    // An open socket that waits for nothing lets the process exit.
+    const isWaiting = this.connecting || this.#isReading || this.#pendingWrite !== undefined;
+    keepAlive(this, hasRef && isWaiting && this.#connection !== undefined);
     return this;
   }
 }
