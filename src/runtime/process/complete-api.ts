@@ -80,16 +80,16 @@ function completeMember(
   const found: Descriptor | undefined =
     key === Symbol.toStringTag ? own : (own ?? inherited(api, key));
   const [enumerable, configurable] = [flags.includes('e'), flags.includes('c')];
+  const writable = flags.includes('w');
   const isField = flags.includes('a') && path.endsWith('.prototype');
   // A getter stays one, because it may stand for a value that is slow to evaluate.
   if (isField || found?.get) {
     if (missingGetters.has(found?.get)) return;
-    const accessors = found?.get ? (found as object) : field(key, () => found!.value);
-    setProperty(
-      api,
-      key,
-      found ? { ...accessors, enumerable, configurable } : missingField(member, key),
-    );
+    const needsSetter = !found?.get || (writable && !flags.includes('a') && !found.set);
+    const get = (found?.get ?? (() => found!.value)) as () => unknown;
+    const accessors = needsSetter ? field(key, get) : (found as object);
+    const property = found ? { ...accessors, enumerable, configurable } : missingField(member, key);
+    setProperty(api, key, property);
     return;
   }
   let value: unknown = found ? found.value : constants?.[name];
@@ -101,7 +101,6 @@ function completeMember(
       value = completed(member, found ? value : asDictionary(value), parts[name]);
     if (path in NODE_API && FACTORY.test(name)) value = constructible(value as Factory);
   }
-  const writable = flags.includes('w');
   const property = flags.includes('a')
     ? { ...accessorOf(member, value, writable), enumerable, configurable }
     : { value, writable, enumerable, configurable };
@@ -127,7 +126,7 @@ function missingField(member: string, key: PropertyKey): PropertyDescriptor {
   return field(key, missing);
 }
 
-/** An accessor of a prototype, for what a simulated instance has as its own property. */
+/** An accessor that an assignment replaces or hides, as it does a data property. */
 function field(key: PropertyKey, get: () => unknown): PropertyDescriptor {
   return {
     configurable: true,

@@ -34,10 +34,6 @@ function lateGlobal(name: string): unknown {
   return completeGlobals(require('./http/fetch'))[name];
 }
 
-/** Not a getter, because test doubles replace only a function that is a data property. */
-const fetch = (...args: unknown[]): unknown =>
-  Reflect.apply(lateGlobal('fetch') as () => unknown, undefined, args);
-
 /** Node.js 20 lacks these, so a package must not find them. In the user's code, they stop the run. */
 const OF_LATER_VERSIONS = ['EventSource', 'WebSocket'];
 
@@ -120,7 +116,8 @@ export function installGlobals(): void {
       queueMicrotask,
       structuredClone,
     },
-    fetch,
+    // Not a getter, because test doubles replace only a function that is a data property.
+    fetch: (...args: unknown[]) => (lateGlobal('fetch') as (...all: unknown[]) => unknown)(...args),
     eval: unsupportedApi('eval'),
     Date: VirtualDate,
     Function: VirtualFunction,

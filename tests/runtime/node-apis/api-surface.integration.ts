@@ -267,7 +267,11 @@ compareWithNode(
       const { ReadStream } = fs, os = load('os');
       fs.ReadStream = 1;
       log(fs.ReadStream, Object.keys(globalThis).sort(), String(os.type), console._stdout === process.stdout);
-      fs.ReadStream = ReadStream;`,
+      fs.ReadStream = ReadStream;
+      const { types } = util;
+      util.types = 2;
+      log(util.types, fetch.name);
+      util.types = types;`,
     'modules load in the opposite order too': `
       return load('module').builtinModules.filter((name) => !/^(_|domain$|repl$)/.test(name)).reverse().every(load);`,
     'a UDP port is not shared unless both sockets have reuseAddr': `
