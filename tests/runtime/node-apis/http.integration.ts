@@ -102,6 +102,13 @@ compareWithNode(PRELUDE, {
       ['gzip', 'not gzip'], ['gzip', ''], ['gzip', packed.subarray(0, -8)]])
       await serving((_, response) => response.setHeader('Content-Encoding', coding).end(body), async (url) =>
         (await fetch(url)).text().then(log, (error) => log(brief(error), error.cause.code)));`,
+  'fetch cancels an upload that has been answered': `
+    await serving((_, response) => response.end(), async (url, _, server) => {
+      const body = new Readable({ read() {} }), end = once(server, 'connection').then(([socket]) => closed(socket));
+      server.keepAliveTimeout = 0;
+      body.push('a');
+      log((await fetch(url, { method: 'PUT', body, duplex: 'half' })).status, await end);
+    });`,
   'an abort also discards a body that has arrived': `
     return serving(echo, async (url) => {
       const controller = new AbortController(), response = await fetch(url, controller);

@@ -227,7 +227,8 @@ function exchange(
         decoder.on('error', onError).pipe(next);
         return decoder;
       }, content);
-      message.pipe(first);
+      // A complete response cancels the rest of an upload.
+      message.on('end', () => request.finished || request.destroy()).pipe(first);
       message.on('error', (error: Error) => {
         const mismatch = 'Response body length does not match content-length header';
         if (!endsBody(error)) onError(error);

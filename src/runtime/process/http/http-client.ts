@@ -1,6 +1,5 @@
 /** `http.request`. */
 
-import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
 import { finished, type Writable } from 'stream';
 import type { EndCall } from '../../process-types';
@@ -106,10 +105,9 @@ export class ClientRequest extends OutgoingMessage {
     if (signal?.aborted) abort();
     else if (signal) {
       signal.addEventListener('abort', abort);
-      finished(
-        this as unknown as Writable,
-        signal.removeEventListener.bind(signal, 'abort', abort),
-      );
+      finished(this as unknown as Writable, () => {
+        signal.removeEventListener('abort', abort);
+      });
     }
     if (this.hasHeader('expect')) this.flushHeaders();
     const overrides = { host, port, path: options.socketPath, signal: undefined };
@@ -145,7 +143,7 @@ export class ClientRequest extends OutgoingMessage {
         if (socket?.emit('free') === false) socket.destroy();
         this.#settle('failed');
         error ??= this.errored ?? (this.aborted ? null : hangUp());
-        if (error) this.emit('error', error);
+        if (error && !socket?._hadError) this.emit('error', error);
         this._emitClose();
       });
     });

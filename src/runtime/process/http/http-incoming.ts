@@ -137,7 +137,7 @@ export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => 
           ? { method: start[0], url: start[1] }
           : { statusCode: Number(start[1]), statusMessage: start[2] },
       );
-      return reader.onHead(message, keepsAlive);
+      return reader.onHead(message!, keepsAlive);
     },
     onBody: (bytes) => {
       if (!message!._dumped && !message!.push(bytes)) socket.pause();

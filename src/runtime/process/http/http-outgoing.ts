@@ -222,6 +222,8 @@ export abstract class OutgoingMessage extends Stream {
   }
 
   setTimeout(delayMs: number, listener?: () => void): this {
+    // The socket may belong to another request by now.
+    if (this.destroyed) return this;
     // As in Node.js, the limit does not cover the wait for a connection.
     this._withSocket((socket) =>
       socket.connecting
@@ -250,7 +252,7 @@ export abstract class OutgoingMessage extends Stream {
     if (this.finished || this.destroyed) return this.#rejectWrite(done);
     if (this._header === null) this._implicitHeader();
     if (!this._hasBody) {
-      if (done) nextTick(done);
+      if (done) nextTick(done as () => void);
       return true;
     }
     if (this.#output.length === 0) nextTick(this._flush.bind(this));
