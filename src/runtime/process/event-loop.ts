@@ -10,7 +10,7 @@ import {
   undoBuiltInChanges,
   watchSharedObjects,
 } from './built-in-changes';
-import { leaveScope } from './context';
+import { active, leaveScope } from './context';
 import { host, program, realm } from './current-realm';
 import {
   siteWithCallers,
@@ -213,6 +213,7 @@ function exitWhenIdle(): void {
 /** Runs a callback and then all jobs. It throws only if the process has stopped. */
 function runCallback(callback: () => unknown): void {
   resetSteps();
+  leaveScope();
   attempt(callback);
   while (!ticks.isEmpty || !microtasks.isEmpty || unhandledRejections.size > 0) attempt(runJobs);
 }
@@ -230,7 +231,8 @@ function runJobs(): void {
   ticks.drain();
   microtasks.drain();
   if (!ticks.isEmpty) return;
-  for (const [promise, { reason, site }] of unhandledRejections) {
+  for (const [promise, { reason, site, context }] of unhandledRejections) {
+    active.scope = { context };
     unhandledRejections.delete(promise);
     reportedRejections.set(promise, () => {
       if (processEvents.listenerCount('rejectionHandled') > 0)

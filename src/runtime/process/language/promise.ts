@@ -4,7 +4,7 @@
  * the source position from `then` to its callback.
  */
 
-import { active, type Context } from '../context';
+import { active, type Context, type Scope } from '../context';
 import { realm } from '../current-realm';
 import { execution, HEAVY_STEPS, isObject, originOf, refuse, spend } from '../execution';
 import { microtasks } from '../jobs';
@@ -21,7 +21,7 @@ interface Reaction {
 }
 
 /** Rejected promises that have no handler yet, with the reason and its origin. */
-export const unhandledRejections = new Map<object, { reason: unknown; site: number }>();
+export const unhandledRejections = new Map<object, { reason: unknown; site: number } & Scope>();
 
 /** Rejections that the program has been told of, each with what to do if it gets a handler. */
 export const reportedRejections = new WeakMap<object, () => void>();
@@ -42,6 +42,8 @@ export class VirtualPromise {
   #value: unknown;
   #reactions: Reaction[] | undefined;
   readonly #site = execution.site;
+  /** The stores that a thenable which resolves it, or a listener for its rejection, sees. */
+  #context = active.context;
 
   static {
     isPending = (value) => isObject(value) && #state in value && value.#state === 'pending';
@@ -70,6 +72,7 @@ export class VirtualPromise {
           isRejected = true;
         }
       }
+      if (derived === undefined) next.#context = active.context;
       if (derived !== undefined) (isRejected ? derived.reject : derived.resolve)(value);
       else if (isRejected) next.#settle('rejected', value);
       else next.#resolve(value);
@@ -133,9 +136,10 @@ export class VirtualPromise {
         'a native promise never settles in simulated time; do not create async functions from strings',
       );
     }
-    microtasks.add(() => {
+    const follow = () => {
       this.#execute((then as Executor).bind(value));
-    });
+    };
+    microtasks.add(follow, execution.site, { context: this.#context });
   }
 
   #settle(state: 'fulfilled' | 'rejected', value: unknown): void {
@@ -144,7 +148,8 @@ export class VirtualPromise {
     if (state === 'rejected') {
       // A client rejects a command while it reads its socket, but the command's origin matters.
       const site = originOf(value, this.#site);
-      if (this.#reactions === undefined) unhandledRejections.set(this, { reason: value, site });
+      if (this.#reactions === undefined)
+        unhandledRejections.set(this, { reason: value, site, context: this.#context });
     }
     for (const each of this.#reactions ?? []) microtasks.add(each.run, each.site, each);
     this.#reactions = undefined;

@@ -50,10 +50,14 @@ const CALLS = [
   'pending.push((async () => { f(); await null; f(); await timers.setImmediate(); f(); })())',
   'pending.push((async () => { await (async () => { await null; f(); })(); f(); })())',
   'pending.push((async () => { for await (const _ of (async function* () { f(); yield; await null; f(); })()) f(); })())',
+  'new Promise((resolve) => a.run(ID, resolve, { then: later(f) }))',
+  'const then = later(f); Promise.resolve().then(() => { f(); return { then }; })',
+  'const then = later(f); (async () => { await null; f(); return { then }; })()',
+  'const then = later(f); (async () => { await null; f(); await { then }; })()',
   'fs.readFile("file", later(f))',
   'fs.stat("missing", later(f))',
   'fs.promises.readFile("file").then(later(f))',
-  'fs.createReadStream("file").on("data", later(f)).on("close", later(() => {}))',
+  'fs.createReadStream("file").on("data", later(f)).on("close", later(f))',
   'fs.createWriteStream("out").on("close", later(f)).end("a")',
 ];
 
