@@ -24,6 +24,7 @@ export function fail(code: FileFailure['code'], stored?: number): never {
 interface Attributes extends FileAttributes {
   readonly ino: number;
   readonly birthtimeMs: number;
+  ctimeMs: number;
   /** The path among the project's files, until the content has been copied from there. */
   source: string | undefined;
 }
@@ -38,6 +39,13 @@ export interface Place {
 }
 
 const UMASK = 0o022;
+const [NAME_BYTES_MAX, PATH_BYTES_MAX] = [255, 4095];
+
+function requireLength(text: string, bytesMax: number): void {
+  // A UTF-16 code unit takes at most three bytes, so most texts need no encoding.
+  if (text.length * 3 > bytesMax && new TextEncoder().encode(text).length > bytesMax)
+    fail('ENAMETOOLONG');
+}
 
 const attributes = new WeakMap<Entry, Attributes>();
 const lastInodes = new WeakMap<Directory, number>();
@@ -54,19 +62,21 @@ export class FileTree {
     if (!attributes.has(files.root)) this.filled(this.register(files.root, 0o777, '/'));
   }
 
-  /** Resolves a path, of which only the last name may be missing. */
+  /** Resolves a path, of which only the last name may be missing. Ignores a trailing slash. */
   locate(path: string): Place {
     const { root } = this.files;
     if (path === '') fail('ENOENT');
+    requireLength(path, PATH_BYTES_MAX);
     const [ancestors, names]: [Directory[], string[]] = [[], []];
     let entry: Entry | undefined = root;
     for (const name of (path.startsWith('/') ? path : `${WORKING_DIRECTORY}/${path}`).split('/')) {
-      if (name === '' && entry === undefined) continue;
+      if (name === '') continue;
       if (!isDirectory(entry)) fail(entry === undefined ? 'ENOENT' : 'ENOTDIR');
       if (name === '..') {
         entry = ancestors.pop() ?? root;
         names.pop();
-      } else if (name !== '' && name !== '.') {
+      } else if (name !== '.') {
+        requireLength(name, NAME_BYTES_MAX);
         ancestors.push(entry);
         names.push(name);
         entry = this.filled(entry.names.get(name));
@@ -78,7 +88,14 @@ export class FileTree {
 
   find(path: string): Place & { readonly entry: Entry } {
     const { entry, ...place } = this.locate(path);
+    if (entry && !isDirectory(entry) && path.endsWith('/')) fail('ENOTDIR');
     return { ...place, entry: entry ?? fail('ENOENT') };
+  }
+
+  /** Resolves only the directory of a path. Returns the last name if it is `.` or `..`. */
+  finalDots(path: string): string | undefined {
+    this.locate(path.replace(/[^/]+\/*$/, '.'));
+    return /(?:^|\/)(\.\.?)\/*$/.exec(path)?.[1];
   }
 
   /** Atomically puts each entry in its place, or empties the place. */
@@ -89,8 +106,12 @@ export class FileTree {
     for (const [{ parent }] of changes) this.touch(parent);
   }
 
-  touch(entry: Entry): void {
-    attributesOf(entry).mtimeMs = Math.floor(this.hardware.wallMs());
+  /** Records a change of these attributes, or by default of the content. */
+  touch(entry: Entry, changed?: Partial<FileAttributes>): void {
+    const own = attributesOf(entry);
+    own.ctimeMs = Math.floor(this.hardware.wallMs());
+    if (changed) Object.assign(own, changed);
+    else own.mtimeMs = own.ctimeMs;
   }
 
   /** Gives a new entry its attributes. */
@@ -99,7 +120,7 @@ export class FileTree {
     const ino = (lastInodes.get(root) ?? 0) + 1;
     const now = source === undefined ? Math.floor(this.hardware.wallMs()) : 0;
     lastInodes.set(root, ino);
-    const times = { atimeMs: now, mtimeMs: now, birthtimeMs: now };
+    const times = { atimeMs: now, mtimeMs: now, ctimeMs: now, birthtimeMs: now };
     attributes.set(entry, { ino, mode: mode & ~UMASK, ...times, source });
     return entry;
   }

@@ -41,6 +41,7 @@ export class OpenFiles implements FileCalls {
   private readonly disk: ProgramDisk;
   private readonly tree: FileTree;
   private readonly descriptors: (OpenFile | undefined)[] = [];
+  private readonly unlinked = new WeakSet<Entry>();
 
   /** The fault of the call that is in progress. */
   fault: CallFault | undefined;
@@ -62,11 +63,10 @@ export class OpenFiles implements FileCalls {
 
   open(path: string, flags: number, mode: number): number {
     if (flags & O.CREAT) this.requireWritable();
-    const place = this.tree.locate(path);
+    if (flags & O.CREAT && path.endsWith('/') && !this.tree.finalDots(path)) fail('EISDIR');
+    const place = flags & O.CREAT ? this.tree.locate(path) : this.tree.find(path);
     let { entry } = place;
     if (entry === undefined) {
-      if (!(flags & O.CREAT)) fail('ENOENT');
-      if (path.endsWith('/')) fail('EISDIR');
       entry = this.tree.register(new SimulatedFile(), mode);
       this.changeNames(path, [place, entry]);
     } else if (flags & O.CREAT && flags & O.EXCL) fail('EEXIST');
@@ -142,9 +142,14 @@ export class OpenFiles implements FileCalls {
 
   rename(source: string, target: string): void {
     this.requireWritable();
-    const [from, to] = [this.tree.find(source), this.tree.locate(target)];
+    // The order of the checks decides which error a call with several mistakes gets.
+    if ([source, target].map((path) => this.tree.finalDots(path)).some(Boolean)) fail('EBUSY');
+    const from = this.tree.locate(source);
+    const to = from.entry ? this.tree.locate(target) : fail('ENOENT');
+    if (!isDirectory(from.entry) && (source.endsWith('/') || target.endsWith('/'))) fail('ENOTDIR');
     if (from.entry === to.entry) return;
     if (to.ancestors.includes(from.entry as Directory)) fail('EINVAL');
+    if (from.ancestors.includes(to.entry as Directory)) fail('ENOTEMPTY');
     if (to.entry && isDirectory(to.entry) !== isDirectory(from.entry))
       fail(isDirectory(to.entry) ? 'EISDIR' : 'ENOTDIR');
     if (isDirectory(to.entry) && to.entry.names.size > 0) fail('ENOTEMPTY');
@@ -153,14 +158,15 @@ export class OpenFiles implements FileCalls {
 
   mkdir(path: string, mode: number, isRecursive: boolean): string | undefined {
     this.requireWritable();
-    const parents = isRecursive ? [...path.matchAll(/[^/](?=\/+[^/])/g)] : [];
+    const parents = isRecursive ? [...path.matchAll(/.(?=\/[^/])/gs)] : [];
     let first: string | undefined;
     for (const each of [...parents.map(({ index }) => path.slice(0, index + 1)), path]) {
       const place = this.tree.locate(each);
       if (place.entry === undefined) {
         this.changeNames(path, [place, this.tree.register(new Directory(), mode)]);
         first ??= each;
-      } else if (each === path && !(isRecursive && isDirectory(place.entry))) fail('EEXIST');
+      } else if (each === path && !(isRecursive && isDirectory(this.tree.find(path).entry)))
+        fail('EEXIST');
     }
     return first;
   }
@@ -174,6 +180,7 @@ export class OpenFiles implements FileCalls {
 
   rmdir(path: string): void {
     this.requireWritable();
+    if (this.tree.finalDots(path) === '.') fail('EINVAL');
     if (this.scandir(path).length > 0) fail('ENOTEMPTY');
     this.changeNames(path, [this.tree.find(path)]);
   }
@@ -187,13 +194,14 @@ export class OpenFiles implements FileCalls {
   stat(file: string | number): FileStatus {
     const { entry, absolute: path } = this.entryOf(file);
     const size = isDirectory(entry) ? DIRECTORY_BYTES : entry.visibleSize;
-    return { ...attributesOf(entry), isDirectory: isDirectory(entry), size, path };
+    const nlink = this.unlinked.has(entry) ? 0 : 1;
+    return { ...attributesOf(entry), isDirectory: isDirectory(entry), nlink, size, path };
   }
 
   setattr(file: string | number, attributes: Partial<FileAttributes>): void {
     const { entry } = this.entryOf(file);
     this.requireWritable();
-    Object.assign(attributesOf(entry), attributes);
+    this.tree.touch(entry, attributes);
   }
 
   private opened(fd: number): OpenFile {
@@ -207,6 +215,10 @@ export class OpenFiles implements FileCalls {
   private changeNames(path: string, ...changes: (readonly [Place, Entry?])[]): void {
     this.requireDisk('write', path);
     this.tree.changeNames(...changes);
+    for (const [place, entry] of changes) {
+      if (place.entry) this.unlinked.add(place.entry);
+      if (entry) this.unlinked.delete(entry);
+    }
   }
 
   private resize(file: SimulatedFile, size: number, path: string): void {

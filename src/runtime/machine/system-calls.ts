@@ -187,6 +187,8 @@ export interface FileAttributes {
 
 export interface FileStatus extends Readonly<FileAttributes> {
   readonly ino: number;
+  readonly nlink: number;
+  readonly ctimeMs: number;
   readonly birthtimeMs: number;
   readonly isDirectory: boolean;
   readonly size: number;
@@ -221,5 +223,5 @@ export interface FileCalls {
 export interface FileFailure {
   readonly code:
     | ('ENOENT' | 'EIO' | 'EBADF' | 'EEXIST' | 'ENOTDIR' | 'EISDIR')
-    | ('EINVAL' | 'EMFILE' | 'ENOSPC' | 'EROFS' | 'ENOTEMPTY');
+    | ('EINVAL' | 'EMFILE' | 'ENOSPC' | 'EROFS' | 'ENOTEMPTY' | 'EBUSY' | 'ENAMETOOLONG');
 }

@@ -8,6 +8,7 @@ const ERRORS = {
   EIO: [-5, 'i/o error'],
   EBADF: [-9, 'bad file descriptor'],
   EACCES: [-13, 'permission denied'],
+  EBUSY: [-16, 'resource busy or locked'],
   EEXIST: [-17, 'file already exists'],
   ENOTDIR: [-20, 'not a directory'],
   EISDIR: [-21, 'illegal operation on a directory'],
@@ -15,6 +16,7 @@ const ERRORS = {
   EMFILE: [-24, 'too many open files'],
   ENOSPC: [-28, 'no space left on device'],
   EROFS: [-30, 'read-only file system'],
+  ENAMETOOLONG: [-36, 'name too long'],
   ENOTEMPTY: [-39, 'directory not empty'],
 } as const;
 

@@ -7,6 +7,7 @@
 import { Buffer } from 'buffer';
 import type { DiskError } from '../../../simulation/disk';
 import { canWrite, type FileAttributes, type FileStatus } from '../../machine/system-calls';
+import { failure } from '../node-errors';
 import { stderr, stdout } from '../utilities/console';
 import { rejectApi } from '../unsupported';
 import { type Call, fileCall, fileError, unless } from './file-call';
@@ -27,6 +28,9 @@ export type Steps<T = unknown> = Generator<DiskError, T, undefined>;
 const [S_IFDIR, S_IFREG] = [0o040000, 0o100000];
 const [X_OK, COPYFILE_EXCL] = [1, 1];
 const OUTPUTS = [undefined, stdout, stderr];
+
+const join = (...paths: string[]) =>
+  (require('path-browserify') as { join(...paths: string[]): string }).join(...paths);
 
 class Typed {
   readonly #isDirectory: boolean;
@@ -50,7 +54,7 @@ export class Dirent extends Typed {}
 
 /** A directory is read whole when it is opened. */
 export class Dir {
-  readonly #entries: unknown[];
+  #entries: unknown[] | undefined;
 
   constructor(
     readonly path: string,
@@ -60,30 +64,37 @@ export class Dir {
   }
 
   readSync(): unknown {
+    if (!this.#entries) throw failure('ERR_DIR_CLOSED', 'Directory handle was closed');
     return this.#entries.pop() ?? null;
   }
 
   closeSync(): void {
-    this.#entries.length = 0;
+    this.readSync();
+    this.#entries = undefined;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator {
-    while (this.#entries.length > 0) yield await this.readSync();
+    try {
+      for (let entry; (entry = this.readSync());) yield await entry;
+    } finally {
+      this.closeSync();
+    }
   }
 }
 
 export class Stats extends Typed {
-  constructor({ isDirectory, size, ino, mode, atimeMs, mtimeMs, birthtimeMs }: FileStatus) {
+  constructor(status: FileStatus) {
+    const { isDirectory, size, ino, nlink, mode, atimeMs, mtimeMs, ctimeMs, birthtimeMs } = status;
     super(isDirectory);
     const type = isDirectory ? S_IFDIR : S_IFREG;
-    const fixed = { dev: 1, nlink: 1, uid: 0, gid: 0, rdev: 0, blksize: 4096 };
+    const fixed = { dev: 1, nlink, uid: 0, gid: 0, rdev: 0, blksize: 4096 };
     Object.assign(this, fixed, {
       ino,
       mode: type | mode,
       size,
       blocks: 8 * Math.ceil(size / 4096),
     });
-    const times = { atime: atimeMs, mtime: mtimeMs, ctime: mtimeMs, birthtime: birthtimeMs };
+    const times = { atime: atimeMs, mtime: mtimeMs, ctime: ctimeMs, birthtime: birthtimeMs };
     for (const [name, ms] of Object.entries(times))
       Object.assign(this, { [`${name}Ms`]: ms, [name]: new Date(ms) });
   }
@@ -185,6 +196,7 @@ function* ftruncate(fd: number, given: unknown = 0): Steps<void> {
 
 function* readFile(file: unknown, given?: unknown): Steps<Buffer | string> {
   const options = optionsOf(given);
+  requireNotAborted(options);
   const bytes = yield* withFile(file, options.flag, undefined, (fd) => readBytes(fd, Infinity));
   requireNotAborted(options);
   const buffer = Buffer.from(bytes.buffer);
@@ -208,11 +220,13 @@ function* copyFile(source: unknown, target: unknown, mode = 0): Steps<void> {
   const call = ['copyfile', pathOf(source), pathOf(target)] as const;
   yield 'read';
   const from = fileCall(call, 'stat', call[1]);
-  const old = unless(/ENOENT/, () => fileCall(call, 'stat', call[2]));
-  if (!old) fileCall(call, 'stat', `${call[2].replace(/[^/]*$/, '')}.`);
+  const hasSlash = call[2].endsWith('/');
+  const old = hasSlash ? undefined : unless(/ENOENT/, () => fileCall(call, 'stat', call[2]));
+  if (!old) fileCall(call, 'stat', `${call[2].replace(/[^/]*\/*$/, '')}.`);
   if (old && mode & COPYFILE_EXCL) throw fileError('EEXIST', call);
-  if (from.isDirectory || old?.isDirectory) throw fileError('EISDIR', call);
+  if (hasSlash || from.isDirectory || old?.isDirectory) throw fileError('EISDIR', call);
   if (old?.ino !== from.ino) yield* writeFile(target, yield* readFile(source), { mode: from.mode });
+  if (old && old.mode !== from.mode) fileCall(call, 'setattr', call[2], { mode: from.mode });
 }
 
 function* rename(source: unknown, target: unknown): Steps<void> {
@@ -268,7 +282,7 @@ function* readdir(given: unknown, givenOptions?: unknown, syscall = 'scandir'): 
   const [path, call] = yield* begin('read', syscall, given);
   const [prefixes, found]: [string[], unknown[]] = [[''], []];
   for (const prefix of prefixes) {
-    const parentPath = prefix ? `${path.replace(/\/$/, '')}/${prefix.slice(0, -1)}` : path;
+    const parentPath = prefix ? join(path, prefix, '.') : path;
     for (const [name, isDirectory] of fileCall(call, 'scandir', parentPath)) {
       const fields = { name: encodeName(name, options), parentPath, path: parentPath };
       if (options.withFileTypes) found.push(Object.assign(new Dirent(isDirectory), fields));
@@ -280,14 +294,15 @@ function* readdir(given: unknown, givenOptions?: unknown, syscall = 'scandir'): 
 }
 
 function* stat(syscall: string, path: unknown, given?: unknown): Steps {
-  const { throwIfNoEntry = true } = optionsOf(given);
-  try {
-    return statsOf(yield* existing(syscall, path), optionsOf(given));
-  } catch (error) {
-    if (throwIfNoEntry || !/^ENO(ENT|TDIR)$/.test((error as { code: string }).code)) throw error;
-    return undefined;
-  }
+  return statsOf(yield* existing(syscall, path), optionsOf(given));
 }
+
+function* realpath(syscall: string, path: unknown, options?: unknown): Steps {
+  return encodeName((yield* existing(syscall, path)).path, optionsOf(options));
+}
+
+/** Unlike `fs.realpath`, this does not first remove `..` from the text of the path. */
+export const nativeRealpath = realpath.bind(undefined, 'realpath');
 
 function timesOf(times: unknown[]): Partial<FileAttributes> {
   const [atimeMs, mtimeMs] = times.map((time) => Number(time) * (time instanceof Date ? 1 : 1000));
@@ -358,9 +373,8 @@ export const ON_PATHS = {
     const isExecutable = status.isDirectory || (status.mode & 0o111) !== 0;
     if (mode & X_OK && !isExecutable) throw fileError('EACCES', ['access', pathOf(path)]);
   },
-  *realpath(path: unknown, options?: unknown): Steps {
-    return encodeName((yield* existing('lstat', path)).path, optionsOf(options));
-  },
+  realpath: (path: unknown, options?: unknown) =>
+    realpath('lstat', join(pathOf(path), '.'), options),
   *readlink(path: unknown): Steps {
     yield* existing('readlink', path);
     throw fileError('EINVAL', ['readlink', pathOf(path)]);

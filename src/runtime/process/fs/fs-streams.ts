@@ -1,15 +1,18 @@
 /** The read and write streams of `fs`. */
 
 import { Buffer } from 'buffer';
-import { Readable, Writable } from 'stream';
+import { finished, Readable, Writable } from 'stream';
+import { failure } from '../node-errors';
 import { rejectOptions } from '../unsupported';
 import { integerOf, optionsOf, pathOf } from './fs-arguments';
 
 type Done = (error?: Error | null) => void;
 type Calls = Record<'open' | 'close' | 'read' | 'write' | 'fsync', (...args: unknown[]) => void>;
+type Handle = NodeJS.EventEmitter & { readonly fd: number; close(): Promise<void> };
+type Hold = (handle: Handle) => () => void;
 
 interface StreamOptions {
-  readonly fd?: number | { readonly fd: number; close(): Promise<void> } | null;
+  readonly fd?: number | Handle | null;
   readonly fs?: Partial<Calls>;
   readonly flags?: string | number;
   readonly mode?: number | string;
@@ -25,6 +28,26 @@ type FileStream = Readable & { fd: number | null; bytesRead: number; bytesWritte
 
 const READ_BYTES = 65_536;
 
+/** The streams that have a read or a write in progress, each with the `destroy` that waits for it. */
+const transfers = new WeakMap<FileStream, Done | undefined>();
+
+/** Returns the callback for a read or a write. The stream's file stays open until it is called. */
+function transfer(stream: FileStream, done: (error: Error | null, count: number) => void) {
+  transfers.set(stream, undefined);
+  return (cause: Error | null, count: number) => {
+    const destroy = transfers.get(stream);
+    transfers.delete(stream);
+    const isCutOff = stream.destroyed && 'write' in stream;
+    const error =
+      cause ??
+      (isCutOff
+        ? failure('ERR_STREAM_DESTROYED', 'Cannot call write after a stream was destroyed')
+        : null);
+    done(error, count);
+    destroy?.(error);
+  };
+}
+
 /** Gives a stream its file. Returns the options for its base class. */
 function attach(
   stream: FileStream,
@@ -32,15 +55,33 @@ function attach(
   path: unknown,
   flags: string,
   options: StreamOptions,
+  hold: Hold,
 ) {
   const { fd = null, start, autoClose = true } = options;
   if (start !== undefined) integerOf(start, 'start');
   stream.fd = typeof fd === 'object' ? (fd?.fd ?? null) : fd;
   Object.assign(stream, { autoClose }, fd === null && { path: pathOf(path) });
+  const handle = typeof fd === 'object' ? fd : null;
+  const release = handle && hold(handle.on('close', closeStream.bind(stream)));
   const close = (done: Done) => {
-    if (fd !== null && typeof fd === 'object') fd.close().then(done.bind(undefined, null), done);
+    release?.();
+    if (handle) handle.close().then(done.bind(undefined, null), done);
     else calls.close(stream.fd, done);
     stream.fd = null;
+  };
+  const destroy = (cause: Error | null, done: Done) => {
+    const finish: Done = (error) => {
+      close((last) => {
+        done(cause ?? error ?? last);
+      });
+    };
+    if (transfers.has(stream))
+      transfers.set(stream, (error = null) => {
+        destroy(cause ?? error, done);
+      });
+    else if (stream.fd === null) done(cause);
+    else if (options.flush) calls.fsync(stream.fd, finish);
+    else finish();
   };
   return {
     ...options,
@@ -66,38 +107,39 @@ function attach(
         },
       );
     },
-    destroy(cause: Error | null, done: Done) {
-      const finish: Done = (error) => {
-        close((last) => {
-          done(cause ?? error ?? last);
-        });
-      };
-      if (stream.fd === null) done(cause);
-      else if (options.flush) calls.fsync(stream.fd, finish);
-      else finish();
-    },
+    destroy,
   };
 }
 
 /** The constructors are functions, because libraries such as graceful-fs apply them to an object. */
-export function fileStreams(fs: object) {
+export function fileStreams(fs: object, hold: Hold) {
   function ReadStream(this: FileStream, path: unknown, given?: unknown): void {
     const options = optionsOf(given) as StreamOptions;
     const { start, end = Infinity } = options;
+    if (end !== Infinity) integerOf(start ?? 0, 'start', integerOf(end, 'end'));
     const calls = { ...fs, ...options.fs } as Calls;
     const read = (size: number) => {
       const position = (start ?? 0) + this.bytesRead;
       const buffer = Buffer.alloc(Math.max(0, Math.min(size, end - position + 1)));
       const at = start === undefined ? null : position;
-      calls.read(this.fd, buffer, 0, buffer.length, at, (error: Error | null, count: number) => {
-        if (error) return void this.destroy(error);
-        this.bytesRead += count;
-        this.push(count === 0 ? null : buffer.subarray(0, count));
+      const onRead = transfer(this, (error, count) => {
+        if (this.destroyed) return;
+        if (!error) {
+          this.bytesRead += count;
+          this.push(count === 0 ? null : buffer.subarray(0, count));
+        } else if (options.autoClose === false) {
+          Object.assign(Reflect.get(this, '_readableState') as object, {
+            errored: error,
+            errorEmitted: true,
+          });
+          this.emit('error', error);
+        } else this.destroy(error);
       });
+      calls.read(this.fd, buffer, 0, buffer.length, at, onRead);
     };
     this.bytesRead = 0;
     Readable.call(this, {
-      ...attach(this, calls, path, 'r', options),
+      ...attach(this, calls, path, 'r', options, hold),
       highWaterMark: options.highWaterMark ?? READ_BYTES,
       read,
     });
@@ -111,15 +153,16 @@ export function fileStreams(fs: object) {
     const writev = (chunks: { chunk: Buffer }[], done: Done) => {
       const bytes = Buffer.concat(chunks.map(({ chunk }) => chunk));
       const at = start === undefined ? null : start + this.bytesWritten;
-      calls.write(this.fd, bytes, 0, bytes.length, at, (error: Error | null, count: number) => {
-        this.bytesWritten += count;
+      const onWritten = transfer(this, (error, count) => {
+        if (!error) this.bytesWritten += count;
         if (error || count === bytes.length) done(error);
         else writev([{ chunk: bytes.subarray(count) }], done);
       });
+      calls.write(this.fd, bytes, 0, bytes.length, at, onWritten);
     };
     this.bytesWritten = 0;
     Writable.call(this as never, {
-      ...attach(this, calls, path, 'w', options),
+      ...attach(this, calls, path, 'w', options, hold),
       defaultEncoding,
       writev,
     });
@@ -145,9 +188,14 @@ function isPending(this: FileStream): boolean {
   return this.fd === null;
 }
 
-function closeStream(this: Readable | Writable, done?: Done): void {
-  if (done && this.closed) process.nextTick(done);
-  else if (done) this.once('close', done);
-  if ('end' in this) this.end(() => this.destroy());
-  else this.destroy();
+function closeStream(this: (Readable | Writable) & { autoClose?: boolean }, done?: Done): void {
+  if (!('end' in this)) {
+    if (done) finished(this, done);
+    this.destroy();
+  } else if (done && this.closed) process.nextTick(done);
+  else {
+    if (done) this.once('close', done);
+    if (!this.autoClose) this.once('finish', () => this.destroy());
+    this.end();
+  }
 }

@@ -9,8 +9,17 @@ import { requireCallback } from '../jobs';
 import { systemCall } from '../system-call';
 import { timerFunctions } from '../timers';
 import { unsupportedApi } from '../unsupported';
+import { unless } from './file-call';
 import { bytesOf, optionsOf } from './fs-arguments';
-import { Dir, Dirent, ON_DESCRIPTORS, ON_PATHS, Stats, type Steps } from './fs-calls';
+import {
+  Dir,
+  Dirent,
+  nativeRealpath,
+  ON_DESCRIPTORS,
+  ON_PATHS,
+  Stats,
+  type Steps,
+} from './fs-calls';
 import { fileStreams } from './fs-streams';
 
 type Done = (error: unknown, ...results: unknown[]) => void;
@@ -33,7 +42,7 @@ function runNow(steps: Steps): unknown {
   }
 }
 
-/** Throws if the arguments are invalid. Otherwise, it calls `done`, but never at once. */
+/** Throws if the arguments are invalid. Otherwise, it calls `done`, at once only if aborted. */
 function runLater(steps: Steps, done: Done): void {
   const { site } = execution;
   const scope = newScope();
@@ -57,7 +66,14 @@ function runLater(steps: Steps, done: Done): void {
       machine.awaitDisk(step.value, turn.bind(undefined, resume, site));
     });
   };
-  const first = steps.next();
+  let first;
+  try {
+    first = steps.next();
+  } catch (error) {
+    if ((error as Error).name !== 'AbortError') throw error;
+    done(error);
+    return;
+  }
   if (first.done) timerFunctions.setImmediate(done, null, first.value);
   else proceed(first);
 }
@@ -69,13 +85,22 @@ function withBuffer(name: string, args: unknown[]): unknown[] {
   return [fd, options?.buffer ?? Buffer.alloc(READ_BYTES), options];
 }
 
-function callbackForm(name: string): AnyFunction {
+function syncForm(name: string, call: (...args: unknown[]) => Steps): AnyFunction {
+  return (...args) => {
+    const run = () => runNow(call(...args));
+    const mayBeMissing =
+      (name === 'stat' || name === 'lstat') && optionsOf(args[1]).throwIfNoEntry === false;
+    return mayBeMissing ? unless(/ENOENT/, run) : run();
+  };
+}
+
+function callbackForm(name: string, call = CALLS[name]!): AnyFunction {
   return (...given) => {
     if (name === 'close' && given[1] === undefined) given[1] = rethrow;
     const done = given.pop() as Done;
     requireCallback(done);
     const args = withBuffer(name, given);
-    runLater(CALLS[name]!(...args), (error, result) => {
+    runLater(call(...args), (error, result) => {
       if (RESULTS[name]) done(error, result ?? 0, args[1]);
       else if (result === undefined) done(error);
       else done(error, result);
@@ -92,7 +117,8 @@ function promiseForm(name: string, ...args: unknown[]): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const [file, ...rest] = args;
     const target = file instanceof FileHandle ? file.fd : file;
-    callbackForm(name)(target, ...rest, (error: Error | null, result: unknown, data: unknown) => {
+    const call = callbackForm(name, name === 'realpath' ? nativeRealpath : undefined);
+    call(target, ...rest, (error: Error | null, result: unknown, data: unknown) => {
       if (error) reject(error);
       else resolve(count ? { [count]: result, [buffer!]: data } : result);
     });
@@ -115,7 +141,23 @@ async function writeAll(name: string, file: unknown, data: unknown, given?: unkn
   }
 }
 
+/** Delays the `close` of a handle until the returned function is called. */
+let hold: (handle: FileHandle) => () => void;
+
 class FileHandle extends EventEmitter {
+  #users = 0;
+  #closed: Promise<unknown> | undefined;
+  #onUnused: (() => void) | undefined;
+
+  static {
+    hold = (handle) => {
+      handle.#users++;
+      return () => {
+        if (--handle.#users === 0) handle.#onUnused?.();
+      };
+    };
+  }
+
   constructor(public fd: number) {
     super();
   }
@@ -123,9 +165,20 @@ class FileHandle extends EventEmitter {
   async close(): Promise<void> {
     const { fd } = this;
     if (fd < 0) return;
-    this.fd = -1;
-    this.emit('close');
-    await promiseForm('close', fd);
+    if (this.#closed === undefined) {
+      this.#closed = new Promise((resolve, reject) => {
+        this.#onUnused = () => {
+          this.fd = -1;
+          this.#onUnused = undefined;
+          runLater(ON_DESCRIPTORS.close(fd), (error) => {
+            (error ? reject : resolve)(error);
+          });
+        };
+      });
+      if (this.#users === 0) this.#onUnused!();
+      this.emit('close');
+    }
+    await this.#closed;
   }
 
   createReadStream(options?: object): unknown {
@@ -153,7 +206,7 @@ for (const method of 'read write writev readFile writeFile appendFile stat sync 
   const name = `f${method}` in CALLS ? `f${method}` : method;
   const call = (fsPromises[name] as AnyFunction | undefined) ?? promiseForm.bind(undefined, name);
   Reflect.set(FileHandle.prototype, method, function (this: FileHandle, ...args: unknown[]) {
-    if (this.fd >= 0) return call(this, ...args);
+    if (this.fd >= 0) return (call(this, ...args) as Promise<unknown>).finally(hold(this));
     const fields = { code: 'EBADF', syscall: name };
     return Promise.reject(Object.assign(new Error('file closed'), fields));
   });
@@ -180,12 +233,12 @@ Reflect.set(exists, PROMISIFIED, (path: unknown) => new Promise(exists.bind(unde
 for (const [name, call] of Object.entries(CALLS)) {
   const forms = {
     [name]: callbackForm(name),
-    [`${name}Sync`]: (...args: unknown[]) => runNow(call(...args)),
+    [`${name}Sync`]: syncForm(name, call),
   };
   if (RESULTS[name]) Reflect.set(forms[name]!, PROMISIFIED, promiseForm.bind(undefined, name));
-  if (name === 'realpath')
-    for (const form of Object.values(forms)) Reflect.set(form, 'native', form);
   Object.assign(fs, forms);
 }
-const streams = fileStreams({ ...fs });
+Reflect.set(fs['realpath']!, 'native', callbackForm('realpath', nativeRealpath));
+Reflect.set(fs['realpathSync']!, 'native', syncForm('realpath', nativeRealpath));
+const streams = fileStreams({ ...fs }, (handle) => hold(handle as FileHandle));
 Object.assign(fs, streams);
