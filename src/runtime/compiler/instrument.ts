@@ -515,7 +515,8 @@ class Rewriter implements Editor {
     if (node.type !== 'Identifier' || node.name !== '__require') return;
     const file = this.originOf(node)?.file;
     if (file === undefined || !isReference(node, parent)) return;
-    if (/^(\.|\("[^"]*"\))/.test(this.code.slice(node.end))) return;
+    // Its members, a literal name and an assignment to it do not depend on the file.
+    if (/^(\.|\("[^"]*"\)| [|&?]*= )/.test(this.code.slice(node.end))) return;
     this.replace(node, `($sim.requireFrom(${JSON.stringify(file)}))`);
   }
 

@@ -209,7 +209,7 @@ describe('a computed name', () => {
     `const directory = join(__dirname, 'kinds');\nmodule.exports = require(join(directory, name));`,
     'module.exports = require(`${__dirname}/kinds/${name}.js`);',
     `const path = './kinds/' + name;\nmodule.exports = module.require(path);`,
-    `const load = require;\nmodule.exports = load('./kinds/one');`,
+    `if (global.wrap) require = wrap(require); const load = require;\nmodule.exports = load('./kinds/one');`,
     `module.exports = require(join(__dirname, name));`,
     `module.exports = require('loader')(__dirname + '/kinds/' + name);`,
   ])("finds a package's own files: %s", (source) => {
