@@ -162,6 +162,12 @@ compareWithNode(PRELUDE, {
     log(String(zlib.gunzipSync(members)), String(zlib.unzipSync(members)));
     log(await consumers.text(Readable.from([...members].map((each) => Buffer.of(each))).pipe(zlib.createGunzip())));
     await attempt(() => zlib.gunzipSync(members, { maxOutputLength: 3 }));`,
+  'zlib.crc32': `
+    log(zlib.crc32(''), zlib.crc32('é'), zlib.crc32(new Uint16Array([1, 999]), zlib.crc32('a')));
+    for (const args of [[1], ['a', -1], ['a', '1']]) try { zlib.crc32(...args); } catch ({ code }) { log(code); }`,
+  'domain names': `
+    const { domainToASCII, domainToUnicode } = require('node:url');
+    log(['a', 'Bücher.TEST', 'a b', '', 'c:1', 'c/d', '0x7f.1'].map((name) => domainToASCII(name)), domainToUnicode('A.test'));`,
   util: `
     const options = { port: { type: 'string', short: 'p', default: '1' }, all: { type: 'boolean', multiple: true } };
     log(util.parseArgs({ args: ['--all', '--all', 'x'], options, allowPositionals: true }), await codeOf(() => util.parseArgs({ args: ['--other'] })));

@@ -23,8 +23,18 @@ export function urlToHttpOptions(url: URL): object {
   };
 }
 
+function domainToASCII(hostname: string): string {
+  // The setter ignores an invalid name, which leaves the two hosts different.
+  const setOn = (base: string) => Object.assign(new URL(base), { hostname }).hostname;
+  return setOn('ws://a') === setOn('ws://b') ? setOn('ws://a') : '';
+}
+
 export const url = {
-  ...{ URL, URLSearchParams, urlToHttpOptions },
+  ...{ URL, URLSearchParams, urlToHttpOptions, domainToASCII },
+  domainToUnicode(domain: string): string {
+    const name = domainToASCII(domain);
+    return name.includes('xn--') ? rejectApi('url.domainToUnicode of an international name') : name;
+  },
   get Url() {
     return legacy().Url;
   },

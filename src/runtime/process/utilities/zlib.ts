@@ -5,7 +5,7 @@ import { Transform, type TransformCallback } from 'stream';
 import { partialApi } from '../complete-api';
 import { noteInstantWork } from '../differences';
 import { nextTick } from '../jobs';
-import { failure } from '../node-errors';
+import { failure, invalidType, outOfRange } from '../node-errors';
 import { rejectOptions, withOptional } from '../unsupported';
 import { bytesOf } from './buffer';
 
@@ -19,6 +19,7 @@ type Options = Partial<
 const [Z_NO_FLUSH, Z_FULL_FLUSH, Z_FINISH, Z_DEFLATED, Z_BUF_ERROR] = [0, 3, 4, 8, -5] as const;
 const Z_STREAM_END = 1;
 const GZIP_MAGIC = 0x1f;
+const CRC32_POLYNOMIAL = 0xedb88320;
 const CHUNK_SIZE = 16_384;
 const MIN_CHUNK_SIZE = 64;
 
@@ -141,7 +142,18 @@ function deliver(work: () => Buffer, done: TransformCallback): void {
 /** The decoder of `fetch`, which accepts truncated input. */
 export const createUnzip = () => new Zlib('Unzip', { finishFlush: Z_FULL_FLUSH });
 
-const api: Record<string, unknown> = {};
+function crc32(data: unknown, initial: unknown = 0): number {
+  if (typeof initial !== 'number') throw invalidType('value', 'number');
+  if (initial !== initial >>> 0) throw outOfRange('value');
+  let sum = ~initial;
+  for (const byte of bytesOf(data, 'data')) {
+    sum ^= byte;
+    for (let bit = 0; bit < 8; bit++) sum = (sum >>> 1) ^ (-(sum & 1) & CRC32_POLYNOMIAL);
+  }
+  return ~sum >>> 0;
+}
+
+const api: Record<string, unknown> = { crc32 };
 for (const format of Object.keys(FORMATS) as (keyof typeof FORMATS)[]) {
   const name = format[0]!.toLowerCase() + format.slice(1);
   class Format extends Zlib {
