@@ -238,8 +238,8 @@ export interface AppFaults {
   readonly source: string;
 }
 
-/** A server that has not noticed a dead connection by then never will. Node.js waits at most 300 s. */
-export const HALF_OPEN_TICKS = 310_000;
+/** A server that has not noticed a dead connection by then never will. Node.js waits at most 330 s. */
+export const HALF_OPEN_TICKS = 340_000;
 
 /** A step with `halfOpen` kept a server's connection half open, or the server later noticed that. */
 export interface AppHalfOpen {
