@@ -24,6 +24,7 @@ function load(change: string, shown = '0') {
 
 test.each([
   [`process.argv.push(host.self)`, 'process.argv.slice(2)'],
+  [`globalThis.performance = (Number(performance) || 0) + host.self`, 'performance'],
   [`process.execArgv.unshift(host.self)`, 'process.execArgv'],
   [`Object.assign(process.env, { [host.self]: 1 })`, 'Object.keys(process.env)'],
   [`process.stdout.on('error', () => {}); process.title += host.self`, 'process.title.slice(4)'],

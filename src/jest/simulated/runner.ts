@@ -145,6 +145,8 @@ const globals = {
   ),
 };
 Object.assign(globalThis, globals);
+// Unlike Node.js, Jest lets a test assign this global.
+Object.defineProperty(globalThis, 'crypto', { value: globalThis.crypto, writable: true });
 
 // The bundler keeps the prototype of a CommonJS module's exports, so every import finds something.
 const others = new Proxy({}, { get: (_, key) => memberOf('', key) });
