@@ -64,6 +64,7 @@ const PRELUDE = `const net = require('net'), { once } = require('events');
       },
     };
   }
+  // The manual lists bytesWritten after a failed write as a difference.
   const stateOf = (socket) => STATE.map((name) => socket[name]) + ',' + (socket.destroyed || !!socket.errored || socket.bytesWritten);`;
 
 const LISTEN = "it.listen(0, HOST, note('listened'))";
@@ -109,6 +110,7 @@ const step = (actor: string, calls: string[]) =>
 function socketCalls(random: Choices): string[] {
   const calls = random.list(0, 2, () => random.pick(CALLS));
   const insert = (call: string) => calls.splice(random.integer(0, calls.length), 0, call);
+  // On real loopback, a closed peer's reset arrives at once, and would fail a second write.
   if (random.chance(0.5)) insert(random.pick(WRITES));
   if (random.chance(0.25)) insert(random.pick(CLOSES));
   if (random.chance(0.15)) calls.unshift(ADDRESSES);
