@@ -195,6 +195,8 @@ function loadModule(name: string, parent: unknown, how: 'require' | 'import'): u
   const load = findModule(Object.assign(files, named), path);
   if (load) return load();
   resolveModule(name, code);
+  // Packages try many paths for an add-on, and none could work.
+  if (path.endsWith('.node')) refuseFeature(`the native add-on ${name} cannot be simulated`);
   if (!file && isAbsent(path)) throwNotFound(name, code);
   const fix =
     !own && !IS_PATH.test(name)

@@ -18,6 +18,7 @@ test.each([
   [`require('net').connect('redis.sock')`, 'Unix socket redis.sock is not available'],
   [`require('net').connect(80, 'service.invalid')`, 'service.invalid:80 is not an address'],
   [`require('crypto').createHash('sha3-256')`, 'sha3-256 is not available'],
+  [`require(['./a', 'node'].join('.'))`, 'native add-on ./a.node cannot be simulated'],
   [`require(['io', 'redis'].join(''))`, 'module ioredis was not compiled into the program'],
   [`require('zlib').brotliCompressSync('')`, 'zlib.brotliCompressSync is not available'],
   [`Buffer.copyBytesFrom(Buffer.alloc(1))`, 'Buffer.copyBytesFrom is not available'],
