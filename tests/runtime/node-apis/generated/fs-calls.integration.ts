@@ -30,6 +30,8 @@ const PRELUDE = `const fs = require('fs'), { relative } = require('path');
   }
   const noDirectory = (path) => (fs.existsSync(path + '/') ? 't/missing' : path);
   const readable = (fd) => (fs.readSync(fd, Buffer.alloc(1), 0, 1, 0), fd);
+  // A move onto an ancestor is one mistake, and a final slash another. POSIX allows either error.
+  const oneMistake = (...paths) => relative(...paths.map(String)).endsWith('..') ? paths.map((path) => String(path).replace(/[/]$/, '')) : paths;
   const onlyCode = (error) => error.code;
   const tree = () => fs.readdirSync('t', { recursive: true }).sort()
     .map((name) => fs.statSync('t/' + name).isFile() ? name + '=' + fs.readFileSync('t/' + name) : name).join();`;
@@ -78,8 +80,8 @@ const CALLS = [
   '$fs.appendFile($path, $data)',
   '$fs.truncate($path, $size)',
   '$fs.copyFile(noDirectory($path), $path, $slot)',
-  '$fs.rename($path, $path)',
-  '$fs.rename($plain, $path)',
+  '$fs.rename(...oneMistake($path, $path))',
+  '$fs.rename(...oneMistake($plain, $path))',
   '$fs.mkdir($path)',
   '$fs.mkdir($path, { recursive: true })',
   'fs.rmdirSync(await $fs.mkdtemp(`t/$name$end`))',
