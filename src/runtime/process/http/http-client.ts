@@ -1,7 +1,7 @@
 /** `http.request`. */
 
 import { Buffer } from 'buffer';
-import { finished, type Writable } from 'stream';
+import { finished } from 'stream';
 import type { EndCall } from '../../process-types';
 import { abortError, type AbortSignal } from '../utilities/abort';
 import { active, bindContext, runInContext } from '../context';
@@ -105,7 +105,7 @@ export class ClientRequest extends OutgoingMessage {
     if (signal?.aborted) abort();
     else if (signal) {
       signal.addEventListener('abort', abort);
-      finished(this as unknown as Writable, () => {
+      finished(this, () => {
         signal.removeEventListener('abort', abort);
       });
     }

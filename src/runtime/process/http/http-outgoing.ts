@@ -252,7 +252,7 @@ export abstract class OutgoingMessage extends Stream {
     if (this.finished || this.destroyed) return this.#rejectWrite(done);
     if (this._header === null) this._implicitHeader();
     if (!this._hasBody) {
-      if (done) nextTick(done as () => void);
+      if (done) nextTick(done.bind(undefined, undefined));
       return true;
     }
     if (this.#output.length === 0) nextTick(this._flush.bind(this));
