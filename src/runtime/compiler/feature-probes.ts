@@ -1,7 +1,8 @@
 /** Hides the stand-ins of optional classes and internal members from code that tests for them. */
 
-import type { AnyNode } from 'acorn';
+import type { AnyNode, VariableDeclaration } from 'acorn';
 import type { Editor } from './editor';
+import { isReference } from './module-variables';
 
 /** Packages have a fallback for these. */
 const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
@@ -14,6 +15,26 @@ function isInternal(node: AnyNode): boolean {
   if (node.type !== 'MemberExpression' || node.computed) return false;
   return node.property.type === 'Identifier' && INTERNAL.has(node.property.name);
 }
+
+/** The variables of a bundle that were initialized with an internal member, and where their blocks end. */
+const aliases = new WeakMap<Editor, Map<string, number>>();
+
+function noteAliases(editor: Editor, { declarations }: VariableDeclaration, end: number): void {
+  const ends = aliases.get(editor) ?? new Map<string, number>();
+  aliases.set(editor, ends);
+  const note = (id: AnyNode) => {
+    if (id.type === 'Identifier') ends.set(id.name, Math.max(end, ends.get(id.name) ?? 0));
+  };
+  for (const { id, init } of declarations) {
+    if (init && isInternal(init)) note(id);
+    if (id.type !== 'ObjectPattern') continue;
+    for (const each of id.properties)
+      if ('key' in each && 'name' in each.key && INTERNAL.has(each.key.name)) note(each.value);
+  }
+}
+
+const isAlias = (editor: Editor, node: AnyNode, parent: AnyNode): boolean =>
+  isReference(node, parent) && node.start < (aliases.get(editor)?.get(node.name) ?? 0);
 
 /** The last operand of `||` is left out, because it is the fallback and not the test. */
 function isTested(node: AnyNode, parent: AnyNode): boolean {
@@ -44,7 +65,9 @@ export function rewriteFeatureProbe(
     if (!isOptional && !INTERNAL.has(key)) return undefined;
     return editor.wrap(start, end, '$sim.optionalIn((', `), "${key}")`);
   }
-  if (isInternal(node)) return rewriteInternal(editor, node, parent);
+  if (node.type === 'VariableDeclaration') noteAliases(editor, node, parent.end);
+  if (isInternal(node) || isAlias(editor, node, parent))
+    return rewriteInternal(editor, node, parent);
   const isTypeOf = parent.type === 'UnaryExpression' && parent.operator === 'typeof';
   const isMember = type === 'MemberExpression' || type === 'ChainExpression';
   if (!isTypeOf && !(isMember && isTested(node, parent))) return undefined;
@@ -58,7 +81,7 @@ export function rewriteFeatureProbe(
 function rewriteInternal(editor: Editor, node: AnyNode, parent: AnyNode): (() => void) | undefined {
   const text = editor.code.slice(node.start, node.end);
   const isGuarded = editor.code.startsWith('?.', node.end);
-  if (isGuarded && parent.type === 'CallExpression') {
+  if (isGuarded && parent.type === 'CallExpression' && node.type !== 'Identifier') {
     // The call must keep its receiver.
     const [, owner, key] = /^(?!super\.)([\w$.]+)\.(\w+)$/.exec(text) ?? [];
     if (owner === undefined) return undefined;

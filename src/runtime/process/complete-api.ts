@@ -4,7 +4,7 @@ import { type Descriptor, isSame, propertyOf, setProperty } from '../built-ins';
 import { accessorOf } from './built-in-changes';
 import { realm } from './current-realm';
 import { isObject } from './execution';
-import { optional, rejectApi, unsupportedApi } from './unsupported';
+import { optional, unsupportedApi, unsupportedGetter } from './unsupported';
 
 /** A module, a class or a prototype of Node.js 20, as `scripts/build/node-api.js` describes it. */
 interface Shape {
@@ -30,9 +30,6 @@ const { getPrototypeOf, setPrototypeOf } = Reflect;
 
 /** Programs call these functions with `new` too, which an arrow function does not allow. */
 const FACTORY = /^(create[A-Z]|(connect|request|get)$)/;
-
-/** A class can be completed under two names, and these must not then count as working. */
-const missingGetters = new Set<unknown>();
 
 const isClass = (value: unknown) => propertyOf(value as object, 'prototype')?.writable === false;
 
@@ -84,11 +81,15 @@ function completeMember(
   const isField = flags.includes('a') && path.endsWith('.prototype');
   // A getter stays one, because it may stand for a value that is slow to evaluate.
   if (isField || found?.get) {
-    if (missingGetters.has(found?.get)) return;
+    // A class can be completed under two names, and a gap must not then count as working.
+    if (found?.get && !optional(found.get)) return;
     const needsSetter = !found?.get || (writable && !flags.includes('a') && !found.set);
     const get = (found?.get ?? (() => found!.value)) as () => unknown;
     const accessors = needsSetter ? field(key, get) : (found as object);
-    const property = found ? { ...accessors, enumerable, configurable } : missingField(member, key);
+    // A missing field is not enumerable, so that copying works.
+    const property = found
+      ? { ...accessors, enumerable, configurable }
+      : field(key, unsupportedGetter(member));
     setProperty(api, key, property);
     return;
   }
@@ -116,14 +117,6 @@ function asDictionary(table: object): object {
 function inherited(object: object, key: PropertyKey): PropertyDescriptor | undefined {
   const base = key in object ? getPrototypeOf(object) : null;
   return base ? (propertyOf(base, key) ?? inherited(base, key)) : undefined;
-}
-
-/** Stops the run unless the instance has the field. It is not enumerable, so that copying works. */
-function missingField(member: string, key: PropertyKey): PropertyDescriptor {
-  // Packages test for an internal field, so reading one must be harmless.
-  const missing = () => (member.includes('._') ? unsupportedApi : rejectApi)(member);
-  missingGetters.add(missing);
-  return field(key, missing);
 }
 
 /** An accessor that an assignment replaces or hides, as it does a data property. */

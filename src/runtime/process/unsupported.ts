@@ -1,5 +1,6 @@
 /** Stand-ins for APIs that cannot be simulated. Importing one is harmless; using it stops the run. */
 
+import { type Descriptor, propertyOf } from '../built-ins';
 import { captureAdvice } from './advice';
 import { realm } from './current-realm';
 import { refuse, unsupported } from './execution';
@@ -46,11 +47,23 @@ const standIns = new WeakSet();
 /** Returns what a package that tests for an optional feature should see of it. */
 export const optional = (value: unknown) => (standIns.has(value as object) ? undefined : value);
 
-export const optionalIn = (owner: unknown, key: string) =>
-  (owner === globalThis || key.startsWith('_')) &&
-  standIns.has(Reflect.get(Object(owner) as object, key) as object)
-    ? {}
-    : owner;
+export function optionalIn(owner: unknown, key: string): unknown {
+  const isInternal = key.startsWith('_');
+  if (!isInternal && owner !== globalThis) return owner;
+  let holder = Object(owner) as object | null;
+  while (holder && !Object.hasOwn(holder, key)) holder = Reflect.getPrototypeOf(holder);
+  const found: Descriptor | undefined = holder ? propertyOf(holder, key) : undefined;
+  // A test must not call a getter of the program.
+  const member: unknown = isInternal ? (found?.get ?? found?.value) : Reflect.get(globalThis, key);
+  return standIns.has(member as object) ? {} : owner;
+}
+
+/** Packages test for an internal field, so reading one is harmless. Reading another stops the run. */
+export function unsupportedGetter(name: string): () => unknown {
+  const get = () => (name.includes('._') ? unsupportedApi : rejectApi)(name);
+  standIns.add(get);
+  return get;
+}
 
 /** Returns a function that stops the run, as do all of its properties. */
 export function unsupportedApi(name: string): unknown {

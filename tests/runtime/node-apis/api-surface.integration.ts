@@ -210,6 +210,14 @@ test('code that tests for a missing internal member takes its fallback', () => {
   expect(outputOf({ 'main.js': source })).toEqual(['undefined false undefined undefined true 2 1']);
 });
 
+test('a test of an internal member can go through a variable, and calls no getter', () => {
+  const source = `const socket = new (require('net').Socket)(), handle = socket._handle, { _connecting } = socket, { _kill: kill } = process;
+    const own = { handle: { fd: 1 }, get _handle() { throw new Error('read'); } };
+    if (handle) handle.ref();
+    console.log(!_connecting, handle?.fd, kill?.(), own.handle?.fd, '_handle' in own, '_handle' in socket);`;
+  expect(outputOf({ 'main.js': source })).toEqual(['true undefined undefined 1 true false']);
+});
+
 test.each([
   [`const { _errnoException } = require('util'); _errnoException()`, 'util._errnoException'],
   [`require('dgram').createSocket('udp4')._handle.ref()`, 'dgram.Socket.prototype._handle.ref'],
