@@ -83,7 +83,7 @@ function completeMember(
   if (isField || found?.get) {
     // A class can be completed under two names, and a gap must not then count as working.
     if (found?.get && !optional(found.get)) return;
-    const needsSetter = !found?.get || (writable && !flags.includes('a') && !found.set);
+    const needsSetter = !found?.get || (writable && !found.set);
     const get = (found?.get ?? (() => found!.value)) as () => unknown;
     const accessors = needsSetter ? field(key, get) : (found as object);
     // A missing field is not enumerable, so that copying works.

@@ -262,6 +262,9 @@ compareWithNode(
       Error.prepareStackTrace = (error) => original(error, ['a', 'b']) + '!';
       log(new TypeError('text').stack);
       Error.prepareStackTrace = original;`,
+    'a test double can assign to an accessor that has a setter': `
+      const request = new http.IncomingMessage(null), response = new http.ServerResponse(request);
+      return [Reflect.set(response, '_headers', {}), Reflect.set(request, 'connection', 1), request.connection, Reflect.set(response, 'headersSent', true)];`,
     'packages copy modules, and recognize buffers by their getters': `
       const copy = util._extend({ ...load('assert') }, { a: 1 });
       log(copy.a, copy.ok(true), Object.hasOwn(load('assert/strict'), 'equal'), util._extend({}, 'text'));
