@@ -8,6 +8,7 @@ import { isReference } from './module-variables';
 const OPTIONAL_FEATURE = /^(\w+\??\.)*(Blob|File|FormData|BroadcastChannel|MessageChannel)$/;
 
 /** Node.js does not promise its members with an underscore, so a test of one has a fallback. */
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the file needs no inferred type
 const INTERNAL = new Set(JSON.stringify(require('../process/node-api.json')).match(/\b_[a-z]\w+/g));
 
 function isInternal(node: AnyNode): boolean {
