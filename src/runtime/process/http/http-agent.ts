@@ -2,8 +2,8 @@
 
 import type { Socket } from 'node:net';
 import { EventEmitter } from 'events';
-import type { ClientRequest } from './http-client';
-import type { HttpSocket } from './http-outgoing';
+import type { IncomingMessage } from './http-incoming';
+import type { HttpSocket, OutgoingMessage } from './http-outgoing';
 import { KEEP_ALIVE_MARGIN_MS } from './http-server';
 import { net } from '../net/net';
 import { timers } from '../timers';
@@ -13,6 +13,13 @@ export interface Target {
   readonly port?: number | string | undefined;
   readonly path?: string | undefined;
   readonly timeout?: number | undefined;
+}
+
+/** What an agent needs of a `ClientRequest`. */
+interface Request extends OutgoingMessage {
+  readonly res: IncomingMessage | null;
+  reusedSocket: boolean;
+  onSocket(socket: Socket | undefined, error?: Error | null): void;
 }
 
 export type Connect = (
@@ -41,7 +48,7 @@ export function connectWith(connect: Connect, target: Target, done: Parameters<C
 
 /** Returns how long the server has said that it keeps an idle connection open. */
 export function keepAliveHintMs({ _httpMessage: request }: HttpSocket): number | undefined {
-  const header = (request as ClientRequest | undefined)?.res?.headers['keep-alive'];
+  const header = (request as Request | undefined)?.res?.headers['keep-alive'];
   const seconds = /^timeout=(\d+)/.exec(header ?? '')?.[1];
   return seconds === undefined ? undefined : Number(seconds) * 1000;
 }
@@ -56,7 +63,7 @@ export class Agent extends EventEmitter {
   keepAliveMsecs: number;
   readonly sockets: Lists<Socket> = {};
   readonly freeSockets: Lists<Socket> = {};
-  readonly requests: Lists<[ClientRequest, Target]> = {};
+  readonly requests: Lists<[Request, Target]> = {};
 
   constructor(readonly options: Partial<Agent & Target> & { scheduling?: string } = {}) {
     super();
@@ -80,7 +87,7 @@ export class Agent extends EventEmitter {
     return true;
   }
 
-  reuseSocket(_socket: Socket, request: ClientRequest): void {
+  reuseSocket(_socket: Socket, request: Request): void {
     request.reusedSocket = true;
   }
 
@@ -92,7 +99,7 @@ export class Agent extends EventEmitter {
     return net.connect(target) as unknown as Socket;
   }
 
-  addRequest(request: ClientRequest, target: Target): void {
+  addRequest(request: Request, target: Target): void {
     const name = this.getName(target);
     const free = this.freeSockets[name]?.filter(({ writable }) => writable);
     const reused = free?.at(this.options.scheduling === 'fifo' ? 0 : -1);
@@ -107,11 +114,11 @@ export class Agent extends EventEmitter {
     else this.#connect(request, target);
   }
 
-  createSocket(_request: ClientRequest, target: Target, done: Parameters<Connect>[1]): void {
+  createSocket(_request: Request, target: Target, done: Parameters<Connect>[1]): void {
     connectWith(this.createConnection.bind(this), target, done);
   }
 
-  #connect(request: ClientRequest, target: Target): void {
+  #connect(request: Request, target: Target): void {
     // The agent's options override those of the request.
     const options = { ...target, ...this.options, path: target.path };
     if (this.keepAlive)
@@ -122,7 +129,7 @@ export class Agent extends EventEmitter {
     });
   }
 
-  #lend(socket: Socket, request: ClientRequest, target: Target): void {
+  #lend(socket: Socket, request: Request, target: Target): void {
     (this.sockets[this.getName(target)] ??= []).push(socket);
     request.onSocket(socket.ref().setTimeout(target.timeout ?? this.options.timeout ?? 0));
   }
