@@ -145,7 +145,8 @@ export class OpenFiles implements FileCalls {
     // The order of the checks decides which error a call with several mistakes gets.
     if ([source, target].map((path) => this.tree.finalDots(path)).some(Boolean)) fail('EBUSY');
     const from = this.tree.locate(source);
-    const to = from.entry ? this.tree.locate(target) : fail('ENOENT');
+    if (from.entry === undefined) fail('ENOENT');
+    const to = this.tree.locate(target);
     if (!isDirectory(from.entry) && (source.endsWith('/') || target.endsWith('/'))) fail('ENOTDIR');
     if (from.entry === to.entry) return;
     if (to.ancestors.includes(from.entry as Directory)) fail('EINVAL');

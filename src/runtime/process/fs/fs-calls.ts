@@ -75,7 +75,7 @@ export class Dir {
 
   async *[Symbol.asyncIterator](): AsyncGenerator {
     try {
-      for (let entry; (entry = this.readSync());) yield await entry;
+      for (let entry; (entry = this.readSync());) yield await Promise.resolve(entry);
     } finally {
       this.closeSync();
     }

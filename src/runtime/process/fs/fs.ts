@@ -142,7 +142,7 @@ async function writeAll(name: string, file: unknown, data: unknown, given?: unkn
 }
 
 /** Delays the `close` of a handle until the returned function is called. */
-let hold: (handle: FileHandle) => () => void;
+let hold: (handle: object) => () => void;
 
 class FileHandle extends EventEmitter {
   #users = 0;
@@ -151,6 +151,7 @@ class FileHandle extends EventEmitter {
 
   static {
     hold = (handle) => {
+      if (!(#users in handle)) return () => undefined;
       handle.#users++;
       return () => {
         if (--handle.#users === 0) handle.#onUnused?.();
@@ -240,5 +241,5 @@ for (const [name, call] of Object.entries(CALLS)) {
 }
 Reflect.set(fs['realpath']!, 'native', callbackForm('realpath', nativeRealpath));
 Reflect.set(fs['realpathSync']!, 'native', syncForm('realpath', nativeRealpath));
-const streams = fileStreams({ ...fs }, (handle) => hold(handle as FileHandle));
+const streams = fileStreams({ ...fs }, hold);
 Object.assign(fs, streams);

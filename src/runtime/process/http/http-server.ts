@@ -33,7 +33,7 @@ const ERROR_STATUS: Record<string, number> = {
   ERR_HTTP_REQUEST_TIMEOUT: 408,
 };
 
-export const labelOf = (method: string, url: string) => `${method} ${url.split('?')[0]!}`;
+export const labelOf = (method: string, url = '') => `${method} ${url.split('?')[0]!}`;
 
 export class ServerResponse extends OutgoingMessage {
   statusCode = 200;
