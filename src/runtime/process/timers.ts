@@ -43,6 +43,18 @@ export function monotonicMs(): number {
   return callHost(() => host.monotonicMs());
 }
 
+let reportedMs: number | undefined;
+
+/** Makes a search see another delay for the timers that `start` sets. It sizes faults by delays. */
+export function reportTimersAs(delayMs: number, start: () => void): void {
+  reportedMs = delayMs;
+  try {
+    start();
+  } finally {
+    reportedMs = undefined;
+  }
+}
+
 class Timeout {
   readonly #id = ++timers.queue.lastId;
   readonly #site = execution.site;
@@ -59,7 +71,7 @@ class Timeout {
     private readonly repeats: boolean,
   ) {
     requireCallback(callback);
-    host.onTimer?.(delayMs);
+    host.onTimer?.(reportedMs ?? delayMs);
     this.#schedule();
   }
 

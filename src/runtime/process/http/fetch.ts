@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
 import { PassThrough, Readable, type Transform } from 'stream';
+import { reportTimersAs } from '../timers';
 import {
   Headers,
   immutableHeaders,
@@ -35,8 +36,11 @@ class Pool extends Agent {
   override keepSocketAlive(socket: Socket): boolean {
     const hintMs = keepAliveHintMs(socket);
     const idleMs = hintMs === undefined ? IDLE_MS.default : hintMs - IDLE_MS.margin;
-    if (idleMs > 0) socket.setTimeout(Math.min(idleMs, IDLE_MS.max)).on('data', rejectStrayBytes);
-    return idleMs > 0;
+    if (idleMs <= 0) return false;
+    // A search would take a shorter time for the timeout of a request.
+    reportTimersAs(IDLE_MS.default, () => socket.setTimeout(Math.min(idleMs, IDLE_MS.max)));
+    socket.on('data', rejectStrayBytes);
+    return true;
   }
 
   override reuseSocket(socket: Socket): void {
