@@ -22,6 +22,8 @@ import { structuredClone } from './utilities/structured-clone';
 import { timerFunctions } from './timers';
 import { loading, unsupportedApi, withStandIns } from './unsupported';
 
+type Fetch = (...args: unknown[]) => unknown;
+
 /** Returns a global that is prepared when the program first reads it. */
 function lateGlobal(name: string): unknown {
   if (/Stream|QueuingStrategy/.test(name))
@@ -106,6 +108,7 @@ export function installGlobals(): void {
       Object.defineProperty(virtualProcess, 'mainModule', { value, writable: true }),
   });
   completeBuffer();
+  let fetch: Fetch | undefined;
   Object.assign(Math, portableMath, { random });
   Object.assign(globalThis, timerFunctions, {
     ...{
@@ -117,7 +120,7 @@ export function installGlobals(): void {
       structuredClone,
     },
     // Not a getter, because test doubles replace only a function that is a data property.
-    fetch: (...args: unknown[]) => (lateGlobal('fetch') as (...all: unknown[]) => unknown)(...args),
+    fetch: (...args: unknown[]) => (fetch ??= lateGlobal('fetch') as Fetch)(...args),
     eval: unsupportedApi('eval'),
     Date: VirtualDate,
     Function: VirtualFunction,

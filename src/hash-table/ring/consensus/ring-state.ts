@@ -122,7 +122,7 @@ export function withoutUnusedZones(state: RingState): RingState {
 }
 
 /** Returns the zone of an owner or a joining node. */
-export function zoneIn(initial: TokenRing, { zones }: Owners, node: Address): string | undefined {
+function zoneIn(initial: TokenRing, { zones }: Owners, node: Address): string | undefined {
   const zone = zones?.find((each) => each.node === node)?.zone ?? initial.space.zoneOf(node);
   return zone === '' ? undefined : zone;
 }
