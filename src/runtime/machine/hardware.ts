@@ -14,7 +14,7 @@ export interface Hardware {
   readonly random: Random;
   /** The files that a new disk has. */
   readonly project: ProjectFiles;
-  /** Whether a connection to `localhost` is a mistake, unless the process listens there itself. */
+  /** Whether a connection to `localhost` is a mistake, unless the process has listened there itself. */
   readonly isClientOnly?: boolean;
   wallMs(): number;
   send(to: Address, message: Message): void;

@@ -17,6 +17,8 @@ interface Listener {
 
 export class Tcp implements Stack, Owner {
   private readonly listeners = new Map<number, Listener>();
+  /** The ports on which the process listens or has listened. */
+  private readonly ownPorts = new Set<number>();
   /** By ID and local port, because a machine can hold both ends. */
   readonly connections = new Map<string, Connection>();
   private isWatching = false;
@@ -35,6 +37,7 @@ export class Tcp implements Stack, Owner {
     const port = wanted || this.ports.next(this.listeners);
     if (this.listeners.has(port)) return undefined;
     this.listeners.set(port, { address, accept, site: this.calls.caller.site() });
+    this.ownPorts.add(port);
     this.lan.onPortTaken('tcp', port, this.calls.hardware.self);
     return { port, close: () => void this.listeners.delete(port) };
   }
@@ -45,7 +48,7 @@ export class Tcp implements Stack, Owner {
     const isLoopback = LOOPBACK.test(name);
     const local = () => (listeners.has(port) ? self : (lan.ownerOf('tcp', port) ?? self));
     const peer = isLoopback ? local() : lan.options.addressOf(name);
-    if (peer === undefined || (peer === self && isClientOnly && !listeners.has(port)))
+    if (peer === undefined || (peer === self && isClientOnly && !this.ownPorts.has(port)))
       return undefined;
     if (peer !== self && !lan.options.hasTcp)
       throw new TypeError(`to connect to ${name}, add an import of node:net to the plug-in`);

@@ -27,6 +27,16 @@ http.createServer((_, response) => response.end(os.hostname() + ' ' + process.ar
   expect(run.record().counts.ticks).toBeLessThan(300);
 });
 
+test('a client is refused on a loopback port that it has closed', () => {
+  const source = `const net = await import('node:net'), { once } = await import('node:events');
+const own = net.createServer().listen(0, '127.0.0.1');
+await once(own, 'listening');
+const { port } = own.address();
+await once(own.close(), 'close');
+console.log((await once(net.connect(port, '127.0.0.1'), 'error'))[0].code);`;
+  expect(outputOf(runPrograms([client(source)]))).toEqual(['ECONNREFUSED']);
+});
+
 test("a server reads the project's files", () => {
   const reader = server(`import fs from 'node:fs';
 console.log(fs.readFileSync(import.meta.dirname + '/config.txt', 'utf8'));`);
