@@ -3,7 +3,7 @@
 import { parseTime } from '../common/quantities';
 
 export const DEFAULT_TIME = '30s';
-const PAUSE_MS = { first: 10, longest: 500 };
+export const PAUSE_MS = { first: 10, longest: 500 };
 
 /**
  * Repeats `check` until it does not throw, and returns its result. Once `time` has passed, it throws

@@ -93,6 +93,18 @@ response.end();`,
       failures: [],
     });
   });
+
+  test.each(['AbortSignal.timeout(2000)', 'AbortSignal.timeout(10000)', 'undefined'])(
+    'the faults of a run together do not outlast eventually, with the signal %s',
+    (signal) => {
+      const patient = client(`const http = await import('node:http');
+const get = () => new Promise((resolve, reject) => http.get('http://store', { agent: false, signal: ${signal} }, resolve).on('error', reject));
+assert.equal((await withFaults(() => eventually(get))).statusCode, 200);`);
+      const apps = [serving('response.end();'), patient];
+      const kinds: FaultKindName[] = ['partition', 'restart', 'pause', 'delay', 'reset'];
+      expect(search(cluster({ apps }), 120, kinds)).toMatchObject({ runs: 120, failures: [] });
+    },
+  );
 });
 
 test('a line that only an outage leads to is counted, and struck', () => {

@@ -1,5 +1,6 @@
 /** Decides how long the faults of one run last, so that a correct client outlasts them. */
 
+import { PAUSE_MS } from '../../../check/eventually';
 import { hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Stream } from '../../../simulation/random';
@@ -14,6 +15,8 @@ const DEFAULT_TIMEOUT_TICKS = 1000;
 export const PATIENCE_TICKS = 30_000;
 /** The rest of that time is left for the recovery, which may first sit out a backoff. */
 const OUTAGE_SHARE = 2 / 3;
+/** The share of that time for which all faults together, short ones included, may block a client. */
+const BLOCKED_SHARE = 0.9;
 
 /** The most of `span` that one outage takes. */
 export const LONGEST_SHARE = 0.9;
@@ -34,6 +37,9 @@ export class Lengths {
   private readonly shortMax: number;
   /** What is left of the limit for all long faults together. */
   private left: number;
+  /** How much longer faults may keep a client waiting, if they all fall on one of its operations. */
+  private patienceLeft: number;
+  private hasAdmitted = false;
 
   constructor(
     private readonly scenario: Scenario,
@@ -47,7 +53,9 @@ export class Lengths {
       1,
       Math.ceil(hasClient(scenario) ? spare / 4 : auditTickOf(scenario) / 16),
     );
-    this.left = Math.min(OUTAGE_SHARE * waited, spare);
+    this.patienceLeft = hasClient(scenario) ? BLOCKED_SHARE * waited : Infinity;
+    // The last request of an outage may still have to time out.
+    this.left = Math.max(1, Math.min(OUTAGE_SHARE * waited, spare, this.patienceLeft - this.late));
     this.span = Math.min(ticks, this.left / LONGEST_SHARE);
   }
 
@@ -74,5 +82,27 @@ export class Lengths {
     const granted = Math.max(0, Math.floor(Math.min(wanted, this.left, untilEnd)));
     this.left -= granted;
     return Math.max(granted, this.fit(this.late));
+  }
+
+  /**
+   * Returns whether the run has room for one more fault, and if so counts it. The first always fits.
+   * @param steps the parts of the fault, which overlap
+   */
+  admit(steps: readonly object[]): boolean {
+    // Even a momentary fault fails one attempt, after which the client pauses.
+    const ticks = PAUSE_MS.longest + Math.max(...steps.map((step) => this.blockedTicksOf(step)));
+    if (this.hasAdmitted && ticks > this.patienceLeft) return false;
+    this.hasAdmitted = true;
+    this.patienceLeft -= ticks;
+    return true;
+  }
+
+  private blockedTicksOf(step: object): number {
+    const ticksOf = (field: string) => Number(Reflect.get(step, field) ?? 0);
+    // A power failure closes no connection, so a request may then have to time out.
+    const timeout = 'unsynced' in step ? this.late : 0;
+    // A disk is slow or full until a later step.
+    const untilRepair = 'disk' in step ? ticksOf('after') : 0;
+    return ticksOf('for') + ticksOf('lastsTicks') + ticksOf('restartAfter') + timeout + untilRepair;
   }
 }

@@ -58,7 +58,7 @@ export class Plan {
   /** Repeats a fault of a probe, or a part of it. Returns the tick at which that ends. */
   provoke({ name, at, ticks, action }: Provocation, share = 1): number {
     const length = ticks === undefined ? 1 : this.lengths.long(share * ticks, at);
-    this.add(name, at, action(length));
+    if (this.lengths.admit([action(length)])) this.add(name, at, action(length));
     return at + length;
   }
 
@@ -149,13 +149,14 @@ export class Plan {
     for (const n of new Set(Array.from({ length: BROADCASTS }, () => draw.below(broadcasts)))) {
       const skip = n * fanOut + draw.below(2);
       const aim = { apps, skip, for: draw.integer(1, 3) * each.step.for! };
-      for (let i = 1; i < fanOut; i++) this.addCase(each, 0, aim);
+      this.addCase(each, 0, aim, fanOut - 1);
     }
     // With equal delays, the same replicas would form every quorum, and hide the difference.
     this.add(each.name, 0, jitterOf(draw, 2 * this.probe.ticks));
   }
 
-  private addCase(each: Case, wanted: number, aim: Partial<Case['step']>): void {
+  /** @param copies the number of concurrent calls to hit */
+  private addCase(each: Case, wanted: number, aim: Partial<Case['step']>, copies = 1): void {
     // A step is armed after the calls of its own tick.
     const at = each.at === undefined ? wanted : Math.max(0, each.at - 1);
     const { lengths, probe } = this;
@@ -165,6 +166,7 @@ export class Plan {
     if (isLasting) step.lastsTicks = lengths.long(step.lastsTicks!);
     if (step.for !== undefined)
       step.for = isLasting ? lengths.long(step.for) : lengths.fit(step.for);
-    this.add(each.name, at, step, each);
+    if (!lengths.admit([step])) return;
+    for (let i = 0; i < copies; i++) this.add(each.name, at, step, each);
   }
 }

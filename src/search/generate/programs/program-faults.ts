@@ -148,8 +148,9 @@ function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): v
       ticks,
       shortTicks: lengths.short(draw),
     };
-    for (const { after = 0, ...action } of kind.steps(draw, fault, targets))
-      plan.add(kind.name, at + after, action);
+    const steps = kind.steps(draw, fault, targets);
+    if (!lengths.admit(steps)) return;
+    for (const { after = 0, ...action } of steps) plan.add(kind.name, at + after, action);
   };
   if (turn < timed.length) {
     const at = Math.floor(probe.ticks * draw.between(0.05, 0.15));

@@ -20,6 +20,8 @@ export class Timeouts implements TimeObserver {
   readonly patience = { during: Infinity, after: 0 };
   private readonly timers: { readonly moment: string; readonly ms: number; readonly at: number }[] =
     [];
+  /** Whether the next timer is the limit of `eventually`, which a fault must not outlast. */
+  private isLimitNext = false;
   private readonly requests = new Map<string, SystemCall>();
 
   /** @param now returns the time for which faults have been allowed */
@@ -34,7 +36,10 @@ export class Timeouts implements TimeObserver {
 
   onTimer(host: Address, ms: number): void {
     const at = this.now();
-    if (ms > 1 && this.isOpen()) this.timers.push({ moment: `${host} ${at}`, ms, at });
+    const { isLimitNext } = this;
+    this.isLimitNext = false;
+    if (!isLimitNext && ms > 1 && this.isOpen())
+      this.timers.push({ moment: `${host} ${at}`, ms, at });
   }
 
   onWallClock(host: Address): void {
@@ -42,6 +47,7 @@ export class Timeouts implements TimeObserver {
   }
 
   onEventually(limitMs: number): void {
+    this.isLimitNext = true;
     const { patience } = this;
     if (this.isOpen()) patience.during = Math.min(patience.during, limitMs);
     else patience.after = Math.max(patience.after, limitMs);
