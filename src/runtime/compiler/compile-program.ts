@@ -255,6 +255,7 @@ function compile(
     table,
     sources: userSources(map, entry, base, isPlugin),
     ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
+    tools: toolsIn(metafile, entry),
   });
   const paths = map.sources.map((source) => resolve(base, decodeURIComponent(source)));
   const root = dirname(nearest('package.json', entry) ?? entry);
@@ -323,6 +324,8 @@ interface Bundle {
   readonly entry: string;
   readonly base: string;
   readonly checking: readonly string[];
+  /** The files whose branches say nothing about a failure. */
+  readonly tools: readonly string[];
   readonly libraries: readonly string[];
   readonly dialects: Record<string, Origin['dialect']>;
   readonly modules: readonly string[];
@@ -383,6 +386,15 @@ function importersOf(module: string, { inputs }: Metafile): string[] {
   );
 }
 
+/** Returns the packages' files that only ringsim's own modules lead to, such as those of `expect`. */
+function toolsIn({ inputs }: Metafile, entry: string): string[] {
+  const files = Object.keys(inputs).filter((file) => !isOwn(resolve(file)));
+  const used = new Set(files.filter((file) => packageOf(resolve(file), entry) === ''));
+  for (const file of used)
+    for (const { path } of inputs[file]?.imports ?? []) if (!isOwn(resolve(path))) used.add(path);
+  return files.flatMap((file) => (used.has(file) ? [] : resolve(file)));
+}
+
 /** Returns the files of packages, and those that they import, such as replacements. */
 function librariesIn({ inputs }: Metafile, entry: string): string[] {
   const found = new Set(
@@ -428,6 +440,8 @@ function locator(bundle: Bundle, trace: TraceMap, sites: SourceSite[]) {
   const sources = bundle.sources.map((source) => source && { ...source, ids: [] as number[] });
   const origins: Record<string, Origin> = {};
   const modules = new Set(bundle.modules);
+  const isProbed = (file: string) =>
+    !isPlugin && !isOwn(file) && packageOf(file, entry) !== '' && !bundle.tools.includes(file);
   const placeOf = (line: number, column: number) => {
     const [, source, row = 0] = traceSegment(trace, line - 1, column) ?? [];
     return source === undefined ? undefined : `${source},${row + 1}`;
@@ -442,7 +456,7 @@ function locator(bundle: Bundle, trace: TraceMap, sites: SourceSite[]) {
       isLibrary: libraries.includes(owner),
       dialect: bundle.dialects[owner],
       hasChecks: checking.includes(owner),
-      ...(!isPlugin && !isOwn(owner) && packageOf(owner, entry) !== '' && { placeOf }),
+      ...(isProbed(owner) && { placeOf }),
     });
     const [, source = -1, row = 0, offset = 0] = traceSegment(trace, line - 1, column) ?? [];
     if (sources[source] === undefined) return origin;
