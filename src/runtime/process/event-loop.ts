@@ -215,7 +215,26 @@ function runCallback(callback: () => unknown): void {
   resetSteps();
   leaveScope();
   attempt(callback);
-  while (!ticks.isEmpty || !microtasks.isEmpty || unhandledRejections.size > 0) attempt(runJobs);
+  drainJobs();
+}
+
+let isDraining = false;
+
+/** Runs the jobs in the middle of a callback, as Node.js does in some. A job cannot run others. */
+export function interleaveJobs(): void {
+  if (isDraining) return;
+  const [{ scope }, { site }] = [active, execution];
+  drainJobs();
+  [active.scope, execution.site] = [scope, site];
+}
+
+function drainJobs(): void {
+  isDraining = true;
+  try {
+    while (!ticks.isEmpty || !microtasks.isEmpty || unhandledRejections.size > 0) attempt(runJobs);
+  } finally {
+    isDraining = false;
+  }
 }
 
 function attempt(work: () => unknown): void {

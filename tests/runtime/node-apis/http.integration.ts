@@ -309,6 +309,16 @@ compareWithNode(PRELUDE, {
     log(response.status, [...response.headers], await response.text(), await new Response().text());
     await fetch('nowhere').catch(({ message }) => log(message));
     await attempt(() => new Request('http://a', { body: 'x' }));`,
+  "the end of a request's body lacks the store of its handler": `
+    const storage = new (require('node:async_hooks').AsyncLocalStorage)();
+    const handle = (request, response) => storage.run('a', () => request.resume().on('end', () => response.end(String(storage.getStore()))));
+    log(await answer(handle, GET()));
+    return answer(handle, GET('/', 'Connection: close\\r\\nContent-Length: 1\\r\\n') + 'x');`,
+  'the fields of messages are getters, which a copy lacks': `
+    const [response, request, { signal }] = [new Response(), new Request('http://a'), new AbortController()];
+    log(JSON.stringify([response, request]), { ...signal }.aborted, { ...new http.IncomingMessage(null) }.headers);
+    log(Reflect.set(response, 'status', 500), Reflect.set(request, 'headers', 1), Reflect.set(signal, 'aborted', true));
+    return serving((_, reply) => reply.end(), (url) => fetch(url, { headers: { connection: 'upgrade' } }).catch(({ cause }) => cause.code));`,
   zlib: `
     const text = 'abc'.repeat(20000);
     for (const [pack, unpack] of [['gzip', 'gunzip'], ['deflate', 'unzip'], ['deflateRaw', 'inflateRaw']])

@@ -32,6 +32,7 @@ test.each([
   [`process.argv?.[0].localeCompare('b', 'sv')`, 'localeCompare with the locale sv'],
   [`'a'.localeCompare('ä')`, 'localeCompare with text other than printable ASCII'],
   [`'a'.localeCompare('b', 'en', { caseFirst: 'upper' })`, 'with the option caseFirst'],
+  [`new Intl.DateTimeFormat('en', { timeZone: 'A/B' })`, 'Intl.DateTimeFormat is not available'],
   [`new Intl.DateTimeFormat('de').format()`, 'Intl.DateTimeFormat is not available'],
   [`for (;;) try { while (true); } catch {}`, 'endless loop'],
   [`const end = Date.now() + 1; while (Date.now() < end);`, 'endless loop'],

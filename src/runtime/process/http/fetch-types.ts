@@ -2,6 +2,7 @@
 
 import { Buffer } from 'buffer';
 import { Readable, Stream } from 'stream';
+import { defineFields, setFields } from '../read-only-fields';
 import { consumers, web } from '../streams/stream';
 import type { WebReadable } from '../streams/web-streams';
 import { AbortSignal, DOMException } from '../utilities/abort';
@@ -114,13 +115,14 @@ function sourceOf(body: unknown): [Source, string?] {
 export const signalsOfResponses = new WeakMap<Body, AbortSignal>();
 
 class Body {
-  readonly headers: Headers;
+  declare readonly headers: Headers;
   #source: Source;
   #isTaken = false;
 
   constructor(body: unknown, headers: HeadersInit | undefined) {
     const [source, type] = sourceOf(body);
-    [this.#source, this.headers] = [source, new Headers(headers)];
+    this.#source = source;
+    setFields<Body>(this, { headers: new Headers(headers) });
     if (type && !this.headers.has('content-type')) this.headers.set('content-type', type);
   }
 
@@ -203,12 +205,16 @@ export type RequestInit = Partial<typeof REQUEST_DEFAULTS> & {
 };
 
 export class Request extends Body {
-  readonly url: string;
-  readonly signal: AbortSignal;
-  declare method: string;
+  declare readonly url: string;
+  declare readonly signal: AbortSignal;
+  declare readonly method: string;
   declare readonly redirect: string;
   declare readonly cache: string;
   declare readonly mode: string;
+
+  static {
+    defineFields(this.prototype, ['headers', 'url', 'signal', ...Object.keys(REQUEST_DEFAULTS)]);
+  }
 
   constructor(input: Request | URL | string, init?: RequestInit | null) {
     const base = input instanceof Request ? input : undefined;
@@ -222,13 +228,14 @@ export class Request extends Body {
       throw new TypeError(
         `Request cannot be constructed from a URL that includes credentials: ${url}`,
       );
-    this.url = href;
-    this.signal = init?.signal ?? base?.signal ?? new AbortSignal();
+    const signal = init?.signal ?? base?.signal ?? new AbortSignal();
+    const fields: Record<string, unknown> = { url: href, signal };
     for (const [name, value] of Object.entries(REQUEST_DEFAULTS))
-      Reflect.set(this, name, init?.[name as 'mode'] ?? base?.[name as 'mode'] ?? value);
+      fields[name] = init?.[name as 'mode'] ?? base?.[name as 'mode'] ?? value;
+    setFields<Request>(this, fields);
     // Any other method, even `patch`, is sent as it is written.
     if (/^(DELETE|GET|HEAD|OPTIONS|POST|PUT)$/i.test(this.method))
-      this.method = this.method.toUpperCase();
+      setFields<Request>(this, { method: this.method.toUpperCase() });
     if (/^(CONNECT|TRACE|TRACK)$/i.test(this.method))
       throw new TypeError(`'${this.method}' HTTP method is unsupported.`);
     rejectOptions('fetch', init, ['dispatcher', 'integrity']);
@@ -253,12 +260,16 @@ interface ResponseInit {
 }
 
 export class Response extends Body {
-  readonly status: number;
-  readonly statusText: string;
-  readonly ok: boolean;
-  readonly type: string = 'default';
-  readonly url: string = '';
-  readonly redirected: boolean = false;
+  declare readonly status: number;
+  declare readonly statusText: string;
+  declare readonly ok: boolean;
+  declare readonly type: string;
+  declare readonly url: string;
+  declare readonly redirected: boolean;
+
+  static {
+    defineFields(this.prototype, 'headers status statusText ok type url redirected'.split(' '));
+  }
 
   constructor(body?: unknown, init?: ResponseInit | null) {
     const { status = 200, statusText = '', headers } = init ?? {};
@@ -267,7 +278,8 @@ export class Response extends Body {
       throw new RangeError('init["status"] must be in the range of 200 to 599, inclusive.');
     if (NO_BODY_STATUSES.includes(status) && (body ?? null) !== null)
       throw new TypeError(`Response constructor: Invalid response status code ${status}`);
-    [this.status, this.statusText, this.ok] = [status, statusText, status >= 200 && status < 300];
+    const origin = { type: 'default', url: '', redirected: false };
+    setFields<Response>(this, { status, statusText, ok: status < 300, ...origin });
   }
 
   static json(value: unknown, init?: ResponseInit): Response {
@@ -284,6 +296,6 @@ export class Response extends Body {
   clone(): Response {
     const { type, url, redirected, status, statusText, ok } = this;
     const copy = new Response(Body.copy(this), { headers: this.headers });
-    return Object.assign(copy, { type, url, redirected, status, statusText, ok });
+    return setFields(copy, { type, url, redirected, status, statusText, ok });
   }
 }

@@ -3,6 +3,7 @@
 import type { Socket } from 'node:net';
 import { Buffer } from 'buffer';
 import { PassThrough, Readable, type Transform } from 'stream';
+import { setFields } from '../read-only-fields';
 import { reportTimersAs } from '../timers';
 import {
   Headers,
@@ -105,6 +106,8 @@ function objection(port: string, headers: Headers, body: unknown): Error | undef
   if (BLOCKED_PORTS.includes(port)) return new Error('bad port');
   const name = ['transfer-encoding', 'keep-alive', 'upgrade'].find((each) => headers.has(each));
   if (name) return failure('UND_ERR_INVALID_ARG', `invalid ${name} header`);
+  if (!/^(close|keep-alive)$/i.test(headers.get('connection') ?? 'close'))
+    return failure('UND_ERR_INVALID_ARG', 'invalid connection header');
   if (headers.has('expect')) return failure('UND_ERR_NOT_SUPPORTED', 'expect header not supported');
   const length = headers.get('content-length');
   if (length === null || !Buffer.isBuffer(body) || Number(length) === body.length) return undefined;
@@ -124,9 +127,9 @@ export async function fetch(input: Request | URL | string, init?: RequestInit): 
     const location = /^30[12378]$/.test(String(status)) ? response.headers.get('location') : null;
     const { url, method, headers, redirect, signal, cache, mode } = request;
     if (location === null || redirect === 'manual')
-      return Object.assign(response, {
+      return setFields(response, {
         type: 'basic',
-        url: url.split('#')[0],
+        url: url.split('#')[0]!,
         redirected: redirects > 0,
       });
     if (redirect === 'error') throw networkError('fetch failed', new Error('unexpected redirect'));
@@ -249,7 +252,7 @@ function exchange(
       immutableHeaders.add(response.headers);
       signalsOfResponses.set(response, signal);
       // A server may send a status that the constructor rejects.
-      resolve(Object.assign(response, { status, statusText, ok: status < 300 }));
+      resolve(setFields(response, { status, statusText, ok: status < 300 }));
     });
     if (body instanceof Readable) body.on('error', onError).pipe(request as unknown as Transform);
     else request.end(body);

@@ -38,6 +38,9 @@ function joined(raw: readonly string[]): Record<string, string> {
   return headers as Record<string, string>;
 }
 
+/** As in Node.js, a copy such as `{ ...request }` has no `headers`. */
+const HEADERS = Symbol('headers');
+
 export class IncomingMessage extends Readable {
   httpVersion = '';
   method: string | null = null;
@@ -45,7 +48,7 @@ export class IncomingMessage extends Readable {
   statusCode: number | null = null;
   statusMessage: string | null = null;
   rawHeaders: string[] = [];
-  headers: Record<string, string> = {};
+  [HEADERS]: Record<string, string> = {};
   rawTrailers: string[] = [];
   trailers: Record<string, string> = {};
   upgrade = false;
@@ -65,6 +68,14 @@ export class IncomingMessage extends Readable {
 
   get connection(): Socket | null {
     return this.socket;
+  }
+
+  get headers(): Record<string, string> {
+    return this[HEADERS];
+  }
+
+  set headers(headers: Record<string, string>) {
+    this[HEADERS] = headers;
   }
 
   get headersDistinct(): object {
@@ -116,6 +127,8 @@ interface Reader {
   readonly Message: typeof IncomingMessage;
   readonly maxHeaderSize: number;
   onHead(message: IncomingMessage, keepsAlive: boolean): Next;
+  /** Called after each part of a body. */
+  afterBody?(): void;
   onUpgrade(message: IncomingMessage, rest: Buffer): void;
   onError(error: Error): void;
   /** Called after each chunk and each message, with the part of a message that is incomplete. */
@@ -141,6 +154,7 @@ export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => 
     },
     onBody: (bytes) => {
       if (!message!._dumped && !message!.push(bytes)) socket.pause();
+      reader.afterBody?.();
     },
     onComplete: (rawTrailers) => {
       reader.onWait?.(undefined);

@@ -19,6 +19,7 @@ import {
   validateHeaderValue,
 } from './http-outgoing';
 import { STATUS_CODES } from './http-parser';
+import { interleaveJobs } from '../event-loop';
 import { nextTick } from '../jobs';
 import { net } from '../net/net';
 import { failure, invalidType, outOfRange } from '../node-errors';
@@ -242,6 +243,10 @@ export class Server extends NetServer {
       maxHeaderSize: this.#options.maxHeaderSize,
       onError,
       onWait,
+      // A request's 'end' then comes from the parser, and lacks the stores of the handler.
+      afterBody: () => {
+        if (socket instanceof net.Socket) interleaveJobs();
+      },
       onHead: (request, keepsAlive) => {
         socket.setTimeout(this.timeout);
         if (request.upgrade && (request.method === 'CONNECT' || this.listenerCount('upgrade') > 0))

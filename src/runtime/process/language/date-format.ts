@@ -1,6 +1,6 @@
 /** `Intl.DateTimeFormat`, for the numeric formats of the locale en-US in the time zone UTC. */
 
-import { rejectApi, withStandIns } from '../unsupported';
+import { loading, rejectApi, withStandIns } from '../unsupported';
 
 export type Options = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -56,6 +56,9 @@ export function DateTimeFormat(locale: unknown = 'en-US', given: Options = {}): 
     (fields.length === 6 ||
       Object.keys(options).filter(isField).sort().join() === 'day,month,year');
   const checked = () => (isSupported ? options : rejectApi('this Intl.DateTimeFormat'));
+  // Programs validate the name of a time zone by creating a format.
+  if (!loading.isPackage && !SUPPORTED.test(`timeZone=${String(given['timeZone'] ?? 'UTC')}`))
+    checked();
   return withStandIns('Intl.DateTimeFormat', {
     format: (time: unknown = Date.now()) => formatDate(new Date(Number(time)), checked()),
     formatToParts: (time: unknown = Date.now()) => partsOf(new Date(Number(time)), checked()),

@@ -2,6 +2,7 @@
 
 import { ticks } from '../jobs';
 import { watchPromise } from '../language/stuck-promises';
+import { defineFields, setFields } from '../read-only-fields';
 import { timerFunctions } from '../timers';
 
 type Listener = ((event: Event) => void) | { handleEvent(event: Event): void };
@@ -132,12 +133,17 @@ export class EventTarget {
 }
 
 export class AbortSignal extends EventTarget {
-  aborted = false;
-  reason: unknown;
+  declare readonly aborted: boolean;
+  declare readonly reason: unknown;
   onabort: ((event: Event) => void) | null = null;
+
+  static {
+    defineFields(this.prototype, ['aborted', 'reason']);
+  }
 
   constructor() {
     super();
+    setFields<AbortSignal>(this, { aborted: false });
     this.addEventListener('abort', (event) => this.onabort?.(event));
   }
 
@@ -180,7 +186,7 @@ function abort(
   reason: unknown = new DOMException('This operation was aborted', 'AbortError'),
 ): AbortSignal {
   if (signal.aborted) return signal;
-  Object.assign(signal, { aborted: true, reason }).dispatchEvent(new Event('abort'));
+  setFields(signal, { aborted: true, reason }).dispatchEvent(new Event('abort'));
   return signal;
 }
 
