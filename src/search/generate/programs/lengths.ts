@@ -35,6 +35,8 @@ export class Lengths {
   readonly span: number;
   /** The limit for a short fault, which leaves a client or an audit the time to finish. */
   private readonly shortMax: number;
+  /** The limit for any one fault, if that is enough to outlast a timeout. */
+  private readonly longest: number;
   /** What is left of the limit for all long faults together. */
   private left: number;
   /** How much longer faults may keep a client waiting, if they all fall on one of its operations. */
@@ -56,6 +58,7 @@ export class Lengths {
     this.patienceLeft = hasClient(scenario) ? BLOCKED_SHARE * waited : Infinity;
     // The last request of an outage may still have to time out.
     this.left = Math.max(1, Math.min(OUTAGE_SHARE * waited, spare, this.patienceLeft - this.late));
+    this.longest = Math.max(this.late, Math.floor(this.left));
     this.span = Math.min(ticks, this.left / LONGEST_SHARE);
   }
 
@@ -68,9 +71,9 @@ export class Lengths {
   short(draw: Stream): number {
     const timeouts = this.probe.timeouts.filter((each) => each < this.late);
     const timeout = oneOf(draw, [this.late, ...timeouts]);
-    return this.fit(
-      draw.below(3) === 0 ? logUniform(draw, 1, timeout) : draw.integer(timeout, 2 * timeout),
-    );
+    const ticks =
+      draw.below(3) === 0 ? logUniform(draw, 1, timeout) : draw.integer(timeout, 2 * timeout);
+    return this.fit(Math.min(ticks, this.longest));
   }
 
   /**
