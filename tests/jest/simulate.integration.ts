@@ -166,6 +166,7 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     const line = source.split('\n').findIndex((each) => each.includes('stringMatching')) + 1;
     expect(messageOf('fails')).toContain(`(test/${file}:${line})`);
     expect(messageOf('fails')).toMatch(/toEqual|to deeply equal/);
+    expect(messageOf('fails')).not.toMatch(/^ *(expect|pretty-format)\/\S+:\d+ /m);
     const [saved] = /shrunk\/\S+\.yaml/.exec(messageOf('fails'))!;
     const replay = here.run('run', saved, '--no-logs');
     expect(replay.stdout).toContain('appsPass failed as expected');
