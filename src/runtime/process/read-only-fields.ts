@@ -21,6 +21,7 @@ export function defineFields(prototype: object, names: readonly string[]): void 
 }
 
 export function setFields<T extends object>(object: T, values: Partial<T>): T {
-  Object.assign(((object as Holder)[FIELDS] ??= {}), values);
+  const holder: Holder = object;
+  holder[FIELDS] = { ...holder[FIELDS], ...values };
   return object;
 }

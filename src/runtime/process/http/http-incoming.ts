@@ -127,8 +127,8 @@ interface Reader {
   readonly Message: typeof IncomingMessage;
   readonly maxHeaderSize: number;
   onHead(message: IncomingMessage, keepsAlive: boolean): Next;
-  /** Called after each part of a body. */
-  afterBody?(): void;
+  /** Called where Node.js runs its jobs within a read, such as after each part of a body. */
+  runJobs?(): void;
   onUpgrade(message: IncomingMessage, rest: Buffer): void;
   onError(error: Error): void;
   /** Called after each chunk and each message, with the part of a message that is incomplete. */
@@ -138,8 +138,11 @@ interface Reader {
 /** Returns a function that stops reading, and gives an error if that cuts off a message. */
 export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => Error | undefined {
   let message: IncomingMessage | undefined;
+  // From the first trailers on, Node.js passes headers through a callback that also runs jobs.
+  let hasHadTrailers = false;
   const parser = new Parser(kind, reader.maxHeaderSize, {
     onHead: ({ start, rawHeaders, upgrade, keepsAlive }) => {
+      if (hasHadTrailers) reader.runJobs?.();
       const httpVersion = start[kind === 'request' ? 2 : 0]!.slice('HTTP/'.length);
       const [httpVersionMajor, httpVersionMinor] = httpVersion.split('.').map(Number);
       message = Object.assign(
@@ -154,9 +157,11 @@ export function readMessages(socket: Socket, kind: Kind, reader: Reader): () => 
     },
     onBody: (bytes) => {
       if (!message!._dumped && !message!.push(bytes)) socket.pause();
-      reader.afterBody?.();
+      reader.runJobs?.();
     },
     onComplete: (rawTrailers) => {
+      hasHadTrailers ||= rawTrailers.length > 0;
+      if (rawTrailers.length > 0) reader.runJobs?.();
       reader.onWait?.(undefined);
       Object.assign(message!, { complete: true, rawTrailers, trailers: joined(rawTrailers) }).push(
         null,

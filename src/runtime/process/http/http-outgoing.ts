@@ -255,7 +255,7 @@ export abstract class OutgoingMessage extends Stream {
       if (done) nextTick(done.bind(undefined, undefined));
       return true;
     }
-    if (this.#output.length === 0) nextTick(this._flush.bind(this));
+    if (this.socket && this.#output.length === 0) nextTick(this._flush.bind(this));
     this.#enqueue(body, done);
     const hasRoom = !this.socket?.destroyed && this.writableLength < this.writableHighWaterMark;
     this.#needsDrain ||= !hasRoom;
@@ -271,7 +271,7 @@ export abstract class OutgoingMessage extends Stream {
       done?.(failure('ERR_STREAM_ALREADY_FINISHED', 'Cannot call end after a stream was finished'));
     else if (done) this.once('finish', done);
     if (this.finished) return this;
-    const body = bodyOf(hasChunk ? args[0] : '', args[1]);
+    const body = bodyOf(hasChunk && !this.destroyed ? args[0] : '', args[1]);
     if (this._header === null && !(hasChunk && this.destroyed)) {
       this._contentLength = body.length;
       this._implicitHeader();

@@ -244,7 +244,7 @@ export class Server extends NetServer {
       onError,
       onWait,
       // A request's 'end' then comes from the parser, and lacks the stores of the handler.
-      afterBody: () => {
+      runJobs: () => {
         if (socket instanceof net.Socket) interleaveJobs();
       },
       onHead: (request, keepsAlive) => {

@@ -107,6 +107,8 @@ export function readableToWeb(stream: Readable, options?: { strategy?: object })
         controller.enqueue(Buffer.isBuffer(chunk) && !hasObjects ? new Uint8Array(chunk) : chunk);
         if (controller.desiredSize! <= 0) stream.pause();
       });
+      // The lazy body of a failed response must have failed before the program can cancel it.
+      if (stream.errored) controller.error(stream.errored);
       finished(stream, { writable: false }, (error) => {
         if (error) controller.error(error);
         else if (!isCanceled) controller.close();

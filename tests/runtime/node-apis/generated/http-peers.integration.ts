@@ -234,9 +234,6 @@ describe('fetch', () => {
   });
 });
 
-/** Node.js also runs jobs within a read, after each part of a request's body, as the manual says. */
-const AFTER_BODY = /(?<=\nhe|llo|789|sur)/;
-
 describe('http.Server', () => {
   compare((random) => {
     const usual = [READ, END_WITH_BODY, `${READ}.on('end', () => ${END_WITH_BODY})`];
@@ -257,12 +254,7 @@ describe('http.Server', () => {
     const connect = 'peer() ?? addPeer((peers.current = net.connect(server.address().port, host)))';
     const actions = ACTIONS.map((action) => `if (it) ${action}`);
     const exchanges = random.list(1, 3, () => {
-      // Later bytes would complete a short body in the middle of a read.
-      const requests = random
-        .list(1, 2, () => requestOf(random))
-        .join('')
-        .replaceAll('short', 'say hello');
-      const steps = requests.split(AFTER_BODY).flatMap((text) => sends(random, text));
+      const steps = sends(random, random.list(1, 2, () => requestOf(random)).join(''));
       return [connect, ...mixed(random, mixed(random, steps, actions, 3), CLOSES, 1)];
     });
     return programOf(setup, exchanges.flat());
