@@ -25,7 +25,7 @@ import {
   siteWithCallers,
   stop,
 } from '../../runtime/process/execution';
-import { lastJobs, microtasks, runLastJob, ticks } from '../../runtime/process/jobs';
+import { inputs, lastJobs, microtasks, runLastJob, ticks } from '../../runtime/process/jobs';
 import { unhandledRejections } from '../../runtime/process/language/promise';
 import {
   monotonicMs,
@@ -205,7 +205,7 @@ function runJobs(): void {
     ticks.drain();
     microtasks.drain();
     if (execution.stop !== undefined) stop(execution.stop);
-  } while (!ticks.isEmpty);
+  } while (!ticks.isEmpty || inputs.runNext());
 }
 
 function settle(): void {
@@ -224,7 +224,8 @@ function settle(): void {
 /** Leaves nothing behind for the next run. */
 function abortTurn(): void {
   endTurn();
-  for (const each of [ticks, microtasks, immediates, lastJobs, unhandledRejections]) each.clear();
+  for (const each of [ticks, microtasks, inputs, immediates, lastJobs, unhandledRejections])
+    each.clear();
   execution.stop = openTurn.abort = undefined;
   loading.isPackage = false;
 }

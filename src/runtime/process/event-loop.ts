@@ -22,7 +22,7 @@ import {
   stop,
 } from './execution';
 import { VirtualFunction } from './language/function';
-import { lastJobs, microtasks, runLastJob, ticks } from './jobs';
+import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
@@ -67,7 +67,7 @@ let wakeMs = Infinity;
 export function turn(callback: () => void, site: number): void {
   if (execution.stop !== undefined) return;
   if (restore !== undefined) {
-    ticks.add(callback, site, { context: undefined });
+    inputs.add(callback, site, { context: undefined });
     return;
   }
   beginTurn();
@@ -210,12 +210,16 @@ function exitWhenIdle(): void {
   stop({ kind: 'uncaught', message, site: siteWithCallers() });
 }
 
-/** Runs a callback and then all jobs. It throws only if the process has stopped. */
+/** Runs a callback and then all jobs and input. It throws only if the process has stopped. */
 function runCallback(callback: () => unknown): void {
   resetSteps();
   leaveScope();
   attempt(callback);
   drainJobs();
+  while (!inputs.isEmpty) {
+    attempt(() => inputs.runNext());
+    drainJobs();
+  }
 }
 
 let isDraining = false;

@@ -1,4 +1,4 @@
-/** The `nextTick` queue and the microtask queue. */
+/** The queues of `nextTick` callbacks, microtasks and input. */
 
 import { active, leaveScope, type Scope } from './context';
 import { callHost, execution, HEAVY_STEPS, spend } from './execution';
@@ -30,22 +30,30 @@ class JobQueue {
     this.first = this.last = undefined;
   }
 
+  /** Returns false if there was no job. */
+  runNext(): boolean {
+    const job = this.first;
+    if (job === undefined) return false;
+    this.first = job.next;
+    execution.site = job.site;
+    active.scope = job;
+    execution.jobs++;
+    spend(1);
+    job.run();
+    return true;
+  }
+
   /** If a job throws, the next call continues with the job after it. */
   drain(): void {
-    for (let job = this.first; job !== undefined; job = this.first) {
-      this.first = job.next;
-      execution.site = job.site;
-      active.scope = job;
-      execution.jobs++;
-      spend(1);
-      job.run();
-    }
+    while (!this.isEmpty) this.runNext();
     leaveScope();
   }
 }
 
 export const ticks = new JobQueue();
 export const microtasks = new JobQueue();
+/** The I/O callbacks of the current turn. As in Node.js, all ticks and microtasks precede each. */
+export const inputs = new JobQueue();
 /** The machine's work. Each job runs, in order, when the turn has nothing else left to do. */
 export const lastJobs = new Set<() => void>();
 

@@ -1,4 +1,7 @@
-/** Runs the same cases on Node.js and as an async plug-in in the simulator, and compares them. */
+/**
+ * Runs the same cases on Node.js and in the simulator, and compares them. Plug-ins and programs have
+ * different event loops, so each case is simulated as both.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -56,22 +59,23 @@ const PLUGIN = `const { fields } = require('ringsim');
       return {};
     } };`;
 
-/** The lines that a case logged on each side. */
-export interface Outputs {
-  readonly real: readonly string[];
-  readonly simulated: readonly unknown[];
-}
+/** Output is encoded and split, because a logged error fails a run, and a long write is cut. */
+const PROGRAM = `const print = (line) => {
+    for (const part of Buffer.from(line + '\\n').toString('hex').match(/.{1,2000}/g)) console.log('case ' + part);
+  };
+  setTimeout(() => require('./cases.js').run(Number(process.argv[2]), print).then(() => process.exit()), 1);`;
 
-/** Runs all cases on Node.js, and returns a function that simulates one of them. */
+/** Runs all cases on Node.js, and returns a function that simulates and compares one of them. */
 export function runCases(
   prelude: string,
   bodies: readonly string[],
   settings = '',
-): (index: number) => Outputs {
+): (index: number) => void {
   const functions = bodies.map((body) => `async (log, attempt) => {\n${body}\n}`);
   const directory = writeFiles({
     'cases.js': `${prelude}\nconst CASES = [${functions.join()}]; exports.count = CASES.length; ${RUNNER}`,
     'on-node.js': ON_NODE,
+    'program.js': PROGRAM,
     'plugin.js': PLUGIN.replace('WORDS', JSON.stringify(bodies.map((_, i) => `case${i}`))),
   });
   const node = spawnSync(process.execPath, ['on-node.js'], {
@@ -82,13 +86,24 @@ export function runCases(
   if (node.status !== 0) throw new Error(`Node.js could not run the cases: ${node.stderr}`);
   const real = JSON.parse(node.stdout) as string[][];
 
-  return (index) => {
+  const eventsOf = (keys: string) => {
     const file = join(directory, 'case.yaml');
+    writeFileSync(file, `${keys}\nduration: 60s\n${settings}`);
+    return runScenario(loadScenario(file), { seed: 1 }).events;
+  };
+
+  return (index) => {
     const cluster = `{ nodes: 2, membership: { index: case${index} } }`;
-    writeFileSync(file, `protocol: ./plugin.js\nduration: 60s\ncluster: ${cluster}\n${settings}`);
-    const { events } = runScenario(loadScenario(file), { seed: 1 });
-    const simulated = events.where({ kind: 'storeEvent' }).map(({ fields }) => fields['line']);
-    return { real: real[index]!, simulated };
+    const asPlugin = eventsOf(`protocol: ./plugin.js\ncluster: ${cluster}`)
+      .where({ kind: 'storeEvent' })
+      .map(({ fields }) => fields['line']);
+    expect({ asPlugin }).toEqual({ asPlugin: real[index] });
+
+    const parts = eventsOf(`apps: [{ name: cases, run: ./program.js, args: ['${index}'] }]`)
+      .where({ kind: 'appLogged' })
+      .map(({ text }) => /^case (\w+)/.exec(text)?.[1] ?? '');
+    const asProgram = Buffer.from(parts.join(''), 'hex').toString().split('\n').slice(0, -1);
+    expect({ asProgram }).toEqual({ asProgram: real[index] });
   };
 }
 
@@ -98,19 +113,18 @@ export function runCases(
  * error is compared by its name, message and enumerable fields. A case must not throw.
  *
  * On Node.js, the cases run in one process, each in an empty working directory, so they must close
- * what they open, and listen only on loopback. In the simulator, each has its own run, on n1.
+ * what they open, and listen only on loopback. In the simulator, each has its own runs.
  * @param prelude CommonJS code that precedes the cases, such as calls of `require`
  */
 export function compareWithNode(prelude: string, cases: Cases): void {
   const names = Object.keys(cases);
-  let outputsOf: (index: number) => Outputs;
+  let expectMatch: (index: number) => void;
 
   beforeAll(() => {
-    outputsOf = runCases(prelude, Object.values(cases));
+    expectMatch = runCases(prelude, Object.values(cases));
   });
 
   test.each(names)('%s', (name) => {
-    const { simulated, real } = outputsOf(names.indexOf(name));
-    expect(simulated).toEqual(real);
+    expectMatch(names.indexOf(name));
   });
 }

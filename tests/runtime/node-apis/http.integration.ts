@@ -314,6 +314,12 @@ compareWithNode(PRELUDE, {
     const handle = (request, response) => storage.run('a', () => request.resume().on('end', () => response.end(String(storage.getStore()))));
     log(await answer(handle, GET()));
     return answer(handle, GET('/', 'Connection: close\\r\\nContent-Length: 1\\r\\n') + 'x');`,
+  "ticks and microtasks run between a request's body and its end": `
+    return answer((request, response) => {
+      request.on('data', () => log('data')).on('end', () => response.end(log('end')));
+      process.nextTick(() => log('tick', request.complete));
+      queueMicrotask(() => log('microtask', request.complete));
+    }, GET('/', 'Connection: close\\r\\nContent-Length: 1\\r\\n') + 'x');`,
   'the fields of messages are getters, which a copy lacks': `
     const [response, request, { signal }] = [new Response(), new Request('http://a'), new AbortController()];
     log(JSON.stringify([response, request]), { ...signal }.aborted, { ...new http.IncomingMessage(null) }.headers);

@@ -2,7 +2,7 @@
 
 import { RandomRoot, Stream } from '../../../../src/simulation/random';
 import { scaledTrials } from '../../../support/trials';
-import { runCases, type Outputs } from '../compare-with-node';
+import { runCases } from '../compare-with-node';
 
 /** Cases are compiled together, and each simulation loads its whole batch. */
 const BATCH_SIZE = 50;
@@ -50,7 +50,7 @@ export function compareGenerated(
   const programOf = (seed: number) =>
     generate(new Choices(...new RandomRoot(String(seed)).keys('program')));
   const seeds = seedsOf(count);
-  let batch: { start: number; outputsOf: (index: number) => Outputs } | undefined;
+  let batch: { start: number; expectMatch: (index: number) => void } | undefined;
 
   test.each(seeds)('seed %i', (seed) => {
     const index = seeds.indexOf(seed);
@@ -58,15 +58,14 @@ export function compareGenerated(
     if (batch?.start !== start)
       batch = {
         start,
-        outputsOf: runCases(
+        expectMatch: runCases(
           prelude,
           seeds.slice(start, start + BATCH_SIZE).map(programOf),
           settings,
         ),
       };
     try {
-      const { simulated, real } = batch.outputsOf(index - start);
-      expect(simulated).toEqual(real);
+      batch.expectMatch(index - start);
     } catch (error) {
       const program = `RINGSIM_CASES=${seed} repeats this program:\n${programOf(seed)}`;
       // Jest would print a cause in full, and so the difference twice.
