@@ -39,6 +39,13 @@ export function outOfRange(name: string): Error {
   return failure('ERR_OUT_OF_RANGE', `The value of "${name}" is out of range.`, RangeError);
 }
 
+export function integerOf(given: unknown, name: string, max = Number.MAX_SAFE_INTEGER): number {
+  if (typeof given !== 'number') throw invalidType(name, 'number');
+  if (Number.isInteger(given) && given >= 0 && given <= max) return given;
+  const message = `The value of "${name}" is out of range. Received ${given}`;
+  throw failure('ERR_OUT_OF_RANGE', message, RangeError);
+}
+
 export function portOf(given: unknown, lowest = 0): number {
   const port = given === '' ? NaN : Number(given);
   if (Number.isInteger(port) && port >= lowest && port <= 0xffff) return port;

@@ -63,6 +63,8 @@ class Timeout {
   #isCleared = false;
   #remove: (() => void) | undefined;
   dueMs = 0;
+  /** A pending timer of Node.js is in a circular list, so `JSON.stringify` rejects it. */
+  list: this | null = null;
 
   constructor(
     private readonly callback: Callback,
@@ -127,12 +129,14 @@ class Timeout {
     if (timers.queue.active.size === TIMERS_MAX)
       stopRunaway(`more than ${TIMERS_MAX} active timers; clear those that are no longer needed`);
     timers.queue.active.set(this.#id, this);
+    if (this.delayMs > 0) this.list = this;
     this.#remove = timers.queue.add(this, this.delayMs);
     if (this.#hasRef) timers.queue.referenced.add(this);
   }
 
   #unschedule(): void {
     if (timers.queue.active.delete(this.#id)) this.#remove!();
+    this.list = null;
     timers.queue.referenced.delete(this);
   }
 }

@@ -34,7 +34,7 @@ const CALLS = {
     ['t/f', 't/d'], ['t/d', 't/f'], ['t/none', 't/n'], ['t/f', 't/none/x']`,
   mkdir: `['t/n/'], ['t/n', 0o700], ['t/d'], ['t/f'], ['t/d', { recursive: true }], ['t/f', { recursive: true }], ${BAD}`,
   rmdir: `['t/empty/.'], ['t/empty/..'], ['t/empty'], ['t/d'], ['t/f'], ${BAD}`,
-  rm: `['t/f'], ['t/d', { recursive: true }], ['t/none', { force: true }], ['t/none']`,
+  rm: `['t/f'], ['t/d', { recursive: true }], ['t/none', { force: true }], ['t/none'], ['t/d']`,
   unlink: `['t/f'], ['t/d'], ${BAD}`,
   readdir: `['t'], ['t/d/', 'buffer'], ['t/empty'], ['t/d', { withFileTypes: true }], ['t/f'], ${BAD}`,
   truncate: `['t/f'], ['t/f', 2], ['t/f', 7], ['t/d'], ${BAD}`,
@@ -53,6 +53,14 @@ compareWithNode(PRELUDE, {
       `await inAllForms(log, attempt, '${name}', [${calls}]);`,
     ]),
   ),
+  'the promise of a large write takes several steps, between which other code runs': `
+    const handle = await fs.promises.open('f', 'a'), controller = new AbortController();
+    const written = handle.appendFile('a'.repeat(2e6), { signal: controller.signal });
+    controller.abort();
+    log(await codeOf(() => written), fs.statSync('f').size);
+    await handle.close();
+    await fs.promises.writeFile('g', 'é'.repeat(6e5));
+    log(fs.readFileSync('g', 'utf8') === 'é'.repeat(6e5));`,
   'recursive calls': `reset();
     const short = (path) => path?.replace(process.cwd() + '/', '');
     log(short(fs.mkdirSync('t/a/b/c', { recursive: true })), short(await fsp.mkdir('t/a/x/y/', { recursive: true })), tree());

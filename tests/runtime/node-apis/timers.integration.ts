@@ -52,6 +52,16 @@ compareWithNode(PRELUDE, {
     log(timer.hasRef(), timer.unref() === timer, timer.hasRef(), timer.ref().hasRef());`,
   'a callback must be a function': `
     for (const start of [setTimeout, setInterval, setImmediate, process.nextTick, queueMicrotask]) log(await codeOf(() => start('code')));`,
+  'some delays must be numbers, or integers': `
+    for (const delay of [1, 1.5, -1, NaN, '1', undefined, null, 2 ** 32]) {
+      log(await codeOf(() => AbortSignal.timeout(delay)), await codeOf(() => sleep(delay)));
+      log(await codeOf(async () => { for await (const _ of promises.setInterval(delay)) break; }));
+    }`,
+  'a pending timer cannot be saved as JSON': `
+    const timer = setTimeout(log, 1000);
+    log(await codeOf(() => JSON.stringify({ timer })));
+    clearTimeout(timer);
+    log(await codeOf(() => JSON.stringify({ timer })));`,
   'promises and signals': `
     log(await sleep(1, 'a'), await promises.setImmediate('b'), await promisify(setTimeout)(1, 'c'));
     for await (const value of promises.setInterval(1, 'd')) { log(value); break; }

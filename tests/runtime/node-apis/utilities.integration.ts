@@ -151,6 +151,14 @@ compareWithNode(PRELUDE, {
     log(piped.digest('hex'), crypto.createHmac('md5', 'k').setEncoding('hex').end('a').read());
     log(await util.promisify(crypto.pbkdf2)('a', 'b', 3, 9, 'sha512'), Buffer.from(crypto.hkdfSync('sha256', key, 'salt', 'info', 5)));
     log([...crypto.randomFillSync(new Uint32Array(4), 1, 2)].map(Boolean));`,
+  'offsets, sizes and bounds must be integers in range': `
+    const outcomeOf = (work) => { try { return work(); } catch (error) { return error.name + ' ' + error.code; } };
+    for (const name of Object.keys(Buffer.prototype).filter((each) => /^(read|write)[A-Z]/.test(each)).sort())
+      for (const size of [0, 3, 9]) log(name, size, [undefined, 0, 1, 2, 6, 9, -1, 0.5, NaN, '0'].map((offset) => {
+        const value = name.startsWith('read') ? [] : [name.includes('Big') ? 1n : 1];
+        return outcomeOf(() => Buffer.alloc(size, 1)[name](...value, offset, ...(/nt.E/.test(name) ? [3] : [])));
+      }));
+    for (const bounds of [[1], [-1, 0], [1.5], ['1'], [0.5, 2], [0, NaN], []]) log(outcomeOf(() => require('crypto').randomInt(...bounds)));`,
   Buffer: `
     let state = 1;
     const byte = () => [0x41, 0x80, 0x82, 0xa0, 0xbb, 0xbf, 0xc2, 0xe2, 0xed, 0xef, 0xf0, 0x9f, 0xf4, 0xff][(state = (state * 48271) % 2147483647) % 14];

@@ -54,7 +54,7 @@ test.each(
       const all = [{}, { year: '2-digit', month: '2-digit', day: 'numeric' }, { timeZone: 'Etc/UTC', timeZoneName: 'short' }, ...extras.flatMap((each) => ['numeric', '2-digit'].map((style) => ({ ...fields(style), ...each })))];
       for (const format of all.map((options) => new Intl.DateTimeFormat('en-US', options)))
         for (const time of [0, 1730809809987, -7e13, 3723004]) console.log(format.format(time), JSON.stringify(format.formatToParts(time)));
-      console.log(Object.entries(Intl.DateTimeFormat('en-US').resolvedOptions()).sort().join());`,
+      console.log(Object.entries(Intl.DateTimeFormat('en-US').resolvedOptions()).sort().join(), new Intl.DateTimeFormat() instanceof Intl.DateTimeFormat);`,
     streams: `const Stream = require('stream'), { Socket } = require('net');
       console.log(Stream === Stream.Stream, Stream === Stream.Readable, new Stream() instanceof require('events'));
       console.log(new Socket().allowHalfOpen, new Socket({ allowHalfOpen: true }).allowHalfOpen);`,

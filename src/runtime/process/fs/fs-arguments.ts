@@ -1,7 +1,7 @@
 /** Validates the arguments of `fs`, with the error codes of Node.js. */
 
 import { Buffer } from 'buffer';
-import { failure } from '../node-errors';
+import { failure, integerOf } from '../node-errors';
 import { O, O_DSYNC } from '../../machine/system-calls';
 
 export interface Options {
@@ -27,13 +27,6 @@ export function pathOf(given: unknown): string {
   const path = isFileUrl ? decodeURIComponent(given.pathname) : text;
   if (typeof path !== 'string') invalid('TYPE', 'path', 'a string, a Buffer or a file URL');
   return path.includes('\0') ? invalid('VALUE', 'path', 'without null bytes') : path;
-}
-
-export function integerOf(given: unknown, name: string, max = Number.MAX_SAFE_INTEGER): number {
-  if (typeof given !== 'number') invalid('TYPE', name, 'of type number');
-  if (Number.isInteger(given) && given >= 0 && given <= max) return given;
-  const message = `The value of "${name}" is out of range. Received ${given}`;
-  throw failure('ERR_OUT_OF_RANGE', message, RangeError);
 }
 
 export const modeOf = (mode: unknown): number =>

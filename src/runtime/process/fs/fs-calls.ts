@@ -7,14 +7,13 @@
 import { Buffer } from 'buffer';
 import type { DiskError } from '../../../simulation/disk';
 import { canWrite, type FileAttributes, type FileStatus } from '../../machine/system-calls';
-import { failure } from '../node-errors';
+import { failure, integerOf } from '../node-errors';
 import { stderr, stdout } from '../utilities/console';
 import { rejectApi } from '../unsupported';
 import { type Call, fileCall, fileError, unless } from './file-call';
 import {
   bytesOf,
   flagsOf,
-  integerOf,
   invalid,
   modeOf,
   type Options,
@@ -130,7 +129,7 @@ function* existing(syscall: string, given: unknown): Steps<FileStatus> {
   return fileCall(call, 'stat', path);
 }
 
-function requireNotAborted({ signal }: Options): void {
+export function requireNotAborted({ signal }: Options): void {
   if (!signal?.aborted) return;
   const error = new Error('The operation was aborted', { cause: signal.reason });
   throw Object.assign(error, { code: 'ABORT_ERR', name: 'AbortError' });
@@ -269,8 +268,10 @@ function* rm(path: unknown, { force, recursive }: Options = {}): Steps<void> {
     else if (recursive) yield* rmdir(path, { recursive });
     else {
       const message = `Path is a directory: rm returned EISDIR (is a directory) ${pathOf(path)}`;
-      const fields = { code: 'ERR_FS_EISDIR', errno: 21, syscall: 'rm', path: pathOf(path) };
-      throw Object.assign(new Error(message), fields);
+      const fields = { path: pathOf(path), syscall: 'rm', errno: 21 };
+      const info = { code: 'EISDIR', message: 'is a directory', ...fields };
+      const error = Object.assign(new Error(message), { code: 'ERR_FS_EISDIR', info }, fields);
+      throw Object.defineProperty(error, 'name', { value: 'SystemError', writable: true });
     }
   } catch (error) {
     if (!force || (error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;

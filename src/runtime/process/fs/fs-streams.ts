@@ -2,9 +2,9 @@
 
 import { Buffer } from 'buffer';
 import { finished, Readable, Writable } from 'stream';
-import { failure } from '../node-errors';
+import { failure, integerOf } from '../node-errors';
 import { rejectOptions } from '../unsupported';
-import { integerOf, optionsOf, pathOf } from './fs-arguments';
+import { optionsOf, pathOf } from './fs-arguments';
 
 type Done = (error?: Error | null) => void;
 type Calls = Record<'open' | 'close' | 'read' | 'write' | 'fsync', (...args: unknown[]) => void>;

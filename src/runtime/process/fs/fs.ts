@@ -17,6 +17,7 @@ import {
   nativeRealpath,
   ON_DESCRIPTORS,
   ON_PATHS,
+  requireNotAborted,
   Stats,
   type Steps,
 } from './fs-calls';
@@ -28,6 +29,7 @@ type AnyFunction = (...args: unknown[]) => unknown;
 const CALLS = { ...ON_PATHS, ...ON_DESCRIPTORS } as Record<string, (...args: unknown[]) => Steps>;
 const PROMISIFIED = Symbol.for('nodejs.util.promisify.custom');
 const READ_BYTES = 16_384;
+const WRITE_BYTES = 512 * 1024;
 /** These calls also give back their buffer. Their promises have the two results under these names. */
 const RESULTS: Record<string, readonly [string, string] | undefined> = {
   read: ['bytesRead', 'buffer'],
@@ -125,16 +127,27 @@ function promiseForm(name: string, ...args: unknown[]): Promise<unknown> {
   });
 }
 
-/** Unlike its other forms, this one also takes an iterable or a stream. */
+/**
+ * Unlike its other forms, this one also takes an iterable or a stream. It writes large data in parts,
+ * which concurrent calls can interleave.
+ */
 async function writeAll(name: string, file: unknown, data: unknown, given?: unknown) {
-  const isIterable = Symbol.iterator in Object(data) || Symbol.asyncIterator in Object(data);
-  if (!isIterable || typeof data === 'string' || ArrayBuffer.isView(data))
-    return promiseForm(name, file, data, given);
   const { flag = name === 'writeFile' ? 'w' : 'a', flush, ...options } = optionsOf(given);
+  const isIterable = Symbol.iterator in Object(data) || Symbol.asyncIterator in Object(data);
+  const isWhole = !isIterable || typeof data === 'string' || ArrayBuffer.isView(data);
+  const whole = isWhole ? bytesOf(data, options.encoding) : undefined;
+  if (whole && whole.length <= WRITE_BYTES) return promiseForm(name, file, whole, given);
+  requireNotAborted(options);
   const handle = file instanceof FileHandle ? file : await open(file, flag, options.mode);
+  const writeParts = async (bytes: Uint8Array) => {
+    for (let start = 0; start < bytes.length; start += WRITE_BYTES)
+      await promiseForm(name, handle, bytes.subarray(start, start + WRITE_BYTES), options);
+  };
   try {
-    for await (const chunk of data as AsyncIterable<unknown>)
-      await promiseForm(name, handle, bytesOf(chunk, options.encoding), options);
+    if (whole) await writeParts(whole);
+    else
+      for await (const chunk of data as AsyncIterable<unknown>)
+        await writeParts(bytesOf(chunk, options.encoding));
     return flush ? await promiseForm('fsync', handle) : undefined;
   } finally {
     if (handle !== file) await handle.close();

@@ -60,6 +60,7 @@ export function DateTimeFormat(locale: unknown = 'en-US', given: Options = {}): 
   if (!loading.isPackage && !SUPPORTED.test(`timeZone=${String(given['timeZone'] ?? 'UTC')}`))
     checked();
   return withStandIns('Intl.DateTimeFormat', {
+    __proto__: DateTimeFormat.prototype as object,
     format: (time: unknown = Date.now()) => formatDate(new Date(Number(time)), checked()),
     formatToParts: (time: unknown = Date.now()) => partsOf(new Date(Number(time)), checked()),
     resolvedOptions() {

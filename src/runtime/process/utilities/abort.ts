@@ -1,5 +1,6 @@
 /** `AbortController` and its event classes. The native ones use real timers and report to the real process. */
 
+import { integerOf } from '../node-errors';
 import { ticks } from '../jobs';
 import { watchPromise } from '../language/stuck-promises';
 import { defineFields, setFields } from '../read-only-fields';
@@ -159,7 +160,7 @@ export class AbortSignal extends EventTarget {
     const signal = new AbortSignal();
     const message = 'The operation was aborted due to timeout';
     const expire = () => abort(signal, new DOMException(message, 'TimeoutError'));
-    timerFunctions.setTimeout(expire, delayMs).unref();
+    timerFunctions.setTimeout(expire, integerOf(delayMs, 'delay', 0xffff_ffff)).unref();
     return signal;
   }
 

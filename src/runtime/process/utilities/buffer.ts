@@ -1,7 +1,7 @@
 /** The package `buffer`, with what it lacks of Node.js 20. */
 
 import { Buffer } from 'buffer';
-import { invalidType } from '../node-errors';
+import { failure, integerOf, invalidType } from '../node-errors';
 import { rejectApi } from '../unsupported';
 
 type Method = (this: Buffer, ...args: unknown[]) => unknown;
@@ -24,6 +24,31 @@ export function mayBePooled(view: unknown): boolean {
   if (!(view instanceof Buffer)) return false;
   const { buffer } = view as Buffer;
   return buffer.byteLength < POOLED_BYTES && !unpooled.has(view);
+}
+
+const NUMBER_METHOD = /^(read|write)(?:Big)?(U?Int|Uint|Float|Double)(\d*)/;
+const FLOAT_BYTES: Record<string, number> = { Float: 4, Double: 8 };
+
+/** The package rounds an invalid offset, and its errors lack the codes that parsers test for. */
+function checkOffsets(prototype: Record<string, Method>): void {
+  for (const name of Object.keys(prototype)) {
+    const [, verb, type, bits] = NUMBER_METHOD.exec(name) ?? [];
+    if (type === undefined) continue;
+    const method = prototype[name]!;
+    const index = verb === 'read' ? 0 : 1;
+    // The other methods take the size after the offset, which is then required.
+    const fixedSize = bits ? Number(bits) / 8 : FLOAT_BYTES[type];
+    prototype[name] = function (...args) {
+      const offset = fixedSize && args[index] === undefined ? 0 : args[index];
+      const last = this.length - (fixedSize ?? integerOf(args[index + 1], 'byteLength', 6));
+      if (last < 0 && Number.isInteger(offset)) {
+        const message = 'Attempt to access memory outside buffer bounds';
+        throw failure('ERR_BUFFER_OUT_OF_BOUNDS', message, RangeError);
+      }
+      integerOf(offset, 'offset', last);
+      return method.apply(this, args);
+    };
+  }
 }
 
 export function completeBuffer(): void {
@@ -67,6 +92,7 @@ export function completeBuffer(): void {
     const isInvalid = text.includes('\uFFFD') && /^(utf-?8)?$/i.test(encoding ?? '');
     return isInvalid ? decode(this.subarray(Math.max(start, 0), end)) : text;
   };
+  checkOffsets(prototype);
   for (const name of ['readBigUInt64LE', 'readBigUInt64BE', 'writeBigUInt64LE', 'writeBigUInt64BE'])
     prototype[name.replace('UInt', 'Uint')] = prototype[name]!;
   // These are undocumented, but the parsers of database clients call them.

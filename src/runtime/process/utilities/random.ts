@@ -5,7 +5,7 @@ import { host } from '../current-realm';
 import { noteInstantWork } from '../differences';
 import { callHost, spend } from '../execution';
 import { nextTick } from '../jobs';
-import { outOfRange } from '../node-errors';
+import { outOfRange, invalidType } from '../node-errors';
 import { bytesOf } from './buffer';
 
 /** One draw has 32 bits. */
@@ -45,8 +45,10 @@ function randomUUID(): string {
 }
 
 function randomInt(...args: unknown[]): number | undefined {
-  const bounds = args.filter((arg) => typeof arg === 'number');
-  const [min = 0, max = 0] = bounds.length === 1 ? [0, ...bounds] : bounds;
+  const bounds = args[1] === undefined || typeof args[1] === 'function' ? [0, args[0]] : args;
+  const [min, max] = bounds as [number, number];
+  if (!Number.isSafeInteger(min)) throw invalidType('min', 'safe integer');
+  if (!Number.isSafeInteger(max)) throw invalidType('max', 'safe integer');
   if (max <= min) throw outOfRange('max');
   const range = max - min;
   const share = range > RANDOM_VALUES ? random() + random() / RANDOM_VALUES : random();

@@ -1,5 +1,6 @@
 /** The module `timers/promises`. */
 
+import { invalidType } from '../node-errors';
 import { abortable, type AbortSignal } from './abort';
 import { type Timeout, timerFunctions } from '../timers';
 import { promisify } from './util';
@@ -17,8 +18,14 @@ function wait(start: (done: (value: unknown) => void) => Timeout, options: Optio
   });
 }
 
+/** Unlike the global timers, these do not convert a string. */
+function requireNumber(delayMs: unknown = 1): number {
+  if (typeof delayMs !== 'number') throw invalidType('delay', 'number');
+  return delayMs;
+}
+
 const setTimeout = (delayMs?: number, value?: unknown, options?: Options) =>
-  wait((done) => timerFunctions.setTimeout(done, delayMs, value), options);
+  wait((done) => timerFunctions.setTimeout(done, requireNumber(delayMs), value), options);
 const setImmediate = (value?: unknown, options?: Options) =>
   wait((done) => timerFunctions.setImmediate(done, value), options);
 
@@ -29,7 +36,7 @@ async function* setInterval(delayMs?: number, value?: unknown, options?: Options
   const timer = timerFunctions.setInterval(() => {
     due++;
     notify?.();
-  }, delayMs);
+  }, requireNumber(delayMs));
   if (options?.ref === false) timer.unref();
   try {
     for (; ; due--) {
