@@ -105,6 +105,41 @@ assert.equal((await withFaults(() => eventually(get))).statusCode, 200);`);
       expect(search(cluster({ apps }), 120, kinds)).toMatchObject({ runs: 120, failures: [] });
     },
   );
+
+  test.each([1, 20])('the timeouts of fetch make no fault too long, in %i requests', (count) => {
+    const patient = client(`const get = async () => (await fetch('http://store')).text();
+await withFaults(async () => {
+  for (let i = 0; i < ${count}; i++) assert.equal(await eventually(get), await sleep(1000, 'a'));
+});`);
+    const apps = [serving(`response.end('a');`), patient];
+    const kinds: FaultKindName[] = ['partition', 'restart', 'pause', 'delay', 'reset'];
+    expect(search(cluster({ apps }), 60, kinds)).toMatchObject({ runs: 60, failures: [] });
+  });
+
+  describe('a client with a timeout outlasts', () => {
+    const patient = (timeoutMs: number, limit: string) =>
+      client(`const get = async () => assert.ok((await fetch('http://store', { signal: AbortSignal.timeout(${timeoutMs}) })).ok);
+await withFaults(async () => {
+  for (let i = 0; i < 20; i++) await eventually(get, '${limit}'), await sleep(1000);
+});`);
+
+    test.each<FaultKindName>(['slow-disk', 'full-disk', 'power-failure'])('%s', (kind) => {
+      const writer = serving(
+        `await fs.promises.writeFile('a', 'b', { flush: true }); response.end();`,
+      );
+      const apps = [writer, patient(10_000, '30s')];
+      expect(search(cluster({ apps }), 100, [kind])).toMatchObject({ runs: 100, failures: [] });
+    });
+
+    test.each<FaultKindName>(['upgrade', 'restart'])('a slow shutdown for %s', (kind) => {
+      const source = `import http from 'node:http';
+const listener = http.createServer((_, response) => response.end()).listen(80);
+process.on('SIGTERM', () => { listener.close(); setTimeout(process.exit, 9000); });`;
+      const apps = [server(source, { upgrade: server(source).run }), patient(1000, '15s')];
+      const found = search(cluster({ apps }), 150, [kind, 'partition', 'reset']);
+      expect(found).toMatchObject({ runs: 150, failures: [] });
+    });
+  });
 });
 
 test('a line that only an outage leads to is counted, and struck', () => {

@@ -18,6 +18,7 @@ import { applyIncident } from './incidents';
 import { countedFrom, endingOf } from './window-steps';
 import { LinkChanges } from './link-changes';
 import { endOf, Pauses } from './pauses';
+import { SHUTDOWN_TICKS } from '../../scenario/model/app-events';
 import {
   type Action,
   actionOf,
@@ -62,8 +63,6 @@ export interface InjectorContext {
   readonly assumptions?: { allows(fault: ProposedFault): boolean } | undefined;
 }
 
-/** How long an old version may take to exit after SIGTERM, as with `docker stop`. */
-const UPGRADE_GRACE_TICKS = 10_000;
 const ALL_BYTES = [0, Number.MAX_SAFE_INTEGER] as const;
 
 /**
@@ -419,7 +418,7 @@ export class FaultInjector {
       kernel.changed(node, id, 'upgrade');
       apps.upgrade(node, step.restartAfter ?? 0);
       if (!kernel.isUp(node)) kernel.start(node);
-      kernel.at(kernel.now + UPGRADE_GRACE_TICKS, 'faults', () => {
+      kernel.at(kernel.now + SHUTDOWN_TICKS, 'faults', () => {
         if (kernel.isUp(node) && kernel.bootOf(node) === boot) this.crashNode(node);
       });
     }

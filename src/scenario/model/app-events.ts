@@ -23,6 +23,9 @@ export interface AppStarted {
 
 export const SIGTERM_EXIT_CODE = 143;
 
+/** How long an old version may take to exit after SIGTERM, as with `docker stop`. */
+export const SHUTDOWN_TICKS = 10_000;
+
 interface CallerFields {
   /** The last one or two calls that led to `source`, as `file:line`, innermost first. */
   readonly callers?: readonly string[];

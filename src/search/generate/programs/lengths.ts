@@ -1,12 +1,13 @@
 /** Decides how long the faults of one run last, so that a correct client outlasts them. */
 
 import { PAUSE_MS } from '../../../check/eventually';
+import { SHUTDOWN_TICKS } from '../../../scenario/model/app-events';
 import { hasClient } from '../../../scenario/model/machines';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { Stream } from '../../../simulation/random';
 import { logUniform, oneOf } from '../random-choice';
 import type { ProgramProbe } from './probe';
-import { auditTickOf } from './redis-faults';
+import { auditTickOf, mayHandleSigterm } from './redis-faults';
 
 /** The timeouts from this length on are usually those of idle connections, and not of requests. */
 const IDLE_TIMEOUT_TICKS = 4000;
@@ -23,9 +24,17 @@ export const LONGEST_SHARE = 0.9;
 
 export const outlasting = (timeout: number): number => Math.ceil(1.25 * timeout);
 
-/** Returns a time that outlasts the usual timeouts of the programs' requests. */
-export function lateTicksOf({ timeouts }: ProgramProbe): number {
-  const timeout = timeouts.findLast((each) => each < IDLE_TIMEOUT_TICKS) ?? timeouts[0];
+const patienceOf = ({ patience }: ProgramProbe): number =>
+  Math.min(patience.during, Math.max(PATIENCE_TICKS, patience.after));
+
+/**
+ * Returns a time that outlasts the usual timeouts of the programs' requests. Every fault may last
+ * that long, so this ignores timeouts that no outage may reach, such as the 300 s of `fetch`.
+ */
+export function lateTicksOf(probe: ProgramProbe): number {
+  const timeout =
+    probe.timeouts.findLast((each) => each < IDLE_TIMEOUT_TICKS) ??
+    probe.timeouts.find((each) => each <= OUTAGE_SHARE * patienceOf(probe));
   return outlasting(timeout ?? DEFAULT_TIMEOUT_TICKS);
 }
 
@@ -47,9 +56,9 @@ export class Lengths {
     private readonly scenario: Scenario,
     private readonly probe: ProgramProbe,
   ) {
-    const { patience, spareTicks, ticks } = probe;
+    const { spareTicks, ticks } = probe;
     const spare = hasClient(scenario) ? spareTicks / 2 : Infinity;
-    const waited = Math.min(patience.during, Math.max(PATIENCE_TICKS, patience.after));
+    const waited = patienceOf(probe);
     this.late = lateTicksOf(probe);
     this.shortMax = Math.max(
       1,
@@ -67,13 +76,18 @@ export class Lengths {
     return Math.min(ticks, this.shortMax);
   }
 
+  /** Like `fit`, for a multiple of a timeout, which may be more than a client waits. */
+  limit(ticks: number): number {
+    return this.fit(Math.min(ticks, this.longest));
+  }
+
   /** Returns a time that is near one of the programs' timeouts, or else anything up to that. */
   short(draw: Stream): number {
     const timeouts = this.probe.timeouts.filter((each) => each < this.late);
     const timeout = oneOf(draw, [this.late, ...timeouts]);
     const ticks =
       draw.below(3) === 0 ? logUniform(draw, 1, timeout) : draw.integer(timeout, 2 * timeout);
-    return this.fit(Math.min(ticks, this.longest));
+    return this.limit(ticks);
   }
 
   /**
@@ -106,6 +120,10 @@ export class Lengths {
     const timeout = 'unsynced' in step ? this.late : 0;
     // A disk is slow or full until a later step.
     const untilRepair = 'disk' in step ? ticksOf('after') : 0;
-    return ticksOf('for') + ticksOf('lastsTicks') + ticksOf('restartAfter') + timeout + untilRepair;
+    // A server that shuts down gracefully may refuse requests until it exits.
+    const isSigterm = 'upgrade' in step || Reflect.get(step, 'interrupt') === 'terminate';
+    const shutdown = isSigterm && this.scenario.apps!.some(mayHandleSigterm) ? SHUTDOWN_TICKS : 0;
+    const stated = ticksOf('for') + ticksOf('lastsTicks') + ticksOf('restartAfter');
+    return stated + timeout + untilRepair + shutdown;
   }
 }

@@ -148,7 +148,7 @@ export class Plan {
     const broadcasts = Math.ceil(callsOf(each) / fanOut);
     for (const n of new Set(Array.from({ length: BROADCASTS }, () => draw.below(broadcasts)))) {
       const skip = n * fanOut + draw.below(2);
-      const aim = { apps, skip, for: draw.integer(1, 3) * each.step.for! };
+      const aim = { apps, skip, for: this.lengths.limit(draw.integer(1, 3) * each.step.for!) };
       this.addCase(each, 0, aim, fanOut - 1);
     }
     // With equal delays, the same replicas would form every quorum, and hide the difference.
@@ -164,7 +164,8 @@ export class Plan {
     const step = { ...each.step, ...aim, ...limit };
     const isLasting = step.lastsTicks !== undefined;
     if (isLasting) step.lastsTicks = lengths.long(step.lastsTicks!);
-    if (step.for !== undefined)
+    if (step.interrupt === 'hold') step.for = lengths.limit(step.for!);
+    else if (step.for !== undefined)
       step.for = isLasting ? lengths.long(step.for) : lengths.fit(step.for);
     if (!lengths.admit([step])) return;
     for (let i = 0; i < copies; i++) this.add(each.name, at, step, each);

@@ -28,13 +28,17 @@ export function addUpgrade(
   const gap = ((ticks - start) / order.length) * (isPlain ? 1 : draw.between(0.2, 1));
   // The last write may come at the very end, so some upgrades finish only then.
   const endsLate = turn % 3 === PLAIN_UPGRADES;
-  for (const [i, server] of order.entries()) {
+  const steps = order.map((server) => {
     // A server is back before the next one stops.
     const downtimeMax = Math.min(Math.floor(gap / 2), plan.lengths.fit(plan.lengths.late));
     const isSlow = !isPlain && downtimeMax > 0 && draw.below(2) === 0;
-    plan.add('upgrade', endsLate && i === order.length - 1 ? ticks : start + i * gap, {
+    return {
       upgrade: { nodes: [server] },
       ...(isSlow && { restartAfter: logUniform(draw, 1, downtimeMax) }),
-    });
-  }
+    };
+  });
+  // The upgrade is the run's first fault, so it always fits.
+  plan.lengths.admit(steps);
+  for (const [i, step] of steps.entries())
+    plan.add('upgrade', endsLate && i === steps.length - 1 ? ticks : start + i * gap, step);
 }
