@@ -7,7 +7,7 @@ import { escapeControlCharacters, InputError } from '../../common/input-error';
 import { decodeText, Utf8Converter } from '../../common/text-encoding';
 import { unreadable } from '../../common/system-error';
 import { describePlugins, NO_PLUGINS, type Plugins } from '../../scenario/builder/plugins';
-import { mapApps, withPrograms } from '../../scenario/builder/programs';
+import { changedVersions, mapApps, withPrograms } from '../../scenario/builder/programs';
 import { programLoader } from '../../io/app-programs';
 import { VERSION } from '../terminal/cli-name';
 import { warn } from '../terminal/terminal';
@@ -44,8 +44,8 @@ export function readSavedRunFile(given: string, plugins: Plugins = NO_PLUGINS): 
   const saved = readSavedRun(file, decodeText(file, readBytes(file)), plugins);
   const load = programLoader(directory);
   const scenario = mapApps(saved.scenario, (app) => withPrograms(app, load));
-  const changed = (scenario.apps ?? []).filter(
-    ({ digest }, i) => digest !== saved.scenario.apps![i]!.digest,
+  const changed = (scenario.apps ?? []).flatMap((app, i) =>
+    changedVersions(app, saved.scenario.apps![i]!),
   );
   for (const run of new Set(changed.map((app) => app.run)))
     warn(escapeControlCharacters(`warning: ${run} or its imports changed after the run was saved`));

@@ -28,6 +28,12 @@ function withUpgrade(app: AppOptions, next: CompiledProgram): AppOptions {
   return { ...app, ...{ upgrade: next.file, digest, [UPGRADE]: next } };
 }
 
+/** Returns the versions of an entry whose code differs from that of a saved run. */
+export function changedVersions(app: AppOptions, saved: AppOptions): AppOptions[] {
+  const [now, before] = [app, saved].map(({ digest }) => digest?.split(' '));
+  return versionsOf(app).filter((_, i) => now?.[i] !== before?.[i]);
+}
+
 /** Returns an entry as written and, if it has an `upgrade`, as it runs after that. */
 export function versionsOf(app: AppOptions): AppOptions[] {
   const next = (app as { readonly [UPGRADE]?: CompiledProgram })[UPGRADE];

@@ -110,3 +110,13 @@ test('search reports a failure that does not repeat as nondeterminism', async ()
   Reflect.deleteProperty(WeakSet, 'countRuns');
   expect([code, stdout]).toEqual([1, expect.stringContaining('nondeterminism')]);
 });
+
+test('replay names the version of a server that has changed', async () => {
+  const { here } = temp;
+  for (const file of ['v1.js', 'v2.js']) here.write(file, `require('assert').ok(1);`);
+  here.write('up.yaml', '{ duration: 1s, apps: [{ name: db, run: ./v1.js, upgrade: ./v2.js }] }');
+  await runCli(here, 'run', 'up.yaml', '--save', 'up');
+  here.write('v2.js', `require('assert').ok(2);`);
+  const { stderr } = await runCli(here, 'replay', 'up');
+  expect(stderr.match(/v\d.js/g)).toEqual(['v2.js']);
+});

@@ -39,11 +39,12 @@ export function listFaults(
     const hits = faults.filter((each) => each.fault === fault && each.node === node);
     const length = end && durationOf(end.time - time, plan);
     const isDown = /^(crashed|lost power|was sent SIGTERM)/.test(input);
+    const namesMachine = /^(disk|clock) on /.test(input);
     const isHalfOpen = plan.faults.some(
       (each) => each.id === fault && 'halfOpen' in each && each.halfOpen,
     );
     const what = [
-      withSource(`${node} ${input}`.trimStart(), source),
+      withSource(namesMachine ? `the ${input}` : `${node} ${input}`.trimStart(), source),
       length && isDown && `, and was down for ${length}`,
       length && (node === '' || input === 'was paused') && ` for ${length}`,
       isHalfOpen && '; the connection stayed half open',

@@ -49,6 +49,13 @@ await eventually(async () => assert.equal((await call('store')).split('"id7"').l
   expect(report).toMatch(/GET \/ from client \(\d+ times since .*\(2 with id7\)/);
 });
 
+test('the list of faults names the machine of a slow disk once', () => {
+  const store = serving(`await fs.promises.writeFile('a', 'b'); response.end();`);
+  const work = client(`await call('store');`);
+  const report = reportOf([store, work], [{ at: '1ms', disk: { nodes: 'store', slow: '1s' } }]);
+  expect(report).toContain('At 1 ms, the disk on store has 1 s of extra latency.');
+});
+
 test('a client that closes an idle connection has not given up connecting', () => {
   const work = client(`const socket = (await import('node:net')).connect(80, 'store');
 await sleep(2000);
