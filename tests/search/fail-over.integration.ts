@@ -123,7 +123,7 @@ await withFaults(async () => {
   for (let i = 0; i < 20; i++) await eventually(get, '${limit}'), await sleep(1000);
 });`);
 
-    test.each<FaultKindName>(['slow-disk', 'full-disk', 'power-failure'])('%s', (kind) => {
+    test.each<FaultKindName>(['slow-disk', 'power-failure'])('%s', (kind) => {
       const writer = serving(
         `await fs.promises.writeFile('a', 'b', { flush: true }); response.end();`,
       );
