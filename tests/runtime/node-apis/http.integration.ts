@@ -320,6 +320,12 @@ compareWithNode(PRELUDE, {
       process.nextTick(() => log('tick', request.complete));
       queueMicrotask(() => log('microtask', request.complete));
     }, GET('/', 'Connection: close\\r\\nContent-Length: 1\\r\\n') + 'x');`,
+  'HTTP/1.0 does not count toward maxRequestsPerSocket': `
+    const server = http.createServer((_, response) => response.setHeader('Content-Length', 0).end());
+    server.maxRequestsPerSocket = 1;
+    return (await answer(server, 'GET / HTTP/1.0\\r\\nConnection: keep-alive\\r\\n\\r\\n', GET())).match(/HTTP.*/g);`,
+  'a client rejects an unknown version before its line is complete': `
+    return serving(replying('HTTP/7.7'), (url) => reply(http.get(url)).catch(({ code }) => code));`,
   'the fields of messages are getters, which a copy lacks': `
     const [response, request, { signal }] = [new Response(), new Request('http://a'), new AbortController()];
     log(JSON.stringify([response, request]), { ...signal }.aborted, { ...new http.IncomingMessage(null) }.headers);

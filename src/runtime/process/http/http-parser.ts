@@ -52,7 +52,7 @@ const DEFECTS: Record<Line, Defect[]> = {
   ],
   response: [
     [startsWithNone(['HTTP/']), 'INVALID_CONSTANT'],
-    [/^HTTP\/(?!(0\.9|1\.[01]|2\.0) |\d?\.?\d?$)/, 'INVALID_VERSION'],
+    [/^HTTP\/(?!(0\.9|1\.[01]|2\.0)( |$)|(\d\.?)?$)/, 'INVALID_VERSION'],
     [/^\S+ (?!\d{3}\s|\d{0,3}$)/, 'INVALID_STATUS'],
     [/[^\r]\n/, 'CR_EXPECTED'],
   ],

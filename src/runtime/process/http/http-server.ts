@@ -257,7 +257,11 @@ export class Server extends NetServer {
         response._maxRequestsPerSocket = this.maxRequestsPerSocket;
         response._keepAliveTimeout = this.keepAliveTimeout;
         if (responses.push(response) === 1) response.assignSocket(socket);
-        this.#dispatch(request, response, ++requests);
+        // Only the requests that pass these two tests count toward `maxRequestsPerSocket`.
+        if (request.httpVersion !== '1.1') this.emit('request', request, response);
+        else if (request.headers['host'] === undefined && this.#options.requireHostHeader)
+          response.writeHead(400, { Connection: 'close' }).end();
+        else this.#dispatch(request, response, ++requests);
         return 'body';
       },
       onUpgrade: (request, rest) => {
@@ -277,13 +281,10 @@ export class Server extends NetServer {
 
   /** @param count the number of requests on the connection, including this one */
   #dispatch(request: IncomingMessage, response: ServerResponse, count: number): void {
-    const { host, expect } = request.headers;
+    const { expect } = request.headers;
     const limit = this.maxRequestsPerSocket || Infinity;
     response.maxRequestsOnConnectionReached = count >= limit;
-    if (request.httpVersion !== '1.1') this.emit('request', request, response);
-    else if (host === undefined && this.#options.requireHostHeader)
-      response.writeHead(400, { Connection: 'close' }).end();
-    else if (count > limit) {
+    if (count > limit) {
       this.emit('dropRequest', request, request.socket);
       response.writeHead(503).end();
     } else if (expect === undefined) this.emit('request', request, response);
