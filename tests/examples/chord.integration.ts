@@ -27,8 +27,10 @@ test.each(['atLeastOneRing', 'connectedAppendages', 'orderedMerges', 'validSucce
   },
 );
 
-test('the corrected rules pass a search', async () => {
-  expect((await search('churn.yaml --seeds 8')).stdout).toContain('All 8 runs met');
+test.each([1, 2, 3, 4, 5, 6, 7, 8])('the corrected rules pass a search: seed %i', async (seed) => {
+  const { code, stdout } = await search(`churn.yaml --seeds ${seed}..${seed}`);
+  expect(stdout).toContain('The run met the expectations');
+  expect(code).toBe(0);
 });
 
 test.each([
