@@ -34,6 +34,8 @@ export class TableWriter {
 
   /** Compacts the table once the disk has space for that. Writes continue meanwhile. */
   *compact(): DiskTask<void> {
+    // The caller counts all deletes so far as compacted, so none of them may remain in the buffer.
+    yield* this.writeBatch();
     const { min, max } = COMPACTION_BACKOFFS;
     for (let backoffs = min; ; backoffs = Math.min(2 * backoffs, max)) {
       const { liveBytes } = this.records.summary;

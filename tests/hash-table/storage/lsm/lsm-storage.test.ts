@@ -10,7 +10,7 @@ import { RangeDigests } from '../../../../src/hash-table/index/range-digests';
 import { tombstone } from '../../../../src/hash-table/data/record';
 import type { StoredRecord } from '../../../../src/host/stored-record';
 import { HINT_PREFIX } from '../../../../src/hash-table/storage/system-records';
-import { isTableOperation } from '../../../../src/host/table';
+import { isTableOperation, type TableRow } from '../../../../src/host/table';
 import { Aborted } from '../../../host/support/fake-host';
 import { recordOf, SPACE, StorageMachine } from '../machine';
 
@@ -135,6 +135,26 @@ test('deleting most of the data compacts the table once', () => {
   machine.settle();
   expect(perform.mock.calls.filter(([{ kind }]) => kind === 'tableCompact')).toHaveLength(1);
   expect(machine.file('log') ?? machine.file('log.old')).toBeUndefined();
+});
+
+test('a compaction includes the deletes that arrived during its checkpoint', () => {
+  const machine = filled({ ...LSM, snapshotEvery: 10_000 }, 24, LARGE);
+  const { table } = machine.host.files;
+  const perform = table.perform.bind(table);
+  const valuesKept: number[] = [];
+  jest.spyOn(table, 'perform').mockImplementation((operation) => {
+    if (operation.kind === 'tableCompact') {
+      const rows = table.scan('', '\xff', 1_000) as readonly TableRow[];
+      valuesKept.push(rows.filter(([, value]) => value.length >= LARGE.length).length);
+    }
+    return perform(operation);
+  });
+  for (let i = 0; i < 12; i++) machine.storage.remove(`key${i}`);
+  settleFiles(machine);
+  for (let i = 12; i < 23; i++) machine.storage.remove(`key${i}`);
+  settleFiles(machine);
+  machine.settle();
+  expect(valuesKept).toEqual([1]);
 });
 
 test('a compaction that lacks disk space is repeated, and writes continue meanwhile', () => {
