@@ -124,6 +124,8 @@ const verdict = object<Verdict>({
   verdict: verdictWord,
   reason: text,
   evidence: list(count),
+  examined: optional(count),
+  excused: optional(table(count)),
   sometimes: optional(list(object({ name: text, hasHeld: flag }))),
   assertions: optional(list(object({ source: text, wasReached: flag }))),
   milestones: optional(list(object({ name: text, wasReached: flag }))),

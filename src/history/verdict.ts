@@ -13,6 +13,10 @@ export interface Verdict {
   readonly reason: string;
   /** IDs of up to ten events that support the verdict. */
   readonly evidence: readonly number[];
+  /** How many things the check judged, such as reads or removals, if it counts them. */
+  readonly examined?: number;
+  /** How many things an exemption kept from failing the check, by reason, if any. */
+  readonly excused?: Readonly<Record<string, number>>;
   /** For `appsPass`, the `sometimes` assertions that the run reached, if any. */
   readonly sometimes?: readonly { readonly name: string; readonly hasHeld: boolean }[];
   /** For `appsPass`, the assertions in the programs' source, as `file:line`, if any. */

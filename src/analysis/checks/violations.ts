@@ -1,4 +1,4 @@
-/** Collects the violations that a check finds. Keeps the first few and the first of each code. */
+/** Collects what a check finds: the things that it examined or excused, and the violations. */
 
 import {
   reportProblems,
@@ -10,7 +10,37 @@ import {
   type Problem,
 } from '../../history/verdict';
 
-export class Violations {
+/** Counts what a check has seen. Each thing is either examined or excused, never both. */
+export class Tally {
+  examined = 0;
+  private readonly excused = new Map<string, number>();
+
+  /**
+   * Counts things to which a documented exemption applies.
+   * @param reason a constant that follows any number, as in "2 `during a ring change`"
+   */
+  excuse(reason: string, count = 1): void {
+    if (count > 0) this.excused.set(reason, (this.excused.get(reason) ?? 0) + count);
+  }
+
+  /**
+   * Adds the counts to a verdict. A pass becomes undecided if nothing was examined. The reason of
+   * a failure stays as it is, because no excuse qualifies it.
+   * @param what what the run lacked if nothing was examined, such as `reads to check`
+   */
+  conclude(found: RawVerdict, what: string): RawVerdict {
+    const { examined, excused } = this;
+    const isEmpty = found.verdict === 'pass' && examined === 0;
+    const verdict = { ...(isEmpty ? nothingToCheck(found.check, what) : found), examined };
+    if (excused.size === 0) return verdict;
+    const counts = [...excused].map(([reason, count]) => `${count} ${reason}`).join(', ');
+    const note = verdict.verdict === 'fail' ? '' : ` (excused: ${counts})`;
+    return { ...verdict, reason: verdict.reason + note, excused: Object.fromEntries(excused) };
+  }
+}
+
+/** Keeps the first few violations, and the first of each code. */
+export class Violations extends Tally {
   /** Whether the check has had anything to verify. If it has not, the verdict is undecided. */
   hasChecked = false;
   private readonly problems: Problem[] = [];
@@ -35,8 +65,10 @@ export class Violations {
    * @param what what the run lacked if nothing was checked, such as `reads to check`
    */
   verdict(check: string, passed: string, what: string): RawVerdict {
-    if (this.count === 0)
-      return this.hasChecked ? pass(check, passed) : nothingToCheck(check, what);
-    return reportProblems(check, 'fail', this.problems, this.evidence, this.count);
+    const found =
+      this.count === 0
+        ? pass(check, passed)
+        : reportProblems(check, 'fail', this.problems, this.evidence, this.count);
+    return this.hasChecked ? found : this.conclude(found, what);
   }
 }
