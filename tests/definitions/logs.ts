@@ -1,0 +1,49 @@
+/** Records event logs, edits them, and has the real checks judge them. */
+
+import { stringify } from 'yaml';
+import { Expectations } from '../../src/analysis/checks/expectations';
+import { createApplication } from '../../src/application/create-application';
+import { EVENT_LEVELS } from '../../src/history/history';
+import type { Verdict } from '../../src/history/verdict';
+import type { EventView, PackedEvent } from '../../src/host/base/events';
+import type { Expectation } from '../../src/scenario/model/expectation';
+import type { Document } from '../support/random-scenarios';
+import { scenarioOf } from '../support/yaml-files';
+import type { Log } from './definition';
+
+/** Runs a scenario file, given as its text or its content. */
+export function logOf(file: Document | string, seed = '1'): Log {
+  const text = typeof file === 'string' ? file : textOf(file);
+  const scenario = scenarioOf(text, seed);
+  const events: EventView[] = [];
+  const sink = {
+    kinds: EVENT_LEVELS.messages,
+    on: (event: EventView) => events.push(event.copy()),
+  };
+  const application = createApplication(scenario, seed, [sink]);
+  application.advance();
+  const run = application.run();
+  return { scenario, run, events, end: run.counts.ticks ?? scenario.durationTicks, text };
+}
+
+export function textOf(file: Document): string {
+  return stringify(file, { collectionStyle: 'flow', lineWidth: 120, aliasDuplicateObjects: false });
+}
+
+/** Returns a copy of an event for an edited log. Spreading would lose its named fields. */
+export function edited<E extends EventView>(event: E, changes: Partial<PackedEvent>): E {
+  return Object.assign(event.copy() as E, changes);
+}
+
+/** Returns the verdicts of the real checks, as if the scenario listed them under `expect`. */
+export function verdictsOf(log: Log, expect: readonly Expectation[]): Verdict[] {
+  const checks = new Expectations({ ...log.scenario, expect, expectFailure: [] });
+  const sinksByKind = new Map(
+    EVENT_LEVELS.messages.map((kind) => [
+      kind,
+      checks.sinks.filter(({ kinds }) => kinds.includes(kind)),
+    ]),
+  );
+  for (const event of log.events) for (const sink of sinksByKind.get(event.kind)!) sink.on(event);
+  return checks.finish(log.run, log.end).map(({ verdict }) => verdict);
+}
