@@ -16,11 +16,12 @@ import { ASSERTION, CRASH } from '../search/failure-identity';
 import { faultModeOf, type FaultOptions, parseMaxTime } from '../search/options';
 import { programLines } from '../search/program-coverage';
 import { exploredLines } from '../search/order/explored';
-import { ResultAccumulator, type SearchResults, type SeedResult } from '../search/results';
+import type { SearchResults, SeedResult } from '../search/outcomes';
+import { ResultAccumulator } from '../search/results';
 import { runSeedSync } from '../search/seed-run';
 import type { SeedRun } from '../search/single-run';
 import { describeSubject } from '../search/subject';
-import { verdictOf } from '../search/verdict';
+import { summarizeSearch } from '../search/summary';
 import { withoutConsole } from '../simulation/leak-guard';
 import { CoverageFile } from './coverage-file';
 import { requireOptions } from './observation';
@@ -260,8 +261,8 @@ function summarize(
   seeds: readonly string[],
   running: RunningTest,
 ) {
-  const ifMissed = isReplay() ? 'pass' : found.runs < seeds.length ? 'unknown' : 'fail';
-  const verdict = verdictOf(found, ifMissed, (index) => seeds[index]!);
+  const extent = isReplay() ? 'part' : found.runs < seeds.length ? 'outOfTime' : 'all';
+  const verdict = summarizeSearch(found, extent, (index) => seeds[index]!);
   const { result, goalLines, problems, faults } = verdict;
   const notes = [
     ...verdict.knownLines,

@@ -70,9 +70,6 @@ export function caveatLines(caveats: readonly Caveat[], all: number): string[] {
     ...(caveats.some(({ kind }) => kind === 'onlyInjected')
       ? ['No faults were generated, because the client called inject but not withFaults.']
       : []),
-    ...caveats
-      .filter(({ kind }) => kind === 'halfOpen')
-      .map(({ runs }) => `Runs whose failure a half-open connection excused: ${runs}`),
     ...line('Programs that were still waiting at the end', 'waiting'),
     ...line(`Plug-ins without order runs (${FOR_ORDER_RUNS})`, 'noOrderRuns', all),
     ...line(

@@ -28,6 +28,7 @@ import {
 } from './generate/generate-scenario';
 import { Outages } from './generate/programs/outages';
 import { endingAt } from './times';
+import { isDropped } from './verdict';
 import {
   actionsOf,
   eventualPropertiesOfStore,
@@ -270,20 +271,9 @@ export class GeneratedRun {
       this.responses++;
   }
 
-  /**
-   * Drops the undecided checks that the search itself added, because they may have nothing to
-   * examine. An undecided convergence check stays if it has found a problem, which means that the
-   * cluster was still changing at the end of the run. So does a checker that ran out of budget.
-   */
   private finish({ unmet, expected = [] }: RunEvaluation, end: number): SearchEvaluation {
     const listed = this.options?.checks ?? this.written.expect;
-    const dropped = unmet
-      .filter(({ name, isUndecided, isExplainable, problems }) => {
-        if (problems[0]?.code === 'outOfBudget') return false;
-        const isListed = name === 'appsPass' || listed.some(({ check }) => check === name);
-        return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
-      })
-      .map(({ name }) => name);
+    const dropped = unmet.filter((each) => isDropped(each, listed)).map(({ name }) => name);
     this.dropped = dropped;
     const expect = this.scenario.expect.filter(({ check }) => !dropped.includes(check));
     this.scenario = endingAt({ ...this.scenario, expect }, end);

@@ -4,7 +4,7 @@ import { FAULT_KINDS } from '../common/fault-kinds';
 import { pluralize } from '../common/pluralize';
 import { formatDuration } from '../common/time-format';
 import type { CallCount } from './coverage';
-import type { SearchResults } from './results';
+import type { SearchResults } from './outcomes';
 
 /** The most lines with untried faults that a report names. `--json` has them all. */
 const UNTRIED_MAX = 3;

@@ -4,7 +4,7 @@ import type { PropertyMonitor } from '../plugins/running/property-monitor';
 import { pluginsIn } from '../scenario/model/cluster-plugins';
 import type { Scenario } from '../scenario/model/scenario';
 import { type PropertyReads, ReadSet } from './property-reads';
-import type { Goal } from './results';
+import type { Goal } from './outcomes';
 import { traceReads } from './trace-reads';
 
 /** The interval between traced states grows by one for each `every` states, up to `max`. */

@@ -4,91 +4,23 @@
  */
 
 import { HALF_OPEN } from '../analysis/checks/apps/half-open-excuse';
-import { UNREACHED } from '../analysis/checks/apps-pass';
 import type { RunEvaluation, UnmetExpectation } from '../application/run-evaluator';
-import { NOTHING_TO_CHECK, type Verdict } from '../history/verdict';
+import type { Verdict } from '../history/verdict';
 import { nodeName } from '../host/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
-import { type Bounds, mergeBounds, NO_BOUNDS } from './bounds';
+import { mergeBounds, NO_BOUNDS } from './bounds';
 import { type Caveat, caveatsOf } from './caveats';
 import { type CodeCoverage, mergeCoverage } from './code-coverage';
 import type { CallCount, Coverage, KindCount } from './coverage';
 import { type Failure, failureOf, identityKey } from './failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
+import type { FailureGroup, Goal, SearchResults, SeedResult } from './outcomes';
 import { mergeReads, type PropertyReads } from './property-reads';
-
-/**
- * An event or a state that must occur in at least one run (`sometimes`), and the number of runs in
- * which it did.
- */
-export interface Goal {
-  /** Missing a `sometimes` condition fails a search. Missing another goal leaves it undecided. */
-  readonly isCondition: boolean;
-  readonly goal: string;
-  readonly runs: number;
-}
-
-/** The details of a run that threw an exception or did not return from a handler. */
-export interface Crash {
-  /** ID of the event whose handler was running; 0 if no handler had run. */
-  readonly event: number;
-  readonly isHang: boolean;
-}
-
-interface Finding extends Failure {
-  readonly crash?: Crash | undefined;
-  /** True if it occurred without generated faults, although the search generates them. */
-  readonly isAsWritten?: boolean | undefined;
-}
-
-export interface SeedResult extends CodeCoverage {
-  /** The run's first failure, if any. */
-  readonly failure?: Finding | undefined;
-  /** The first undecided check, if no check failed. */
-  readonly undecided?: Finding | undefined;
-  readonly goals: readonly Goal[];
-  /** The failed checks that do not count against the search. */
-  readonly broken?: readonly Failure[];
-  /** Has 1 run for each check that was decided, and 0 for each that had to be but was not. */
-  readonly decided?: readonly KindCount[];
-  readonly caveats?: readonly Caveat[];
-  readonly coverage?: Coverage | undefined;
-  readonly reads?: readonly PropertyReads[];
-  readonly bounds?: Bounds | undefined;
-}
-
-/** Runs that failed the same check, or left it undecided, with the same code and site. */
-export interface FailureGroup extends Finding {
-  readonly runs: number;
-  /** The lowest seed in the group. */
-  readonly seed: number;
-  /** Equals `reason`, except that format version 2 abridged `reason`, and version 1 lacks this. */
-  readonly example?: string | undefined;
-}
-
-export interface SearchResults extends CodeCoverage {
-  readonly runs: number;
-  readonly unknown: number;
-  /** The groups of failed runs, ordered by their lowest seed. */
-  readonly failures: readonly FailureGroup[];
-  /** The groups of undecided runs, ordered by their lowest seed. */
-  readonly undecided: readonly FailureGroup[];
-  /** A group for each check that broke under generated faults, but is not required under them. */
-  readonly broken: readonly FailureGroup[];
-  /** The number of runs that decided each check. */
-  readonly decided: readonly KindCount[];
-  readonly goals: readonly Goal[];
-  readonly caveats: readonly Caveat[];
-  /** Empty unless the search generates faults. */
-  readonly coverage: Coverage;
-  /** What the invariants and eventual properties read; undefined if none was traced. */
-  readonly reads?: readonly PropertyReads[] | undefined;
-  /** Undefined in the results of a release that did not measure them. */
-  readonly bounds?: Bounds | undefined;
-}
+import { hasPassed, isAlwaysExcused, judgeRun, worstOf } from './verdict';
 
 export const NO_RESULTS: SearchResults = {
   runs: 0,
+  passed: 0,
   unknown: 0,
   failures: [],
   undecided: [],
@@ -123,45 +55,31 @@ export function seedResultOf(
     expected.length === 0
       ? caveatsOf('noChecks')
       : [...caveatsOf('waiting', waiting), ...caveatsOf('sampled', sampled), ...known];
-  const failed = unmet.find(({ isUndecided }) => !isUndecided);
-  // Faults can keep one run from its assertions. The goals show whether any run reached them.
-  const undecided = unmet.filter((each) => each.isUndecided && failureOf(each).code !== UNREACHED);
-  const open = undecided.filter((each) => failureOf(each).code !== HALF_OPEN);
-  if (open.length < undecided.length) caveats.push(...caveatsOf('halfOpen'));
+  const undecided = unmet.filter((each) => each.isUndecided).map((each) => failureOf(each));
+  if (undecided.some(({ code }) => code === HALF_OPEN)) caveats.push(...caveatsOf('halfOpen'));
+  const open = undecided.filter((each) => !isAlwaysExcused(each));
   const closed = expected.filter(({ result }) => result !== 'unknown');
   return {
-    failure: failed && failureOf(failed),
-    undecided: failed ? undefined : firstUndecided(open.map((each) => failureOf(each))),
+    ...judgeRun(unmet),
     broken: all.filter((each) => !each.isUndecided && !counts(each)).map((each) => failureOf(each)),
     decided: [
       ...closed.map(({ verdict }) => ({ kind: verdict.check, runs: 1 })),
-      ...open.map(({ name }) => ({ kind: name, runs: 0 })),
+      ...open.map(({ check }) => ({ kind: check, runs: 0 })),
     ],
     goals,
     caveats,
   };
 }
 
-export function hasNothingToCheck(unmet: UnmetExpectation): boolean {
-  return failureOf(unmet).code === NOTHING_TO_CHECK;
-}
-
-/** Other seeds can make up for a check that had nothing to examine, so it must hide no other. */
-function firstUndecided(all: readonly Finding[]): Finding | undefined {
-  return all.find(({ code }) => code !== NOTHING_TO_CHECK) ?? all[0];
-}
-
 /** Combines the results of the runs of one seed. */
 export function combineResults(runs: readonly SeedResult[]): SeedResult {
-  const failure = runs.find((run) => run.failure)?.failure;
   const broken = runs.flatMap((run) => run.broken ?? []);
   const decided = runs.flatMap((run) => run.decided ?? []);
   const goals = runs.flatMap((run) => run.goals);
   const caveats = runs.flatMap((run) => run.caveats ?? []);
   const hasChecks = caveats.filter(({ kind }) => kind === 'noChecks').length < runs.length;
   return {
-    failure,
-    undecided: failure ? undefined : firstUndecided(runs.flatMap((run) => run.undecided ?? [])),
+    ...worstOf(runs),
     broken: distinct(broken, ({ check }) => check),
     // One run is enough to leave a check undecided, or to reach a goal.
     decided: distinct([...decided, ...decided.filter((each) => !each.runs)], ({ kind }) => kind),
@@ -214,6 +132,7 @@ function formatGoal({ kind, node, member, key }: EventPattern): string {
 /** Accumulates results in seed order. */
 export class ResultAccumulator {
   private runs = 0;
+  private passed = 0;
   private unknown = 0;
   private readonly failures = new Map<string, FailureGroup>();
   private readonly undecided = new Map<string, FailureGroup>();
@@ -241,6 +160,7 @@ export class ResultAccumulator {
       finding ? [{ ...finding, example: finding.reason, runs: 1, seed }] : [];
     this.addAll({
       runs: 1,
+      passed: Number(hasPassed(result)),
       unknown: undecided === undefined ? 0 : 1,
       failures: groups(failure),
       undecided: groups(undecided),
@@ -260,6 +180,7 @@ export class ResultAccumulator {
   addAll(found: SearchResults): void {
     const { runs, unknown, failures, undecided, broken, decided, goals, caveats, coverage } = found;
     this.runs += runs;
+    this.passed += found.passed;
     this.unknown += unknown;
     this.bounds = mergeBounds(this.bounds, found.bounds ?? { ...NO_BOUNDS, unmeasured: runs });
     addRuns(this.failures, failures, identityKey);
@@ -291,6 +212,7 @@ export class ResultAccumulator {
   results(): SearchResults {
     return {
       runs: this.runs,
+      passed: this.passed,
       unknown: this.unknown,
       failures: [...this.failures.values()],
       undecided: [...this.undecided.values()],

@@ -1,5 +1,6 @@
 /** The file format of a saved search, which covers one shard or all seeds. */
 
+import { HALF_OPEN } from '../analysis/checks/apps/half-open-excuse';
 import { canonicalJson } from '../history/canonical-json';
 import { parseJson, requireFormat } from '../history/file-format';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
@@ -22,17 +23,12 @@ import type { CallCount, Coverage, KindCount } from './coverage';
 import { GENERATOR_VERSIONS } from './generate/generator-version';
 import type { Explored } from './order/explored';
 import type { ConstantRead, PropertyReads } from './property-reads';
-import {
-  type Crash,
-  type FailureGroup,
-  NO_RESULTS,
-  ResultAccumulator,
-  type SearchResults,
-  type Goal,
-} from './results';
+import type { Crash, FailureGroup, Goal, SearchResults } from './outcomes';
+import { NO_RESULTS, ResultAccumulator } from './results';
+import { runsIn } from './verdict';
 
 const FORMAT = 'ringsim search';
-const VERSION = 7;
+const VERSION = 8;
 /** The code of a group from format version 1 or 2. Its site is the reason by which it was grouped. */
 export const UNCLASSIFIED = 'unclassified';
 
@@ -138,6 +134,7 @@ const validateSearchFile = object<SearchFile>({
   part: seeds,
   found: object<SearchResults>({
     runs: count,
+    passed: count,
     unknown: count,
     failures: groups,
     undecided: groups,
@@ -199,7 +196,18 @@ export function readSearch(place: string, json: string): SavedSearch {
   if (!isWithin || found.runs > countOf(part)) {
     throw new InputError(place, 'the seed ranges are inconsistent; was the file edited?');
   }
-  return { search, part, found };
+  const isCounted = (parsed as UnvalidatedFile).version >= 8;
+  return { search, part, found: isCounted ? found : withPassedRuns(found, part) };
+}
+
+/** Formats before version 8 did not count passed runs, and had only a caveat for half-open ones. */
+function withPassedRuns(found: SearchResults, { first: seed }: SeedRange): SearchResults {
+  const rest = Math.max(0, found.runs - found.unknown - runsIn(found.failures));
+  const runs = Math.min(rest, found.caveats.find(({ kind }) => kind === 'halfOpen')?.runs ?? 0);
+  const reason = 'a connection was half open, in this seed or in later ones';
+  const excused = runs === 0 ? [] : [{ check: 'appsPass', code: HALF_OPEN, reason, runs, seed }];
+  const undecided = [...excused, ...found.undecided];
+  return { ...found, passed: rest - runs, unknown: found.unknown + runs, undecided };
 }
 
 interface UnvalidatedFile {
@@ -226,6 +234,7 @@ function upgraded(file: UnvalidatedFile): object {
     isCondition: !/^the (assertion at|point where) /.test(goal?.goal ?? ''),
   });
   const found = {
+    passed: 0,
     caveats: [],
     broken: [],
     decided: [],

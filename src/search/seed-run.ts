@@ -20,9 +20,11 @@ import type { GenerateOptions } from './generate/generate-scenario';
 import { type Counts, GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
 import { PropertyCoverage } from './property-coverage';
-import { combineResults, hasNothingToCheck, type SeedResult, seedResultOf } from './results';
+import type { SeedResult } from './outcomes';
+import { combineResults, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
+import { hasNothingToCheck } from './verdict';
 import type { EventSink } from '../host/base/events';
 
 export interface SeedOptions {

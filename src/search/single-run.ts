@@ -18,7 +18,8 @@ import type { CodeRecorder } from './code-coverage';
 import { crashOf, NONDETERMINISM } from './failure-identity';
 import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
-import { type SeedResult, seedResultOf } from './results';
+import type { SeedResult } from './outcomes';
+import { seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { describeUnfiredLines } from '../scenario/builder/step-lines';
 

@@ -1,123 +1,113 @@
-/** Decides whether a search passed, failed or is undecided. */
+/**
+ * Decides whether a run, a seed and a search passed. It reads only codes and counts, never messages.
+ * "Verdicts" in docs/internals/architecture.md states the rules.
+ */
 
-import { describeFailedRuns, type RunEvaluation } from '../application/run-evaluator';
-import { NOTHING_TO_CHECK } from '../history/verdict';
-import { type CaveatKind, caveatLines, connectionWarnings, knownFailureLines } from './caveats';
-import { unusedCatchLines } from './code-coverage';
-import { describeInjected, injectedKinds } from './coverage-report';
-import { vacuityWarnings } from './property-reads';
-import type { Goal, SearchResults } from './results';
+import { UNREACHED } from '../analysis/checks/apps-pass';
+import { HALF_OPEN } from '../analysis/checks/apps/half-open-excuse';
+import type { UnmetExpectation } from '../application/run-evaluator';
+import { NOTHING_TO_CHECK, type Verdict } from '../history/verdict';
+import { isConvergenceCheck } from '../scenario/model/check-traits';
+import type { Scenario } from '../scenario/model/scenario';
+import { injectedKinds } from './coverage-report';
+import { type Failure, failureOf } from './failure-identity';
+import type { FailureGroup, Outcome, SearchResults } from './outcomes';
 
-/** Its undecided runs exclude those that had nothing to check, if other runs decided the check. */
-export interface SearchVerdict extends Pick<SearchResults, 'unknown' | 'undecided'> {
-  readonly result: RunEvaluation['result'];
-  readonly passed: number;
-  /** One line for each `sometimes` condition and each assertion that no run reached. */
-  readonly goalLines: readonly string[];
-  /** One line for each entry of `knownFailures`. */
-  readonly knownLines: readonly string[];
-  /** One line for each kind of caveat. */
-  readonly notes: readonly string[];
-  /** One for each property that may have tested nothing. Empty if a run failed. */
-  readonly warnings: readonly string[];
-  /** Sentences that say why the runs do not amount to a pass. */
-  readonly problems: readonly string[];
-  /** A sentence about the faults that took effect, unless `programLines` names them. */
-  readonly faults: readonly string[];
+/** Whether the faults kept a run from testing anything. Every search excuses such a run. */
+export function isAlwaysExcused({ code }: Failure): boolean {
+  return code === HALF_OPEN || code === UNREACHED;
 }
 
-const HOW_TO_REQUIRE =
-  'To require such a check, list it under expect or, if it is already there, give it `underFaults: true`.';
+export function hasNothingToCheck(unmet: UnmetExpectation): boolean {
+  return failureOf(unmet).code === NOTHING_TO_CHECK;
+}
 
 /**
- * @param ifMissed the result if a `sometimes` condition occurred in no run, which is a failure only
- * after all seeds have run; `pass` for a shard or a replay, which need not test everything
+ * Whether a run ignores a check, because the search added it and it is undecided. A convergence
+ * check stays if it has found a problem, which means that the cluster was still changing at the end
+ * of the run. So does a checker that ran out of budget.
  */
-export function verdictOf(
-  found: SearchResults,
-  ifMissed: SearchVerdict['result'],
-  seedOf: (number: number) => string = String,
-): SearchVerdict {
-  const { runs, failures, broken, decided, goals, caveats, coverage } = found;
-  const runsDeciding = (check: string) => decided.find(({ kind }) => kind === check)?.runs ?? 0;
-  // A run is grouped by only one of its undecided checks, so all of them must have been decided.
-  const excused = found.undecided.filter(
-    ({ check, code }) =>
-      code === NOTHING_TO_CHECK &&
-      runsDeciding(check) > 0 &&
-      decided.every((each) => each.runs > 0),
+export function isDropped(unmet: UnmetExpectation, listed: Scenario['expect']): boolean {
+  const { name, isUndecided, isExplainable, problems } = unmet;
+  if (problems[0]?.code === 'outOfBudget') return false;
+  const isListed = name === 'appsPass' || listed.some(({ check }) => check === name);
+  return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
+}
+
+export function judgeRun(unmet: readonly UnmetExpectation[]): Outcome {
+  return worstOf(
+    unmet.map((each) =>
+      each.isUndecided ? { undecided: failureOf(each) } : { failure: failureOf(each) },
+    ),
   );
-  const unknown = excused.reduce((left, group) => left - group.runs, found.unknown);
-  const failed = failures.reduce((sum, failure) => sum + failure.runs, 0);
-  const conditions = goals.filter(({ isCondition }) => isCondition);
-  const missed = conditions.some((goal) => goal.runs === 0) ? ifMissed : 'pass';
-  const unreached = goals.filter((goal) => goal.runs === 0 && !goal.isCondition);
-  const injected = injectedKinds(coverage);
+}
+
+/** Combines the checks of a run, or the runs of a seed. What may be excused hides nothing worse. */
+export function worstOf(outcomes: readonly Outcome[]): Outcome {
+  const failure = outcomes.find((each) => each.failure)?.failure;
+  const all = failure ? [] : outcomes.flatMap(({ undecided }) => undecided ?? []);
+  const open = all.filter((each) => !isAlwaysExcused(each));
+  const undecided = open.find(({ code }) => code !== NOTHING_TO_CHECK) ?? open[0] ?? all[0];
+  return { failure, undecided };
+}
+
+export function hasPassed({ failure, undecided }: Outcome): boolean {
+  return failure === undefined && undecided === undefined;
+}
+
+/** Which seeds of a search ran. A `part`, such as a shard or a replay, need not test everything. */
+export type Extent = 'all' | 'outOfTime' | 'missingShards' | 'part';
+
+/** What a search has left untested. Each gap keeps it from passing. */
+export type Gap =
+  | ('missedCondition' | 'unreached' | 'noChecks' | 'noWithFaults' | 'noSteps')
+  | ('unfiredLine' | 'noFaults' | 'missingShards' | 'noPassedRun');
+
+/** Each run is counted once: as `passed`, `failed`, `unknown` or `excused`. */
+export interface SearchVerdict extends Record<'passed' | 'failed' | 'unknown' | 'excused', number> {
+  readonly result: Verdict['verdict'];
+  readonly undecided: readonly FailureGroup[];
+  readonly excuses: readonly FailureGroup[];
+  readonly gaps: readonly Gap[];
+}
+
+export function judgeSearch(found: SearchResults, extent: Extent): SearchVerdict {
+  const { runs, passed, decided } = found;
+  // A run is grouped by only one of its undecided checks, so all of them must have been decided.
+  const isDecidedElsewhere = (check: string) =>
+    decided.some(({ kind }) => kind === check) && decided.every((each) => each.runs > 0);
+  const isExcused = (group: Failure) =>
+    isAlwaysExcused(group) || (group.code === NOTHING_TO_CHECK && isDecidedElsewhere(group.check));
+  const excuses = found.undecided.filter(isExcused);
+  const undecided = found.undecided.filter((group) => !isExcused(group));
+  const [failed, excused] = [runsIn(found.failures), runsIn(excuses)];
+  const unknown = found.unknown - excused;
+  const gaps = gapsOf(found, extent);
+  // A search with more shards than seeds has empty shards.
+  if (passed === 0 && (runs > 0 || extent !== 'part')) gaps.push('noPassedRun');
+  const hasFailed = failed > 0 || (extent === 'all' && gaps.includes('missedCondition'));
+  const result = hasFailed ? 'fail' : unknown + gaps.length > 0 ? 'unknown' : 'pass';
+  return { result, passed, failed, unknown, excused, undecided, excuses, gaps };
+}
+
+function gapsOf({ runs, goals, caveats, coverage }: SearchResults, extent: Extent): Gap[] {
+  const isWhole = extent === 'all' || extent === 'outOfTime';
+  const missed = goals.filter((goal) => goal.runs === 0);
+  const ofEveryRun = (gap: Gap) =>
+    caveats.some((each) => each.kind === gap && each.runs === runs) && gap;
   const isOnlyInjected = caveats.some(({ kind }) => kind === 'onlyInjected');
-  const isVacuous = injected?.length === 0 && failed === 0 && !isOnlyInjected;
-  const hasFailed = failed > 0 || missed === 'fail';
-  const always = (kind: CaveatKind) =>
-    ifMissed !== 'pass' &&
-    !hasFailed &&
-    caveats.some((each) => each.kind === kind && each.runs === runs);
-  const unfired = caveats.filter((each) => each.kind === 'unfiredLine' && each.runs === runs);
-  const gaps = [
-    unreached.length > 0 && !hasFailed && 'part of the test was never reached',
-    always('noChecks') && 'it evaluated no check; list some under expect',
-    always('noWithFaults') &&
-      'the client never allowed faults; run its work inside withFaults from ringsim/check',
-    always('noSteps') && unfired.length === 0 && 'none of its fault steps had an effect',
-    ...unfired.map(({ subject }) => !hasFailed && subject),
-  ].filter((gap) => gap !== false);
-  const isUndecided = unknown > 0 || isVacuous || gaps.length > 0;
-  const problems = [
-    failed + unknown > 0 && describeFailedRuns(failed, unknown, runs),
-    failures.length > 1 && `There are ${failures.length} distinct failures.`,
-    missed === 'fail' &&
-      'A "sometimes" check failed because the expected event or state did not occur in any run.',
-    missed === 'unknown' &&
-      'A "sometimes" check is undecided, because its event or state has not occurred.',
-    ...gaps.map((gap) => `The search is undecided, because ${gap}.`),
+  const gaps: (Gap | false)[] = [
+    isWhole && missed.some(({ isCondition }) => isCondition) && 'missedCondition',
+    missed.some(({ isCondition }) => !isCondition) && 'unreached',
+    isWhole && ofEveryRun('noChecks'),
+    isWhole && ofEveryRun('noWithFaults'),
+    ofEveryRun('unfiredLine') || (isWhole && ofEveryRun('noSteps')),
+    injectedKinds(coverage)?.length === 0 && !isOnlyInjected && 'noFaults',
+    extent === 'missingShards' && extent,
   ];
-  return {
-    result: hasFailed ? 'fail' : isUndecided ? 'unknown' : missed,
-    passed: runs - failed - unknown,
-    unknown,
-    undecided: found.undecided.filter((group) => !excused.includes(group)),
-    goalLines: [
-      ...conditions.map((goal) => goalLine(goal, runs)),
-      ...unreached.map(({ goal }) => `No run reached ${goal}`),
-    ],
-    knownLines: knownFailureLines(caveats, runs),
-    notes: [
-      ...caveatLines(caveats, runs),
-      ...(hasFailed || isUndecided ? [] : unusedCatchLines(found)),
-      ...excused.map(
-        ({ check, reason }) =>
-          `${check} was decided in ${formatShare(runsDeciding(check), runs)}. In others: ${reason}`,
-      ),
-      ...broken.map(
-        (group) =>
-          `${group.check} broke under generated faults in ${formatShare(group.runs, runs)} (first seed: ${seedOf(group.seed)}): ${group.reason}`,
-      ),
-      ...(broken.length > 0 ? [HOW_TO_REQUIRE] : []),
-    ],
-    warnings:
-      failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(found.reads ?? [])],
-    problems: problems.filter((problem) => problem !== false),
-    faults:
-      (isVacuous && !always('noWithFaults')) || (injected?.length && !coverage.calls)
-        ? [describeInjected(coverage)]
-        : [],
-  };
+  return gaps.filter((gap) => gap !== false);
 }
 
-/** Formats a line such as `removed on n3 happened in 12 of 1000 runs (1.2%)`. */
-function goalLine({ goal, runs }: Goal, all: number): string {
-  return runs === 0 ? `${goal} never happened` : `${goal} happened in ${formatShare(runs, all)}`;
-}
-
-/** Formats a share such as `12 of 1000 runs (1.2%)`. */
-export function formatShare(runs: number, all: number): string {
-  return `${runs} of ${all} runs (${Number(((100 * runs) / all).toPrecision(2))}%)`;
+export function runsIn(groups: readonly FailureGroup[]): number {
+  return groups.reduce((sum, { runs }) => sum + runs, 0);
 }

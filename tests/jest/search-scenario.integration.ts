@@ -292,9 +292,9 @@ describe('a seed with nothing to check', () => {
   const report = (...texts: string[]) =>
     reportOf(({ seed }) => scenarioOf(STORE + texts[Number(seed) - 1]!), { seeds: texts.length });
 
-  test('passes if another seed decided the check', () => {
+  test('is excused if another seed decided the check', () => {
     const listed = 'expect: [linearizable]';
-    expect(report(listed, READS + listed)).toMatch(/^passed.*decided in 1 of 2 runs/s);
+    expect(report(listed, READS + listed)).toMatch(/^passed.*excused in 1 of 2 runs/s);
   });
 
   test('hides neither a check that no seed decided, nor an exhausted budget', () => {

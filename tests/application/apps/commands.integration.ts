@@ -94,7 +94,12 @@ test('search reports a `sometimes` assertion that held in no run', async () => {
 
 test.each([
   ['in no run', 'false', 3, /No run reached the assertion at project\/app.mjs:6\n.*is undecided/],
-  ['in only some runs', 'Math.random() < 0.5', 0, /All 6 runs met the expectations/],
+  [
+    'in only some runs',
+    'Math.random() < 0.5',
+    0,
+    /[1-5] of 6 runs met the expectations\. [1-5] \w+ excused/,
+  ],
 ])('search judges an assertion that is reached %s', async (_, condition, code, text) => {
   writeProject(`${IOREDIS}await redis.get('k');\nif (${condition}) always(true, 'rare');`);
   const search = await runCli(temp.here, 'search', SCENARIO, '--seeds', '6', '--jobs', '1');

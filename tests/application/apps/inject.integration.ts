@@ -8,7 +8,7 @@ import { inject } from '../../../src/check';
 import { replayScenario } from '../../../src/history/replay-scenario';
 import { ResultAccumulator } from '../../../src/search/results';
 import { runSeedSync } from '../../../src/search/seed-run';
-import { type SearchVerdict, verdictOf as searchVerdictOf } from '../../../src/search/verdict';
+import { type SearchSummary, summarizeSearch } from '../../../src/search/summary';
 import { outputOf, verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server, STORE } from '../../support/programs';
 
@@ -62,10 +62,10 @@ test('inject stands in for withFaults, unless the search names kinds of fault', 
   expect(caveatsIn(['restart'])).toContain('noWithFaults');
 });
 
-function search(apps: AppSpec[]): SearchVerdict {
+function search(apps: AppSpec[]): SearchSummary {
   const results = new ResultAccumulator();
   results.add(1, runSeedSync({ scenario: cluster({ apps }), seed: '1' }, 'survivable').result);
-  return searchVerdictOf(results.results(), 'fail');
+  return summarizeSearch(results.results(), 'all');
 }
 
 test('a search is undecided if no injected step had an effect', () => {

@@ -3,7 +3,7 @@
 import { type AppSpec, cluster } from '../../../src';
 import { ResultAccumulator } from '../../../src/search/results';
 import { runSeedSync } from '../../../src/search/seed-run';
-import { verdictOf as searchVerdictOf } from '../../../src/search/verdict';
+import { summarizeSearch } from '../../../src/search/summary';
 import { verdictOf } from '../../support/app-runs';
 import { client, runPrograms, server } from '../../support/programs';
 
@@ -75,7 +75,7 @@ function search(source: string) {
   const results = new ResultAccumulator();
   for (let seed = 1; seed <= 8; seed++)
     results.add(seed, runSeedSync({ scenario, seed: String(seed) }, 'none').result);
-  return searchVerdictOf(results.results(), 'fail');
+  return summarizeSearch(results.results(), 'all');
 }
 
 test('a search counts each entry, and passes only if some run got past them', () => {

@@ -2,7 +2,7 @@
 
 import { cluster, type ScenarioSpec } from '../../../src';
 import { ResultAccumulator, seedResultOf } from '../../../src/search/results';
-import { verdictOf as searchVerdictOf } from '../../../src/search/verdict';
+import { summarizeSearch } from '../../../src/search/summary';
 import { runGenerated } from '../../search/run-generated';
 import { app, IOREDIS, outputOf, runApps, verdictOf } from '../../support/app-runs';
 
@@ -42,7 +42,7 @@ test('a search is undecided only if no run tests a program', () => {
     const apps = [program(`redis.incr("${key}")`), audit('redis.get("k")')];
     const scenario = cluster({ nodes: 3, preset: 'production', ...SHORT, apps });
     results.add(1, seedResultOf(runGenerated(scenario, '1')));
-    return searchVerdictOf(results.results(), 'fail');
+    return summarizeSearch(results.results(), 'all');
   };
   expect(add('other')).toMatchObject({
     result: 'unknown',
@@ -175,7 +175,7 @@ test.each([
   const run = runApps([{ ...PROMISE, args: [code] }], { duration: '3s' });
   const results = new ResultAccumulator();
   results.add(1, seedResultOf({ expected: run.expected, unmet: [] }));
-  expect(searchVerdictOf(results.results(), 'fail').notes).toEqual(
+  expect(summarizeSearch(results.results(), 'all').notes).toEqual(
     isListed ? [expect.stringMatching(/still waiting at the end: .*app.mjs:6$/)] : [],
   );
   expect(verdictOf(run)).toMatch(

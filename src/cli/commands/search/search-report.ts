@@ -6,8 +6,9 @@ import { escapeControlCharacters } from '../../../common/input-error';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { boundsLines } from '../../../search/bounds';
 import { unusedCatches } from '../../../search/code-coverage';
-import type { FailureGroup } from '../../../search/results';
-import { formatShare, verdictOf } from '../../../search/verdict';
+import type { FailureGroup } from '../../../search/outcomes';
+import { formatShare, summarizeSearch } from '../../../search/summary';
+import type { Extent } from '../../../search/verdict';
 import { NONDETERMINISM } from '../../../search/failure-identity';
 import {
   countOf,
@@ -86,11 +87,10 @@ export async function printSearch(
   const { runs, failures, broken, decided, goals, caveats, coverage } = found;
   const scenario = report.scenarioFor(String(search.seeds.first));
   const skipped = search.faults === 'none' ? [] : skippedChecks(scenario);
-  const ifMissed =
-    runs === countOf(search.seeds) ? 'fail' : report.isOutOfTime ? 'unknown' : 'pass';
-  const { result, passed, unknown, undecided, ...lines } = verdictOf(found, ifMissed);
-  const { goalLines, knownLines, notes, warnings, problems, faults } = lines;
-  const code = exitCodeOf([result, missing.length > 0 ? 'unknown' : 'pass']);
+  const summary = summarizeSearch(found, extentOf(report));
+  const { result, passed, unknown, undecided, excused, excuses } = summary;
+  const { goalLines, knownLines, notes, warnings, problems, faults } = summary;
+  const code = exitCodeOf([result]);
   if (isJson) {
     const withCommands = [];
     for (const failure of failures) {
@@ -99,14 +99,14 @@ export async function printSearch(
     }
     const injected = injectedKinds(coverage);
     const open = undecided.map((group) => ({ ...group, ...replayOnly(group, search) }));
-    const groups = { failures: withCommands, undecided: open, broken };
+    const groups = { failures: withCommands, undecided: open, excuses, broken };
     const explored = coverage.explored && {
       ...coverage.explored,
       states: distinctStatesOf(coverage.explored),
     };
     const tested = { decided, goals, missing, skipped, caveats, warnings, injected };
     const limits = { bounds: found.bounds, seedsLeft: report.seedsLeft };
-    const all = { runs, passed, unknown, ...groups, ...tested, ...limits };
+    const all = { runs, passed, unknown, excused, ...groups, ...tested, ...limits };
     const catches = found.catches && { unusedCatches: unusedCatches(found) };
     printLine(formatJson({ ...all, ...catches, coverage: { ...coverage, explored } }));
     return code;
@@ -156,14 +156,18 @@ export async function printSearch(
   const breaks = broken.map((group) => `${group.check} broke in ${group.runs}`).join(' and ');
   const met = breaks === '' ? 'met the expectations' : `passed the required checks, but ${breaks}`;
   const allMet = runs === 0 ? 'No run completed.' : `${formatAllRuns(runs)} ${met}.`;
-  const gaps =
-    missing.length > 0 ? ['The search is undecided, because some seeds did not run.'] : [];
+  const someMet = `${passed} of ${runs} runs ${met}. ${excused} ${excused === 1 ? 'was' : 'were'} excused.`;
   const verdict = [
-    ...(problems.length > 0 ? problems : [allMet, ...gaps]),
+    ...(problems.length > 0 ? problems : [excused > 0 ? someMet : allMet]),
     ...(needed ? [needed] : faults),
   ];
   printLine(`${paint(verdict.join(' '))} ${next}`);
   return code;
+}
+
+function extentOf({ search, found, missing, isOutOfTime }: PrintableSearch): Extent {
+  if (found.runs === countOf(search.seeds)) return 'all';
+  return missing.length > 0 ? 'missingShards' : isOutOfTime ? 'outOfTime' : 'part';
 }
 
 function formatRerunHint({ search }: PrintableSearch): string {

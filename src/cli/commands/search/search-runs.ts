@@ -4,7 +4,7 @@ import { digestOf } from '../../../history/canonical-json';
 import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
-import type { SeedResult } from '../../../search/results';
+import type { SeedResult } from '../../../search/outcomes';
 import type { FaultMode } from '../../../search/saved-search';
 import { runSeed } from '../../workers/seed-run';
 import { withoutConsoleAsync } from '../../workers/without-console';

@@ -8,12 +8,8 @@ import {
   escapeControlCharacters,
   quoteInput,
 } from '../../../common/input-error';
-import {
-  ResultAccumulator,
-  type SearchResults,
-  type SeedResult,
-  NO_RESULTS,
-} from '../../../search/results';
+import type { SearchResults, SeedResult } from '../../../search/outcomes';
+import { ResultAccumulator, NO_RESULTS } from '../../../search/results';
 import {
   countOf,
   hasOtherGenerator,

@@ -1,5 +1,5 @@
 import type { Reproducer } from '../../../../src/io/reproducer';
-import type { FailureGroup } from '../../../../src/search/results';
+import type { FailureGroup } from '../../../../src/search/outcomes';
 import type { SavedSearch } from '../../../../src/search/saved-search';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
 import { patchedProtocol, withPeriodStatement } from '../../../support/custom-protocol';
