@@ -46,6 +46,8 @@ export interface SimulationOptions {
 export interface OperationHandle {
   /** The `id` of the operation in the run. */
   readonly id: string;
+  /** @internal What was requested. It is not enumerable, so a handle still equals `{ id }`. */
+  readonly step?: OperationStep;
 }
 
 /** Refers to a partition that was made from code. */
@@ -315,8 +317,9 @@ export class Simulation implements Observation {
       requireQuorumIntersection([...this.ownQuorums, own], this.scenario.cluster.store!);
       this.ownQuorums.push(own);
     }
-    this.application.addOperation({ id, at: this.tick, ...step });
-    return { id };
+    const scheduled = { id, at: this.tick, ...step };
+    this.application.addOperation(scheduled);
+    return Object.defineProperty({ id }, 'step', { value: scheduled });
   }
 
   private nextId(): string {

@@ -10,6 +10,6 @@ export function loadTesting() {
   const { searchingTest } = require('./search') as typeof import('./search');
   const { simulatingTest } = require('./simulate') as typeof import('./simulate');
   const { seededTest } = require('./seeds') as typeof import('./seeds');
-  const { requireContainable } = require('./event-matchers') as typeof import('./event-matchers');
-  return { matchers, requireContainable, searchingTest, seededTest, simulatingTest };
+  const { resolveContainable } = require('./event-matchers') as typeof import('./event-matchers');
+  return { matchers, resolveContainable, searchingTest, seededTest, simulatingTest };
 }

@@ -9,7 +9,7 @@ import type { Expectation } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/passes';
 import { object } from '../common/validators';
 import { mapDefined, omitUndefined } from '../common/omit-undefined';
-import { type EventSink, RENAMED_EVENTS } from '../host/base/events';
+import { type EventSink, mergeSinks, RENAMED_EVENTS } from '../host/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
@@ -61,7 +61,7 @@ export function expectationOf(
   }
   object(checks[check])(inTicks, check);
   const expectation = { check, ...inTicks } as Expectation;
-  requireExpectation(check, expectation, scenario);
+  requireExpectation('expect', expectation, scenario);
   // The name of a plug-in's event is not an event kind.
   if (
     expectation.check === 'sometimes' &&
@@ -79,8 +79,8 @@ export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdi
   const evaluator = new RunEvaluator(scenario);
   const { sinks } = evaluator;
   const recorded = asRecorded(run);
-  if (sinks.every(({ kinds }) => kinds.every((kind) => run.events.kinds.includes(kind))))
-    for (const sink of sinks) run.events.replayInto(sink);
+  const all = mergeSinks(sinks);
+  if (all.kinds.every((kind) => run.events.kinds.includes(kind))) run.events.replayInto(all);
   // The check needs events that the history does not keep, so produce them again.
   else if (recorded === undefined) replayPasses(run.record(), run.now, onePass(sinks));
   else recorded.runPasses(onePass(sinks));

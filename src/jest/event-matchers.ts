@@ -4,8 +4,10 @@ import { type MatcherContext, type MatcherResult, subsetTesters } from './matche
 import type { SimulationEvent } from '../history/event';
 import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
-import { containedFields, requireRun } from './observation';
+import { requireRun, resolveContained } from './observation';
 import { buildResult } from './result';
+
+const COMMON_FIELDS = ['id', 'time', 'kind', 'cause'];
 
 /** An event, a subset of its fields, or an asymmetric matcher for an event. */
 export type ExpectedEvent = Readonly<Record<string, unknown>> | { asymmetricMatch: unknown };
@@ -45,14 +47,19 @@ export function toHaveEventsInOrder(
   });
 }
 
-/** Throws if `received` is an event log on which `.not.toContainEqual(expected)` could never fail. */
-export function requireContainable(received: unknown, expected: unknown): void {
-  if (!Array.isArray(received) || !('resolveKinds' in received)) return;
-  const isMatcher = isAsymmetric(expected);
-  // A whole event may come from another run, and `expect.not` matches what its fields do not.
-  if (isMatcher ? Reflect.get(expected, 'inverse') === true : 'id' in Object(expected)) return;
-  resolveEvent(Object(expected) as ExpectedEvent, received as unknown as EventList);
-  if (isMatcher) return;
+/**
+ * Returns the argument for the built-in `toContainEqual`. For an event log, it has the times and names
+ * that events use. Throws if `.not.toContainEqual(expected)` could never fail.
+ */
+export function resolveContainable(received: unknown, expected: unknown, isNot: boolean): unknown {
+  if (!Array.isArray(received) || !('resolveKinds' in received)) return expected;
+  const resolve = () =>
+    resolveEvent(Object(expected) as ExpectedEvent, received as unknown as EventList);
+  // `expect.not` matches what its fields do not, and a whole event may come from another run.
+  if (isAsymmetric(expected))
+    return Reflect.get(expected, 'inverse') === true ? expected : resolve();
+  if (!isNot || COMMON_FIELDS.every((field) => field in Object(expected))) return expected;
+  resolve();
   throw new TypeError(
     'toContainEqual compares whole events; to match some fields, use expect.objectContaining',
   );
@@ -63,10 +70,8 @@ export function requireContainable(received: unknown, expected: unknown): void {
  * match it, because a `.not` assertion would then always pass.
  */
 function resolveEvent(expected: ExpectedEvent, events: EventList): ExpectedEvent {
-  if (isAsymmetric(expected)) {
-    resolveEvent(containedFields(expected), events);
-    return expected;
-  }
+  if (isAsymmetric(expected))
+    return resolveContained(expected, (fields) => resolveEvent(fields, events));
   const { kind } = expected as Pattern;
   if (typeof kind !== 'string') return events.resolvePattern(expected);
   const kinds = events.resolveKinds([kind]);

@@ -47,7 +47,7 @@ export interface TestWithSeeds extends SeededTest, SearchingTest, SimulatingTest
   readonly failing: TestWithSeeds;
 }
 
-const { matchers, requireContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
+const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
 expect.extend(matchers);
 
 // Jest has no public way to call a built-in matcher from its replacement.
@@ -57,8 +57,11 @@ const builtIn = registry?.matchers['toContainEqual'];
 if (builtIn !== undefined) {
   expect.extend({
     toContainEqual(received: unknown, expected: unknown) {
-      if (this.isNot === true) requireContainable(received, expected);
-      return builtIn.call(this, received, expected);
+      return builtIn.call(
+        this,
+        received,
+        resolveContainable(received, expected, this.isNot === true),
+      );
     },
   });
 }

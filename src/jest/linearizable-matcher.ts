@@ -7,12 +7,13 @@ import {
 import { formatConflict, formatTimeline } from '../analysis/linearizability/format-conflict';
 import type { HistoryOperation, Model } from '../analysis/linearizability/model';
 import { LinearizableCheck } from '../analysis/checks/store/linearizable';
-import { finalizeVerdict } from '../history/verdict';
+import type { Verdict } from '../history/verdict';
 import type { CheckOptions } from '../scenario/generated/validators';
-import { expectationOf, findCheckToExplain } from './evaluate-check';
+import { evaluateCheck, expectationOf, findCheckToExplain } from './evaluate-check';
 import type { MatcherContext, MatcherResult } from './matcher';
-import { requireOptions, requireRun } from './observation';
+import { type ObservedRun, requireOptions, requireRun } from './observation';
 import { buildResult, isEmpty } from './result';
+import { reportListToSearch } from './watch-assertion';
 
 const NAME = 'toBeLinearizable';
 
@@ -41,19 +42,23 @@ function matchRun(
 ): MatcherResult {
   const run = requireRun(received, NAME);
   const expectation = expectationOf('linearizable', options, run);
-  const check = new LinearizableCheck(run.scenario, options);
-  run.events.replayInto(check.recorder);
-  const { verdict, reason } = finalizeVerdict(check.verdict(), run.scenario.tickMicros);
+  const { verdict, reason } = evaluateCheck(expectation, run);
   return buildResult(context, run, NAME, isEmpty(options) ? [] : [options], {
     pass: passes(context, verdict),
     expected: 'a linearizable history',
     received:
       verdict === 'fail'
-        ? formatTimeline(check.timeline()!)
+        ? timelineOf(run, options)
         : [verdict === 'unknown' ? `undecided: ${reason}` : reason],
     checks: context.isNot === true ? [] : [expectation],
     toExplain: () => findCheckToExplain(expectation, run),
   });
+}
+
+function timelineOf(run: ObservedRun, options: CheckOptions['linearizable']): readonly string[] {
+  const check = new LinearizableCheck(run.scenario, options);
+  run.events.replayInto(check.recorder);
+  return formatTimeline(check.timeline()!);
 }
 
 function matchOperations(
@@ -64,19 +69,22 @@ function matchOperations(
 ): MatcherResult {
   requireOptions(options, ['budget']);
   const result = checkLinearizability(model, operations, options);
-  const lines =
-    result.verdict === 'fail'
-      ? formatConflict(model, result.conflict)
-      : result.verdict === 'pass'
-        ? ['The operations are linearizable.']
-        : [`Undecided: the budget ran out after ${result.steps} steps.`];
-  const hint = context.utils.matcherHint(NAME, 'operations', 'model', {
-    isNot: context.isNot === true,
+  const isNot = context.isNot === true;
+  const hint = context.utils.matcherHint(NAME, 'operations', 'model', { isNot });
+  const conclude = (verdict: Verdict['verdict'], lines: readonly string[]) => ({
+    pass: passes(context, verdict),
+    message: () => [hint, '', ...lines].join('\n'),
   });
-  return { pass: passes(context, result.verdict), message: () => [hint, '', ...lines].join('\n') };
+  const hasResults = operations.some(({ completedAt }) => completedAt !== undefined);
+  const isInSearch = !isNot && reportListToSearch(hasResults);
+  if (!hasResults && !isInSearch)
+    return conclude('unknown', ['Undecided: the list has no completed operation to check.']);
+  if (result.verdict === 'fail') return conclude('fail', formatConflict(model, result.conflict));
+  if (result.verdict === 'pass') return conclude('pass', ['The operations are linearizable.']);
+  return conclude('unknown', [`Undecided: the budget ran out after ${result.steps} steps.`]);
 }
 
 /** An undecided check fails the assertion both with and without `.not`. */
-function passes({ isNot }: MatcherContext, verdict: 'pass' | 'fail' | 'unknown'): boolean {
+function passes({ isNot }: MatcherContext, verdict: Verdict['verdict']): boolean {
   return verdict === 'unknown' ? isNot === true : verdict === 'pass';
 }

@@ -2,6 +2,7 @@
 
 import type { RecordedRun } from '../application/recorded-run';
 import type { Observation } from '../application/run';
+import type { Pattern } from '../history/event-pattern';
 import { type Address, nodeName, parseAddress } from '../host/base/address';
 import type { Scenario } from '../scenario/model/scenario';
 import { formatTime, formatDuration } from '../common/time-format';
@@ -63,12 +64,20 @@ export function requireOptions(given: unknown, names: readonly string[]): void {
   throw new TypeError(`invalid option ${JSON.stringify(invalid)}; ${valid}`);
 }
 
-/** Returns the fields that `expect.objectContaining` compares, or none for another matcher. */
-export function containedFields(matcher: object): Readonly<Record<string, unknown>> {
-  const { sample } = matcher as { readonly sample?: Readonly<Record<string, unknown>> };
-  return /^Object(Not)?Containing$/.test((matcher as { toString(): string }).toString())
-    ? sample!
-    : {};
+/**
+ * Returns a copy of an `expect.objectContaining` that compares the resolved fields instead. Any other
+ * asymmetric matcher is opaque, and stays as it is.
+ */
+export function resolveContained<M extends object>(
+  matcher: M,
+  resolve: (fields: Pattern) => object,
+): M {
+  if (!/^Object(Not)?Containing$/.test((matcher as { toString(): string }).toString()))
+    return matcher;
+  const copy = Object.create(Reflect.getPrototypeOf(matcher)) as M;
+  return Object.assign(copy, matcher, {
+    sample: resolve(Reflect.get(matcher, 'sample') as Pattern),
+  });
 }
 
 /** Throws a TypeError unless `value` is undefined or an integer of at least `min`. */

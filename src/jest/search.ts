@@ -38,7 +38,7 @@ import {
 } from './seeds';
 import type { Report } from './shrink-failure';
 import { runningScript, type RunningTest } from './test-command';
-import { NOTHING_ASSERTED, watchAssertion } from './watch-assertion';
+import { watchAssertion } from './watch-assertion';
 import { replaySeed } from './replay-seed';
 import { requireKnownFailures } from '../scenario/model/known-failures';
 
@@ -219,7 +219,8 @@ export function prepareSearch(
     lcov?.write();
     const { hasPassed, lines } = summarize(first, results.results(), list, running());
     if (!hasPassed) throw errorOf(lines);
-    if (watched?.isVacuous() === true && !isReplay()) throw errorOf(prose(NOTHING_ASSERTED));
+    const whyVacuous = watched?.whyVacuous();
+    if (whyVacuous !== undefined && !isReplay()) throw errorOf(prose(whyVacuous));
     // A pass without notes needs the title most: it may have run without its plug-in.
     const title = prose(`${name}: ${describeSubject(first)}`);
     console.info([...title, ...lines].join('\n'));

@@ -8,10 +8,10 @@ import type { ViewFor } from '../host/base/events';
 import type { Outcome } from '../hash-table/messages/store-events';
 import { ringPlan } from '../scenario/model/scenario';
 import { count, oneOf, text, type Validator } from '../common/validators';
-import { isAsymmetric, type Pattern, resolveNode } from '../history/event-pattern';
+import { omitUndefined } from '../common/omit-undefined';
+import { containsPattern, isAsymmetric, type Pattern, resolveNode } from '../history/event-pattern';
 import { ALL_OPERATIONS, REASONS } from '../hash-table/messages/store-messages';
 import {
-  containedFields,
   formatRunDuration,
   formatRunTime,
   names,
@@ -19,6 +19,7 @@ import {
   requireRun,
   requireNumber,
   requireOptions,
+  resolveContained,
   ticksWithin,
 } from './observation';
 import { isEmpty, buildResult } from './result';
@@ -146,11 +147,7 @@ export function toHaveOutcome(
   const run = requireRun(received, 'toHaveOutcome');
   const id = idOf(operation);
   const found = run.operations.find((candidate) => candidate.id === id);
-  // Throw if no operation has the given step name, so that a typo cannot make `.not` pass. An
-  // unknown operation handle is not an error: it means that the operation has not started yet.
-  if (found === undefined && typeof operation === 'string') {
-    throw new TypeError(unknownOperation(id, run));
-  }
+  requireOwnOperation(operation, found, run);
   if (typeof outcome === 'string' && !OUTCOMES.includes(outcome)) {
     throw new TypeError(
       `unknown outcome ${JSON.stringify(outcome)}; expected one of: ${OUTCOMES.join(', ')}`,
@@ -172,10 +169,8 @@ export function toHaveOutcome(
 
 /** Returns the properties with the coordinator's usual name. Throws if no operation can have them. */
 function resolveProperties(expected: Pattern, run: ObservedRun): Pattern {
-  if (isAsymmetric(expected)) {
-    resolveProperties(containedFields(expected), run);
-    return expected;
-  }
+  if (isAsymmetric(expected))
+    return resolveContained(expected, (fields) => resolveProperties(fields, run));
   requireOptions(expected, Object.keys(PROPERTIES));
   for (const [name, validate] of Object.entries(PROPERTIES)) {
     const value = expected[name];
@@ -184,6 +179,29 @@ function resolveProperties(expected: Pattern, run: ObservedRun): Pattern {
   const { coordinator } = expected;
   if (typeof coordinator !== 'string') return expected;
   return { ...expected, coordinator: resolveNode('coordinator', coordinator, run.scenario) };
+}
+
+/** Throws unless the run has the operation or is about to start it, so that no mix-up can pass. */
+function requireOwnOperation(
+  given: OperationHandle | string,
+  found: ClientOperation | undefined,
+  run: ObservedRun,
+): void {
+  const id = idOf(given);
+  const { step, operation, key, invokedAt } = Object(given) as OperationHandle &
+    Partial<ClientOperation>;
+  if (found === undefined) {
+    const mayStart = run.now < run.scenario.durationTicks && (step?.at ?? Infinity) >= run.now;
+    if (typeof given === 'string' || !mayStart) throw new TypeError(unknownOperation(id, run));
+    return;
+  }
+  // Every run numbers its operations alike, so only the request tells them apart.
+  const planned = step && run.record().plan.operations.find((each) => each.id === id);
+  const actual = { ...found, step: { ...planned, coordinator: planned?.asked } };
+  if (containsPattern(actual, omitUndefined({ step, operation, key, invokedAt }))) return;
+  throw new TypeError(
+    `the operation ${JSON.stringify(id)} is from another run; pass the run that started it to expect`,
+  );
 }
 
 /** Returns the ID of an operation. Throws a TypeError if given neither a handle nor a step name. */

@@ -35,15 +35,17 @@ declare module 'vitest' {
   interface Assertion extends RingsimMatchers<void> {}
 }
 
-const { matchers, requireContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
+const { matchers, resolveContainable, searchingTest, seededTest, simulatingTest } = loadTesting();
 expect.extend(matchers);
 chai.Assertion.overwriteMethod(
   'toContainEqual',
   (builtIn: (expected: unknown) => unknown) =>
     function (this: object, expected: unknown) {
-      if (chai.util.flag(this, 'negate') === true)
-        requireContainable(chai.util.flag(this, 'object'), expected);
-      return builtIn.call(this, expected);
+      const isNot = chai.util.flag(this, 'negate') === true;
+      return builtIn.call(
+        this,
+        resolveContainable(chai.util.flag(this, 'object'), expected, isNot),
+      );
     },
 );
 

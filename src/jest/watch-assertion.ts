@@ -3,17 +3,40 @@
 import type { Assertion } from '../search/assertion';
 import type { RunningTest } from './test-command';
 
-export const NOTHING_ASSERTED =
+const NOTHING_ASSERTED =
   'The search is undecided, because the assertion reached no matcher with any seed. Check its conditions, or return true if it checks the run in another way.';
+const NO_OPERATIONS =
+  'The search is undecided, because toBeLinearizable got no completed operation with any seed. Check how the assertion builds its list of operations.';
 
-/** Returns the assertion to call instead, and whether all calls so far have checked nothing. */
+/** Set while a search calls its assertion. A list of operations, unlike a run, has no link to it. */
+let onList: ((hasResults: boolean) => void) | undefined;
+
+/**
+ * Notes whether a list of operations had anything to check, which a search requires of only one
+ * seed. Returns false outside a search.
+ */
+export function reportListToSearch(hasResults: boolean): boolean {
+  onList?.(hasResults);
+  return onList !== undefined;
+}
+
+/** Returns the assertion to call instead, and why all calls so far have checked nothing, if so. */
 export function watchAssertion(given: Assertion, running: () => RunningTest) {
   let hasChecked = false;
   // An assertion that neither uses `expect` nor returns a value only throws, which cannot be counted.
   let isCountable = /\bexpect\)?[(.]/.test(String(given));
+  let listsHadResults: boolean | undefined;
+  const call: Assertion = (run) => {
+    onList = (hasResults) => (listsHadResults = listsHadResults === true || hasResults);
+    try {
+      return given(run);
+    } finally {
+      onList = undefined;
+    }
+  };
   const assertion: Assertion = (run) => {
     const before = running().assertionCalls;
-    const returned = given(run);
+    const returned = call(run);
     hasChecked ||=
       returned === true ||
       returned === '' ||
@@ -22,5 +45,9 @@ export function watchAssertion(given: Assertion, running: () => RunningTest) {
     isCountable ||= returned !== undefined;
     return returned;
   };
-  return { assertion, takesRun: given.length > 0, isVacuous: () => isCountable && !hasChecked };
+  const whyVacuous = () => {
+    if (isCountable && !hasChecked) return NOTHING_ASSERTED;
+    return listsHadResults === false ? NO_OPERATIONS : undefined;
+  };
+  return { assertion, takesRun: given.length > 0, whyVacuous };
 }

@@ -1,7 +1,6 @@
 /** Declares the tests that compare checks with their definitions. */
 
 import { InputError } from '../../src/common/input-error';
-import { assumes, needsStore } from '../../src/scenario/model/check-traits';
 import type { Expectation } from '../../src/scenario/model/expectation';
 import { requireExpectation } from '../../src/scenario/validate/expectation';
 import { Choices } from './choices';
@@ -120,10 +119,6 @@ export function compareWithDefinitions(comparison: Comparison): void {
 }
 
 function canList({ scenario }: Log, check: Expectation): boolean {
-  const { store } = scenario.cluster;
-  if (store === undefined && needsStore(check.check)) return false;
-  if (store?.atomic === true && assumes(check.check, 'plainWrites')) return false;
-  if (store?.clock === 'vector' && assumes(check.check, 'singleValue')) return false;
   try {
     requireExpectation(check.check, check, scenario);
     return true;

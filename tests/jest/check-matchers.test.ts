@@ -143,3 +143,30 @@ test('a run exposes its measurements', () => {
   expect(run.measures.failures).toMatchObject([{ node: 3, at: 60, removed: { by: 4 } }]);
   expect(run.measures.load.kinds.map(({ kind }) => kind)).toContain('gossip');
 });
+
+test('a later purge does not excuse an earlier read', () => {
+  const replication = { r: 1, tombstoneGrace: '5s' } as const;
+  const sim = simulation(cluster({ duration: '40s', nodes: 3, replication }));
+  sim.runUntil('5s').node('n1').put('k', 'old');
+  sim.runUntil('6s').partition([['n1', 'n2'], ['n3']]);
+  sim.runUntil('7s').node('n1').put('k', 'new');
+  sim.runUntil('8s').node('n1').read('k');
+  sim.runUntil('9s').node('n3').read('k');
+  sim.runUntil('10s').heal();
+  sim.runUntil('20s').node('n1').delete('k');
+  expect(sim.finish()).sometimes({ kind: 'purged' });
+  expect(sim).not.readsAreMonotone();
+});
+
+test('an operation in progress is not stuck merely because the run has far to go', () => {
+  const sim = written();
+  sim.node('n1').read('k');
+  expect(sim.runUntil(61)).availability({ atLeast: 1 });
+});
+
+test('a check that the scenario could not list is rejected, even with `not`', () => {
+  const atomic = simulation(cluster({ duration: '1s', nodes: 3, preset: 'production' }));
+  expect(() => {
+    expect(atomic).not.writesReachQuorum();
+  }).toThrow('writesReachQuorum cannot be combined with `replication.atomic`');
+});

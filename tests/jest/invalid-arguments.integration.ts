@@ -103,6 +103,8 @@ describe('matchers', () => {
     ['toHaveOutcome', [put, { value: 1 }], 'value: cannot be 1: expected a string'],
     ['toHaveOutcome', [put, { coordinator: 'n9' }], 'there is no n9'],
     ['toHaveOutcome', [put, expect.objectContaining({ vaule: 'v' })], 'invalid option "vaule"'],
+    ['toHaveOutcome', [{ id: 'step 9' }, 'ok'], 'unknown operation "step 9"'],
+    ['availability', [{ atLeast: 1, from: 9, to: 8 }], '`from` is after `to`'],
     ['toBeLinearizable', [{ conditions: 'yes' }], 'expected true or false'],
     ['toBeLinearizable', [{}, { budget: 1 }], 'takes one argument for a run'],
     ['viewsAgree', [{ withinTicks: '5s' }], 'viewsAgree.withinTicks: cannot be "5s"'],
@@ -122,6 +124,38 @@ describe('matchers', () => {
   test('toHaveOutcome compares the reason', () => {
     expect(run).toHaveOutcome(miss, { reason: 'no such key', coordinator: '1:0' });
     expect(run).not.toHaveOutcome(miss, { reason: 'exists' });
+  });
+
+  test('toHaveOutcome accepts an operation of another run only if the request is the same', () => {
+    const other = (tick = 30) => simulation(STORE).runUntil(tick);
+    expect(run).toHaveOutcome(other().node('n1').put('k', 'v'), 'ok');
+    for (const foreign of [
+      other().node('n1').read('k'),
+      other().node('n1').put('k', 'w'),
+      other().node('n2').put('k', 'v'),
+      other(31).node('n1').put('k', 'v'),
+      { ...run.operations[0]!, key: 'other' },
+    ])
+      expect(() => {
+        expect(run).toHaveOutcome(foreign, 'ok');
+      }).toThrow('is from another run');
+  });
+
+  test('expect.objectContaining takes the same times and names as a plain pattern', () => {
+    const crash = expect.objectContaining({
+      kind: 'crashed',
+      node: '2:0',
+      time: { from: 40 },
+    }) as never;
+    expect(run).toHaveEventsInOrder([crash]);
+    expect(run).toHaveOutcome(put, expect.objectContaining({ coordinator: '1:0' }) as object);
+    expect(run.events).toContainEqual(crash);
+    expect(() => {
+      expect(run.events).not.toContainEqual(crash);
+    }).toThrow('Expected value');
+    expect(() => {
+      expect(run.events).not.toContainEqual({ id: 1, kind: 'started' });
+    }).toThrow('compares whole events');
   });
 
   test('sometimes passes only if the event occurred, even one that the run does not keep', () => {

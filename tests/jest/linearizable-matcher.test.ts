@@ -30,3 +30,11 @@ test('a list of operations is checked against a model', () => {
     expect(operations).toBeLinearizable();
   }).toThrow('model: needs an `initial` state');
 });
+
+test('a list without a completed operation is undecided, with and without `not`', () => {
+  for (const operations of [[], [{ input: { type: 'read' }, invokedAt: 1 }]])
+    for (const assertion of [expect(operations), expect(operations).not])
+      expect(() => {
+        assertion.toBeLinearizable(registerModel(0));
+      }).toThrow('Undecided: the list has no completed operation');
+});

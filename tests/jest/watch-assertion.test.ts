@@ -1,5 +1,6 @@
 import assert from 'node:assert';
-import { cluster } from '../../src/index';
+import '../../src/jest';
+import { cluster, registerModel } from '../../src/index';
 import { searchingTest } from '../../src/jest/search';
 import type { Assertion } from '../../src/search/assertion';
 
@@ -33,6 +34,16 @@ test.each<Assertion>([
   ({ seed }) => seed !== '3',
 ])('an assertion that checks some run passes (%#)', (assertion) => {
   expect(searchWith(assertion)).not.toThrow();
+});
+
+test('a list of operations may be empty with some seeds, but not with all', () => {
+  const read = { input: { type: 'read' }, output: 0, invokedAt: 1, completedAt: 2 };
+  const withReadIn = (busySeed: string) =>
+    searchWith(({ seed }) => {
+      expect(seed === busySeed ? [read] : []).toBeLinearizable(registerModel(0));
+    });
+  expect(withReadIn('1')).not.toThrow();
+  expect(withReadIn('3')).toThrow('toBeLinearizable got no completed');
 });
 
 test('an assertion cannot take a callback', () => {

@@ -162,7 +162,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   },
   availability: (sinks, { tickMicros }, options) => {
     const check = sinks.add(new AvailabilityCheck(options, tickMicros));
-    return (run, now) => check.verdict(now, overdueAtEndOf(run));
+    return (run, now) => check.verdict(now, overdueAtEndOf(run, now));
   },
   messageLoad: (_sinks, _, options) => (run, now) => messageLoad(run, now, options.atMost),
   detectionTime: (sinks, { tickMicros }, options) => {

@@ -16,9 +16,15 @@ export interface PendingOperation {
 
 export type OverdueTest = (operation: PendingOperation) => boolean;
 
-/** Returns whether an operation has outlasted the timeout of its first attempt when a run ends. */
-export function overdueAtEndOf({ scenario, counts }: RunRecord): OverdueTest {
-  const { cluster, workload, durationTicks } = scenario;
+/**
+ * Returns whether an operation has outlasted the timeout of its first attempt when a run ends.
+ * @param now the first tick that was not run
+ */
+export function overdueAtEndOf(
+  { scenario, counts }: RunRecord,
+  now = counts.ticks ?? scenario.durationTicks,
+): OverdueTest {
+  const { cluster, workload } = scenario;
   const clients = 'clients' in workload ? workload.clients : undefined;
   const timeoutOf = (client: number): number => {
     if (client <= 0) return cluster.store?.operationTimeoutTicks ?? Infinity;
@@ -26,5 +32,5 @@ export function overdueAtEndOf({ scenario, counts }: RunRecord): OverdueTest {
     if (clients === undefined || client > clients.count) return Infinity;
     return client <= (clients.libraryCount ?? 0) ? ATTEMPT_TICKS : clients.timeoutTicks;
   };
-  return ({ client, since }) => since + timeoutOf(client) < (counts.ticks ?? durationTicks);
+  return ({ client, since }) => since + timeoutOf(client) < now;
 }

@@ -202,6 +202,19 @@ export interface EventSink<K extends EventName = EventName> {
   afterHandler?(event: number, node: number, reactor: { inspect(): unknown }): void;
 }
 
+/**
+ * Returns one sink that passes each event to all of `sinks`, as a live run does. Sinks read each
+ * other's state, so none may get ahead of the others.
+ */
+export function mergeSinks(sinks: readonly EventSink[]): EventSink {
+  return {
+    kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))],
+    on(event) {
+      for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
+    },
+  };
+}
+
 /** The events to which a sink subscribes. Declare its `kinds` with `as const`. */
 export type ViewFor<Sink extends Pick<EventSink, 'kinds'>> = EventView<Sink['kinds'][number]>;
 

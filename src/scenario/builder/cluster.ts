@@ -4,21 +4,17 @@
  */
 
 import type { FaultStep } from '../model/fault-plan';
-import { assumes, CHECK_TRAITS } from '../model/check-traits';
 import type { Address } from '../../host/base/address';
 import { type MembershipInput, protocolOf } from '../../membership/protocols';
 import type { StoreOptions } from '../../hash-table/store/store-options';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
-import { type Expectation, PAIRS_NODES_MAX } from '../model/expectation';
-import { type ErrorLocation, fieldAt } from '../../common/field-location';
+import type { Expectation } from '../model/expectation';
+import { requireSupportedChecks } from '../validate/expectation';
+import { fieldAt } from '../../common/field-location';
 import { InputError } from '../../common/input-error';
-import {
-  withDerivedDefaults,
-  requireAtomicChecks,
-  requireAtomicSettings,
-} from '../validate/atomic';
+import { withDerivedDefaults, requireAtomicSettings } from '../validate/atomic';
 import {
   membershipOptions,
   requireMembership,
@@ -287,7 +283,6 @@ export function validateScenario(scenario: Scenario): void {
   requireStorage(built);
   requireRing(built);
   requireAtomicSettings(built);
-  requireAtomicChecks(scenario);
   requireCoordinator(scenario);
   requireNetwork(network, built.membership);
   requireFields('disk', disk, fields);
@@ -312,43 +307,7 @@ export function validateScenario(scenario: Scenario): void {
     ring: built.ring,
     storage: built.storage,
   });
-  requireCheckableSize('expect', scenario.expect, built.nodes);
-  requireCheckableSize('expectFailure', scenario.expectFailure, built.nodes);
-  requireSingleValueChecks('expect', scenario.expect, built.store);
-  requireSingleValueChecks('expectFailure', scenario.expectFailure, built.store);
-  if (scenario.expectFailure.some(({ check }) => check === 'sometimes')) {
-    throw new InputError(
-      'expectFailure',
-      '`sometimes` cannot fail in a single run: list it under `expect`',
-    );
-  }
-}
-
-/**
- * Throws if the cluster is too large for one of the checks. Checks that track every node's
- * membership view support at most `PAIRS_NODES_MAX` nodes.
- */
-function requireCheckableSize(
-  place: ErrorLocation,
-  expected: readonly Expectation[],
-  nodes: number,
-): void {
-  const unsupported = expected.find(({ check }) => CHECK_TRAITS[check].reads === 'views');
-  if (unsupported === undefined || nodes <= PAIRS_NODES_MAX) return;
-  const instead = 'use detectionTime, disseminationTime, falseSuspicions or messageLoad instead';
-  const why = `tracks every node's view and supports at most ${PAIRS_NODES_MAX} nodes; ${instead}`;
-  throw new InputError(place, `${unsupported.check} ${why}`);
-}
-
-function requireSingleValueChecks(
-  place: ErrorLocation,
-  expected: readonly Expectation[],
-  store: Scenario['cluster']['store'],
-): void {
-  const unsupported = expected.find(({ check }) => assumes(check, 'singleValue'));
-  if (unsupported === undefined || store?.clock !== 'vector') return;
-  const why = 'assumes one value per key, so it cannot be combined with `clock: vector`';
-  throw new InputError(place, `${unsupported.check} ${why}; use acknowledgedWritesSurvive instead`);
+  requireSupportedChecks(scenario);
 }
 
 function requireStart({ start, starts, nodes, membership }: Scenario['cluster']): void {

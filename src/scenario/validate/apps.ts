@@ -14,7 +14,6 @@ import { requireInterrupt } from './interrupts';
 
 const HOST_NAME = /^[a-z][a-z\d-]*(\.[a-z\d-]+)*$/;
 const RESERVED_NAMES = /^([nc]\d+|localhost|cluster|random|introducers)$/;
-const CHECKS_WITHOUT_CLUSTER = ['appsPass', 'sometimes', 'assertion'];
 
 /** @throws InputError for the first invalid entry or step */
 export function requireApps(scenario: Scenario): void {
@@ -58,13 +57,9 @@ export function requireApps(scenario: Scenario): void {
   }
 }
 
-function requireNoCluster({ tickMicros, cluster, expect, expectFailure }: Scenario): void {
+function requireNoCluster({ tickMicros, cluster }: Scenario): void {
   if (tickMicros !== 1000) throw new InputError('apps', 'needs `tick: 1ms`');
   if (pluginsIn(cluster).length > 0) throw new InputError('apps', 'a plug-in needs a `cluster`');
-  const other = [...expect, ...expectFailure].find(
-    ({ check }) => !CHECKS_WITHOUT_CLUSTER.includes(check),
-  );
-  if (other !== undefined) throw new InputError('expect', `${other.check} needs a \`cluster\``);
 }
 
 function requirePrograms(scenario: Scenario): void {

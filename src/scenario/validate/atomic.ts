@@ -6,7 +6,6 @@ import type { RingSettings } from '../../hash-table/ring/placement/ring-settings
 import { defaultGraceTicks, LONG_GRACE_TICKS } from '../../hash-table/replica/default-grace';
 import { missingForAtomic } from '../../hash-table/requests/linearizable/requirements';
 import type { StoreOptions } from '../../hash-table/store/store-options';
-import { assumes } from '../model/check-traits';
 import type { Scenario } from '../model/scenario';
 import { storeBehind } from '../../plugins/running/attached-store';
 
@@ -45,18 +44,6 @@ export function requireAtomicSettings({
   if (store?.atomic !== true) return;
   const missing = coordinator === 'node' ? missingForAtomic(store, ring) : '`coordinator: node`';
   if (missing !== undefined) throw new InputError(ATOMIC, `needs ${missing}`);
-}
-
-/** @throws InputError if the store is atomic, and a check cannot follow its writes */
-export function requireAtomicChecks(scenario: Scenario): void {
-  if (scenario.cluster.store?.atomic !== true) return;
-  for (const place of ['expect', 'expectFailure'] as const) {
-    const unsupported = scenario[place].find(({ check }) => assumes(check, 'plainWrites'));
-    if (unsupported === undefined) continue;
-    const why =
-      'cannot be combined with `replication.atomic`, which the production preset turns on; use linearizable, which is stricter';
-    throw new InputError(place, `${unsupported.check} ${why}`);
-  }
 }
 
 /** @throws InputError unless the store can run the named atomic operation */

@@ -14,7 +14,7 @@ import { failureOfTest } from '../../course/mistakes/describe-mistakes';
 import type { RunEvaluation } from '../../application/run-evaluator';
 import type { History } from '../../history/history';
 import type { RunRecord } from '../../history/run';
-import type { EventView } from '../../host/base/events';
+import { mergeSinks } from '../../host/base/events';
 import type { NodeInspector } from './node-inspector';
 import type {
   FailureCause,
@@ -94,10 +94,7 @@ export function replayPasses<T>(
   let pass = passes.next();
   while (pass.done !== true) {
     const { sinks, isEnough } = pass.value;
-    const on = (event: EventView) => {
-      for (const sink of sinks) if (sink.kinds.includes(event.kind)) sink.on(event);
-    };
-    const all = { kinds: [...new Set(sinks.flatMap(({ kinds }) => kinds))], on };
+    const all = mergeSinks(sinks);
     let record: RunRecord | undefined;
     if (sinks.some((sink) => 'afterHandler' in sink || 'tracer' in sink))
       record = states?.rerun(pass.value);

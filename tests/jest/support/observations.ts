@@ -22,7 +22,7 @@ export function observation(
   nodes = 5,
   operations: readonly ClientOperation[] = [],
 ): ObservedRun {
-  const scenario = cluster({ nodes, name: 'told' });
+  const scenario = cluster({ nodes, name: 'told', store: true });
   const record = () => createApplication(scenario, SEED).run();
   return {
     scenario,
