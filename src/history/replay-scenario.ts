@@ -14,8 +14,13 @@ import { INJECTED } from '../scenario/model/step-ids';
  * Returns a scenario that lists the run's executed faults and operations as explicit steps.
  * Removing one of these steps does not change the times, target nodes or coordinators of the
  * others.
+ * @param kept the fault steps that stay as written; by default those of programs, because they depend
+ * on `withFaults` and on restarts
  */
-export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 'plan'>): Scenario {
+export function replayScenario(
+  { scenario, plan }: Pick<RunRecord, 'scenario' | 'plan'>,
+  kept = hasPrograms(scenario) ? scenario.faults : [],
+): Scenario {
   const { workload } = scenario;
   const clients = 'clients' in workload ? { clients: workload.clients } : {};
   // A schedule runs its own operations and faults again.
@@ -28,8 +33,6 @@ export function replayScenario({ scenario, plan }: Pick<RunRecord, 'scenario' | 
     const coordinator = found === undefined || isClient(found) ? asked : found;
     return { ...step, ...(coordinator === undefined ? {} : { coordinator }) };
   });
-  // The steps of programs stay as written, because they depend on `withFaults` and on restarts.
-  const kept = hasPrograms(scenario) ? scenario.faults : [];
   const isOfKept = ({ id }: FaultStep) => kept.some((step) => `${id} `.startsWith(`${step.id} `));
   const isInjected = ({ id }: FaultStep) => hasPrograms(scenario) && id.startsWith(INJECTED);
   const executed = plan.faults.filter(

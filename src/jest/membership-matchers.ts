@@ -1,8 +1,7 @@
 /** Matchers for cluster membership: joins, removals and false removals. */
 
 import type { MatcherContext, MatcherResult } from './matcher';
-import { JoinTracker } from '../analysis/checks/membership/join-tracker';
-import { RemovalTracker } from '../analysis/checks/membership/removal-tracker';
+import { MemberHistory } from '../analysis/checks/membership/member-history';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
 import { runAsWritten } from '../application/run-scenario';
 import { replayScenario } from '../history/replay-scenario';
@@ -18,9 +17,9 @@ import {
   ticksWithin,
   requireOptions,
 } from './observation';
-import { checkObservers, type By, formatNodeTimes } from './observers';
+import { type By, formatSeen, ObserverSelection } from './observers';
 import { type MatcherFinding, isEmpty, buildResult } from './result';
-import { findCheckToExplain } from './evaluate-check';
+import { evaluateCheck, findCheckToExplain } from './evaluate-check';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Bounds the time that a longer replay adds, as a multiple of the run's length. */
@@ -30,8 +29,8 @@ const EXTENSION_MAX = 10;
 export interface Observers {
   /**
    * Which nodes must observe the change: `all` eligible nodes, `any` one of them, or the named
-   * nodes. Defaults to `all`, or to `any` under `.not`. Nodes that have since failed are not
-   * eligible.
+   * nodes. Defaults to `all`, or to `any` under `.not`. A node that failed before it saw the
+   * change or missed its deadline is not eligible.
    */
   readonly by?: By;
   /**
@@ -88,40 +87,19 @@ function checkJoined(
   const within = ticksWithin(limit, run);
   const subject = addressOf(node, run);
   const name = nodeName(subject);
-  const joining = run.events.replayInto(new JoinTracker(subject));
-  const { startedAt, failedAt, others, joinedAt } = joining;
-  const eligible = [...others].filter(([, start]) => failedAt === undefined || start < failedAt);
-  // If no other node could have seen the join, check the membership view of the node itself.
-  const observerNodes = eligible.length === 0 ? [subject] : eligible.map(([other]) => other);
-  const from = (other: number) => Math.max(startedAt ?? 0, others.get(other) ?? 0);
-  const inTime = (other: number) => {
-    const time = joinedAt.get(other);
-    return time !== undefined && (within === undefined || time - from(other) <= within);
-  };
-  const hasTimeLeft = (other: number) =>
-    startedAt !== undefined && within !== undefined && from(other) + within > run.now;
-  const { pass, isUndecided, who, whoNegated } = checkObservers(
-    by ?? (isNot ? 'any' : 'all'),
-    run,
-    observerNodes,
-    inTime,
-    hasTimeLeft,
-  );
-  const missing = observerNodes.filter((other) => !joinedAt.has(other));
-  const claim = `to have seen ${name} join${formatTimeLimit(within, run)}`;
+  const { starts, hasPeers } = run.events.replayInto(new MemberHistory(subject));
+  // The only node of a cluster joins its own view.
+  const observers = new ObserverSelection(run, by, within, isNot, hasPeers ? subject : undefined);
+  const { result, episode, seen, missing } = observers.judge(starts);
   return {
-    pass: startedAt !== undefined && pass,
-    isUndecided,
-    expected: `${who} ${claim}`,
-    negated: `${whoNegated} ${claim}`,
+    ...result,
+    ...observers.describe(`to have seen ${name} join${formatTimeLimit(within, run)}`),
     received: [
-      startedAt === undefined
+      episode === undefined
         ? `${name} never started`
-        : `${name} started at ${formatRunTime(startedAt, run)}`,
-      joinedAt.size === 0
-        ? 'no node saw it join'
-        : `join seen by ${formatNodeTimes(joinedAt, run)}`,
-      ...(missing.length === 0 ? [] : [`join not seen by ${names(missing)}`]),
+        : `${name} started at ${formatRunTime(episode.startedAt, run)}`,
+      seen.length === 0 ? 'no node saw it join' : `join seen by ${formatSeen(seen, run)}`,
+      ...(missing.size === 0 ? [] : [`join not seen by ${names(missing)}`]),
     ],
   };
 }
@@ -149,47 +127,35 @@ function checkRemoved(
 ): MatcherFinding {
   const within = ticksWithin(limit, run);
   const subject = addressOf(node, run);
-  const removal = run.events.replayInto(new RemovalTracker(subject));
-  const { failedAt, observers: all, removedAt } = removal;
-  const inTime = (other: number) => {
-    const time = removedAt.get(other);
-    if (time === undefined || within === undefined) return time !== undefined;
-    return failedAt !== undefined && time - failedAt <= within;
-  };
-  const hasTimeLeft = () =>
-    failedAt !== undefined && within !== undefined && failedAt + within > run.now;
-  // Under `.not`, `by` defaults to `any`, so the assertion is that no node removed the member.
-  const { pass, isUndecided, who, whoNegated } = checkObservers(
-    by ?? (isNot ? 'any' : 'all'),
-    run,
-    all,
-    inTime,
-    hasTimeLeft,
-  );
   const name = nodeName(subject);
-  const missing = [...all].filter((other) => !removedAt.has(other));
-  const late = [...removedAt].filter(([other]) => all.has(other) && !inTime(other));
-  const claim = `to have removed ${name}${formatTimeLimit(within, run)}`;
+  const { failures, removals } = run.events.replayInto(new MemberHistory(subject));
+  // Without a deadline, the removal of a live node counts too, but none is required.
+  const wholeRun = { startedAt: 0, endedAt: run.now, watches: removals };
+  const observers = new ObserverSelection(run, by, within, isNot);
+  const { result, episode, seen, late, missing } = observers.judge(
+    within === undefined ? [...failures, wholeRun] : failures,
+  );
+  const failure = episode === wholeRun ? failures.at(-1) : episode;
+  const isBack = failure !== undefined && failure.endedAt !== Infinity;
   return {
-    pass,
-    isUndecided,
-    expected: `${who} ${claim}`,
-    negated: `${whoNegated} ${claim}`,
+    ...result,
+    ...observers.describe(`to have removed ${name}${formatTimeLimit(within, run)}`),
     received: [
-      failedAt === undefined
+      failure === undefined
         ? `${name} did not fail`
-        : `${name} failed at ${formatRunTime(failedAt, run)}`,
-      removedAt.size === 0 ? 'no node removed it' : `removed by ${formatNodeTimes(removedAt, run)}`,
-      ...(missing.length === 0 ? [] : [`not removed by ${names(missing)}`]),
-      ...(late.length === 0 ? [] : [`removed too late by ${formatNodeTimes(late, run)}`]),
+        : `${name} failed at ${formatRunTime(failure.startedAt, run)}`,
+      ...(isBack ? [`it restarted at ${formatRunTime(failure.endedAt, run)}`] : []),
+      ...(seen.length === 0 ? [] : [`removed by ${formatSeen(seen, run)}`]),
+      ...(seen.length === 0 && episode !== undefined ? ['no node removed it'] : []),
+      ...(missing.size === 0 ? [] : [`not removed by ${names(missing)}`]),
+      ...(late.length === 0 ? [] : [`removed too late by ${formatSeen(late, run)}`]),
     ],
     toExplain: () => {
-      if (!isNot && missing.length > 0) {
+      if (!isNot && missing.size > 0) {
         return findCheckToExplain({ check: 'failedRemoved', withinTicks: 0 }, run, subject);
       }
       // The removal was unexpected or late, so explain the last removal event.
-      const removals = run.events.where({ kind: 'removed' });
-      return removals.findLast(({ member }) => member === name)?.id;
+      return run.events.where({ kind: 'removed', member: name }).at(-1)?.id;
     },
   };
 }
@@ -205,14 +171,16 @@ function decide(
   if (isNot !== true || finding.isUndecided !== true || asRecorded(run) !== undefined)
     return finding;
   const durationTicks = run.now + Math.min(ticksWithin(within, run)!, EXTENSION_MAX * run.now);
-  const longer = check(
-    runAsWritten({ ...replayScenario(run.record()), durationTicks }, { seed: run.seed }),
-  );
+  // Faults that have yet to start or end belong to the longer run.
+  const replay = replayScenario(run.record(), run.scenario.faults);
+  const longer = check(runAsWritten({ ...replay, durationTicks }, { seed: run.seed }));
   return { ...finding, isUndecided: longer.pass || longer.isUndecided === true };
 }
 
 export function toHaveFalseRemovals(this: MatcherContext, received: unknown): MatcherResult {
   const run = requireRun(received, 'toHaveFalseRemovals');
+  const expectation = { check: 'noFalseRemovals' } as const;
+  const { verdict, reason } = evaluateCheck(expectation, run);
   const { falseRemovals, falseRemovalCount } = run.events.replayInto(new ViewTracker());
   const shown = falseRemovals
     .slice(0, 5)
@@ -222,12 +190,14 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
     );
   const more = falseRemovalCount > 5 ? [`and ${falseRemovalCount - 5} more`] : [];
   return buildResult(this, run, 'toHaveFalseRemovals', [], {
-    pass: falseRemovalCount > 0,
+    pass: verdict === 'unknown' ? this.isNot === true : verdict === 'fail',
     expected: 'a live node to have been removed',
     negated: 'no live node to have been removed',
-    received: falseRemovalCount === 0 ? ['no live node was removed'] : [...shown, ...more],
-    checks: this.isNot === true ? [{ check: 'noFalseRemovals' }] : [],
-    toExplain: () => findCheckToExplain({ check: 'noFalseRemovals' }, run),
+    received: { pass: [reason], unknown: [`undecided: ${reason}`], fail: [...shown, ...more] }[
+      verdict
+    ],
+    checks: this.isNot === true ? [expectation] : [],
+    toExplain: () => findCheckToExplain(expectation, run),
   });
 }
 

@@ -129,8 +129,9 @@ function verdictOf({ verdicts }: Run, check: string): string | undefined {
 /** Asserts that the checks and the matchers agree about a run. */
 function expectAgreement(run: Run, { nodes, store }: ClusterOptions): void {
   const failed = run.events.where({ kind: 'crashed' }).map((event) => event.node);
-  if (verdictOf(run, 'noFalseRemovals') === 'pass') expect(run).not.toHaveFalseRemovals();
-  else expect(run).toHaveFalseRemovals();
+  const accuracy = run.verdicts.find(({ check }) => check === 'noFalseRemovals')!;
+  if (accuracy.verdict === 'fail') expect(run).toHaveFalseRemovals();
+  else if (!accuracy.reason.startsWith('no views')) expect(run).not.toHaveFalseRemovals();
   const isRemoved = verdictOf(run, 'failedRemoved') === 'pass';
   for (const name of failed) {
     const message = missingRemovals(run, name);

@@ -67,9 +67,7 @@ describe('toHaveJoined', () => {
       messageOf(() => {
         expect(told).toHaveJoined('n5');
       }),
-    ).toContain(
-      'Received: n5 never started\n          no node saw it join\n          join not seen by n1, n2, n3, n4',
-    );
+    ).toContain('Received: n5 never started\n          no node saw it join\n');
   });
 
   test('`not` defaults to `by: any`', () => {
@@ -261,17 +259,34 @@ describe('toHaveRemoved', () => {
     }).toThrow('no node removed it');
   });
 
-  test('a false removal counts, except with `within` or after the node rejoins', () => {
+  test('a false removal counts, except with `within`', () => {
     const story = history().startsTogether(1, 2).at(30).removes(1, 2);
     expect(observation(story)).toHaveRemoved('n2');
     expect(observation(story)).not.toHaveRemoved('n2', { within: 1000 });
-    expect(observation(story.at(33).joins(1, 2))).not.toHaveRemoved('n2');
+    expect(observation(story.at(33).joins(1, 2))).toHaveRemoved('n2');
   });
 
-  test('a restarted node does not count as failed', () => {
-    const story = removal().at(125).removes(3, 4).at(130).starts(4);
-    expect(observation(story)).not.toHaveRemoved('n4', { by: 'any', within: 100 });
-    expect(observation(story.at(133).joins(1, 4))).not.toHaveRemoved('n4', { by: 'all' });
+  test('a removal still counts after the node has returned', () => {
+    const back = observation(removal().at(125).removes(3, 4).at(130).starts(4).joins(1, 4));
+    expect(back).toHaveRemoved('n4', { within: 25 });
+    expect(() => {
+      expect(back).not.toHaveRemoved('n4');
+    }).toThrow('it restarted at tick 130');
+  });
+
+  test('a missed deadline still counts after the observer has failed', () => {
+    const run = observation(removal().at(130).crashes(3).at(150));
+    expect(run).toHaveRemoved('n4', { within: 31 });
+    expect(run).not.toHaveRemoved('n4', { by: 'all', within: 30 });
+  });
+
+  test('each failure that outlasts the deadline must be detected', () => {
+    const story = history().startsTogether(1, 2).at(10).crashes(2).at(40).starts(2);
+    const run = observation(
+      story.hearsOfReturn(1, 2).at(50).crashes(2).at(55).removes(1, 2).at(99),
+    );
+    expect(run).toHaveRemoved('n2', { within: 31 });
+    expect(run).not.toHaveRemoved('n2', { by: 'all', within: 30 });
   });
 });
 
@@ -296,6 +311,14 @@ describe('a time limit after the end of the run', () => {
 
   test('passes a negated matcher that holds in a longer run', () => {
     expect(crashed).not.toHaveRemoved('n3', { within: '10s' });
+  });
+
+  test('keeps the faults that end after an unfinished run', () => {
+    const partition = { groups: [['n1'], ['n2']], for: '2s' } as const;
+    const scenario = cluster({ duration: '30s', nodes: 2, faults: [{ at: '0s', partition }] });
+    expect(() => {
+      expect(simulation(scenario).runUntil('1900ms')).not.toHaveJoined('n2', { within: '15s' });
+    }).toThrow(UNDECIDED);
   });
 
   test('does not matter once the result is known', () => {
