@@ -1,7 +1,9 @@
 /** `compare`: runs one scenario with different settings over many seeds. */
 
 import { resolve } from 'node:path';
+import { groups } from 'd3-array';
 import type { ArgumentsCamelCase, Argv } from 'yargs';
+import { describeIdleReason, ineffectiveStepLines } from '../../../analysis/summary/run-summary';
 import { InputError, InputErrors, escapeControlCharacters } from '../../../common/input-error';
 import { parseIntegerFlag } from '../../flags/integer-flag';
 import { parsePath } from '../../../scenario/formats/yaml/parse-path';
@@ -150,6 +152,7 @@ async function runComparison(
   for (const scenario of scenarios) requireMemory(scenario, threads);
   const measures = parseMeasures(flags.measures ?? [], scenarios);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
+  for (const line of idleStepLines(runs)) warn(line);
   const all = compareRows(
     combinations.map((combination, i): ComparedRuns => ({
       values: combination.map(({ text }) => text),
@@ -284,6 +287,15 @@ function readAll(
   const warnings = new Set(readings.flatMap((reading) => reading.warnings));
   for (const line of warnings) warn(`warning: ${line}`);
   return readings;
+}
+
+function idleStepLines(runs: readonly ComparedRun[]): string[] {
+  const idle = runs.flatMap(({ idleSteps }) => idleSteps);
+  const steps = groups(idle, ({ id, why }) => `${id} ${why}`).map(([, same]) => ({
+    id: same[0]!.id,
+    why: `${describeIdleReason(same[0]!.why)}, in ${same.length} of ${runs.length} runs`,
+  }));
+  return ineffectiveStepLines(steps).map(escapeControlCharacters);
 }
 
 interface Verdict {

@@ -1,6 +1,5 @@
 /** Executes one run of a comparison and collects its metrics and check results. */
 
-import { Expectations } from '../../../analysis/checks/expectations';
 import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
 import { overdueAtEndOf } from '../../../analysis/measures/overdue';
 import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-metrics';
@@ -9,7 +8,8 @@ import type { PerNodeSecond } from '../../../analysis/measures/message-load';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { advance } from '../../workers/advance';
 import { startRun } from '../../workers/start-run';
-import type { RunEvaluation } from '../../../application/run-evaluator';
+import type { IdleStep } from '../../../application/faults/idle-steps';
+import { type RunEvaluation, RunEvaluator } from '../../../application/run-evaluator';
 import { ownerOf } from '../../../scenario/model/cluster-plugins';
 
 /** The metrics and check results of one run, as plain data that can be sent between threads. */
@@ -27,22 +27,21 @@ export interface ComparedRun {
   readonly result: RunEvaluation['result'] | undefined;
   /** Names of the checks whose result was not the expected one. */
   readonly unmet: readonly string[];
+  readonly idleSteps: readonly IdleStep[];
 }
 
 const FALSE_ALARM_UNITS: readonly MetricUnit[] = ['times', 'per pair per hour'];
 
 export async function measureRun(scenario: Scenario, seed: string): Promise<ComparedRun> {
   const measuring = new MeasureCollector(scenario);
-  const expectations = new Expectations(scenario);
+  const evaluator = new RunEvaluator(scenario);
   const operations = new OperationCounter();
-  const sinks = [...measuring.sinks, ...expectations.sinks, operations];
+  const sinks = [...measuring.sinks, ...evaluator.sinks, operations];
   const application = await startRun(scenario, seed, sinks);
   await advance(application);
   const measures = measuring.finish(application.sentByKind());
   const run = application.run();
-  const expected = expectations.finish(run);
-  const results = expected.map(({ result }) => result);
-  const unmet = expected.filter(({ result }) => result !== 'pass');
+  const { expected = [], result, unmet } = evaluator.finish(run);
   const { ok, availability } = operations.finish(overdueAtEndOf(run));
   const hasDetector = ownerOf(scenario.cluster) === undefined;
   return {
@@ -55,14 +54,8 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
     ),
     latencyTicks: ok.latencyTicks,
     availability: availability.ended === 0 ? undefined : availability.answered / availability.ended,
-    result: results.length === 0 ? undefined : combineResults(results),
-    unmet: [...new Set(unmet.map(({ verdict }) => verdict.check))],
+    result: expected.length + unmet.length === 0 ? undefined : result,
+    unmet: [...new Set(unmet.map(({ name }) => name))],
+    idleSteps: application.idleSteps(),
   };
-}
-
-function combineResults(
-  results: readonly ('pass' | 'fail' | 'unknown')[],
-): RunEvaluation['result'] {
-  if (results.includes('fail')) return 'fail';
-  return results.includes('unknown') ? 'unknown' : 'pass';
 }

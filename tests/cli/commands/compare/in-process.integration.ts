@@ -38,6 +38,17 @@ async function rowsOf(...args: string[]): Promise<Row[]> {
   return (JSON.parse(stdout) as { readonly rows: Row[] }).rows;
 }
 
+test('names a fault that had no effect, and keeps stdout for the results', async () => {
+  a.here.write(
+    'x.yaml',
+    'duration: 2s\ncluster: { nodes: 3 }\nfaults: [{ when: removed, crash: n3 }]',
+  );
+  const flags = ['--vary', 'network.latency=1ms,2ms', '--seeds', '1', '--json'];
+  const { stdout, stderr } = await runCli(a.here, 'compare', 'x.yaml', ...flags);
+  expect(stderr).toMatch(/^steps that had no effect:.*in 2 of 2 runs/s);
+  expect(JSON.parse(stdout)).toHaveProperty('rows');
+});
+
 test('prints one row per metric and value, grouped by metric', async () => {
   const { code, stdout, stderr, lines, lastLine } = await compare(...VARY, '--seeds', '6');
   expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
