@@ -138,7 +138,7 @@ export type ProcessEnd = { readonly site: SourceSite | undefined } & (
     /** It had no handler for a signal. */
   | { readonly kind: 'signal'; readonly signal: string }
   /** An uncaught exception or an unhandled rejection, as in `TypeError: x is not a function`. */
-  | { readonly kind: 'uncaught'; readonly message: string }
+  | { readonly kind: 'uncaught'; readonly message: string; readonly isAssertion?: true }
   /** It cannot be simulated, so the run must stop. The message has the cause and the fix. */
   | { readonly kind: 'unsupported'; readonly message: string }
 );

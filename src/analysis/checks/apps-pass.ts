@@ -27,7 +27,7 @@ import {
 import { appMachines, hasPrograms, hostNamesOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
-import { HALF_OPEN, HalfOpenExcuse } from './apps/half-open-excuse';
+import { type ClientFailure, HALF_OPEN, HalfOpenExcuse } from './apps/half-open-excuse';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
 import { SystemActivity } from './apps/system-activity';
@@ -52,7 +52,8 @@ interface Unfinished {
 interface Failure {
   readonly problem: Problem;
   readonly event: number;
-  readonly isExcusable: boolean;
+  /** Its latest occurrence, if a failed request could explain all of them. */
+  excusable: ClientFailure | undefined;
 }
 
 export class AppsPass implements EventSink {
@@ -89,8 +90,6 @@ export class AppsPass implements EventSink {
   private hasSucceeded = false;
   private hasServerFailed = false;
   private readonly halfOpen = new HalfOpenExcuse();
-  /** Whether a failure at the current event would be a client's, and follow such a connection. */
-  private isExcusable = false;
   /** Why `linearizable` is undecided, if it is. */
   private openHistory: string | undefined;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
@@ -130,7 +129,6 @@ export class AppsPass implements EventSink {
       this.halfOpen.on(event, this.nameOf(node), time);
       return;
     }
-    this.isExcusable = this.halfOpen.isPossible && this.unfinished.has(node);
     this.activity.on(node, event);
     // A violated assertion, which may be a known failure, does not count as a test that ran.
     if (event.kind !== 'appAsserted' || event.holds) this.system?.on(node, event);
@@ -139,6 +137,7 @@ export class AppsPass implements EventSink {
     if (event.kind === 'appServed' || event.kind === 'appDisconnected') return;
     const waiting = this.unfinished.get(node);
     if (waiting !== undefined) waiting.event = id;
+    const excusable = waiting && this.halfOpen.isPossible ? { node, time } : undefined;
     if (event.kind === 'appCalled') {
       waiting?.calls.push({ ...event });
       waiting?.calls.splice(0, waiting.calls.length - LAST_CALLS);
@@ -155,7 +154,7 @@ export class AppsPass implements EventSink {
       const bug = loggedBug(event);
       if (bug === undefined || this.known.match([bug], event.source) !== undefined) return;
       const what = `${this.nameOf(node)} logged ${JSON.stringify(bug)} at ${formatTime(time, this.scenario.tickMicros)}`;
-      this.fail(id, 'logged', locate(event), what + inParentheses(event.source));
+      this.fail(id, 'logged', locate(event), what + inParentheses(event.source), excusable);
     } else if (event.kind === 'appDropped' && event.command === '') {
       const what = `never settles the promise around a call${inParentheses(event.source)}`;
       const why = `no reply or timer is left at ${formatTime(time, this.scenario.tickMicros)}; resolve or reject it on every path`;
@@ -168,7 +167,8 @@ export class AppsPass implements EventSink {
       this.fail(id, 'dropped', locate(event), `${this.nameOf(node)} ${what}: ${why}`);
     } else if (event.kind === 'appAsserted') this.onAsserted(event, id, time, node);
     else if (event.kind === 'appExited') {
-      const { code, isFailure, error, source } = event;
+      const { code, isFailure, error, source, lastSentAt } = event;
+      if (lastSentAt !== undefined) this.halfOpen.onExited(node, lastSentAt);
       if (isFailure || code !== SIGTERM_EXIT_CODE) this.unfinished.delete(node);
       if (!isFailure) return;
       // One handler often prints every error and exits, so the printed error identifies the failure.
@@ -182,7 +182,13 @@ export class AppsPass implements EventSink {
       const fix = error === '' ? '; if that is intended, add the code to allowedExitCodes' : '';
       const description = `${this.nameOf(node)} ${what} at ${formatTime(time, this.scenario.tickMicros)}${inParentheses(source)}${fix}`;
       const site = printed?.site ?? locate(event);
-      this.fail(id, error === '' ? `exit ${code}` : errorClassOf(event), site, description);
+      this.fail(
+        id,
+        error === '' ? `exit ${code}` : errorClassOf(event),
+        site,
+        description,
+        excusable,
+      );
     }
   }
 
@@ -203,24 +209,24 @@ export class AppsPass implements EventSink {
 
   private judge(now: number): RawVerdict {
     const { durationTicks } = this.scenario;
-    const waiting = (now < durationTicks ? [] : [...this.unfinished.values()]).filter(
-      (app) =>
+    const waiting = (now < durationTicks ? [] : [...this.unfinished]).filter(
+      ([, app]) =>
         !this.isStoppedByKnown(describeUnfinished(app).description, '') &&
         !this.known.excusesClient(),
     );
     const all: Failure[] = [
       ...this.failures.values(),
-      ...waiting.map((app) => ({
+      ...waiting.map(([node, app]) => ({
         problem: describeUnfinished(app),
         event: app.event,
-        isExcusable: true,
+        excusable: { node, time: now },
       })),
     ];
     if (all.length > 0) {
-      const excuse = this.halfOpen.at(now);
-      const counted = all.filter(({ isExcusable }) => !isExcusable || excuse === undefined);
+      const excuses = all.map(({ excusable }) => excusable && this.halfOpen.of(excusable, now));
+      const counted = all.filter((_, i) => excuses[i] === undefined);
       if (counted.length === 0) {
-        const reason = `${all[0]!.problem.description}; this does not count, because ${excuse!}`;
+        const reason = `${all[0]!.problem.description}; this does not count, because ${excuses[0]!}`;
         return reportProblem(CHECK, 'unknown', HALF_OPEN, reason);
       }
       const problems = counted.map(({ problem }) => problem);
@@ -321,20 +327,27 @@ export class AppsPass implements EventSink {
     return entry !== undefined;
   }
 
-  private isKnownExit(node: Address, { error, source }: AppExited, messages: string[]): boolean {
+  private isKnownExit(node: Address, event: AppExited, messages: string[]): boolean {
     const { app, name } = appMachines(this.scenario).find(({ address }) => address === node)!;
-    const entry = this.known.match(messages, source);
+    const entry = this.known.match(messages, event.source);
     if (entry !== undefined) this.known.onExited(name, entry, restartDelayOf(app) !== undefined);
     // A false assertion may be another bug, whatever else is wrong.
-    const mayBeSymptom = app.client === true && !/assert|expect/i.test(error);
+    const mayBeSymptom = app.client === true && event.isAssertion !== true;
     return entry !== undefined || (mayBeSymptom && this.known.excusesClient());
   }
 
-  private fail(event: number, code: string, site: string, description: string): void {
+  private fail(
+    event: number,
+    code: string,
+    site: string,
+    description: string,
+    excusable?: ClientFailure,
+  ): void {
     const identity = `${code} ${site}`;
-    if (this.failures.has(identity)) return;
-    const { isExcusable } = this;
-    this.failures.set(identity, { problem: { code, site, description }, event, isExcusable });
+    const problem = { code, site, description };
+    const first = this.failures.get(identity);
+    if (first === undefined) this.failures.set(identity, { problem, event, excusable });
+    else first.excusable &&= excusable;
   }
 }
 

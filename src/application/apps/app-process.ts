@@ -119,7 +119,12 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     [this.app, this.index, this.name] = [app, index, name];
     this.restartAfter = restartDelayOf(app);
     this.machine = context.hasPrograms
-      ? new ProgramMachine(this.hardware(), context.lan, this.record.bind(this))
+      ? new ProgramMachine(
+          this.hardware(),
+          context.lan,
+          this.record.bind(this),
+          () => context.kernel.now,
+        )
       : new Machine(this.hardware(), context.lan);
     this.process = createProcess(programOf(version), this.processHost());
   }
@@ -213,6 +218,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   }
 
   onCall(description: CallDescription, site: SourceSite | undefined, bytes = ''): Call {
+    if (this.machine instanceof ProgramMachine) this.machine.onSent();
     const [first, ...others] = this.lost;
     const earlier = first?.bytes === bytes ? first : undefined;
     this.lost = earlier === undefined ? [] : others;
@@ -436,7 +442,11 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
         this.context.firstFailure ??= `${this.name} ${what} (${formatSite(end.site) || this.app.run})`;
       this.machine.exit();
       this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;
-      this.record({ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) });
+      this.record({
+        ...{ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) },
+        ...('isAssertion' in end && { isAssertion: true }),
+        ...(this.machine instanceof ProgramMachine && this.machine.traffic()),
+      });
       this.context.kernel.exit(this.address);
     });
   }

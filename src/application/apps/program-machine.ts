@@ -1,5 +1,6 @@
 /** The machine of a server or a client. It records what a verdict needs to know of its sockets. */
 
+import { Connection } from '../../runtime/machine/connection';
 import type { Hardware } from '../../runtime/machine/hardware';
 import type { Lan } from '../../runtime/machine/lan';
 import { Machine } from '../../runtime/machine/machine';
@@ -12,14 +13,31 @@ const STATUS_LINE_BYTES = 12;
 export class ProgramMachine extends Machine {
   /** The number of ports that the process has begun to listen on. */
   ports = 0;
+  private lastSentAt: number | undefined;
+  private wasCalledBack = false;
   private readonly answers = new Set<string>();
 
   constructor(
     hardware: Hardware,
     lan: Lan,
     private readonly record: (event: RecordedAppEvent) => void,
+    private readonly now: () => number,
   ) {
     super(hardware, lan);
+    this.calls.onCall = (name) => {
+      if (name === 'send' || name === 'connect') this.onSent();
+    };
+  }
+
+  onSent(): void {
+    this.lastSentAt = this.now();
+  }
+
+  /** Returns the fields of `appExited` that describe the process's traffic. */
+  traffic() {
+    const { lastSentAt, wasCalledBack } = this;
+    const hasTime = lastSentAt !== undefined && this.lan.keptHalfOpen.size > 0;
+    return { ...(hasTime && { lastSentAt }), ...(wasCalledBack && { wasCalledBack }) };
   }
 
   override connect(host: string, port: number, events: SocketEvents) {
@@ -43,7 +61,15 @@ export class ProgramMachine extends Machine {
   }
 
   override listen(address: string, port: number, accept: Accept) {
-    const listener = super.listen(address, port, accept);
+    const listener = super.listen(address, port, (socket) => {
+      const events = accept(socket);
+      const data = (bytes: Uint8Array) => {
+        this.wasCalledBack ||= this.lastSentAt !== undefined;
+        events.data(bytes);
+      };
+      const isFromSelf = socket instanceof Connection && socket.peer === this.hardware.self;
+      return isFromSelf ? events : { ...events, data };
+    });
     if (listener !== undefined) this.onListening(address, listener.port);
     return listener;
   }

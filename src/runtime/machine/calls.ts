@@ -9,6 +9,7 @@ export type CallDetails = Partial<SystemCall> & Pick<SystemCall, 'target'>;
 
 export class Calls {
   caller!: Caller;
+  onCall: ((name: CallName) => void) | undefined;
   /** Ends the process as a crash. It is set once a fault has made a call fail. */
   private crashAfterError: (() => void) | undefined;
 
@@ -30,6 +31,7 @@ export class Calls {
     perform: (fault?: CallFault) => T,
     reset?: () => void,
   ): T {
+    this.onCall?.(name);
     const { observer, tracer, options } = this.lan;
     if ((observer ?? tracer) === undefined && options.faults?.isArmed !== true) return perform();
     const call = { host: this.hardware.self, name, site: this.caller.site(), ...describe() };

@@ -26,7 +26,7 @@ import { Udp } from './udp';
 import { EphemeralPorts } from './ports';
 
 export class Machine implements SystemCalls {
-  private readonly calls: Calls;
+  protected readonly calls: Calls;
   private readonly tcp: Tcp;
   private readonly udp: Udp;
   private files: OpenFiles | undefined;

@@ -278,10 +278,16 @@ function describeError(error: Error & Partial<AssertionError>, depth = 0): strin
   const hasCause = cause instanceof Error && depth < CAUSES_MAX;
   const causes = hasCause ? `, caused by ${describeError(cause, depth + 1)}` : '';
   // A library of assertions is not where a test went wrong.
-  const isAssertion = 'matcherResult' in error || name === 'AssertionError';
-  const site = isAssertion ? undefined : packageSiteOf(error);
+  const site = isAssertion(error, 0) ? undefined : packageSiteOf(error);
   const place = site ? `\nthrown at ${formatSite(site).replace(/^node_modules\//, '')}` : '';
   return `${name}: ${message}${request}${values}${place}${causes}`;
+}
+
+/** @param causes how many of the error's nested causes to examine too */
+function isAssertion(error: unknown, causes: number): boolean {
+  if (!(error instanceof Error)) return false;
+  const isOwn = 'matcherResult' in error || error.name === 'AssertionError';
+  return isOwn || (causes > 0 && isAssertion(error.cause, causes - 1));
 }
 
 function handleUncaught(error: unknown, site: number, origin = 'uncaughtException'): void {
@@ -300,5 +306,6 @@ function handleUncaught(error: unknown, site: number, origin = 'uncaughtExceptio
     // Neither an error nor `process.exit` in a listener may hide the uncaught error.
     if (execution.stop?.kind === 'exit') execution.stop = undefined;
   }
-  stop({ kind: 'uncaught', message, site: siteWithCallers(site) });
+  const end = { kind: 'uncaught', message, site: siteWithCallers(site) } as const;
+  stop(isAssertion(error, CAUSES_MAX) ? { ...end, isAssertion: true } : end);
 }

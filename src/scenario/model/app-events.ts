@@ -42,6 +42,12 @@ export interface AppExited extends CallerFields {
   readonly error: string;
   /** Where the error was thrown, as `file:line`; empty if unknown. */
   readonly source: string;
+  /** True if `assert` or `expect` threw the error, or one of its causes. */
+  readonly isAssertion?: boolean;
+  /** After a step with `halfOpen`, the tick at which the process last sent data or connected. */
+  readonly lastSentAt?: number;
+  /** True if the process sent data, and later got some on a connection that it had accepted. */
+  readonly wasCalledBack?: boolean;
 }
 
 /** Returns the name of an uncaught error, or `thrown` for a value that is not an error. */
@@ -275,7 +281,9 @@ export type RecordedAppEvent =
 const string = text(0xffff);
 /** Text that varies with the working directory or the engine, so the fingerprint omits it. */
 const unhashed: Field<string> = { ...string, digest: () => undefined };
-const callers = { ...optional(listOf(string, 2)), digest: () => undefined };
+/** An optional field that the fingerprint omits. */
+const detail = <T>(field: Field<T>) => ({ ...optional(field), digest: () => undefined });
+const callers = detail(listOf(string, 2));
 const call = { call: counter, command: string, key: string };
 const reply = { ...call, reply: string, isError: flag };
 
@@ -288,7 +296,16 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
   appStarted: { number: 184, fields: { run: unhashed } },
   appExited: {
     number: 185,
-    fields: { code: counter, isFailure: flag, error: unhashed, source: unhashed, callers },
+    fields: {
+      code: counter,
+      isFailure: flag,
+      error: unhashed,
+      source: unhashed,
+      callers,
+      isAssertion: detail(flag),
+      lastSentAt: detail(counter),
+      wasCalledBack: detail(flag),
+    },
   },
   appCalled: {
     number: 186,
@@ -313,8 +330,8 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       fault: oneOf(...INTERRUPTS),
       before: oneOf('send', 'reply', 'call', 'return'),
       ticks: counter,
-      source: { ...optional(string), digest: () => undefined },
-      isIdle: { ...optional(flag), digest: () => undefined },
+      source: detail(string),
+      isIdle: detail(flag),
     },
   },
   appLogged: {

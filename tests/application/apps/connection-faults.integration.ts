@@ -63,6 +63,57 @@ test.each([
   );
 });
 
+describe('a server that notices a half-open connection after 10 s', () => {
+  /** Replies `ok` only once it has recovered. */
+  const recovering = (afterMs: number) =>
+    server(
+      `import http from 'node:http'; import net from 'node:net';
+let state = 'stuck';
+const socket = net.connect(80, 'back').on('error', () => {}).resume();
+setTimeout(() => socket.write('x'), 200);
+setTimeout(() => { socket.destroy(); setTimeout(() => (state = 'ok'), Number(process.argv[2])); }, 10_000);
+http.createServer((request, response) => request.url === '/lost' || response.end(state)).listen(80);`,
+      { name: 'front', args: [String(afterMs)] },
+    );
+  const NEVER = 1e9;
+  const CHECK = `const check = async () => assert.equal(await call('front'), 'ok');`;
+  const LOST = `fetch('http://front/lost', { signal: AbortSignal.timeout(30_000) })`;
+
+  test.each([
+    ['recovers', 3000, 'await eventually(check)', /^pass/],
+    ['is still reconnecting', 3000, `await eventually(check, '11s')`, /^unknown.*noticed/],
+    ['loses one request, which times out late', 0, `await ${LOST}`, /^unknown.*noticed/],
+    ['stays stuck', NEVER, 'await eventually(check)', /^fail/],
+    ['fails a single late request', NEVER, 'await sleep(20_000); await check()', /^fail/],
+    ['lets a silent client time out', NEVER, 'await sleep(20_000); assert.fail()', /^fail/],
+    [
+      'keeps the client from finishing',
+      NEVER,
+      `while ((await call('front')) !== 'ok') await sleep(5000)`,
+      /^fail.*did not finish/,
+    ],
+    [
+      'repeats a failure that was excusable at first',
+      NEVER,
+      'for (const ms of [0, 20_000]) await sleep(ms).then(check).catch(console.error)',
+      /^fail.*logged/,
+    ],
+    ['violates always', 0, `always((await call('front')) === 'ok', 'x')`, /^fail.*always/],
+    [
+      'violates linearizable',
+      0,
+      `await linearizable()({ key: 'k' }, () => call('front'))`,
+      /^fail.*linearizable/,
+    ],
+  ])('and %s', (_, afterMs, source, verdict) => {
+    const tester = client(`${CHECK} await withFaults(() => sleep(1000)); ${source};`);
+    const faults = [powerFailure({ halfOpen: true })];
+    const run = runPrograms([recovering(afterMs), back(), tester], { faults, duration: '60s' });
+    expect(run.events.where({ kind: 'appHalfOpen' })).toHaveLength(2);
+    expect(verdictOf(run)).toMatch(verdict);
+  });
+});
+
 test("a server's own failure counts, although it has noticed the connection", () => {
   const buggy = server(
     `import net from 'node:net';

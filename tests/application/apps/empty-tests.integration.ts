@@ -118,3 +118,19 @@ test('a run ends early if a server fails at every boot', () => {
   expect(verdictOf(run)).toMatch(/^fail: .*broken/);
   expect(run.events.where({ kind: 'appExited' })).toHaveLength(20);
 });
+
+test.each([
+  ['after a request', `net.connect(80, 'store').write('x')`, /^pass/],
+  ['without a request', '', /^unknown: no request succeeded/],
+  ['after an HTTP error', `await call('store')`, /^unknown: .*HTTP 500/],
+  ['from the client itself', `net.connect(81, '127.0.0.1').write('x')`, /^unknown: no request/],
+])('data on a connection that the client accepted %s', (_, request, verdict) => {
+  const calling = server(`import net from 'node:net';
+const reject = (socket, data) => data.length > 1 && socket.end('HTTP/1.1 500 No\\r\\n\\r\\n');
+net.createServer((s) => s.on('error', () => {}).on('data', (data) => reject(s, data))).listen(80);
+setTimeout(() => net.connect(81, 'client').on('error', () => {}).end('y'), 1000);`);
+  const tester = client(`const net = await import('node:net');
+net.createServer((s) => s.on('data', (data) => { assert.ok(data); process.exit(); })).listen(81);
+${request}`);
+  expect(verdictOf(runPrograms([calling, tester]))).toMatch(verdict);
+});

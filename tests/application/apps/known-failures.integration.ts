@@ -60,9 +60,12 @@ test.each([
   expect(judge(apps)).toMatch(/^unknown.*did not get past the known failure/);
 });
 
-test('a false assertion fails a run even while a server cannot boot', () => {
-  const asserting = client(`await call('store').catch(() => {}); assert.equal(1, 2);`);
-  expect(judge([NO_BOOT, asserting])).toMatch(/^fail/);
+test.each([
+  ['assert.equal(1, 2)', /^fail/],
+  [`try { assert.equal(1, 2); } catch (cause) { throw new Error('wrapped', { cause }); }`, /^fail/],
+  [`throw new Error('Unexpected network error; cannot assert anything')`, /^unknown/],
+])('while a server cannot boot, only a false assertion fails the run: %s', (code, verdict) => {
+  expect(judge([NO_BOOT, client(`await call('store').catch(() => {}); ${code}`)])).toMatch(verdict);
 });
 
 test('an assertion that only ever fails in a known way tests nothing', () => {
@@ -81,7 +84,10 @@ function search(source: string) {
 test('a search counts each entry, and passes only if some run got past them', () => {
   const failing = (share: number) => `assert.ok(await call('store'));
 assert.ok(Math.random() >= ${share}, 'reports are broken');`;
-  expect(search(failing(0.5))).toMatchObject({
+  const summary = search(failing(0.5));
+  expect(summary.knownLines[0]).toContain(`in ${summary.excused} of 8 runs`);
+  expect(summary).toMatchObject({
+    passed: 8 - summary.excused,
     result: 'pass',
     knownLines: [
       expect.stringMatching(/"reports are broken" occurred in [1-7] of 8 runs/),

@@ -38,6 +38,9 @@ export class SystemActivity {
       const isToTester = this.testers.includes(node);
       if (event.answer === 'replied') this.hasSucceeded ||= isToTester;
       else this.rejections.push({ ...event, isToTester });
+    } else if (event.kind === 'appExited' && event.wasCalledBack && this.testers.includes(node)) {
+      // A request that got an HTTP error has had its answer.
+      this.hasSucceeded ||= !this.rejections.some((each) => each.isToTester && each.status > 0);
     } else if (event.kind === 'appAsserted' && event.assertion !== 'sometimes')
       this.assertions.add(event.source);
   }
