@@ -3,6 +3,7 @@
 import { nodeName } from '../host/base/address';
 import type { Catalog } from '../host/base/message';
 import { type EventSink, type EventView, createView, type PackedEvent } from '../host/base/events';
+import { noteProgress } from '../simulation/time-limit';
 
 /** The kinds of event for which a node's handler is called. */
 export const HANDLER_KINDS = [
@@ -37,6 +38,7 @@ export class LastHandled implements EventSink {
   }
 
   on(event: EventView): void {
+    noteProgress();
     const last: PackedEvent = this.last;
     last.id = event.id;
     last.time = event.time;

@@ -4,54 +4,43 @@ import { ReactorError } from '../simulation/execution-context';
 import { HangError } from '../simulation/hang-error';
 import { consoleOutput, liftLeakGuard, withLeakGuard } from '../simulation/leak-guard';
 import type { Kernel } from '../simulation/kernel';
+import { ignoreProgress, noteProgress, timeLimit, withTimeLimit } from '../simulation/time-limit';
 import type { Apps } from './apps/apps';
 import type { LastHandled } from './last-handled';
 
-/** The number of events that must finish within the time limit. */
-const SLICE_EVENTS = 10;
-/** The heap is checked after this many events, which is also the slice if there is no time limit. */
+/** The heap is checked after this many events. */
 const HEAP_CHECK_EVENTS = 128;
 /** The kernel's limits take many seconds and gigabytes to reach, so a warning comes long before. */
 const WARNING_LOAD = 2_000_000;
 const warned = new WeakSet<Kernel>();
 
 export const runLimits = {
-  /** Commands leave this unset, because they limit CPU time themselves. */
-  handlerMs: Infinity,
   events: Infinity,
   /** The number of runs that have exceeded a limit. */
   exceeded: 0,
   /** Only Node.js can measure the heap. */
   isHeapFull: (): boolean => false,
-  /**
-   * Calls `slice` until it returns true. A browser cannot abort a script, so only Node.js adds the limit.
-   * @throws HangError if one call takes longer than `limitMs`
-   */
-  repeat: ((slice) => {
-    while (!slice());
-  }) as (slice: () => boolean, limitMs: number) => void,
 };
 
 /** Calls `work` with other limits for the runs in it. */
 export function withRunLimits<T>(handlerMs: number, events: number, work: () => T): T {
-  const before = { handlerMs: runLimits.handlerMs, events: runLimits.events };
-  Object.assign(runLimits, { handlerMs, events });
+  const before = [timeLimit.ms, runLimits.events] as const;
+  [timeLimit.ms, runLimits.events] = [handlerMs, events];
   try {
     return work();
   } finally {
-    Object.assign(runLimits, before);
+    [timeLimit.ms, runLimits.events] = before;
   }
 }
 
 /** Calls a test's assertion. It gets more time than a handler, because a matcher may replay the run. */
 export function limitAssertion(assertion: () => unknown): void {
-  const { handlerMs, repeat } = runLimits;
-  const slice = () => {
-    assertion();
-    return true;
-  };
   try {
-    repeat(slice, 2 * handlerMs);
+    withTimeLimit(() => {
+      // An endless loop may replay the run in each iteration.
+      ignoreProgress();
+      assertion();
+    }, 2 * timeLimit.ms);
   } catch (error) {
     if (!(error instanceof HangError)) throw error;
     liftLeakGuard();
@@ -61,30 +50,34 @@ export function limitAssertion(assertion: () => unknown): void {
 }
 
 /** Calls `slice` until it returns true, with the guards of a run. */
-export function repeatUserCode(slice: () => boolean, limitMs = runLimits.handlerMs): void {
+export function repeatUserCode(slice: () => boolean, limitMs?: number): void {
+  // A timeout skips `finally` blocks, so the guard must be outside the limit.
   withLeakGuard(() => {
-    runLimits.repeat(slice, limitMs);
+    withTimeLimit(() => {
+      while (!slice()) noteProgress();
+    }, limitMs);
   });
 }
 
+interface LimitedRun {
+  readonly kernel: Kernel;
+  readonly apps: Apps | undefined;
+  trackHandlers(): LastHandled;
+}
+
 /** Like `Kernel.advance`. A HangError names the handler. */
-export function advanceUserCode(
-  application: { kernel: Kernel; apps: Apps | undefined; trackHandlers(): LastHandled },
-  limit: number,
-  maxEvents: number,
-) {
-  const { kernel, apps } = application;
+export function advanceUserCode(application: LimitedRun, limit: number, maxEvents: number) {
+  const { kernel } = application;
   if (maxEvents > 0 && kernel.skipTo(limit)) return true;
-  const { handlerMs, events, repeat } = runLimits;
+  const { events } = runLimits;
   const handled = application.trackHandlers();
   const end = kernel.log.count + maxEvents;
-  const sliceEvents = handlerMs < Infinity ? SLICE_EVENTS : HEAP_CHECK_EVENTS;
   let isDone = false;
   const slice = () => {
     if (kernel.log.count > events) throw new HangError(`more than ${events} events`);
     const nextHeapCheck =
       (Math.floor(kernel.log.count / HEAP_CHECK_EVENTS) + 1) * HEAP_CHECK_EVENTS;
-    isDone = kernel.advance(limit, Math.min(sliceEvents, end - kernel.log.count));
+    isDone = kernel.advance(limit, Math.min(HEAP_CHECK_EVENTS, end - kernel.log.count));
     if (kernel.log.count >= nextHeapCheck) requireHeap(kernel);
     if (kernel.load > WARNING_LOAD && !warned.has(kernel)) {
       warned.add(kernel);
@@ -98,20 +91,20 @@ export function advanceUserCode(
     return isDone || kernel.log.count >= end;
   };
   try {
-    // A timeout skips `finally` blocks, so the guard must be outside the limit.
-    return withLeakGuard(() => {
-      repeat(slice, handlerMs);
-      return isDone;
-    });
+    repeatUserCode(slice);
+    return isDone;
   } catch (error) {
     const hang = error instanceof ReactorError ? error.cause : error;
     if (!(hang instanceof HangError)) throw error;
     runLimits.exceeded++;
-    throw (
-      apps?.timeoutError(hang.message) ??
-      new HangError(`${hang.message}, in ${handled.description}`)
-    );
+    throw locateHang(hang, application);
   }
+}
+
+/** Returns an error that names the program's line, or else the handler. */
+export function locateHang({ message }: HangError, application: LimitedRun): Error {
+  const { description } = application.trackHandlers();
+  return application.apps?.timeoutError(message) ?? new HangError(`${message}, in ${description}`);
 }
 
 /** The memory that a plug-in needs cannot be estimated before it runs. */

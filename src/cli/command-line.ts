@@ -1,6 +1,7 @@
 /** Runs the CLI with the given arguments and returns its exit code. */
 
 import { InputErrors } from '../common/input-error';
+import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
 import { runForExitCode } from './exit-code';
 import { parseArguments } from './parse-arguments';
 import { CLI_NAME } from './terminal/cli-name';
@@ -13,6 +14,7 @@ const GETTING_STARTED = [
 ];
 
 export function runCommandLine(args: string[]): Promise<number> {
+  limitHandlerTime(LIMITS_MS.command);
   return runForExitCode(args, () => {
     if (args.length === 0) throw new InputErrors(GETTING_STARTED);
     return parseArguments(args);

@@ -1,9 +1,11 @@
 /** Entry point of worker threads; lists the kinds of work that they can do. */
 
+import { limitHandlerTime, LIMITS_MS } from '../io/handler-time-limit';
 import { compareJob } from './commands/compare/comparison-runs';
 import { searchJob } from './commands/search/search-runs';
 import { serveTasks } from './workers/worker-pool';
 
 export function runWorker(): void {
+  limitHandlerTime(LIMITS_MS.command);
   serveTasks([compareJob, searchJob]);
 }

@@ -1,37 +1,74 @@
-/** Aborts a handler that does not return, which neither a test's timeout nor a signal can do. */
+/**
+ * Aborts a handler that does not return. A second thread does so through the inspector, which opens
+ * no port for this. The alternatives in `node:vm` do not fit: its timeout also runs while the process
+ * waits for a core or is suspended, and its SIGINT cannot select a thread.
+ */
 
-import { createContext, Script } from 'node:vm';
+/* eslint-disable @typescript-eslint/no-require-imports -- imports would slow the start of every program */
+
+import type { Session } from 'node:inspector';
+import { runInThisContext } from 'node:vm';
 import { runLimits } from '../application/run-limits';
 import { isInspected } from '../runtime/compiler/inspector';
-import { HangError } from '../simulation/hang-error';
+import { withoutLeakGuard } from '../simulation/leak-guard';
+import { timeLimit, TimeLimitError } from '../simulation/time-limit';
+import { ABORTING, IDLE, startHangWatcher, type WatchedThread } from './hang-watcher';
 import { isHeapFull } from './heap-limit';
 
-/** Each timeout starts a thread, so the slices of this many seconds share one. */
-const TURN_SECONDS = 0.1;
-/** Unlike the other clocks, `uptime` keeps running under fake timers. Runs may not look it up. */
-const uptime = process.uptime.bind(process);
+/** A test runner's instrumentation and mocks can make a handler many times slower. */
+export const LIMITS_MS = { command: 5000, library: 60_000 };
 
-/** @param limitMs wall-clock time, so it must allow for a busy machine */
-export function limitHandlerTime(limitMs = 60_000): void {
-  const script = new Script('turn()');
-  let context: object | undefined;
-  runLimits.handlerMs = limitMs;
+interface Limiter extends WatchedThread {
+  readonly session: Session;
+  call?: (() => void) | undefined;
+}
+
+/** Jest loads ringsim again for each test file. All copies share one limiter, outside the sandboxes. */
+const SHARED = "globalThis[Symbol.for('ringsim.timeLimit')]";
+const CALL = { expression: `${SHARED}.call() //# sourceURL=evalmachine` };
+let limiter: Limiter | undefined;
+
+export function limitHandlerTime(limitMs = LIMITS_MS.library): void {
   runLimits.isHeapFull = isHeapFull;
-  runLimits.repeat = (slice, timeout) => {
-    const turn = () => {
-      const end = uptime() + TURN_SECONDS;
-      while (!slice()) if (uptime() > end) return false;
-      return true;
-    };
-    context = Object.assign(context ?? createContext(), { turn });
-    // A handler may wait at a breakpoint for any time.
-    const isLimited = timeout < Infinity && !isInspected();
-    const options = { displayErrors: false, ...(isLimited && { timeout }) };
+  timeLimit.ms = limitMs;
+  // The permission model forbids the inspector.
+  if (process.features.inspector && !('permission' in process)) timeLimit.enforce = enforce;
+}
+
+function enforce<T>(work: () => T, limitMs: number): T {
+  // A handler may wait at a breakpoint for any time.
+  if (limiter?.call !== undefined || isInspected()) return work();
+  const { session, state, progress } = (limiter ??= withoutLeakGuard(sharedLimiter));
+  let outcome = undefined as { value: T } | { error: unknown } | undefined;
+  timeLimit.progress = progress;
+  limiter.call = () => {
+    Atomics.add(progress, 0, 1);
+    Atomics.store(state, 0, limitMs);
     try {
-      while (script.runInContext(context, options) === false);
+      outcome = { value: work() };
     } catch (error) {
-      const isTimeout = (error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT';
-      throw isTimeout ? new HangError(`timed out after ${timeout / 1000} s`) : error;
+      outcome = { error };
     }
+    // An abort that is under way must arrive here, or it would hit the caller.
+    while (Atomics.compareExchange(state, 0, limitMs, IDLE) === ABORTING);
   };
+  // The call is synchronous. An abort unwinds the stack up to here.
+  session.post('Runtime.evaluate', CALL);
+  limiter.call = undefined;
+  Atomics.wait(state, 0, ABORTING);
+  if (outcome === undefined) {
+    timeLimit.timeouts++;
+    throw new TimeLimitError(limitMs);
+  }
+  if ('error' in outcome) throw outcome.error;
+  return outcome.value;
+}
+
+function sharedLimiter(): Limiter {
+  const share = runInThisContext(`(create) => ${SHARED} ??= create()`) as <T>(create: () => T) => T;
+  return share(() => {
+    const session = new (require('node:inspector') as typeof import('node:inspector')).Session();
+    session.connect();
+    return { session, ...startHangWatcher() };
+  });
 }

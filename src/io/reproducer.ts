@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import { hasStory } from '../analysis/explain/story/story';
 import { escapeControlCharacters } from '../common/input-error';
+import { pluralize } from '../common/pluralize';
 import { digestOf } from '../history/canonical-json';
 import { findViewerLimit } from '../viewer/viewer-limits';
 import { pluginSourcesOf } from '../scenario/builder/plugins';
@@ -65,12 +66,19 @@ export function createReproducer(
       ({ kind }) => `To run the file, set its \`${kind}\` to a module with that default export.`,
     );
   if (problem !== undefined) notes.push(problem);
+  notes.push(...describeTimeouts(shrunk));
   if (!isMinimal && file !== undefined && check !== ASSERTION)
     notes.push(`Shrink further: ${commandFor('shrink', file)}`);
   const isShown = file !== undefined && findViewerLimit(scenario) === undefined;
   const view = isShown ? commandFor('view', file) : undefined;
   const needed = hasStory(scenario, check) ? neededFaults(shrunk) : undefined;
   return { file, scenario: text, isMinimal, changes, cause, view, notes, ...needed };
+}
+
+export function describeTimeouts({ timeouts = 0 }: ShrunkFailure): string[] {
+  if (timeouts === 0) return [];
+  const scenarios = pluralize(timeouts, 'smaller scenario');
+  return [`A time limit cut shrinking short: ${scenarios} did not finish.`];
 }
 
 interface SavedScenario {

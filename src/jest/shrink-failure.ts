@@ -77,7 +77,7 @@ export function shrinkFailedAssertion(
   const { written, scenario: whole, seed } = asserted;
   const result = shrinkAssertion(asserted, original);
   const isShrunk = typeof result !== 'string';
-  const { run, failure, isMinimal, neededSteps } = isShrunk
+  const { run, failure, ...progress } = isShrunk
     ? result
     : { run: asserted.run(whole), failure: original, isMinimal: false, neededSteps: [] };
   const { check, events = [], frames } = failure;
@@ -105,7 +105,7 @@ export function shrinkFailedAssertion(
     ...(hasStory(scenario, check) ? remarks : selection),
     ...causeOf({ scenario, seed }, { linesTaken }),
   ];
-  const found = { scenario, seed, isMinimal, neededSteps, check, changes, cause };
+  const found = { scenario, seed, ...progress, check, changes, cause };
   return { failure, ...report(found, testPath, { isShrunk }) };
 }
 

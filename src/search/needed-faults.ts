@@ -2,7 +2,6 @@
 
 import type { Passes } from '../analysis/explain/passes';
 import { runPasses } from '../application/explain-run';
-import { runLimits, withRunLimits } from '../application/run-limits';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
 import type { EventView } from '../host/base/events';
 import { hasEffect } from '../scenario/model/fault-traits';
@@ -15,7 +14,6 @@ import type { SeededScenario } from '../scenario/model/seeding';
 import { withoutConsole } from '../simulation/leak-guard';
 import { identityKey } from './failure-identity';
 import { runSeedSync } from './seed-run';
-import { HANDLER_MS } from './shrink/trials';
 import { usesTcp } from '../scenario/model/cluster-plugins';
 
 export interface ShrunkFailure extends SeededScenario {
@@ -23,6 +21,8 @@ export interface ShrunkFailure extends SeededScenario {
   readonly isMinimal: boolean;
   /** The fault steps that shrinking has shown to be needed. */
   readonly neededSteps: readonly FaultStep[];
+  /** The number of candidates that the time limit for a handler has stopped. */
+  readonly timeouts?: number;
   /** Whether a signal has stopped the shrinking of slow runs, so that the report must not run any. */
   readonly isUrgent?: boolean;
 }
@@ -139,10 +139,7 @@ function hasOtherOutcome(scenario: Scenario, other: Scenario, seed: string): boo
     const unmet = failure ?? undecided;
     return unmet && identityKey(unmet);
   };
-  // With other timing, a handler may never return.
-  return withRunLimits(HANDLER_MS.plugins, runLimits.events, () =>
-    withoutConsole(() => outcomeOf(scenario) !== outcomeOf(other)),
-  );
+  return withoutConsole(() => outcomeOf(scenario) !== outcomeOf(other));
 }
 
 export function describeNeeded({ faults = [], untestedFaults = [] }: Partial<NeededFaults>) {

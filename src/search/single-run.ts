@@ -21,6 +21,7 @@ import type { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
 import { seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
+import { stoppedRuns } from './stopped-run';
 import { describeUnfiredLines } from '../scenario/builder/step-lines';
 
 /** One seed of a search, with the scenario as the user wrote it. */
@@ -160,7 +161,10 @@ export function* runOnce(
       ...(hasFingerprint && { fingerprint: record.fingerprint }),
     };
   } catch (error) {
-    if (error instanceof UnsupportedError) throw error;
+    if (error instanceof UnsupportedError) {
+      if (application) stoppedRuns.set(error, application.run());
+      throw error;
+    }
     const event = application?.trackHandlers().event ?? 0;
     const crash = { event, isHang: isHang?.(error) === true };
     const failure = { ...crashOf(error, crash.isHang), crash };

@@ -164,22 +164,29 @@ export function liftLeakGuard(): void {
   for (; restorers.length > 0; restorers.pop()) restorers.at(-1)!();
 }
 
+export function withoutLeakGuard<T>(work: () => T): T {
+  const [wasGuarding, wasSilent] = [isGuarded(), console.log === discard];
+  liftLeakGuard();
+  try {
+    return work();
+  } finally {
+    if (wasGuarding) install();
+    if (wasSilent) silenceConsole();
+  }
+}
+
 /** A console needs real clocks and timers, so it runs without the guard. */
 function allowOutput(name: string): Patch {
   let isSpied = false;
   const unguarded: Print = (...values) => {
     consoleOutput.listener?.(...values);
     if (consoleOutput.mutes > 0 && !isSpied) return;
-    const wasGuarding = restorers.length > 0;
-    liftLeakGuard();
-    try {
+    withoutLeakGuard(() => {
       const print = Reflect.get(console, name) as Print;
       // A test's spy must receive the original arguments, and `dir` prints only its first.
       const label = 'mock' in print || name === 'dir' ? undefined : currentLabel?.();
       printAsCaller(print, console, label === undefined ? values : labeled(label, values));
-    } finally {
-      if (wasGuarding) install();
-    }
+    });
   };
   return () => {
     isSpied = 'mock' in Object(Reflect.get(console, name));

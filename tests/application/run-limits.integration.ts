@@ -1,11 +1,12 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createApplication } from '../../src/application/create-application';
-import { runLimits, withRunLimits } from '../../src/application/run-limits';
+import { withRunLimits } from '../../src/application/run-limits';
 import { cluster, loadScenario, runScenario, searchScenario, simulation } from '../../src/index';
 import { runSeedSync } from '../../src/search/seed-run';
 import { shrink } from '../../src/search/shrink/shrink';
 import { withLeakGuard } from '../../src/simulation/leak-guard';
+import { timeLimit, type withTimeLimit } from '../../src/simulation/time-limit';
 import { APPLICATION, ENVIRONMENT, tempDirectoryPerTest } from '../support/cli-program';
 
 const a = tempDirectoryPerTest();
@@ -49,6 +50,12 @@ test('the library stops a handler that hangs, names it, and does not shrink it',
   expect(failure.reason).toMatch(/timed out after 1 s, in event \d+: n1 ran its timer period/);
   expect([...shrink(scenario, '1', failure)]).toEqual([]);
   expect(() => Date.now()).not.toThrow();
+});
+
+test('the limit applies to each handler, and not to their sum', () => {
+  const slow = `require('node:crypto').pbkdf2Sync('a', 'b', 100_000, 32, 'sha256');`;
+  const scenario = scenarioWith(`${slow} if (peers++ < 100) ${NO_DELAY}`);
+  expect(() => withRunLimits(300, Infinity, () => runScenario(scenario))).not.toThrow();
 });
 
 test('a search stops an assertion that hangs, even during a replay', () => {
@@ -95,7 +102,8 @@ test.each([LOOP, NO_DELAY, 'host.setTimer(1, PERIOD); host.setTimer(1, PERIOD);'
   (hang) => {
     const scenario = scenarioWith(`if (peers === 1) { ${hang} }`);
     const { failure } = runSeedSync({ scenario, seed: '1' }, 'none').result;
-    expect([...shrink(scenario, '1', failure!)].at(-1)!.scenario.cluster.nodes).toBe(3);
+    const shrunk = [...shrink(scenario, '1', failure!)].at(-1)!;
+    expect([shrunk.scenario.cluster.nodes, shrunk.timeouts > 0]).toEqual([3, hang === LOOP]);
   },
 );
 
@@ -109,15 +117,16 @@ test('a signal stops a shrink whose candidate hangs, and the failure is printed'
     if (output.includes('stuck') && !child.killed) child.kill('SIGINT');
   });
   expect(await once(child, 'close')).toEqual([130, null]);
+  expect(output).toContain('A time limit cut shrinking short: 1 smaller scenario did not finish.');
   expect(output.match(/stuck/g)).toHaveLength(1);
   expect(output).toMatch(/^viewsAgree, in 1 of 1 runs.*^1 of 1 runs failed/ms);
 });
 
 test('stepping starts the time limit only in the ticks that have events', () => {
   const sim = simulation(scenarioWith('')).runUntil(900);
-  const repeat = jest.spyOn(runLimits, 'repeat');
+  const enforce = jest.spyOn(timeLimit as { enforce: typeof withTimeLimit }, 'enforce');
   while (sim.now < 1100) sim.runUntil(sim.now + 1);
-  expect(repeat).toHaveBeenCalledTimes(1);
+  expect(enforce).toHaveBeenCalledTimes(1);
 });
 
 function searchWithJson(...nodeFlags: string[]) {

@@ -2,11 +2,6 @@
 
 import { mkdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  withinCpuTime,
-  runSlicesWithTimeLimit,
-  flushSignals,
-} from '../../src/cli/process/time-limit';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 
 const a = tempDirectoryPerTest();
@@ -94,14 +89,4 @@ test('Ctrl-C during the first seed still prints how to resume', () => {
   const { code, lastLine } = run('search', 'a.yaml', '--protocol', './p.js', '--fail-fast');
   expect(lastLine).toContain('Interrupted with 1000 seeds left. To resume:');
   expect(code).toBe(130);
-});
-
-test('work that outlasts its CPU time is abandoned, and later work is not', async () => {
-  const slices = async (result?: string) => {
-    for (;;) {
-      await flushSignals();
-      if (runSlicesWithTimeLimit(() => result) !== undefined) return result;
-    }
-  };
-  expect([await withinCpuTime(1, slices), await slices('done')]).toEqual([undefined, 'done']);
 });

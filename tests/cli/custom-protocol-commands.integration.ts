@@ -1,5 +1,6 @@
 import { runCli, runCliCommand } from '../support/run-cli';
 import { createApplication } from '../../src/application/create-application';
+import { limitHandlerTime } from '../../src/io/handler-time-limit';
 import { advance } from '../../src/cli/workers/advance';
 import { loadPlugins } from '../../src/cli/files/plugin-modules';
 import { readYaml } from '../../src/scenario/formats/yaml/read';
@@ -351,8 +352,9 @@ describe('a module that violates the protocol contract', () => {
     const text = new TextEncoder().encode(SCENARIO);
     const scenario = readYaml('x.yaml', text, [], plugins).scenarioFor('1');
     const application = createApplication(scenario, '1');
-    await expect(advance(application, Infinity, 50)).rejects.toThrow(
-      /mine\.js: timed out after 0\.05 s, in event \d+: n4 started, boot 1, tick 0$/,
+    limitHandlerTime(500);
+    await expect(advance(application).finally(limitHandlerTime)).rejects.toThrow(
+      /mine\.js: timed out after 0\.5 s, in event \d+: n4 started, boot 1, tick 0$/,
     );
     expect(typeof Date.now()).toBe('number');
   });

@@ -23,7 +23,7 @@ import {
 } from '../../scenario/builder/plugins';
 import { definitionIn, type Loader } from '../../plugins/definition/plugin-module';
 import type { Scenario } from '../../scenario/model/scenario';
-import { flushSignals, TimeLimitError, withTimeLimit } from '../process/time-limit';
+import { withTimeLimit } from '../../simulation/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
 import { importModule } from './import-module';
 import { pluginBehind } from '../../scenario/model/cluster-plugins';
@@ -68,12 +68,11 @@ export async function reimportPlugins(scenario: Scenario): Promise<Scenario> {
 }
 
 async function loadDefinition(path: string, kind: PluginKind): Promise<Loaded> {
-  await flushSignals();
   try {
     const module = openModule(path);
-    if (module.loader !== 'import') return startModule(module, withTimeLimit);
+    if (module.loader !== 'import') return startModule(module);
   } catch (error) {
-    const { cause } = error instanceof TimeLimitError ? { cause: error } : (error as Error);
+    const { cause } = error as Error;
     if (cause !== undefined) throw loadError(path, cause);
     const isBuiltIn = kind === 'protocol' && PROTOCOLS.has(path) && !existsSync(path);
     throw isBuiltIn ? builtInProtocol(path) : error;
@@ -84,7 +83,6 @@ async function loadDefinition(path: string, kind: PluginKind): Promise<Loaded> {
 async function importDefinition(path: string): Promise<Loaded> {
   try {
     const exports = await importModule(resolveModule(path));
-    await flushSignals();
     const definition = withTimeLimit(() => definitionIn(exports));
     if (!isAsync(definition)) return { loader: 'import', definition };
     return { loader: 'async', definition: loadAsyncModule(path)?.definition };

@@ -6,7 +6,7 @@ import { mapStack } from '../../common/source-maps';
 import { IS_BUNDLE, PACKAGE_ROOT } from '../../common/bundle';
 import { LeakError } from '../../simulation/leak-guard';
 import { warn } from '../terminal/terminal';
-import { TimeLimitError } from './time-limit';
+import { TimeLimitError } from '../../simulation/time-limit';
 
 const OWN_CODE = join(PACKAGE_ROOT, IS_BUNDLE ? 'dist' : 'src');
 /** Captures the file name and position of a stack frame. The name may contain spaces. */

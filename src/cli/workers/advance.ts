@@ -6,25 +6,17 @@
 import { promiseHooks } from 'node:v8';
 import type { Application } from '../../application/application';
 import type { LastHandled } from '../../application/last-handled';
-import { runLimits } from '../../application/run-limits';
+import { locateHang } from '../../application/run-limits';
 import { IS_BUNDLE } from '../../common/bundle';
-import { isHeapFull } from '../../io/heap-limit';
 import { ASYNC_ADVICE } from '../../host/host';
 import { HangError } from '../../simulation/hang-error';
-import { withLeakGuard } from '../../simulation/leak-guard';
 import { ReactorError } from '../../simulation/execution-context';
-import {
-  LIMIT_MS,
-  runSlicesWithTimeLimit,
-  flushSignals,
-  TimeLimitError,
-} from '../process/time-limit';
+import { isGuarded } from '../../simulation/leak-guard';
+import { noteProgress, TimeLimitError } from '../../simulation/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
+import { endTurn, takeTurn } from './turns';
 
-/**
- * The number of events that must finish within the time limit. It is small, so that a scenario with
- * slow events, such as one with large values, is never mistaken for an infinite loop.
- */
+/** A turn can end only between two batches. Its first ones are smaller, because events may be slow. */
 const BATCH_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
@@ -35,82 +27,64 @@ export function isHang(error: unknown): boolean {
 }
 
 /**
- * Processes about `maxEvents` events and returns true if the run is complete.
+ * Processes about `maxEvents` events, and returns true if all events before `endTick` are done.
  * @throws InputError if a plug-in throws, hangs, or is asynchronous or nondeterministic.
  * The message names the event that the plug-in was handling.
  */
-export function advance(
+export async function advance(
   application: Application,
   maxEvents = Infinity,
-  limitMs = LIMIT_MS,
+  endTick?: number,
 ): Promise<boolean> {
-  return advanceWithin(application, { maxEvents, limitMs });
-}
-
-/** Like `advance`, but processes all events before `endTick`. */
-export async function advanceTo(application: Application, endTick: number): Promise<void> {
-  await advanceWithin(application, { maxEvents: Infinity, limitMs: LIMIT_MS, endTick });
+  const { userCode } = application;
+  if (userCode === undefined && !watchesBuiltInCode(application))
+    return application.advance(maxEvents, endTick);
+  const handled = application.trackHandlers();
+  let left = maxEvents;
+  let isDone = false;
+  const turn = () => {
+    let batch = 1;
+    return takeTurn(() => {
+      noteProgress();
+      batch = Math.min(2 * batch, BATCH_EVENTS, left);
+      isDone = application.advance(batch, endTick);
+      left -= batch;
+      return isDone || left <= 0;
+    });
+  };
+  for (let isOver = false; !isOver;) {
+    try {
+      isOver = userCode === undefined ? turn() : forbidPromises(handled, turn);
+      if (userCode !== undefined) printWarnings(userCode.origin, application.takeWarnings());
+    } catch (error) {
+      throw withCulprit(error, application);
+    } finally {
+      await endTurn();
+    }
+  }
+  return isDone;
 }
 
 /**
  * Calls `slice` until it returns true, with the guards of a run.
- * @throws HangError if one call exceeds the time limit
+ * @throws HangError if a handler exceeds the time limit
  */
 export async function repeat(slice: () => boolean): Promise<void> {
-  try {
-    do await flushSignals();
-    while (!withLeakGuard(() => runSlicesWithTimeLimit(() => slice() || undefined)));
-  } catch (error) {
-    throw error instanceof TimeLimitError ? new HangError(error.message) : error;
-  }
+  while (!takeTurn(slice)) await endTurn();
 }
 
-interface Limits {
-  readonly maxEvents: number;
-  readonly limitMs: number;
-  readonly endTick?: number;
-}
-
-async function advanceWithin(
-  application: Application,
-  { maxEvents, limitMs, endTick }: Limits,
-): Promise<boolean> {
-  const { userCode, apps } = application;
-  if (userCode === undefined && !watchesBuiltInCode(application))
-    return application.advance(maxEvents, endTick);
-  runLimits.isHeapFull = isHeapFull;
-  const handled = application.trackHandlers();
-  let left = maxEvents;
-  const piece = () => {
-    const isDone = application.advance(Math.min(left, BATCH_EVENTS), endTick);
-    left -= BATCH_EVENTS;
-    return isDone || left <= 0 ? isDone : undefined;
-  };
-  // Apply the time limit inside `withLeakGuard`. A timeout skips `finally` blocks, so with the
-  // opposite nesting the guard could not restore the globals that it patches.
-  const work = () => withLeakGuard(() => runSlicesWithTimeLimit(piece, limitMs));
-  for (;;) {
-    await flushSignals();
-    try {
-      const isDone = userCode === undefined ? work() : forbidPromises(handled, work);
-      if (userCode !== undefined) printWarnings(userCode.origin, application.takeWarnings());
-      if (isDone !== undefined) return isDone;
-    } catch (error) {
-      const refusal =
-        error instanceof TimeLimitError && apps?.timeoutError(`${error.message} of CPU time`);
-      if (refusal) throw refusal;
-      const where = error instanceof PromiseCreatedError ? error.where : handled.description;
-      if (userCode === undefined)
-        throw error instanceof TimeLimitError
-          ? new HangError(`${error.message}, in ${where}`)
-          : error;
-      if (error instanceof HangError)
-        throw new UserCodeError(userCode.origin, error.message, undefined, true);
-      const thrown = error instanceof ReactorError ? error.cause : undefined;
-      const problem = `${describePluginError(error)}, in ${where}`;
-      throw new UserCodeError(userCode.origin, problem, thrown, error instanceof TimeLimitError);
-    }
-  }
+/** Returns an error that names the plug-in or the program, and its handler. */
+function withCulprit(thrown: unknown, application: Application): unknown {
+  const { userCode } = application;
+  const error = thrown instanceof TimeLimitError ? locateHang(thrown, application) : thrown;
+  if (userCode === undefined) return error;
+  const { origin } = userCode;
+  if (error instanceof HangError) return new UserCodeError(origin, error.message, undefined, true);
+  if (error instanceof PromiseCreatedError)
+    return new UserCodeError(origin, `${error.message}, in ${error.where}`, undefined);
+  if (!(error instanceof ReactorError)) return error;
+  const where = application.trackHandlers().description;
+  return new UserCodeError(origin, `${formatThrown(error.cause)}, in ${where}`, error.cause);
 }
 
 /**
@@ -137,6 +111,8 @@ function forbidPromises<T>(handled: LastHandled, work: () => T): T {
   let where: string | undefined;
   const created: Promise<unknown>[] = [];
   const stop = promiseHooks.onInit((promise) => {
+    // Node.js itself may use promises, for example to start the thread of the time limit.
+    if (!isGuarded()) return;
     where ??= handled.description;
     created.push(promise);
   }) as () => void;
@@ -149,11 +125,4 @@ function forbidPromises<T>(handled: LastHandled, work: () => T): T {
     // The run has failed. An unhandled rejection would end the process with a second error.
     for (const promise of created) promise.catch(() => undefined);
   }
-}
-
-/** Describes a plug-in's error in one line. Rethrows ringsim's own internal errors. */
-function describePluginError(error: unknown): string {
-  if (error instanceof TimeLimitError || error instanceof PromiseCreatedError) return error.message;
-  if (!(error instanceof ReactorError)) throw error;
-  return formatThrown(error.cause);
 }

@@ -3,10 +3,10 @@
 import type { FaultMode } from '../../search/saved-search';
 import { type SeedOptions, seedSteps } from '../../search/seed-run';
 import type { SeedRun } from '../../search/single-run';
-import { advanceTo, isHang, repeat } from './advance';
+import { advance, isHang, repeat } from './advance';
 import type { SeededScenario } from './drive-run';
 import { startRun } from './start-run';
-import { SuspendedError } from '../process/time-limit';
+import { AbandonedError } from './turns';
 
 export async function runSeed(
   seeded: SeededScenario,
@@ -18,11 +18,11 @@ export async function runSeed(
   while (next.done !== true) {
     const step = next.value;
     try {
-      if ('tick' in step) await advanceTo(step.application, step.tick);
+      if ('tick' in step) await advance(step.application, Infinity, step.tick);
       if ('repeat' in step) await repeat(step.repeat);
       next = steps.next('start' in step ? await startRun(...step.start) : undefined);
     } catch (error) {
-      if (error instanceof SuspendedError) throw error;
+      if (error instanceof AbandonedError) throw error;
       next = steps.throw(error);
     }
   }

@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { IS_BUNDLE } from '../../common/bundle';
 import { yieldToEventLoop } from '../terminal/terminal';
-import { SuspendedError, withinCpuTime } from '../process/time-limit';
+import { unlessAborted } from './turns';
 
 /**
  * Number of tasks at which it pays to start a worker thread even without parallelism. A worker runs
@@ -13,7 +13,7 @@ import { SuspendedError, withinCpuTime } from '../process/time-limit';
  */
 const MANY_TASKS = 100;
 
-/** The CPU time for which the main thread tries the first task, if that keeps other tasks waiting. */
+/** The time for which the main thread tries the first task, if that keeps other tasks waiting. */
 const TRIAL_MS = 1500;
 
 /** Runs one task. The result must depend only on the task number, not on the thread. */
@@ -23,10 +23,7 @@ export type TaskRunner<Result> = (task: number) => Promise<Result>;
 export interface WorkerJob<Data, Result> {
   /** Identifies this kind of work to a worker thread. */
   readonly name: string;
-  /**
-   * Whether the caller handles Ctrl-C itself. Such a job runs on worker threads, because
-   * Ctrl-C during time-limited work on the main thread ends the process.
-   */
+  /** Whether the job must be able to stop even inside a handler, which only a worker thread can. */
   readonly handlesInterrupts?: true;
   /**
    * Prepares a thread for this job and returns the function that runs its tasks.
@@ -49,7 +46,7 @@ export function chooseThreadCount(taskCount: number, threads = availableParallel
 /**
  * Yields the result of each task in order, starting at task 0. The caller may stop iterating early.
  * @param threads number of tasks to run concurrently
- * @param signal stops the iteration early
+ * @param signals each stops the iteration, and the tasks that are running
  * @param triesFirst whether the first result may be the only one needed. A thread can take longer to
  * start than that task, so the main thread tries it.
  */
@@ -58,24 +55,22 @@ export async function* runTasks<Data, Result>(
   data: Data,
   taskCount: number,
   threads: number,
-  signal?: AbortSignal,
+  signals: readonly AbortSignal[] = [],
   triesFirst = false,
 ): AsyncGenerator<Result> {
   if (threads > 1 || (IS_BUNDLE && (work.handlesInterrupts === true || taskCount >= MANY_TASKS))) {
-    const result = triesFirst
-      ? await withinCpuTime(threads > 1 ? TRIAL_MS : Infinity, async () =>
-          (await work.begin(data))(0),
-        )
-      : undefined;
+    const trial = threads > 1 ? [...signals, AbortSignal.timeout(TRIAL_MS)] : signals;
+    const runFirst = async () => (await work.begin(data))(0);
+    const result = triesFirst ? await unlessAborted(trial, runFirst) : undefined;
     if (result !== undefined) yield result;
     const first = result === undefined ? 0 : 1;
     const job = { name: work.name, data };
     const needed = Math.min(threads, taskCount - first);
-    yield* new WorkerPool<Result>(job, first, taskCount, needed, signal).runTasks();
+    yield* new WorkerPool<Result>(job, first, taskCount, needed, signals).runTasks();
     return;
   }
   const runTask = await work.begin(data);
-  for (let task = 0; task < taskCount && signal?.aborted !== true; task++) {
+  for (let task = 0; task < taskCount && !signals.some(({ aborted }) => aborted); task++) {
     yield await runTask(task);
     await yieldToEventLoop();
   }
@@ -108,13 +103,11 @@ class WorkerPool<Result> {
     private readonly first: number,
     private readonly taskCount: number,
     threads: number,
-    private readonly signal: AbortSignal | undefined,
+    private readonly signals: readonly AbortSignal[],
   ) {
     this.next = first;
     this.workers = Array.from({ length: threads }, () => startThread(workerData));
-    signal?.addEventListener('abort', () => {
-      this.wake?.();
-    });
+    for (const signal of signals) signal.addEventListener('abort', () => this.wake?.());
     for (const worker of this.workers) this.assignTasks(worker);
   }
 
@@ -137,7 +130,7 @@ class WorkerPool<Result> {
   }
 
   private isStopped(): boolean {
-    return this.thrown !== undefined || this.signal?.aborted === true;
+    return this.thrown !== undefined || this.signals.some(({ aborted }) => aborted);
   }
 
   private assignTasks(worker: Worker): void {
@@ -164,16 +157,7 @@ class WorkerPool<Result> {
 export function serveTasks(kinds: readonly WorkerJob<never, unknown>[]): void {
   const { name, data } = workerData as WorkerData;
   const runner = kinds.find((kind) => kind.name === name)!.begin(data as never);
-  const answer = async (task: number): Promise<unknown> => {
-    const runTask = await runner;
-    for (;;) {
-      try {
-        return await runTask(task);
-      } catch (error) {
-        if (!(error instanceof SuspendedError)) throw error;
-      }
-    }
-  };
+  const answer = async (task: number) => (await runner)(task);
   parentPort?.on('message', (task: number) => {
     void answer(task).then(async (answered) => {
       // The last result ends this thread, which would lose a plug-in's buffered output.

@@ -14,6 +14,7 @@ import { isAsync } from '../definition/async-definition';
 import { definitionIn, PLUGIN_API, type PluginModule } from '../definition/plugin-module';
 import { TYPESCRIPT } from '../../runtime/compiler/external-imports';
 import { forbidInRuns } from '../../simulation/leak-guard';
+import { withTimeLimit } from '../../simulation/time-limit';
 import { compileAsyncPlugin } from './async-plugin';
 import { chooseLoader } from './choose-loader';
 import { compileModule, PACKAGE_FILE } from './compile-module';
@@ -39,21 +40,15 @@ export function openModule(path: string): PluginModule {
   let instantiate = loader === 'import' ? undefined : factory();
   const definition = () => {
     const exports = (instantiate ??= factory());
-    return loading(path, () => definitionIn(exports()));
+    return loading(path, () => withTimeLimit(() => definitionIn(exports())));
   };
   return { path, loader, definition };
 }
 
-/**
- * Executes a module once, so that its errors appear before any run.
- * @param guard wraps that execution
- */
-export function startModule(
-  module: PluginModule,
-  guard = (work: () => unknown) => work(),
-): PluginModule {
+/** Executes a module once, so that its errors appear before any run. */
+export function startModule(module: PluginModule): PluginModule {
   if (module.loader === 'async') return module;
-  const unused = [guard(module.definition)];
+  const unused = [module.definition()];
   // Syntax cannot show that a package made the definition, or that code has set `async` later.
   const compiled = isAsync(unused[0]) && loadAsyncModule(module.path);
   if (compiled) return compiled;

@@ -1,9 +1,10 @@
 /** Runs a scenario only to learn where and for how long faults can fall. */
 
 import type { Application } from '../../application/application';
-import { ReactorError } from '../../simulation/execution-context';
+import { ReactorError, UnsupportedError } from '../../simulation/execution-context';
 import { HangError } from '../../simulation/hang-error';
 import { silenceConsole, withLeakGuard } from '../../simulation/leak-guard';
+import { stoppedRuns } from '../stopped-run';
 
 /** It is fixed, so that the result does not depend on which seeds a process searches. */
 export const PROBE_SEED = '1';
@@ -16,6 +17,8 @@ export function runProbe(application: Application): void {
     });
   } catch (error) {
     // The search reports the code's errors, each with a seed that reproduces it.
-    if (!(error instanceof ReactorError || error instanceof HangError)) throw error;
+    if (error instanceof ReactorError || error instanceof HangError) return;
+    if (error instanceof UnsupportedError) stoppedRuns.set(error, application.run());
+    throw error;
   }
 }

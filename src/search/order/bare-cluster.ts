@@ -15,6 +15,7 @@ import { nodeOfStep, type Schedule, type Step } from '../../scenario/parts/sched
 import { lanOf } from '../../plugins/running/plugin-machines';
 import type { Lan } from '../../runtime/machine/lan';
 import { crashOf, type FailureIdentity } from '../failure-identity';
+import { noteProgress } from '../../simulation/time-limit';
 import { BareHistory } from './bare-history';
 import { BareNode } from './bare-node';
 import type { BareSetup } from './bare-setup';
@@ -126,6 +127,7 @@ export class BareCluster implements SteppedCluster {
   afterHandler(node: BareNode): void {
     if (node.code === undefined) return;
     this.handlers++;
+    noteProgress();
     node.hasRun = true;
     const violations = this.monitor.update(node.self, node.code);
     if (violations.length > 0 && this.setup.checksInvariants)

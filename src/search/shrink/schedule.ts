@@ -38,6 +38,7 @@ export function* inExplorer(trials: Trials): ShrinkStep<boolean> {
     }
   } catch (error) {
     if (!(error instanceof HangError)) throw error;
+    yield whole;
   }
   const { smallest } = shrinker;
   // If the explorer was stopped, the simulator goes on until the effort is spent.

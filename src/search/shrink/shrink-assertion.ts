@@ -36,6 +36,7 @@ export interface ShrunkAssertion {
   readonly run: Run;
   readonly failure: AssertionFailure;
   readonly isMinimal: boolean;
+  readonly timeouts: number;
   readonly neededSteps: readonly FaultStep[];
 }
 
@@ -82,8 +83,9 @@ export function shrinkAssertion(
     (!asserted.takesRun || selectedEvents(asserted, scenario, second).length > 0)
   )
     return 'the assertion has failed in every run since, even without the generated faults';
-  const { isExhausted, neededSteps } = next.value;
-  return { run, failure: { ...failure, events }, isMinimal: !isExhausted, neededSteps };
+  const { isExhausted, neededSteps, timeouts } = next.value;
+  const isMinimal = !isExhausted && timeouts === 0;
+  return { run, failure: { ...failure, events }, isMinimal, neededSteps, timeouts };
 }
 
 /** Uses an evaluation of its own, because watching could change what the assertion does. */

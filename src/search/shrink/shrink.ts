@@ -49,6 +49,8 @@ export interface Shrunk {
   readonly neededSteps: readonly FaultStep[];
   /** The part of the effort limit that has been spent, which is 0 if there is no limit. */
   readonly effortShare: number;
+  /** The number of candidates that the time limit for a handler has stopped. */
+  readonly timeouts: number;
 }
 
 /**
@@ -56,7 +58,7 @@ export interface Shrunk {
  * failing scenario found so far. In the final one, no single step, operation or node can be
  * removed. Yields nothing if the original scenario does not reproduce the failure.
  * @param effortMax the `Effort` after which to stop
- * @returns false if a limit stopped it early
+ * @returns false if a limit stopped it early, or a candidate timed out
  */
 export function* shrink(
   scenario: Scenario,
@@ -79,15 +81,22 @@ export function* shrink(
   // A candidate may have other problems too. But every command explains the first problem of a
   // scenario, so only a candidate that starts with this failure can be the result.
   let [best, neededSteps] = [trials.smallest, trials.neededSteps];
+  const first = trials;
   for (;;) {
     for (const smaller of runPasses(trials)) {
       if (trials.isFirst) [best, neededSteps] = [smaller, trials.neededSteps];
       // Resetting settings reads the scenario again, which adds implicit checks such as `invariants`.
       const expectFailure = best.expect.filter(({ check }) => check === failure.check);
       const effortShare = trials.effort.share;
-      yield { scenario: { ...best, expect: [], expectFailure }, neededSteps, effortShare };
+      const { timeouts } = first;
+      yield {
+        scenario: { ...best, expect: [], expectFailure },
+        neededSteps,
+        effortShare,
+        timeouts,
+      };
     }
-    if (trials.isFirst) return !trials.isExhausted;
+    if (trials.isFirst) return !trials.isExhausted && first.timeouts === 0;
     trials = new Trials(best, seed, failure, effortMax, true);
     // A plug-in that keeps state between runs may not fail again.
     if (!trials.isFirst) return false;

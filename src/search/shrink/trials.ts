@@ -21,6 +21,7 @@ import {
   identityKey,
 } from '../failure-identity';
 import { UnsupportedError } from '../../simulation/execution-context';
+import { timeLimit } from '../../simulation/time-limit';
 import { Effort } from './effort';
 import { guaranteesLess, trivialCauses } from './trivial-causes';
 
@@ -58,12 +59,13 @@ export class Trials {
   result: Trial;
   private runs = 0;
   private hangs = 0;
+  private readonly timeoutsBefore = timeLimit.timeouts;
   private readonly eventsMax: number;
   readonly effort: Effort;
   /** The indexes of the steps of `smallest` without which a run did not fail. */
   private readonly needed = new Set<number>();
-  /** Digests of candidates that did not reproduce the failure. */
-  private readonly rejected = new Set<string>();
+  /** Whether each rejected candidate ended in time, by its digest. A timeout shows nothing. */
+  private readonly rejected = new Map<string, boolean>();
 
   /** @param isStrict whether to reject a candidate in which another problem precedes the failure */
   constructor(
@@ -90,6 +92,11 @@ export class Trials {
     return this.runs === RUNS_MAX || this.hangs === HANGS_MAX || this.effort.share >= 1;
   }
 
+  /** How often the time limit has stopped a run since these trials began. */
+  get timeouts(): number {
+    return timeLimit.timeouts - this.timeoutsBefore;
+  }
+
   /** The fault steps of `smallest` that have been shown to be needed. */
   get neededSteps(): FaultStep[] {
     return this.smallest.faults.filter((_, index) => this.needed.has(index));
@@ -105,13 +112,13 @@ export class Trials {
     if (scenario === undefined || guaranteesLess(scenario, this.smallest)) return false;
     const digest = digestOf(scenario);
     if (this.rejected.has(digest)) {
-      this.noteRejected(scenario);
+      if (this.rejected.get(digest)) this.noteRejected(scenario);
       return false;
     }
     if (digest === digestOf(this.smallest)) return true;
     this.runs++;
     const handlerMs = HANDLER_MS[scenario.apps === undefined ? 'plugins' : 'apps'];
-    const { exceeded } = runLimits;
+    const [{ exceeded }, { timeouts }] = [runLimits, timeLimit];
     const trial = withRunLimits(handlerMs, this.eventsMax, () =>
       runCandidate(scenario, this.evaluate),
     );
@@ -125,8 +132,8 @@ export class Trials {
       if (scenario.faults.length !== this.smallest.faults.length) this.needed.clear();
       [this.smallest, this.result] = [scenario, trial];
     } else {
-      this.rejected.add(digest);
-      this.noteRejected(scenario);
+      this.rejected.set(digest, timeLimit.timeouts === timeouts);
+      if (this.rejected.get(digest)) this.noteRejected(scenario);
     }
     yield this.smallest;
     return reproduces;

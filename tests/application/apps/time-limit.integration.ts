@@ -2,7 +2,7 @@ import { limitHandlerTime } from '../../../src/io/handler-time-limit';
 import { app, install, runApps } from '../../support/app-runs';
 
 test('the library stops a runaway regular expression, and restores the built-in objects', () => {
-  limitHandlerTime(8000);
+  limitHandlerTime(3000);
   const program = app(`JSON.a = 1;\nrequire('slow')('a'.repeat(60) + 'b');`, { at: '0s' });
   install(program, 'slow', 'module.exports = (text) => /^(a+)+$/.test(text);');
   expect(() => runApps([program])).toThrow(

@@ -3,7 +3,8 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import inspector from 'node:inspector';
 import { join } from 'node:path';
-import { flushSignals, withTimeLimit } from '../../../src/cli/process/time-limit';
+import { limitHandlerTime } from '../../../src/io/handler-time-limit';
+import { withTimeLimit } from '../../../src/simulation/time-limit';
 import { APPLICATION, ROOT, TempDirectory } from '../../support/cli-program';
 import { debug } from '../../support/debugger';
 
@@ -77,14 +78,14 @@ test.simulate('replies', { apps: [{ name: 'web', run: './server.ts' }], seeds: 1
   expect(result.code).toBe(0);
 });
 
-test("the command's limit on CPU time is off while a debugger can attach", async () => {
+test('the time limit is off while a debugger can attach', () => {
   const url = jest.spyOn(inspector, 'url').mockReturnValue('ws://127.0.0.1:9229/test');
   const work = () => {
     const before = process.cpuUsage();
-    while (process.cpuUsage(before).user < 300_000);
+    while (process.cpuUsage(before).user < 1_000_000);
     return 'finished';
   };
-  await flushSignals();
+  limitHandlerTime();
   expect(withTimeLimit(work, 1)).toBe('finished');
   url.mockRestore();
 });

@@ -5,6 +5,7 @@ import type { Bounds } from '../../../src/search/bounds';
 import { generateScenario } from '../../../src/search/generate/generate-scenario';
 import { scheduleSourceOf } from '../../../src/search/order/schedule-source';
 import { tempDirectoryPerTest } from '../../support/cli-program';
+import { expireAfterFirstSeed } from '../../support/out-of-time';
 import { runCli } from '../../support/run-cli';
 
 const a = tempDirectoryPerTest();
@@ -197,7 +198,8 @@ describe('the report', () => {
         text.replace(/("diskDelayTicks": ?)0/, (_, key: string) => `${key}77`),
       );
     };
-    const stopped = await report(...SEARCH, '--max-time', '1us', '--out', 'all.json');
+    expireAfterFirstSeed();
+    const stopped = await report(...SEARCH, '--max-time', '1s', '--out', 'all.json');
     expect(stopped.seedsLeft).toBe(11);
     mark('all.json');
     expect(await report('--resume', 'all.json')).toMatchObject({ bounds, seedsLeft: 0 });
@@ -209,7 +211,8 @@ describe('the report', () => {
 
   test('says which seeds of a resumed search of format version 5 it omits', async () => {
     write('lease', 'none');
-    await search(...SEARCH, '--max-time', '1us', '--out', 'old.json');
+    expireAfterFirstSeed();
+    await search(...SEARCH, '--max-time', '1s', '--out', 'old.json');
     const saved = JSON.parse(readFileSync(a.here.at('old.json'), 'utf8')) as { found: object };
     const found = { ...saved.found, bounds: undefined };
     a.here.write('old.json', JSON.stringify({ ...saved, version: 5, found }));

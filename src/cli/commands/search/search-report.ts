@@ -51,8 +51,8 @@ const EXPLAINED_MAX = 10_000_000;
 
 export interface PrintableSearch extends MergedSearch {
   readonly scenarioFor: (seed: string) => Scenario;
-  /** Whether `--max-time` ended the search. */
-  readonly isOutOfTime?: boolean;
+  /** The first seed without a result, if `--max-time` ended the search. */
+  readonly unfinishedSeed?: number | undefined;
   /** The seeds that remain to be run, if the search stopped early. */
   readonly seedsLeft: number;
   /** The first failed run that would be slow to find again from its seed. */
@@ -105,7 +105,8 @@ export async function printSearch(
       states: distinctStatesOf(coverage.explored),
     };
     const tested = { decided, goals, missing, skipped, caveats, warnings, injected };
-    const limits = { bounds: found.bounds, seedsLeft: report.seedsLeft };
+    const { seedsLeft, unfinishedSeed } = report;
+    const limits = { bounds: found.bounds, seedsLeft, unfinishedSeed };
     const all = { runs, passed, unknown, excused, ...groups, ...tested, ...limits };
     const catches = found.catches && { unusedCatches: unusedCatches(found) };
     printLine(formatJson({ ...all, ...catches, coverage: { ...coverage, explored } }));
@@ -165,9 +166,9 @@ export async function printSearch(
   return code;
 }
 
-function extentOf({ search, found, missing, isOutOfTime }: PrintableSearch): Extent {
+function extentOf({ search, found, missing, unfinishedSeed }: PrintableSearch): Extent {
   if (found.runs === countOf(search.seeds)) return 'all';
-  return missing.length > 0 ? 'missingShards' : isOutOfTime ? 'outOfTime' : 'part';
+  return missing.length > 0 ? 'missingShards' : unfinishedSeed !== undefined ? 'outOfTime' : 'part';
 }
 
 function formatRerunHint({ search }: PrintableSearch): string {

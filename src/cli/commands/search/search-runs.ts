@@ -1,11 +1,15 @@
 /** Executes the runs of a search, one per seed, on worker threads. */
 
+import { stringify } from 'yaml';
 import { digestOf } from '../../../history/canonical-json';
 import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
 import type { SeedResult } from '../../../search/outcomes';
 import type { FaultMode } from '../../../search/saved-search';
+import { stoppedRuns } from '../../../search/stopped-run';
+import type { RunRecord } from '../../../history/run';
+import { toFileObject } from '../../../scenario/formats/yaml/write';
 import { runSeed } from '../../workers/seed-run';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { parseYamlFile } from '../../../io/load-scenario';
@@ -26,9 +30,10 @@ export interface SearchJobData extends PluginPaths {
 /** A failed run. It omits the written cluster and apps, whose code cannot be sent between threads. */
 export type FailedRun = Omit<Scenario, 'cluster' | 'apps'>;
 
-/** A worker's result: the outcome of a seed, or the input error that prevented its run. */
+/** A worker's result: the outcome of a seed, or the input error that prevented or stopped its run. */
 type SeedResponse =
-  (SeedResult & { readonly failedRun?: FailedRun }) | { readonly problem: string };
+  | (SeedResult & { readonly failedRun?: FailedRun })
+  | { readonly problem: string; readonly faults?: string[] | undefined };
 
 export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   name: 'search',
@@ -54,12 +59,21 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
           digestOf([cluster, apps]) === digestOf([seeded.scenario.cluster, seeded.scenario.apps]);
         return isOrderRun || isCostly ? { ...result, failedRun } : result;
       } catch (error) {
-        if (error instanceof InputError) return { problem: error.message };
-        throw error;
+        if (!(error instanceof InputError)) throw error;
+        const run = stoppedRuns.get(error);
+        return { problem: error.message, faults: run && faultLines(run) };
       }
     };
   },
 };
+
+/** Lists the fault steps that a run has begun, with the keys of a scenario file. */
+function faultLines({ scenario, plan }: RunRecord): string[] {
+  const steps = plan.faults.map(({ id, at, rule }) => ({ id, at, ...rule }));
+  const { faults } = toFileObject({ ...scenario, faults: steps }) as { faults: object[] };
+  const options = { collectionStyle: 'flow', lineWidth: 0 } as const;
+  return faults.map((step) => `  - ${stringify({ ...step, id: undefined }, options).trim()}`);
+}
 
 /**
  * Returns a function that builds the scenario for a seed, without generated faults.

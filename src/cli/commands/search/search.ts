@@ -71,7 +71,8 @@ const SEEDS = '1000';
 /** The releases in which a seed means the same as in this one, if the fault generator is the same. */
 const RESUMABLE_VERSIONS = [VERSION, '0.8.0', '0.7.0', '0.6.0', '0.2.0'];
 const JOBS_MAX = 256;
-const OUT_OF_TIME = 'Stopped at the time limit,';
+/** A timer of Node.js cannot wait longer. */
+const TIMER_MS_MAX = 2 ** 31 - 1;
 
 function searchFlags(flags: Argv) {
   return withPluginFlags(flags)
@@ -352,12 +353,11 @@ async function searchSeeds(
   const left = countOf(part) - begun.found.runs;
   const threads = chooseThreadCount(left, Math.min(jobs, maxConcurrentRuns(scenario)));
   const signal = interceptNextSignal();
-  const deadline = performance.now() + maxMs;
+  const timeout = maxMs <= TIMER_MS_MAX ? AbortSignal.timeout(Math.ceil(maxMs)) : undefined;
   const stopAfter = ({ failure }: SeedResult) => {
     // Every further seed that hangs would take the full time limit.
     if (failure?.crash?.isHang === true) return 'Stopped after an infinite loop,';
-    if (failFast && failure !== undefined) return 'Stopped at the first failure,';
-    return performance.now() < deadline ? undefined : OUT_OF_TIME;
+    return failFast && failure !== undefined ? 'Stopped at the first failure,' : undefined;
   };
   // The first seed of a server with libraries would be abandoned, and then run again in a worker.
   const isSlow =
@@ -365,17 +365,23 @@ async function searchSeeds(
     pluginsIn(scenario.cluster).some(
       ({ makesSystemCalls, libraryBytes }) => makesSystemCalls && libraryBytes > 0,
     );
-  const triesFirst = failFast && left > 0 && describePlugins(scenario) !== undefined && !isSlow;
-  const batch = { left, threads, signal, triesFirst, stopAfter };
+  const triesFirst =
+    failFast && left > 0 && describePlugins(scenario) !== undefined && !isSlow && !timeout;
+  const signals = timeout ? [signal, timeout] : [signal];
+  const batch = { left, threads, signals, triesFirst, stopAfter };
   const findings = await collectFindings(searched, begun.found, batch);
-  const { found, cause = 'Interrupted' } = findings;
+  const { found } = findings;
   kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
   lcov?.write(formatLcov(found.code?.counts ?? []));
   const seedsLeft = countOf(part) - found.runs;
+  const isOutOfTime = seedsLeft > 0 && findings.cause === undefined && !signal.aborted;
+  const unfinishedSeed = isOutOfTime ? part.first + found.runs : undefined;
+  const cause = isOutOfTime
+    ? `Seed ${unfinishedSeed!} did not finish. Stopped at the time limit,`
+    : (findings.cause ?? 'Interrupted');
   const next = seedsLeft > 0 ? `${cause} ${formatResumeHint(begun, found, kept)}` : undefined;
   const shrinking = shrinks ? { directory, signal } : undefined;
-  const isOutOfTime = next !== undefined && cause === OUT_OF_TIME;
-  const report = { ...findings, search, missing: [], scenarioFor, shrinking, isOutOfTime };
+  const report = { ...findings, search, missing: [], scenarioFor, shrinking, unfinishedSeed };
   const code = await printSearch({ ...report, seedsLeft }, isJson, next);
   return signal.aborted ? (signal.reason as number) : code;
 }
@@ -383,25 +389,28 @@ async function searchSeeds(
 interface Batch {
   readonly left: number;
   readonly threads: number;
-  readonly signal: AbortSignal;
+  readonly signals: readonly AbortSignal[];
   readonly triesFirst: boolean;
   /** Returns the reason to stop after a seed, if there is one. */
   readonly stopAfter: (result: SeedResult) => string | undefined;
 }
 
 async function collectFindings(
-  searched: SearchJobData,
+  searched: Search & SearchJobData,
   before: SearchResults,
-  { left, threads, signal, triesFirst, stopAfter }: Batch,
+  { left, threads, signals, triesFirst, stopAfter }: Batch,
 ): Promise<Pick<PrintableSearch, 'found' | 'firstFailed'> & { readonly cause?: string }> {
   const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
   let firstFailed: PrintableSearch['firstFailed'];
   try {
-    for await (const answer of runTasks(searchJob, searched, left, threads, signal, triesFirst)) {
-      if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
+    for await (const answer of runTasks(searchJob, searched, left, threads, signals, triesFirst)) {
       const seed = searched.firstSeed + done++;
+      if ('problem' in answer) {
+        const where = answer.faults ? describeStop(searched, seed, answer.faults) : [];
+        throw new InputErrors([...answer.problem.split('\n'), ...where]);
+      }
       finding.add(seed, answer);
       firstFailed ??= answer.failedRun && { seed, scenario: answer.failedRun };
       const cause = stopAfter(answer);
@@ -412,6 +421,12 @@ async function collectFindings(
     progress.stop();
   }
   return { found: finding.results(), firstFailed };
+}
+
+function describeStop(search: Search, seed: number, faults: readonly string[]): string[] {
+  const when = faults.length > 0 ? 'after these faults:' : 'before any fault step.';
+  const replay = formatSearchCommand(search, { first: seed, last: seed });
+  return [`The search stopped at seed ${seed}, ${when}`, ...faults, `Replay: ${replay}`];
 }
 
 function formatResumeHint(

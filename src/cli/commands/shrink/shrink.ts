@@ -23,7 +23,7 @@ import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { ShrinkDirectory } from './shrink-directory';
 import { print, printLine, printProse, Progress } from '../../terminal/terminal';
-import { flushSignals } from '../../process/time-limit';
+import { endTurn } from '../../workers/turns';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
@@ -116,7 +116,7 @@ async function shrinkAndReport(
     );
   }
   const signal = interceptNextSignal();
-  const { reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
+  const { describeTimeouts, reproducerYaml, SHOWN_MAX } = await import('../../../io/reproducer.js');
   const unshrunk: ShrunkFailure = { ...seeded, isMinimal: false, neededSteps: [] };
   const shrunk = (await findSmallest(seeded, failure, signal)) ?? unshrunk;
   const text = reproducerYaml(shrunk, directory.path);
@@ -126,6 +126,7 @@ async function shrinkAndReport(
     const { causeOf } = await import('../../../search/cause.js');
     print(`\n${causeOf(shrunk, { check: failure.check }).join('\n')}\n\n`);
   } else if (text.split('\n').length <= SHOWN_MAX) print(`\n${text}\n`);
+  for (const note of describeTimeouts(shrunk)) printProse(note);
   const end = signal.aborted ? 'Interrupted' : 'Done';
   const [before, after] = [describeSize(scenario), describeSize(shrunk.scenario)];
   const became = `${end}: ${before === after ? 'the scenario still has' : `reduced ${before} to`} ${after}.`;
@@ -160,9 +161,6 @@ export async function findSmallest(
   effortMax = Infinity,
 ): Promise<ShrunkFailure | undefined> {
   const search = await import('../../../search/shrink/shrink.js');
-  const { limitHandlerTime } = await import('../../../io/handler-time-limit.js');
-  // The shrinker sets the limit of its candidates, and `advance` limits the other runs.
-  limitHandlerTime(Infinity);
   const size = sizeOf(scenario);
   const isLimited = effortMax < Infinity;
   const progress = isLimited
@@ -177,7 +175,7 @@ export async function findSmallest(
       smallest = { ...next.value, seed, isMinimal: false };
       const percent = Math.min(100, Math.floor(100 * next.value.effortShare));
       await progress.update(isLimited ? percent : Math.max(0, size - sizeOf(smallest.scenario)));
-      await flushSignals();
+      await endTurn();
       if (signal.aborted) return { ...smallest, isUrgent: makesSystemCalls(scenario) };
     }
   } finally {

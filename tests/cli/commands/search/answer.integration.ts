@@ -1,5 +1,6 @@
 import type { Reproducer } from '../../../../src/io/reproducer';
 import { tempDirectoryPerTest } from '../../../support/cli-program';
+import { expireAfterFirstSeed } from '../../../support/out-of-time';
 import { runCli, runCliCommand } from '../../../support/run-cli';
 
 const a = tempDirectoryPerTest();
@@ -39,9 +40,12 @@ test.each([
   ['{ sometimes: { event: removed } }', 3],
 ])('--max-time ends a search for %s with code %d', async (check, expected) => {
   a.here.write('x.yaml', `${QUIET}expect: [${check}]`);
-  const { code, lastLine } = await search('x.yaml', '--max-time', '1us');
+  expireAfterFirstSeed();
+  const { code, lastLine } = await search('x.yaml', '--max-time', '1s');
   expect(code).toBe(expected);
-  expect(lastLine).toContain('Stopped at the time limit, with 999 seeds left');
+  expect(lastLine).toContain(
+    'Seed 2 did not finish. Stopped at the time limit, with 999 seeds left',
+  );
   expect((await search('x.yaml', '--max-time', '5')).stderr).toContain('such as 30s');
 });
 

@@ -1,0 +1,52 @@
+import { tempDirectoryPerTest } from '../../../support/cli-program';
+
+const a = tempDirectoryPerTest();
+
+const ASK = `fetch('http://web', { signal: AbortSignal.timeout(500) })`;
+const RUNAWAY = `/^(a+)+$/.test('a'.repeat(60) + '!')`;
+const serving = (reply: string) =>
+  `require('node:http').createServer((_, response) => response.end(String(${reply}))).listen(80);`;
+
+function search(server: string, ...flags: string[]) {
+  a.here.write('server.js', server);
+  a.here.write(
+    'client.mjs',
+    `import { always, eventually, withFaults } from 'ringsim/check';
+    await withFaults(() => eventually(() => ${ASK}));
+    always((await eventually(() => ${ASK})).ok, 'answered');`,
+  );
+  a.here.write(
+    's.yaml',
+    'apps: [{ name: web, run: ./server.js }, { run: ./client.mjs, client: true }]',
+  );
+  return a.here.run('search', 's.yaml', '--seeds', '3..20', '--jobs', '1', ...flags);
+}
+
+test('the time limit also stops the run that plans the faults', () => {
+  const { code, stderr } = search(serving(RUNAWAY), '--faults');
+  expect(stderr).toMatch(/^server.js:1: the program timed out after 5 s.*\n.* seed 3, before any/);
+  expect(code).toBe(2);
+});
+
+test('a loop after a fault is reported with the seed, the fault and a command that repeats it', () => {
+  const server = `const fs = require('node:fs');
+    if (fs.existsSync('lock')) for (;;);
+    fs.writeFileSync('lock', '');
+    ${serving('1')}`;
+  const { code, stderr } = search(server, '--faults');
+  expect(stderr).toMatch(/^server.js:2: endless loop.*\n.* seed \d+, after these faults:\n.*crash/);
+  expect(code).toBe(2);
+  expect(a.here.shell(/^Replay: (.+)/m.exec(stderr)![1]!).stderr).toBe(stderr);
+});
+
+test.each([
+  ['one handler', serving(RUNAWAY)],
+  [
+    'many handlers',
+    `for (let i = 0; i < 10_000; i++) setInterval(() => 'a'.repeat(1e6).split(''), 1);`,
+  ],
+])('--max-time stops a run inside %s, and names its seed', (_, server) => {
+  const result = search(server, '--faults', '--fail-fast', '--max-time', '1s', '--json');
+  expect(result.json()).toMatchObject({ runs: 0, unfinishedSeed: 3, seedsLeft: 18 });
+  expect(result.code).toBe(3);
+});
