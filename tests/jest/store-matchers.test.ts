@@ -128,7 +128,7 @@ describe('toReplicate', () => {
           expect(run).toReplicate('k', { copies });
         });
         const all = passes(() => {
-          expect(run).replicated({ copies, withinTicks: 1 });
+          expect(run).replicated({ copies });
         });
         expect(one).toBe(all);
       }

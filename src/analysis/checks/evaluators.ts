@@ -8,6 +8,7 @@ import { overdueAtEndOf } from '../measures/overdue';
 import { AvailabilityCheck } from './store/availability';
 import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
+import { LastFault } from './last-fault';
 import { GoesQuiet } from './store/goes-quiet';
 import { HealthyQuorumServes } from './store/healthy-quorum-serves';
 import { LemmasHold } from './consensus/lemmas-hold';
@@ -18,8 +19,9 @@ import { ScriptedOutcomes } from './store/outcome';
 import { QuorumsMeet } from './store/quorums-meet';
 import { ReadsAreMonotone } from './store/reads-are-monotone';
 import { ReadsWereWritten } from './store/reads-were-written';
-import { replicasAgree } from './store/replicas-agree';
-import { replicated } from './store/replicated';
+import { findOldDisagreement, replicasAgree } from './store/replicas-agree';
+import { findMissingCopies, replicated } from './store/replicated';
+import { type FindLag, ReplicaDeadline } from './store/replica-deadline';
 import { siblingReads } from './store/sibling-reads';
 import { DamageIsNotHidden } from './store/damage-is-not-hidden';
 import { StorageKeepsAcknowledged } from './store/storage-keeps-acknowledged';
@@ -100,11 +102,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   },
   healthyQuorumServes: (sinks, scenario) =>
     verdictOf(sinks.add(new HealthyQuorumServes(scenario, sinks.health(scenario)))),
-  replicated: (sinks, scenario, { copies, withinTicks }) => {
-    const replicas = sinks.replicaTracker(copies ?? scenario.cluster.store?.replicas ?? 0);
-    const deadline = deadlineOf(scenario, withinTicks, antiEntropyCycleTicks(scenario));
-    return (_run, now) => replicated(replicas, now, ...deadline);
-  },
+  replicated: replicasConverge(replicated, findMissingCopies),
   acknowledgedWritesSurvive: freshReads,
   noLostUpdates: freshReads,
   deletesStayDeleted: freshReads,
@@ -112,12 +110,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     verdictOf(sinks.add(new ReadsWereWritten(tickMicros))),
   writesReachQuorum: (sinks, { cluster, tickMicros }) =>
     verdictOf(sinks.add(new WritesReachQuorum(cluster.store?.writeQuorum ?? 0, tickMicros))),
-  replicasAgree: (sinks, scenario, { withinTicks }) => {
-    const replicas = sinks.replicaTracker(scenario.cluster.store?.replicas ?? 0);
-    const purges = sinks.purgeTracker();
-    const deadline = deadlineOf(scenario, withinTicks, antiEntropyCycleTicks(scenario));
-    return (_run, now) => replicasAgree(replicas, purges, now, ...deadline);
-  },
+  replicasAgree: replicasConverge(replicasAgree, findOldDisagreement),
   goesQuiet: (sinks, scenario, { withinTicks }) =>
     verdictOf(sinks.add(new GoesQuiet(scenario, sinks.health(scenario), withinTicks))),
   readsAreMonotone: (sinks, { tickMicros }) =>
@@ -150,7 +143,15 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const copies = new ReplicaTracker(replicas, ringPlan(cluster));
     const purges = new PurgeTracker(graceTicks);
     return verdictOf(
-      sinks.add(new QuorumsKeepAcknowledged(readQuorum, copies, purges, tickMicros)),
+      sinks.add(
+        new QuorumsKeepAcknowledged(
+          readQuorum,
+          copies,
+          purges,
+          tickMicros,
+          cluster.store?.startsSmall,
+        ),
+      ),
     );
   },
   oneVersionPerRequest: (sinks) => verdictOf(sinks.of(OneVersionPerRequest)),
@@ -190,6 +191,34 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   assertion: (_sinks, _, saved) => (run) => savedAssertion(saved, run),
   sometimes: (sinks, _, options) => verdictOf(sinks.add(new Sometimes(options))),
 };
+
+function replicasConverge(
+  judge: typeof replicated,
+  findLag: FindLag,
+): Factory<'replicated'> & Factory<'replicasAgree'> {
+  return (sinks, scenario, options: { copies?: number; withinTicks?: number }) => {
+    const { cluster, tickMicros } = scenario;
+    const { copies: required, withinTicks } = options;
+    const count = cluster.store?.replicas ?? 0;
+    const ownTracker = () => new ReplicaTracker(count, ringPlan(cluster), required);
+    if (withinTicks === undefined) {
+      const copies = required === undefined ? sinks.replicaTracker(count) : sinks.add(ownTracker());
+      const ticks = settleTicksOf(scenario) + antiEntropyCycleTicks(scenario);
+      return (_run, now) => judge(copies, now, { ticks, mergeTicks: mergeTicksOf(scenario) });
+    }
+    const copies = ownTracker();
+    const deadline = sinks.add(new ReplicaDeadline(copies, findLag, withinTicks, tickMicros));
+    const faults = sinks.of(LastFault);
+    return (run, now) => {
+      const lastFault = faults.timeIn(run);
+      return judge(copies, now, {
+        ticks: withinTicks,
+        lastFault,
+        missed: deadline.missed(lastFault, now),
+      });
+    };
+  };
+}
 
 function verdictOf(check: { readonly verdict: CheckEvaluator }): CheckEvaluator {
   return (run, now) => check.verdict(run, now);

@@ -24,9 +24,8 @@ export function* explainReplicas(
   const { cluster } = scenario;
   const registry = new SinkRegistry(cluster);
   const copies = registry.replicaTracker(cluster.store?.replicas ?? 0);
-  const purges = registry.purgeTracker();
   yield { sinks: registry.sinks, isEnough: () => false };
-  const keys = differingKeys(copies, purges);
+  const keys = differingKeys(copies);
   const [key] = keys;
   if (key === undefined) return undefined;
   const replicas = copies.liveReplicas(key);

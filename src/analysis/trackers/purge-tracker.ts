@@ -8,6 +8,7 @@ import type { Version } from '../../host/stored-record';
 import type { StoreCompletedEvent, StoreEvent } from '../../hash-table/messages/store-events';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { requestKey, type RequestKey } from '../../history/request-key';
+import { proposedWrite, type Write } from './acknowledged-writes';
 
 type Purged = Extract<StoreEvent, { kind: 'purged' }>;
 
@@ -27,7 +28,7 @@ interface KeyDeadlines {
 }
 
 export class PurgeTracker implements EventSink {
-  readonly kinds = ['purged', 'invoked', 'completed'] as const;
+  readonly kinds = ['purged', 'invoked', 'completed', 'proposed'] as const;
   /** For each key, the newest version that some replica has purged. */
   private readonly purged = new Map<string, Version>();
   private readonly deadlines = new Map<string, KeyDeadlines>();
@@ -40,6 +41,7 @@ export class PurgeTracker implements EventSink {
   on({ data }: ViewFor<PurgeTracker>): void {
     if (data.kind === 'purged') this.onPurged(data);
     else if (data.kind === 'completed') this.onCompleted(data);
+    else if (data.kind === 'proposed') this.onWritten(data.key, proposedWrite(data));
     else if ((data.options?.ttlTicks ?? 0) > 0)
       this.ttls.set(requestKey(data), data.options!.ttlTicks);
   }
@@ -67,10 +69,15 @@ export class PurgeTracker implements EventSink {
   private onCompleted(payload: StoreCompletedEvent): void {
     const { key, operation, version } = payload;
     const request = requestKey(payload);
-    const ttlTicks = operation === 'delete' ? 0 : this.ttls.get(request);
+    const expiresAt = version.timestamp + (this.ttls.get(request) ?? Infinity);
     this.ttls.delete(request);
-    if (ttlTicks === undefined) return;
-    const from = version.timestamp + Math.max(ttlTicks, this.graceTicks);
+    this.onWritten(key, { version, isValue: operation !== 'delete', expiresAt });
+  }
+
+  private onWritten(key: string, write: Write | undefined): void {
+    if (write === undefined) return;
+    const { version, isValue, expiresAt } = write;
+    const from = Math.max(isValue ? expiresAt : 0, version.timestamp + this.graceTicks);
     if (from === Infinity) return;
     const deadlines = this.deadlines.get(key) ?? { purgeable: NO_VERSION, upcoming: [] };
     this.deadlines.set(key, deadlines);

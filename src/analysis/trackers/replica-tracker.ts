@@ -6,23 +6,19 @@
 import type { Address } from '../../host/base/address';
 import type { RingPlan } from '../../hash-table/ring/observed-ring';
 import type { RingChangedEvent } from '../../hash-table/ring/consensus/ring-events';
-import type { StorageEvent } from '../../hash-table/storage/storage-events';
-import { compareVersions, NO_VERSION } from '../../hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../hash-table/data/record';
 import type { Version } from '../../host/stored-record';
-import type {
-  StoreCompletedEvent,
-  StoreInvokedEvent,
-  StoreServedEvent,
-  StoreEvent,
-} from '../../hash-table/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
+import { AcknowledgedWrites, joinVersions, type Write } from './acknowledged-writes';
 import { ReplicaPlacement } from './replica-placement';
 import { decodeChange } from '../../history/change';
 
 /** Replication state of one key. */
 export interface KeyReplication {
-  /** The newest acknowledged version, or NO_VERSION before the first write. */
+  /** The newest acknowledged version, joined with concurrent ones. NO_VERSION before any write. */
   acknowledged: Version;
+  /** The newest version whose tombstone some node has purged, or NO_VERSION. */
+  purged: Version;
   /**
    * Whether the newest acknowledged write stored a value. False if it was a delete, or if there is
    * none yet.
@@ -34,15 +30,10 @@ export interface KeyReplication {
   expiresAt: number;
   /** The newest version stored on each node, including nodes that are down. */
   readonly held: Map<Address, Version>;
-  /** The tick since which a live replica has lacked the value; undefined if none lacks it. */
+  /** The tick since which the value has had too few copies; undefined if it has enough. */
   underReplicatedSince: number | undefined;
   /** The last tick at which a node stored or dropped the key. */
   changedAt: number;
-  /**
-   * The longest time for which the key was under-replicated, in ticks, excluding any ongoing
-   * period.
-   */
-  longestUnderReplication: number;
 }
 
 export class ReplicaTracker implements EventSink {
@@ -62,6 +53,8 @@ export class ReplicaTracker implements EventSink {
     'recovered',
     'recalled',
     'invoked',
+    'proposed',
+    'roundEnded',
   ] as const;
   readonly keys = new Map<string, KeyReplication>();
   /**
@@ -79,8 +72,7 @@ export class ReplicaTracker implements EventSink {
   /** True once a fault has changed the clock of any node. */
   hasClockFaults = false;
   private readonly up = new Set<Address>();
-  /** TTLs of in-flight writes, by coordinator and then by client and request number. */
-  private readonly ttls = new Map<Address, Map<string, number>>();
+  private readonly writes = new AcknowledgedWrites();
   /** The storage ID that each node last started with. */
   private readonly storages = new Map<Address, number>();
   private readonly placement: ReplicaPlacement;
@@ -88,10 +80,12 @@ export class ReplicaTracker implements EventSink {
   /**
    * @param replicaCount number of nodes that should hold each key
    * @param plan the token layout and the owners of the ring
+   * @param required number of live nodes that must hold a value; by default, its live replicas
    */
   constructor(
     replicaCount: number,
     private readonly plan: RingPlan,
+    readonly required?: number,
   ) {
     this.placement = new ReplicaPlacement(replicaCount, plan);
   }
@@ -106,7 +100,7 @@ export class ReplicaTracker implements EventSink {
       case 'stopped':
         this.up.delete(node);
         this.lastFailureAt = time;
-        this.ttls.delete(node);
+        this.writes.onDown(node);
         this.onLiveNodesChanged(time);
         break;
       case 'changed':
@@ -122,8 +116,19 @@ export class ReplicaTracker implements EventSink {
       case 'ringChanged':
         this.onRingChanged(event.data, time);
         break;
+      case 'recovered':
+        this.onRecovered(node, time);
+        break;
+      case 'invoked':
+      case 'completed':
+      case 'proposed':
+      case 'roundEnded': {
+        const write = this.writes.acknowledgedBy(event);
+        if (write !== undefined) this.acknowledge(event, event.data.key, write);
+        break;
+      }
       default:
-        this.onStored(event, event.data);
+        this.onStored(event);
     }
   }
 
@@ -131,20 +136,24 @@ export class ReplicaTracker implements EventSink {
     return this.up.size;
   }
 
+  /** Whether too few live nodes hold the acknowledged value of a key's state. */
+  isUnderReplicated(key: string, copies: KeyReplication): boolean {
+    if (this.required !== undefined) return this.holders(key, copies).length < this.required;
+    const replicas = this.placement.replicasOf(key);
+    return (
+      replicas.some((node) => this.lacks(copies, node)) ||
+      !replicas.some((node) => this.up.has(node))
+    );
+  }
+
   /** The live nodes that hold the key's acknowledged value, in ascending order. */
-  holders(key: string): Address[] {
-    const copies = this.keys.get(key);
-    if (copies === undefined) return [];
-    return [...this.up].filter((node) => holds(copies, node)).sort((a, b) => a - b);
+  holders(key: string, copies = this.keys.get(key)): Address[] {
+    return this.nodesStoring(key).filter((node) => !this.lacks(copies, node));
   }
 
   /** The live replicas that lack the key's acknowledged value, in ascending order. */
-  liveReplicasLacking(key: string): Address[] {
-    const copies = this.keys.get(key);
-    const liveReplicasLacking = this.placement
-      .replicasOf(key)
-      .filter((node) => this.lacks(copies, node));
-    return liveReplicasLacking.sort((a, b) => a - b);
+  liveReplicasLacking(key: string, copies = this.keys.get(key)): Address[] {
+    return this.liveReplicas(key).filter((node) => this.lacks(copies, node));
   }
 
   /** All replicas, up or down, that lack the key's acknowledged value, in ascending order. */
@@ -205,40 +214,17 @@ export class ReplicaTracker implements EventSink {
     for (const [key, copies] of this.keys) this.updateReplication(key, copies, time);
   }
 
-  private onStored({ id, node, time }: EventView, payload: StoreEvent | StorageEvent): void {
-    switch (payload.kind) {
-      case 'served':
-        if (!isSuccessfulWrite(payload)) return;
-        this.getOrCreate(payload.key).held.set(node, payload.version);
-        break;
-      case 'copied':
-      case 'recalled':
-        this.getOrCreate(payload.key).held.set(node, payload.version);
-        break;
-      case 'handedOff':
-        this.getOrCreate(payload.key).held.delete(node);
-        break;
-      case 'purged':
-        this.onPurged(node, payload.key, payload.version);
-        break;
-      case 'invoked':
-        this.onInvoked(node, payload);
-        return;
-      case 'recovered':
-        this.onRecovered(node, time);
-        return;
-      case 'completed': {
-        const ttlTicks = this.takeTtl(node, payload);
-        if (!isSuccessfulWrite(payload)) return;
-        this.acknowledge(id, payload, ttlTicks);
-        break;
-      }
-      default:
-        return;
-    }
-    const copies = this.getOrCreate(payload.key);
+  private onStored(
+    event: EventView<'served' | 'copied' | 'recalled' | 'handedOff' | 'purged'>,
+  ): void {
+    const { kind, node, time, data } = event;
+    if (kind === 'served' && (data.operation === 'read' || data.outcome !== 'ok')) return;
+    const copies = this.getOrCreate(data.key);
+    if (kind === 'handedOff' || kind === 'purged') copies.held.delete(node);
+    else copies.held.set(node, data.version);
+    if (kind === 'purged') onPurged(copies, data.version);
     copies.changedAt = time;
-    this.updateReplication(payload.key, copies, time);
+    this.updateReplication(data.key, copies, time);
   }
 
   /**
@@ -251,42 +237,22 @@ export class ReplicaTracker implements EventSink {
     }
   }
 
-  /**
-   * Records that a node purged a key's tombstone. The key counts as deleted from now on, unless a
-   * newer write has been acknowledged.
-   */
-  private onPurged(node: Address, key: string, version: Version): void {
+  private acknowledge({ id, time }: EventView, key: string, write: Write): void {
     const copies = this.getOrCreate(key);
-    copies.held.delete(node);
-    if (compareVersions(version, copies.acknowledged) < 0) return;
-    copies.acknowledged = version;
-    copies.isWritten = false;
-  }
-
-  private onInvoked(node: Address, { client, request, options }: StoreInvokedEvent): void {
-    if (options === undefined || options.ttlTicks === 0) return;
-    const ttls = this.ttls.get(node) ?? new Map<string, number>();
-    this.ttls.set(node, ttls.set(`${client} ${request}`, options.ttlTicks));
-  }
-
-  /** Removes and returns the TTL of a completed write, or Infinity if it has none. */
-  private takeTtl(node: Address, { client, request }: StoreCompletedEvent): number {
-    const ttls = this.ttls.get(node);
-    if (ttls === undefined) return Infinity;
-    const id = `${client} ${request}`;
-    const ttlTicks = ttls.get(id);
-    ttls.delete(id);
-    return ttlTicks ?? Infinity;
-  }
-
-  private acknowledge(event: number, payload: StoreCompletedEvent, ttlTicks: number): void {
-    const { key, operation, version } = payload;
-    const copies = this.getOrCreate(key);
-    if (compareVersions(version, copies.acknowledged) <= 0) return;
-    copies.acknowledged = version;
-    copies.isWritten = operation !== 'delete';
-    copies.writtenBy = event;
-    copies.expiresAt = version.timestamp + ttlTicks;
+    const { acknowledged, isWritten, expiresAt } = copies;
+    const { version } = write;
+    // The end of an operation is better evidence than the end of its round, which comes first.
+    if (compareVersions(version, acknowledged) >= 0) copies.writtenBy = id;
+    if (!covers(acknowledged, version)) {
+      // With vector clocks, earlier values can remain as siblings.
+      const mayRemain = isWritten && version.vector !== undefined;
+      copies.acknowledged = mayRemain ? joinVersions(acknowledged, version) : version;
+      copies.isWritten = write.isValue || (mayRemain && hasSiblings(copies.acknowledged));
+      if (!mayRemain) copies.expiresAt = write.expiresAt;
+      else if (write.isValue) copies.expiresAt = Math.max(expiresAt, write.expiresAt);
+    }
+    copies.changedAt = time;
+    this.updateReplication(key, copies, time);
   }
 
   private getOrCreate(key: string): KeyReplication {
@@ -295,12 +261,12 @@ export class ReplicaTracker implements EventSink {
     const copies: KeyReplication = {
       changedAt: 0,
       acknowledged: NO_VERSION,
+      purged: NO_VERSION,
       isWritten: false,
       writtenBy: 0,
       held: new Map(),
       expiresAt: Infinity,
       underReplicatedSince: undefined,
-      longestUnderReplication: 0,
     };
     this.keys.set(key, copies);
     return copies;
@@ -309,27 +275,24 @@ export class ReplicaTracker implements EventSink {
   /** Records when the key becomes under-replicated and when it recovers. */
   private updateReplication(key: string, copies: KeyReplication, time: number): void {
     const isLive = copies.isWritten && time < copies.expiresAt;
-    const isUnderReplicated =
-      isLive && this.placement.replicasOf(key).some((node) => this.lacks(copies, node));
-    if (isUnderReplicated) copies.underReplicatedSince ??= time;
-    else if (copies.underReplicatedSince !== undefined) {
-      copies.longestUnderReplication = Math.max(
-        copies.longestUnderReplication,
-        time - copies.underReplicatedSince,
-      );
-      copies.underReplicatedSince = undefined;
-    }
+    if (isLive && this.isUnderReplicated(key, copies)) copies.underReplicatedSince ??= time;
+    else copies.underReplicatedSince = undefined;
   }
 }
 
-function isSuccessfulWrite({
-  operation,
-  outcome,
-}: StoreServedEvent | StoreCompletedEvent): boolean {
-  return operation !== 'read' && outcome === 'ok';
+/** After a purge, a key counts as deleted, unless a newer write has been acknowledged. */
+function onPurged(copies: KeyReplication, version: Version): void {
+  if (compareVersions(version, copies.purged) >= 0) copies.purged = version;
+  if (!covers(version, copies.acknowledged)) return;
+  copies.acknowledged = version;
+  copies.isWritten = false;
+}
+
+function hasSiblings({ vector = [] }: Version): boolean {
+  return vector.some(({ hasSibling }) => hasSibling);
 }
 
 function holds({ held, acknowledged }: KeyReplication, node: Address): boolean {
   const version = held.get(node);
-  return version !== undefined && compareVersions(version, acknowledged) >= 0;
+  return version !== undefined && covers(version, acknowledged);
 }

@@ -256,16 +256,14 @@ test('only the trackers that the checks need are attached', () => {
   expect(kindsFor({ check: 'viewsAgree' }, { check: 'failedRemoved' })).toEqual(['ViewTracker']);
   expect(kindsFor(...TWINS.map(([expectation]) => expectation)).sort()).toEqual([
     'AvailabilityCheck',
-    'ReplicaTracker',
+    'LastFault',
+    'ReplicaDeadline',
     'ScriptedOutcomes',
     'StaleReadDetector',
     'ViewTracker',
   ]);
   expect(kindsFor({ check: 'replicated' }, { check: 'replicated', copies: 2 })).toHaveLength(2);
-  expect(kindsFor({ check: 'replicasAgree' }, { check: 'replicated' })).toEqual([
-    'ReplicaTracker',
-    'PurgeTracker',
-  ]);
+  expect(kindsFor({ check: 'replicasAgree' }, { check: 'replicated' })).toEqual(['ReplicaTracker']);
   expect(
     kindsFor(
       { check: 'readsWereWritten' },

@@ -86,6 +86,10 @@ type Changes = Omit<Partial<ClusterOptions>, 'store'> & { readonly store?: Parti
 
 /** Three replicas on a static ring, each with a WAL. */
 function settingOf({ store = {}, ...changes }: Changes = {}) {
+  const { workload = clients({}) } = changes;
+  // A coordinator gives each retry a new version.
+  const hasOneStamp = 'clients' in workload && workload.clients?.stamp === 'client';
+  const checks = INVARIANTS.filter((check) => hasOneStamp || check !== 'oneVersionPerRequest');
   return cluster({
     nodes: 3,
     durationTicks: 1000,
@@ -93,10 +97,10 @@ function settingOf({ store = {}, ...changes }: Changes = {}) {
     ring: { policy: 'operator', hash: 'murmur3', tokens: 8 },
     storage: { kind: 'log', fsync: 'always' },
     network: { delay: { distribution: 'uniform', minTicks: 1, maxTicks: 3 } },
-    workload: clients({}),
+    workload,
     faults: [POWER_LOSS],
     ...changes,
-    expect: INVARIANTS.map((check): Expectation => ({ check })),
+    expect: checks.map((check): Expectation => ({ check })),
   });
 }
 

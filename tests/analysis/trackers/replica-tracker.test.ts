@@ -34,7 +34,6 @@ test('an acknowledged write is held by the replicas that applied it', () => {
     isWritten: true,
     writtenBy: story.id,
     underReplicatedSince: undefined,
-    longestUnderReplication: 0,
   });
 });
 
@@ -73,7 +72,6 @@ test('on a view-based ring, the next live node replaces a node that is down', ()
   expect(copies(story)).toEqual([[1, 4, 5], []]);
   expect(story.sink.keys.get('k')).toMatchObject({
     underReplicatedSince: undefined,
-    longestUnderReplication: 25,
   });
   story.at(50).handsOff(5, 'k');
   expect(copies(story)).toEqual([[1, 4], [5]]);
@@ -88,7 +86,6 @@ test('a slow replica counts from the time it applies the write', () => {
   expect(copies(story)).toEqual([RIGHT, []]);
   expect(story.sink.keys.get('k')).toMatchObject({
     underReplicatedSince: undefined,
-    longestUnderReplication: 7,
   });
 });
 
@@ -162,7 +159,6 @@ describe('an acknowledged delete', () => {
     story.operates(2, 'delete', 'k', [4, 5]);
     expect(story.sink.keys.get('k')).toMatchObject({
       underReplicatedSince: undefined,
-      longestUnderReplication: 7,
     });
     story.at(90).crashes(4);
     expect(story.sink.keys.get('k')!.underReplicatedSince).toBeUndefined();
@@ -189,7 +185,6 @@ describe('a node that was down', () => {
     expect(copies(story)).toEqual([RIGHT, []]);
     expect(story.sink.keys.get('k')).toMatchObject({
       underReplicatedSince: undefined,
-      longestUnderReplication: 9,
     });
   });
 
@@ -215,12 +210,6 @@ test('a copy older than the acknowledged version does not count', () => {
 test('handing off a key that was never written leaves no holders', () => {
   const { sink } = fiveNodes().copies(4, 'k', 2).handsOff(4, 'k');
   expect([sink.holders('k'), sink.keys.get('k')!.isWritten]).toEqual([[], false]);
-});
-
-test('records the longest under-replication period', () => {
-  const story = created().at(20).crashes(3).at(25).copies(1, 'k', 4);
-  story.at(30).crashes(4).at(50).copies(2, 'k', 5).at(60).crashes(1).at(62).starts(1);
-  expect(story.sink.keys.get('k')!.longestUnderReplication).toBe(20);
 });
 
 test('under-replication starts with the first lost replica, not with a lost extra copy', () => {

@@ -5,16 +5,17 @@
  */
 
 import { type Address, nodeName } from '../../../host/base/address';
-import type { EventSink, ViewFor } from '../../../host/base/events';
-import { compareVersions } from '../../../hash-table/data/record';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { covers } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
-import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
+import { decodeChange } from '../../../history/change';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
+import { proposedWrite } from '../../trackers/acknowledged-writes';
 import type { ReplicaTracker } from '../../trackers/replica-tracker';
 import { Violations } from '../violations';
 
-/** An acknowledged write in the files that a node has set aside. */
+/** A write in the damaged files of a node. */
 interface DamagedWrite {
   readonly node: Address;
   readonly version: Version;
@@ -23,8 +24,19 @@ interface DamagedWrite {
 }
 
 export class DamageIsNotHidden implements EventSink {
-  readonly kinds = ['started', 'storageDamaged', 'invoked', 'completed'] as const;
+  readonly kinds = [
+    'started',
+    'changed',
+    'storageDamaged',
+    'proposed',
+    'invoked',
+    'completed',
+  ] as const;
   private readonly storages = new Map<Address, number>();
+  /** The bit rot that each node will read at its next start, even if it notices nothing. */
+  private readonly rotEvents = new Map<Address, number>();
+  /** The keys for which a delete or a TTL has been requested. */
+  private readonly removable = new Set<string>();
   /** The damaged writes of each node, by key. */
   private readonly damaged = new Map<Address, Map<string, DamagedWrite>>();
   /** Reads in progress that began after their key was damaged. */
@@ -37,17 +49,20 @@ export class DamageIsNotHidden implements EventSink {
   ) {}
 
   on(event: ViewFor<DamageIsNotHidden>): void {
-    const { kind, node } = event;
-    if (kind === 'started') {
-      // A wiped disk takes the damaged files with it.
-      if (this.storages.get(node) !== event.storageId) this.damaged.delete(node);
-      this.storages.set(node, event.storageId);
-    } else if (kind === 'storageDamaged') this.onDamaged(node, event.id);
-    else if (event.data.operation === 'read') {
-      const read = `${node} ${event.data.client} ${event.data.request}`;
-      if (kind === 'invoked') this.onInvoked(read, event.data.key);
-      else this.onCompleted(read, event.data, event);
-    }
+    const { kind, id, node, data } = event;
+    if (kind === 'started') this.onStarted(node, event.storageId);
+    else if (kind === 'storageDamaged') this.onDamaged(node, id);
+    else if (kind === 'changed') {
+      if ('rot' in decodeChange(event)) this.rotEvents.set(node, id);
+    } else if (kind === 'proposed') {
+      const write = proposedWrite(data);
+      if (write && (!write.isValue || write.expiresAt < Infinity)) this.removable.add(data.key);
+    } else if (data.operation === 'read') {
+      const read = `${node} ${data.client} ${data.request}`;
+      if (kind === 'invoked') this.onInvoked(read, data.key);
+      else this.onCompleted(read, event);
+    } else if (kind === 'invoked' && (data.operation === 'delete' || data.options?.ttlTicks))
+      this.removable.add(data.key);
   }
 
   verdict(): RawVerdict {
@@ -56,35 +71,47 @@ export class DamageIsNotHidden implements EventSink {
     return this.violations.verdict('damageIsNotHidden', passed, what);
   }
 
+  private onStarted(node: Address, storage: number): void {
+    const rot = this.rotEvents.get(node);
+    // A wiped disk takes the damaged files with it.
+    if (this.storages.get(node) !== storage) this.damaged.delete(node);
+    else if (rot !== undefined) this.onDamaged(node, rot);
+    this.storages.set(node, storage);
+    this.rotEvents.delete(node);
+  }
+
   private onDamaged(node: Address, event: number): void {
     const writes = this.damaged.get(node) ?? new Map<string, DamagedWrite>();
     this.damaged.set(node, writes);
-    for (const [key, { held, acknowledged: version, isWritten }] of this.copies.keys) {
-      const own = held.get(node);
-      if (isWritten && own !== undefined && compareVersions(own, version) >= 0)
+    for (const [key, { held }] of this.copies.keys) {
+      const version = held.get(node);
+      if (version !== undefined && covers(version, writes.get(key)?.version ?? version))
         writes.set(key, { node, version, event });
     }
   }
 
   private onInvoked(read: string, key: string): void {
-    const [write] = [...this.damaged.values()].flatMap((writes) => writes.get(key) ?? []);
-    if (write !== undefined) this.reads.set(read, write);
+    const state = this.copies.keys.get(key);
+    this.reads.delete(read);
+    if (state?.isWritten !== true) return;
+    const write = [...this.damaged.values()]
+      .flatMap((writes) => writes.get(key) ?? [])
+      .find(({ version }) => covers(version, state.acknowledged));
+    if (write !== undefined) this.reads.set(read, { ...write, version: state.acknowledged });
   }
 
-  private onCompleted(
-    read: string,
-    { key, reason, version }: StoreCompletedEvent,
-    { id, time }: { readonly id: number; readonly time: number },
-  ): void {
+  private onCompleted(read: string, { id, time, data }: EventView<'completed'>): void {
+    const { key, reason, version } = data;
     const write = this.reads.get(read);
     this.reads.delete(read);
     if (write === undefined) return;
-    this.violations.hasChecked = true;
-    if (reason !== 'no such key') return;
+    const isAbsent = reason === 'no such key';
     // A later delete or expiry leaves a tombstone that is at least as new, until it is purged.
-    const { isWritten, acknowledged } = this.copies.keys.get(key)!;
-    if (compareVersions(version, write.version) >= 0 || !isWritten) return;
-    if (compareVersions(acknowledged, write.version) > 0) return;
+    const { isWritten, expiresAt } = this.copies.keys.get(key)!;
+    const hasTombstone = this.removable.has(key) && covers(version, write.version);
+    const isRemoved = hasTombstone || !isWritten || expiresAt <= time;
+    this.violations.examined++;
+    if (!isAbsent || isRemoved) return;
     const description = `a read of ${JSON.stringify(key)} returned nothing at ${formatTime(time, this.tickMicros)}, though the damaged files of ${nodeName(write.node)} held its acknowledged write`;
     this.violations.add({ code: 'missingValue', key, description }, id, write.event);
   }

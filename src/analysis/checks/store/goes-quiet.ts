@@ -6,7 +6,6 @@
 import { formatTime } from '../../../common/time-format';
 import type { RunRecord } from '../../../history/run';
 import {
-  nothingToCheck,
   pass,
   type PendingProblem,
   type RawVerdict,
@@ -15,6 +14,7 @@ import {
 } from '../../../history/verdict';
 import { type Address, allNodes, isClient, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import { parameterOf } from '../../../membership/core/parameters';
 import { WORK_SAMPLE_TICKS } from '../../../node/cluster/cluster-events';
 import { noticeTicksOf } from '../../../scenario/model/cluster-plugins';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -25,6 +25,7 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from '../settle-time';
+import { Tally } from '../violations';
 
 const CHECK = 'goesQuiet';
 const PROBES = ['ping', 'gossip', 'beat'];
@@ -45,6 +46,9 @@ const PERIODIC = {
 /** The work that a node can finish whatever the state of its peers. */
 const LOCAL_WORK = ['write', 'expiry'];
 
+/** The work of expiries and purges, which can fall due long after the last request. */
+const CLEANUP_WORK = ['write', 'expiry', 'purge'];
+
 /** A period in which a node kept showing one kind of activity. */
 interface Activity {
   readonly node: Address;
@@ -54,6 +58,8 @@ interface Activity {
   readonly gapTicks: number;
   readonly from: number;
   readonly until: number;
+  /** A written deadline counts from this tick, or from the last fault or request if that is later. */
+  readonly countsFrom: number;
   readonly event: number;
 }
 
@@ -71,11 +77,16 @@ export class GoesQuiet implements EventSink {
     'asked',
     'answered',
     'scanned',
+    'tombstoned',
+    'purged',
   ] as const;
   /** The latest period of each activity, by node and text. */
   private readonly activities = new Map<string, Activity>();
+  /** The earlier periods that ended after the last request. */
+  private ended: Activity[] = [];
   private readonly probes = new Map<Address, { readonly id: number; readonly time: number }>();
   private lastRequest = 0;
+  private lastCleanup = -Infinity;
   /** When a node was last seen without free memory. */
   private fullUntil = 0;
 
@@ -92,12 +103,22 @@ export class GoesQuiet implements EventSink {
       this.observe(event, data.work, describeWork(data), WORK_SAMPLE_TICKS);
     else if (kind === 'timer') this.onTraffic(event, data);
     else if (kind === 'sent' && data!.kind !== 'tcpSegment') this.onTraffic(event, data!.kind);
-    else this.lastRequest = time;
+    else if (kind === 'tombstoned' || kind === 'purged') this.lastCleanup = time;
+    else {
+      this.lastRequest = time;
+      this.ended = [];
+    }
   }
 
   verdict(run: RunRecord, now: number): RawVerdict {
+    const tally = new Tally();
+    return tally.conclude(this.judge(run, now, tally), 'healthy node at the end of the run');
+  }
+
+  private judge(run: RunRecord, now: number, tally: Tally): RawVerdict {
     const { health, scenario, fullUntil } = this;
-    const faults = health.impairments(run);
+    // A startup that never ends is unfinished work, and not a fault.
+    const faults = health.impairments(run).filter(({ cause }) => cause !== 'starting');
     // `network.loss` without an end lasts through the run's last tick.
     const lasting = faults.filter(({ until }) => until >= scenario.durationTicks - 1);
     const hasLinks = lasting.every(({ hosts }) => hosts !== 'all');
@@ -105,7 +126,8 @@ export class GoesQuiet implements EventSink {
       lasting.filter(({ hosts }) => hosts !== 'all' && hosts.includes(node));
     const isHealthy = (node: Address) => faultsOf(node).length === 0;
     const nodes = allNodes(scenario.cluster.nodes);
-    if (!nodes.some(isHealthy)) return nothingToCheck(CHECK, 'healthy node at the end of the run');
+    tally.examined = nodes.filter(isHealthy).length;
+    if (tally.examined === 0) return pass(CHECK, 'no node is healthy');
     const changes = faults.map((each) => (lasting.includes(each) ? each.from : each.until));
     const since = changes.reduce((a, b) => Math.max(a, b), this.lastRequest);
     const stop = `faults and requests stopped at ${formatTime(since, scenario.tickMicros)}`;
@@ -118,8 +140,14 @@ export class GoesQuiet implements EventSink {
     const hasMemory = fullUntil + WORK_SAMPLE_TICKS < now;
     const isWhole = hasLinks && hasMemory && nodes.every((node) => isHealthy(node) || isGone(node));
     const start = isWhole ? Math.max(since, fullUntil) : since;
-    const problems = [...this.activities.values()]
-      .filter(({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)))
+    const unfinished = [...this.ended, ...this.activities.values()].filter(
+      (each) => this.problemOf(each, start, now) !== undefined,
+    );
+    const required = unfinished.filter(
+      ({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)),
+    );
+    tally.excuse('that may wait for an unhealthy node', unfinished.length - required.length);
+    const problems = required
       .concat(!hasLinks ? [] : this.silences(nodes.filter(isHealthy), since, now))
       // Lists work before the traffic that it causes.
       .sort((a, b) => a.gapTicks - b.gapTicks)
@@ -132,13 +160,19 @@ export class GoesQuiet implements EventSink {
 
   private onTraffic(event: EventView<'sent' | 'timer'>, name: string): void {
     const { kind, node, id, time } = event;
-    const isIdle = time > this.lastRequest + WORK_SAMPLE_TICKS;
+    const isIdle =
+      time > this.lastRequest + Math.min(WORK_SAMPLE_TICKS, this.withinTicks ?? Infinity);
     if (kind === 'sent' && PROBES.includes(name)) this.probes.set(node, { id, time });
-    else if (isIdle && !isClient(node) && !PERIODIC[kind].has(name)) {
+    else if (isIdle && !isClient(node) && !PERIODIC[kind].has(name) && !this.isPeriodicJoin(name)) {
       const text = kind === 'sent' ? `kept sending ${name}` : `kept setting the timer ${name}`;
       const retryTicks = this.scenario.cluster.store!.offerRetryTicks;
       this.observe(event, kind, text, WORK_SAMPLE_TICKS + 2 * retryTicks);
     }
+  }
+
+  /** With `phi`, members exchange their tables by joining again. */
+  private isPeriodicJoin(name: string): boolean {
+    return this.scenario.cluster.membership.protocol === 'phi' && name.startsWith('join');
   }
 
   private observe(
@@ -149,13 +183,33 @@ export class GoesQuiet implements EventSink {
   ): void {
     const name = `${node} ${text}`;
     const known = this.activities.get(name);
-    const from = known !== undefined && time <= known.until + gapTicks ? known.from : time;
-    this.activities.set(name, { node, code, text, gapTicks, from, until: time, event: id });
+    if (known !== undefined && time <= known.until + gapTicks) {
+      this.activities.set(name, { ...known, until: time, event: id });
+      return;
+    }
+    if (known !== undefined) this.ended.push(known);
+    const isCleanup = CLEANUP_WORK.includes(code) || time <= this.lastCleanup + gapTicks;
+    const countsFrom = isCleanup ? time : 0;
+    this.activities.set(name, {
+      node,
+      code,
+      text,
+      gapTicks,
+      from: time,
+      until: time,
+      countsFrom,
+      event: id,
+    });
   }
 
   /** Finds the nodes that have stopped probing. A single node has no peer to probe. */
   private silences(nodes: readonly Address[], since: number, now: number): Activity[] {
-    const earliest = Math.max(since, now - noticeTicksOf(this.scenario));
+    const { membership } = this.scenario.cluster;
+    const period =
+      parameterOf(membership, 'periodTicks') ?? parameterOf(membership, 'probeIntervalTicks');
+    const slowest =
+      Number(period ?? Infinity) * Number(parameterOf(membership, 'awarenessMax') ?? 1);
+    const earliest = Math.max(since + 1, now - Math.min(2 * slowest, noticeTicksOf(this.scenario)));
     return nodes.flatMap((node) => {
       const { id: event = 0, time: from = 0 } = this.probes.get(node) ?? {};
       if (nodes.length < 2 || from >= earliest) return [];
@@ -166,6 +220,7 @@ export class GoesQuiet implements EventSink {
         gapTicks: 0,
         from,
         until: now,
+        countsFrom: 0,
         event,
       };
     });
@@ -173,16 +228,25 @@ export class GoesQuiet implements EventSink {
 
   /** An activity that has passed its deadline is a problem even if it has ended since. */
   private problemOf(
-    { node, code, text, gapTicks, from, until, event }: Activity,
+    { node, code, text, gapTicks, from, until, countsFrom, event }: Activity,
     since: number,
     now: number,
   ): PendingProblem | undefined {
-    const deadline = Math.max(from, since) + (this.withinTicks ?? this.limitOf(code));
-    const isLate = until > deadline;
+    const deadline =
+      this.withinTicks === undefined
+        ? Math.max(from, since) + this.limitOf(code)
+        : Math.max(countsFrom, since) + this.withinTicks;
+    // One message or timer is no repetition.
+    const isLate = until > deadline && (until > from || !(code in PERIODIC));
     if (!isLate && until + gapTicks < now) return undefined;
     const period = [from, until].map((tick) => formatTime(tick, this.scenario.tickMicros));
     const description = `${nodeName(node)} ${text} from ${period.join(' to ')}`;
-    return { code, description, event, decidedAt: isLate ? until : deadline + gapTicks + 1 };
+    return {
+      code,
+      description,
+      event,
+      decidedAt: isLate ? until : Math.max(deadline, until) + gapTicks + 1,
+    };
   }
 
   /** Expiries and hints get shorter limits, or the end of the grace period would hide them. */

@@ -1,13 +1,14 @@
 /**
- * Idempotency check: a client request takes effect once, however often it is retried. All
- * successful responses to a request must report the same version. If no other write competed with a
- * put, its responses must also report the same previous value. Only client requests are checked,
- * because operations that the scenario submits directly to a node are never retried.
+ * Idempotency check: a client request takes effect once, however often it is retried. Replicas must
+ * store it, and successful responses must report it, under one version. If no other write competed
+ * with a put, its responses must also report the same previous value. Only client requests are
+ * checked, because operations that the scenario submits directly to a node are never retried.
  */
 
-import { compareVersions } from '../../../hash-table/data/record';
+import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
 import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
-import type { EventSink, ViewFor } from '../../../host/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import type { Version } from '../../../host/stored-record';
 import { Violations } from '../violations';
 import { UncontendedWrites } from '../../trackers/uncontended-writes';
 import { requestKey, type RequestKey } from '../../../history/request-key';
@@ -18,58 +19,95 @@ const CHECK = 'oneVersionPerRequest';
 /** Maximum number of completed writes to remember. Beyond this limit, the oldest is forgotten. */
 const ANSWERED_MAX = 10_000;
 
-/** A successful response to a request. */
-interface WriteResponse {
-  readonly payload: StoreCompletedEvent;
+type Request = Pick<OperationStart, 'client' | 'request' | 'operation'>;
+
+/** An event that shows the version of a request. */
+interface Effect extends Pick<StoreCompletedEvent, 'version' | 'replaced'> {
   readonly event: number;
 }
 
 export class OneVersionPerRequest implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
-  /**
-   * Maps each tracked write request to its first successful response, or to undefined if it has
-   * none yet.
-   */
-  private readonly writes = new Map<RequestKey, WriteResponse | undefined>();
+  readonly kinds = [
+    'asked',
+    'invoked',
+    'served',
+    'copied',
+    'recalled',
+    'completed',
+    'answered',
+  ] as const;
+  /** The first effect of each kind, for each tracked write request. */
+  private readonly writes = new Map<RequestKey, { served?: Effect; completed?: Effect }>();
+  /** The last reported version, by node and key. */
+  private readonly held = new Map<string, Version>();
+  private readonly conflicts = new Map<RequestKey, [Problem, ...events: number[]]>();
   /**
    * Writes whose client has already received a response. They stay tracked because the coordinator
    * of another attempt may still respond.
    */
   private readonly answered = new Set<RequestKey>();
   private readonly uncontended = new UncontendedWrites();
-  private readonly violations = new Violations();
+  private examined = 0;
+  private forgotten = 0;
 
-  on({ kind, id, data }: ViewFor<OneVersionPerRequest>): void {
-    if (data.operation === 'read') return;
-    const name = requestKey(data);
-    if (kind === 'invoked') this.uncontended.onInvoked(data);
-    else if (data.client === 0) return;
-    else if (kind === 'asked') this.onAsked(name, data);
-    else if (kind === 'answered') this.onAnswered(name, data);
-    else if (data.outcome === 'ok' && this.writes.has(name))
-      this.onOk(name, { payload: data, event: id });
+  on(event: ViewFor<OneVersionPerRequest>): void {
+    const { kind, data } = event;
+    if (kind === 'copied' || kind === 'recalled')
+      this.held.set(`${event.node} ${data.key}`, data.version);
+    else if (data.operation !== 'read') this.onWrite(event);
   }
 
   verdict(): RawVerdict {
-    return this.violations.verdict(
+    const violations = new Violations();
+    violations.examined = this.examined;
+    violations.excuse('of requests that ended too long ago', this.forgotten);
+    for (const conflict of this.conflicts.values()) violations.add(...conflict);
+    return violations.verdict(
       CHECK,
       'no request was applied twice or got conflicting responses',
-      'writes to check: no client write was acknowledged',
+      'writes to check: no client write was applied',
     );
   }
 
-  private onOk(name: RequestKey, answer: WriteResponse): void {
-    this.violations.hasChecked = true;
-    const first = this.writes.get(name);
-    if (first === undefined) this.writes.set(name, answer);
+  private onWrite(
+    event: EventView<'asked' | 'invoked' | 'served' | 'completed' | 'answered'>,
+  ): void {
+    const { kind, id, node, data } = event;
+    const name = requestKey(data);
+    if (kind === 'invoked') this.uncontended.onInvoked(data);
+    else if (kind === 'asked') this.onAsked(name, data);
+    else if (kind === 'answered') this.onAnswered(name, data);
+    else if (data.outcome !== 'ok') return;
+    else if (kind === 'completed')
+      this.onEffect(kind, data, { version: data.version, replaced: data.replaced, event: id });
     else {
-      const conflict = findConflict(first.payload, answer.payload, this.uncontended.has(name));
-      if (conflict !== undefined) this.violations.add(conflict, answer.event, first.event);
+      // A replica that keeps its version reports that of another write.
+      const { key, version } = data;
+      const before = this.held.get(`${node} ${key}`) ?? NO_VERSION;
+      this.held.set(`${node} ${key}`, version);
+      if (compareVersions(version, before) !== 0) this.onEffect(kind, data, { version, event: id });
+    }
+  }
+
+  private onEffect(kind: 'served' | 'completed', request: Request, effect: Effect): void {
+    const name = requestKey(request);
+    const write = this.writes.get(name);
+    if (write === undefined) {
+      if (request.client > 0) this.forgotten++;
+      return;
+    }
+    const first = write[kind] ?? write.served ?? write.completed;
+    write[kind] ??= effect;
+    if (first === undefined) this.examined++;
+    // A response is better evidence than a replica's event, because it can be explained in full.
+    else if (kind === 'completed' || !this.conflicts.has(name)) {
+      const conflict = findConflict(request, first, effect, this.uncontended.has(name));
+      if (conflict !== undefined) this.conflicts.set(name, [conflict, effect.event, first.event]);
     }
   }
 
   private onAsked(name: RequestKey, payload: OperationStart): void {
-    this.writes.set(name, undefined);
+    this.writes.set(name, {});
     this.uncontended.onAsked(name, payload);
   }
 
@@ -84,13 +122,14 @@ export class OneVersionPerRequest implements EventSink {
   }
 }
 
-/** Describes how two responses to the same request conflict, or returns undefined if they agree. */
+/** Describes how two effects of the same request conflict, or returns undefined if they agree. */
 function findConflict(
-  a: StoreCompletedEvent,
-  b: StoreCompletedEvent,
+  { client, request, operation }: Request,
+  a: Effect,
+  b: Effect,
   isUncontended: boolean,
 ): Problem | undefined {
-  const what = `request ${b.request} of client ${b.client} (${b.operation})`;
+  const what = `request ${request} of client ${client} (${operation})`;
   if (compareVersions(a.version, b.version) !== 0)
     return { code: 'appliedTwice', description: `${what} was applied as two separate writes` };
   if (!isUncontended || a.replaced === undefined || b.replaced === undefined) return undefined;

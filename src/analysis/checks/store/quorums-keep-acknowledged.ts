@@ -3,8 +3,8 @@
  * or not a client reads it. In other words, fewer than R replicas may lack the write. If that write
  * is a purged delete, no replica may still hold the deleted value.
  *
- * The check pauses during ring changes, when two rings serve requests. It also ignores a replica
- * that lost its storage, because that replica serves no reads until it is rebuilt.
+ * During a ring change, the replicas are those of the old ring, which some coordinators may still
+ * use alone. A replica that lost its storage is excused until it is rebuilt or serves the key.
  */
 
 import type { Address } from '../../../host/base/address';
@@ -15,7 +15,7 @@ import {
   eventKey,
   hasKind,
 } from '../../../host/base/events';
-import type { RingChangedEvent } from '../../../hash-table/ring/consensus/ring-events';
+import { isAnswered } from '../../../history/operation-span';
 import type { RawVerdict } from '../../../history/verdict';
 import { compareVersions } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
@@ -40,10 +40,8 @@ export class QuorumsKeepAcknowledged implements EventSink {
   /** For each key, the version of the last acknowledged value that was written without a TTL. */
   private readonly values = new Map<string, Version>();
   private readonly storages = new Map<Address, number>();
-  /** Nodes that lost their storage and have not been rebuilt yet. */
-  private readonly lost = new Set<Address>();
-  private epoch = 1;
-  private isMoving = false;
+  /** Nodes that lost their storage and have not been rebuilt, with the keys that they serve. */
+  private readonly lost = new Map<Address, Set<string>>();
   private time = 0;
 
   /**
@@ -55,6 +53,7 @@ export class QuorumsKeepAcknowledged implements EventSink {
     private readonly copies: ReplicaTracker,
     private readonly purges: PurgeTracker,
     private readonly tickMicros?: number,
+    private readonly startsSmall = false,
   ) {
     this.kinds = [...copies.kinds, 'storageDamaged', 'rebuilt'];
   }
@@ -66,9 +65,10 @@ export class QuorumsKeepAcknowledged implements EventSink {
     this.time = event.time;
     const { kind, node } = event;
     if (kind === 'started') this.onStarted(node, event.storageId);
-    else if (kind === 'storageDamaged') this.lost.add(node);
+    else if (kind === 'storageDamaged') this.lost.set(node, new Set());
     else if (kind === 'rebuilt') this.lost.delete(node);
-    else if (kind === 'ringChanged') this.onRingChanged(event.data);
+    else if (kind === 'served' && event.data.operation === 'read' && isAnswered(event.data))
+      this.lost.get(node)?.add(event.data.key);
     this.changed.add(eventKey(event));
     if (hasKind(event, this.copies.kinds)) this.copies.on(event);
     if (hasKind(event, this.purges.kinds)) this.purges.on(event);
@@ -83,17 +83,11 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private onStarted(node: Address, storage: number): void {
     const before = this.storages.get(node) ?? storage;
     this.storages.set(node, storage);
-    if (before !== storage) this.lost.add(node);
-  }
-
-  private onRingChanged({ epoch, moving }: RingChangedEvent): void {
-    if (epoch <= this.epoch) return;
-    this.epoch = epoch;
-    this.isMoving = moving.length > 0;
+    if (before !== storage) this.lost.set(node, new Set());
   }
 
   private checkChangedKeys(): void {
-    if (this.isMoving || this.changed.size === 0) return;
+    if (this.changed.size === 0) return;
     const keys = this.changed.has(undefined) ? this.copies.keys.keys() : this.changed;
     for (const key of keys) this.checkKey(key!);
     this.changed.clear();
@@ -102,21 +96,25 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private checkKey(key: string): void {
     const state = this.copies.keys.get(key);
     if (state === undefined || state.writtenBy === 0 || this.reported.has(key)) return;
-    this.violations.hasChecked = true;
     if (state.isWritten && state.expiresAt === Infinity) this.values.set(key, state.acknowledged);
-    const [code, problem] = this.findViolation(key, state) ?? [];
-    if (code === undefined) return;
+    const found = this.findViolation(key, state);
+    if (typeof found === 'string') this.violations.excuse(found);
+    else this.violations.examined++;
+    if (typeof found !== 'object') return;
+    const [code, problem] = found;
     this.reported.add(key);
     const description = `${problem} at ${formatTime(this.time, this.tickMicros)}`;
     this.violations.add({ code, key, description }, state.writtenBy);
   }
 
+  /** Returns a violation, or the excuse for one. */
   private findViolation(
     key: string,
     { held, acknowledged }: KeyReplication,
-  ): [code: string, problem: string] | undefined {
-    const without = this.copies.replicasLacking(key).filter((node) => !this.lost.has(node));
-    if (without.length === 0) return undefined;
+  ): [code: string, problem: string] | string | undefined {
+    const lacking = this.copies.replicasLacking(key);
+    if (lacking.length === 0) return undefined;
+    const without = lacking.filter((node) => this.lost.get(node)?.has(key) ?? true);
     const name = JSON.stringify(key);
     const value = this.values.get(key);
     // If the key's tombstone was purged, look for replicas that still hold the deleted value. Match
@@ -129,8 +127,11 @@ export class QuorumsKeepAcknowledged implements EventSink {
         'purgedEarly',
         `although its tombstone had been purged, ${formatNodeList(having)} still held the deleted value of ${name}`,
       ];
-    if (without.length < this.readQuorum) return undefined;
-    if (this.purges.mayBePurged(key, acknowledged, this.time)) return undefined;
+    const cap = this.startsSmall ? this.copies.replicasOf(key).length : Infinity;
+    const quorum = Math.min(this.readQuorum, cap);
+    if (lacking.length < quorum) return undefined;
+    if (without.length < quorum) return 'during a rebuild';
+    if (this.purges.mayBePurged(key, acknowledged, this.time)) return 'that may be purged';
     return [
       'missedWrite',
       `a read quorum (${formatNodeList(without)}) lacked the latest acknowledged write of ${name}`,

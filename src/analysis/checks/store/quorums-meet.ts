@@ -4,11 +4,12 @@
  * newer version.
  */
 
-import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
+import { joinVersions } from '../../trackers/acknowledged-writes';
 import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { startEventKind, endEventKind, isAnswered } from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
@@ -40,7 +41,7 @@ export class QuorumsMeet implements EventSink {
 
   on(event: ViewFor<QuorumsMeet>): void {
     if (event.data.operation === 'read') this.onRead(event);
-    else if (event.kind === 'completed') this.onWritten(event.id, event.data);
+    else if (event.kind === 'completed') this.onWritten(event.id, event.time, event.data);
   }
 
   verdict(): RawVerdict {
@@ -49,10 +50,19 @@ export class QuorumsMeet implements EventSink {
     return this.violations.verdict(CHECK, passed, what);
   }
 
-  private onWritten(event: number, { key, version, outcome }: StoreCompletedEvent): void {
+  private onWritten(
+    event: number,
+    time: number,
+    { key, version, outcome }: StoreCompletedEvent,
+  ): void {
     const newest = this.acknowledged.get(key) ?? NONE;
-    if (outcome !== 'ok' || compareVersions(version, newest.version) <= 0) return;
-    this.acknowledged.set(key, { version, event });
+    if (outcome !== 'ok' || covers(newest.version, version)) return;
+    // With vector clocks, a read must find concurrent writes too.
+    const isGone = this.purges.mayBePurged(key, newest.version, time);
+    this.acknowledged.set(key, {
+      version: isGone ? version : joinVersions(newest.version, version),
+      event,
+    });
   }
 
   private onRead({ kind, id, time, data }: ViewFor<QuorumsMeet>): void {
@@ -68,12 +78,19 @@ export class QuorumsMeet implements EventSink {
   private checkRead(
     event: number,
     time: number,
-    { key, version }: StoreCompletedEvent,
+    { key, version, outcome }: StoreCompletedEvent,
     floor: Write,
   ): void {
-    if (floor !== NONE) this.violations.hasChecked = true;
-    if (compareVersions(version, floor.version) >= 0) return;
-    if (this.purges.mayBePurged(key, floor.version, time)) return;
+    if (floor === NONE) return;
+    const isFound = covers(version, floor.version);
+    // Until a purge is known, it can explain only a read that found no value.
+    const isPurged =
+      outcome === 'ok'
+        ? compareVersions(this.purges.newestPurged(key), floor.version) >= 0
+        : this.purges.mayBePurged(key, floor.version, time);
+    if (!isFound && isPurged) this.violations.excuse('whose key may be purged');
+    else this.violations.examined++;
+    if (isFound || isPurged) return;
     const what = `a read of ${JSON.stringify(key)} at ${formatTime(time, this.tickMicros)}`;
     const description = `${what} reached no replica with the latest acknowledged write`;
     this.violations.add({ code: 'missedWrite', key, description }, event, floor.event);

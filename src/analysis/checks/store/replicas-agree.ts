@@ -4,62 +4,75 @@
  */
 
 import type { Address } from '../../../host/base/address';
-import { compareVersions, isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
-import type { ReplicaTracker, KeyReplication } from '../../trackers/replica-tracker';
-import type { PurgeTracker } from '../../trackers/purge-tracker';
+import { covers, isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
+import type { Version } from '../../../host/stored-record';
+import type { ReplicaTracker } from '../../trackers/replica-tracker';
 import { formatNodeList } from '../format-nodes';
 import {
   reportPendingProblems,
   type RawVerdict,
-  nothingToCheck,
   type PendingProblem,
   pass,
   type Problem,
 } from '../../../history/verdict';
+import { Tally } from '../violations';
+import { allowedTicks, type FindLag, type Timing, withMissed } from './replica-deadline';
 
 const CHECK = 'replicasAgree';
 
 /**
  * Checks that the live replicas of each key store the same version.
  * @param now the tick at which the run ended (exclusive)
- * @param settleTicks time allowed for replicas to converge
- * @param mergeTicks extra time allowed for views to merge if a live node was removed by mistake
  */
-export function replicasAgree(
-  copies: ReplicaTracker,
-  purges: PurgeTracker,
-  now: number,
-  settleTicks: number,
-  mergeTicks = 0,
-): RawVerdict {
-  const problems: PendingProblem[] = [];
-  const openTicks = settleTicks + (copies.hasDiverged ? mergeTicks : 0);
-  const lastMove = Math.max(copies.lastRecoveryAt, copies.lastFailureAt);
-  for (const [key, state] of copies.keys) {
-    const decidedAt = Math.max(state.changedAt, lastMove) + openTicks + 1;
-    for (const [i, problem] of findDisagreements(copies, purges, key, state).entries()) {
-      problems.push({ ...problem, event: i === 0 ? state.writtenBy : 0, decidedAt });
-    }
+export function replicasAgree(copies: ReplicaTracker, now: number, timing: Timing): RawVerdict {
+  const open: PendingProblem[] = [];
+  const tally = new Tally();
+  const lastMove = timing.lastFault ?? Math.max(copies.lastRecoveryAt, copies.lastFailureAt);
+  for (const [key, { changedAt, writtenBy, isWritten }] of copies.keys) {
+    const isAbsent = !isWritten && copies.liveReplicas(key).length > 0;
+    if (isAbsent || copies.nodesStoring(key).length > 0) tally.examined++;
+    else tally.excuse('that no live node stores');
+    const decidedAt = Math.max(changedAt, lastMove) + allowedTicks(copies, timing) + 1;
+    for (const [i, problem] of findDisagreements(copies, key).entries())
+      open.push({ ...problem, event: i === 0 ? writtenBy : 0, decidedAt });
   }
-  if (copies.keys.size === 0) return nothingToCheck(CHECK, 'keys to check: no key was written');
-  if (problems.length === 0)
-    return pass(CHECK, `the replicas of every key agree (${copies.keys.size} checked)`);
-  return reportPendingProblems(CHECK, now, problems);
+  const problems = withMissed(open, timing);
+  const found =
+    problems.length === 0
+      ? pass(CHECK, `the replicas of every key agree (${tally.examined} checked)`)
+      : reportPendingProblems(CHECK, now, problems);
+  return tally.conclude(
+    found,
+    `keys to check${copies.keys.size === 0 ? ': no key was written' : ''}`,
+  );
+}
+
+/** Finds a disagreement about a copy that existed in the earlier state already. */
+export const findOldDisagreement: FindLag = (copies, key, due) => {
+  const { held, purged } = copies.keys.get(key)!;
+  const versions = copies.liveReplicas(key).map((node) => held.get(node) ?? NO_VERSION);
+  const isStray = (node: Address) => due.held.has(node) && !copies.replicasOf(key).includes(node);
+  return findDisagreements(copies, key).find(({ code }) =>
+    code === 'strayCopy'
+      ? copies.nodesStoring(key).some(isStray)
+      : [...due.held.values()].some((old) => isSplitBy(old, versions, purged)),
+  );
+};
+
+/** Whether some replicas have a version and others lack it, other than by having purged it. */
+function isSplitBy(old: Version, versions: readonly Version[], purged: Version): boolean {
+  const isOutdated = versions.some((each) => each !== NO_VERSION && !covers(each, purged));
+  const lacks = (each: Version) => !covers(each === NO_VERSION && !isOutdated ? purged : each, old);
+  return versions.some((each) => covers(each, old)) && versions.some(lacks);
 }
 
 /** The keys whose replicas disagree, in order of first appearance. */
-export function differingKeys(copies: ReplicaTracker, purges: PurgeTracker): string[] {
-  return [...copies.keys]
-    .filter(([key, state]) => findDisagreements(copies, purges, key, state).length > 0)
-    .map(([key]) => key);
+export function differingKeys(copies: ReplicaTracker): string[] {
+  return [...copies.keys.keys()].filter((key) => findDisagreements(copies, key).length > 0);
 }
 
-function findDisagreements(
-  copies: ReplicaTracker,
-  purges: PurgeTracker,
-  key: string,
-  { held }: KeyReplication,
-): Problem[] {
+function findDisagreements(copies: ReplicaTracker, key: string): Problem[] {
+  const { held, purged } = copies.keys.get(key)!;
   const replicas = copies.liveReplicas(key);
   const name = JSON.stringify(key);
   const strays = copies.nodesStoring(key).filter((node) => !replicas.includes(node));
@@ -71,7 +84,7 @@ function findDisagreements(
   const missing = first === undefined ? [] : replicas.filter((node) => !held.has(node));
   // Do not report replicas that lack the key if the others hold only a tombstone that is being
   // purged. Replicas purge at different times.
-  const isPurged = compareVersions(versionOf(first), purges.newestPurged(key)) === 0;
+  const isPurged = isSameVersion(versionOf(first), purged);
   const problem = (code: string, nodes: readonly Address[], what: string) =>
     nodes.length === 0 ? [] : [{ code, key, description: `${formatNodeList(nodes)} ${what}` }];
   const than = first === undefined ? '' : formatNodeList([first]);

@@ -1,13 +1,13 @@
 /**
  * Durability check for storage: every acknowledged record is recovered after a restart on the same
- * disk, unless the disk suffered bit rot. Only WAL storage reports what it recovered. In addition,
+ * disk, unless the node detects bit rot. Only WAL storage reports what it recovered. In addition,
  * a node restored from a backup must not rejoin replication while it lacks records that it had
  * acknowledged.
  */
 
 import { nodeName } from '../../../host/base/address';
 import type { StorageEvent } from '../../../hash-table/storage/storage-events';
-import { compareVersions } from '../../../hash-table/data/record';
+import { covers } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { StoreEvent } from '../../../hash-table/messages/store-events';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
@@ -27,11 +27,10 @@ interface Stored {
 interface NodeStorage {
   /** Identifies the node's disk. The ID changes when the node starts with an empty disk. */
   readonly storage: number;
-  /**
-   * Whether the disk has suffered bit rot, in which case the node may detect corruption and start
-   * empty.
-   */
-  hasBitRot: boolean;
+  /** ID of the event that last flipped a bit in the node's current files, or 0. */
+  rotEvent: number;
+  /** Records that were reported before this event may be lost to bit rot that the node detected. */
+  excusedBefore: number;
   /** Records that the node has acknowledged and not removed since, by key. */
   readonly stored: Map<string, Stored>;
   /** Acknowledged records that the WAL replay in progress has not restored yet, by key. */
@@ -49,6 +48,7 @@ export class StorageKeepsAcknowledged implements EventSink {
     'recovered',
     'recalled',
     'storageDamaged',
+    'tornTail',
     'removing',
     'served',
     'copied',
@@ -69,7 +69,7 @@ export class StorageKeepsAcknowledged implements EventSink {
   on(event: ViewFor<StorageKeepsAcknowledged>): void {
     const { kind, node } = event;
     if (kind === 'started') this.onStarted(node, event.storageId);
-    else if (kind === 'changed') this.onChanged(event.node, decodeChange(event));
+    else if (kind === 'changed') this.onChanged(event, decodeChange(event));
     else this.onStorage(this.disks.get(node)!, event, event.data);
   }
 
@@ -81,10 +81,12 @@ export class StorageKeepsAcknowledged implements EventSink {
 
   private onStarted(node: number, storage: number): void {
     if (this.disks.get(node)?.storage === storage) return;
+    this.violations.excuse('on a replaced disk', this.disks.get(node)?.stored.size ?? 0);
     if (this.restoring.delete(node)) this.rolledBack.set(node, this.disks.get(node)!.stored);
     else this.rolledBack.delete(node);
     const nothing = {
-      hasBitRot: false,
+      rotEvent: 0,
+      excusedBefore: 0,
       stored: new Map(),
       missing: new Map(),
       remaining: 0,
@@ -93,24 +95,23 @@ export class StorageKeepsAcknowledged implements EventSink {
     this.disks.set(node, { storage, ...nothing });
   }
 
-  /**
-   * Handles a backup restore or a bit rot fault. After bit rot, the node's existing records are no
-   * longer required to survive, because recovery may mistake a corrupt last entry for a torn write
-   * and truncate it.
-   */
-  private onChanged(node: number, change: Change): void {
+  private onChanged({ id, node }: EventView, change: Change): void {
     const disk = this.disks.get(node);
     if (change.kind === 'restore') this.restoring.add(node);
     if (disk === undefined || change.kind !== 'disk' || change.rot === undefined) return;
-    disk.hasBitRot = true;
-    disk.stored.clear();
+    disk.rotEvent = id;
   }
 
   private onStorage(disk: NodeStorage, event: EventView, payload: StorageEvent | StoreEvent): void {
     const { stored } = disk;
     switch (payload.kind) {
       case 'storageDamaged':
-        if (disk.hasBitRot) stored.clear();
+        if (disk.rotEvent > 0) disk.excusedBefore = event.id;
+        disk.rotEvent = 0;
+        break;
+      // Recovery may mistake a corrupt last entry for a torn write.
+      case 'tornTail':
+        disk.excusedBefore = Math.max(disk.excusedBefore, disk.rotEvent);
         break;
       case 'recovered':
         // If the node recovered no records, the restored backup was wiped. Treat that as a lost
@@ -145,7 +146,7 @@ export class StorageKeepsAcknowledged implements EventSink {
   private checkRollback({ stored }: NodeStorage, { id, node, time }: EventView): void {
     for (const [key, { version, event }] of this.rolledBack.get(node) ?? []) {
       const now = stored.get(key);
-      if (now !== undefined && compareVersions(now.version, version) >= 0) continue;
+      if (now !== undefined && covers(now.version, version)) continue;
       const what = `${nodeName(node)} rejoined from a backup that lacked the acknowledged write of ${JSON.stringify(key)}`;
       const description = `${what} at ${formatTime(time, this.tickMicros)}`;
       this.violations.add({ code: 'rolledBack', key, description }, id, event);
@@ -156,7 +157,6 @@ export class StorageKeepsAcknowledged implements EventSink {
   private beginRecovery(disk: NodeStorage, { id, node, time }: EventView, records: number): void {
     const { stored, missing } = disk;
     for (const [key, each] of stored) missing.set(key, each);
-    if (missing.size > 0) this.violations.hasChecked = true;
     stored.clear();
     disk.remaining = records;
     disk.recoveryEvent = id;
@@ -173,17 +173,25 @@ export class StorageKeepsAcknowledged implements EventSink {
     disk.remaining--;
     stored.set(key, { version, event: id });
     const before = missing.get(key);
-    if (before !== undefined && compareVersions(version, before.version) >= 0) missing.delete(key);
+    if (before !== undefined && covers(version, before.version)) {
+      missing.delete(key);
+      this.violations.examined++;
+    }
     this.finishRecoveryIfComplete(disk, node, time);
   }
 
   private finishRecoveryIfComplete(
-    { remaining, missing, recoveryEvent }: NodeStorage,
+    { remaining, missing, recoveryEvent, excusedBefore }: NodeStorage,
     node: number,
     time: number,
   ): void {
     if (remaining > 0) return;
     for (const [key, { event }] of missing) {
+      if (event < excusedBefore) {
+        this.violations.excuse('lost to bit rot');
+        continue;
+      }
+      this.violations.examined++;
       const what = `${nodeName(node)} did not recover the acknowledged write of ${JSON.stringify(key)}`;
       const description = `${what} when it restarted at ${formatTime(time, this.tickMicros)}`;
       this.violations.add({ code: 'notRecovered', key, description }, recoveryEvent, event);

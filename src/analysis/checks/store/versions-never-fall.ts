@@ -1,10 +1,10 @@
 /**
  * Checks that a replica's version of a key never decreases. Tracking resets when the replica drops
- * the key or restarts.
+ * the key, gets a new disk or replays its WAL.
  */
 
 import { nodeName } from '../../../host/base/address';
-import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
@@ -20,9 +20,18 @@ interface Held {
 }
 
 export class VersionsNeverFall implements EventSink {
-  readonly kinds = ['started', 'served', 'copied', 'handedOff', 'purged'] as const;
+  readonly kinds = [
+    'started',
+    'recovered',
+    'recalled',
+    'served',
+    'copied',
+    'handedOff',
+    'purged',
+  ] as const;
   /** The last reported version, by node and key. */
   private readonly held = new Map<number, Map<string, Held>>();
+  private readonly storages = new Map<number, number>();
   private readonly violations = new Violations();
 
   constructor(private readonly tickMicros?: number) {}
@@ -30,11 +39,13 @@ export class VersionsNeverFall implements EventSink {
   on(event: ViewFor<VersionsNeverFall>): void {
     const { kind, node, data } = event;
     if (kind === 'started') {
-      this.held.set(node, new Map());
+      if (this.storages.get(node) !== event.storageId) this.held.set(node, new Map());
+      this.storages.set(node, event.storageId);
       return;
     }
     const held = this.held.get(node)!;
-    if (kind === 'handedOff' || kind === 'purged') held.delete(data.key);
+    if (kind === 'recovered') held.clear();
+    else if (kind === 'handedOff' || kind === 'purged') held.delete(data.key);
     else this.onVersionReported(event, held, data.key, data.version);
   }
 
@@ -54,8 +65,8 @@ export class VersionsNeverFall implements EventSink {
     // event for the drop, which would look like a version decrease.
     if (compareVersions(version, NO_VERSION) === 0) return;
     const before = held.get(key);
-    if (before !== undefined) this.violations.hasChecked = true;
-    if (before !== undefined && compareVersions(version, before.version) < 0) {
+    if (before !== undefined) this.violations.examined++;
+    if (before !== undefined && !covers(version, before.version)) {
       const whose = `${nodeName(node)}'s version of ${JSON.stringify(key)}`;
       const description = `${whose} decreased at ${formatTime(time, this.tickMicros)}`;
       this.violations.add({ code: 'versionFell', key, description }, id, before.event);

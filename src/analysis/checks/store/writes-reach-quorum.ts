@@ -31,7 +31,6 @@ export class WritesReachQuorum implements EventSink {
   readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'] as const;
   private readonly writes = new Map<RequestKey, Write>();
   private readonly violations = new Violations();
-  private acknowledged = 0;
 
   constructor(
     private readonly writeQuorum: number,
@@ -51,7 +50,7 @@ export class WritesReachQuorum implements EventSink {
   }
 
   verdict(): RawVerdict {
-    const passed = `every acknowledged write reached its quorum (${this.acknowledged} checked)`;
+    const passed = `every acknowledged write reached its quorum (${this.violations.examined} checked)`;
     return this.violations.verdict(CHECK, passed, 'acknowledged writes to check');
   }
 
@@ -67,8 +66,7 @@ export class WritesReachQuorum implements EventSink {
     { outcome, operation, key, version }: StoreCompletedEvent,
   ): void {
     if (outcome !== 'ok') return;
-    this.acknowledged++;
-    this.violations.hasChecked = true;
+    this.violations.examined++;
     // Count the replicas that store this version or a newer one.
     const having = [...stored.values()].filter((each) => compareVersions(each, version) >= 0);
     if (having.length >= quorum) return;

@@ -148,14 +148,17 @@ export const CHECKS = {
     exemptKeys,
   ),
   replicated: check(
-    'At the end of the run, every acknowledged value is fully replicated. Stop clients early with `workload.to`.',
+    'At the end of the run, every acknowledged value is on all of its live replicas, and on at least one. Stop clients early with `workload.to`.',
     {},
     {
-      copies: nodeCount('Number of nodes that must store each key.', {
-        min: 1,
-        max: REPLICAS_MAX,
-        implicitDefault: '`replication.n`',
-      }),
+      copies: nodeCount(
+        'Number of live nodes that must store each value, whether or not they are its replicas.',
+        {
+          min: 1,
+          max: REPLICAS_MAX,
+          implicitDefault: 'its live replicas',
+        },
+      ),
       ...deadlineKeys,
     },
   ),
@@ -173,7 +176,7 @@ export const CHECKS = {
     'A write is acknowledged only after a quorum of distinct nodes has stored it.',
   ),
   replicasAgree: check(
-    'At the end of the run, all replicas of a key hold the same version, and no other node holds the key.',
+    'At the end of the run, all live replicas of a key hold the same version, and no other live node holds the key.',
     {},
     deadlineKeys,
   ),
@@ -212,12 +215,16 @@ export const CHECKS = {
   ),
   versionsNeverFall: check('No replica overwrites a version with an older one.'),
   quorumsMeet: check(
-    'Every read quorum intersects the quorums of earlier acknowledged writes, even during ring changes.',
+    'The quorum of every read includes a replica that has the earlier acknowledged writes or newer ones, even during ring changes.',
   ),
   quorumsKeepAcknowledged: check(
     'At all times, every possible read quorum includes a replica that stores the latest acknowledged write.',
   ),
-  oneVersionPerRequest: check('A retried request is applied only once.', {}, exemptKeys),
+  oneVersionPerRequest: check(
+    'A retried request is applied only once: all its attempts store the same version.',
+    {},
+    exemptKeys,
+  ),
   storageKeepsAcknowledged: check(
     'A restarted node recovers every write that it had acknowledged as written to its WAL.',
   ),

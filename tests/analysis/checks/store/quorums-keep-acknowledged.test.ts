@@ -23,7 +23,8 @@ function verdictOf({ sink }: StoreHistory<QuorumsKeepAcknowledged>): string {
 
 /** Returns a ring version in which n4 replaces n1. `moving` lists the pending nodes. */
 function ringOf(epoch: number, moving: readonly number[]): object {
-  const ring: Partial<RingChangedEvent> = { epoch, moving, added: [4], taken: [1], places: [] };
+  const owners = moving.length === 0 ? { added: [4], taken: [1] } : { added: [], taken: [] };
+  const ring: Partial<RingChangedEvent> = { epoch, moving, ...owners, places: [] };
   return { ...ring, replacing: [], checksum: epoch, coordinator: 2, boot: 1 };
 }
 
@@ -107,4 +108,14 @@ test('is undecided without an acknowledged write', () => {
     verdict: 'unknown',
     reason: 'no acknowledged writes to check',
   });
+});
+
+test('a rebuild excuses a replica only until it serves the key', () => {
+  const trace = written().at(20).starts([1, 2], 7);
+  expect(trace.sink.verdict()).toMatchObject({
+    verdict: 'pass',
+    excused: { 'during a rebuild': 1 },
+  });
+  const absent = { outcome: 'fail', reason: 'no such key', version: 0 } as const;
+  expect(verdictOf(trace.serves([1, 2], trace.createRequest(0, 'read', 'k'), absent))).toBe('fail');
 });

@@ -1,36 +1,22 @@
 import { ReplicaTracker } from '../../../../src/analysis/trackers/replica-tracker';
-import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { replicasAgree } from '../../../../src/analysis/checks/store/replicas-agree';
 import type { Verdict } from '../../../../src/history/verdict';
-import type { EventSink, EventView } from '../../../../src/host/base/events';
 import { COURSE_PLAN } from '../../../support/course-plan';
 import { HistoryBuilder } from '../../../support/history-builder';
-import { feed } from '../../../support/feed-event';
 
 const SETTLE = 50;
 
-class Both implements EventSink {
-  readonly copies = new ReplicaTracker(3, COURSE_PLAN);
-  readonly purges = new PurgeTracker(Infinity);
-  readonly kinds = [...this.copies.kinds] as const;
-
-  on(event: EventView): void {
-    feed(this.copies, event);
-    if (event.kind === 'purged') feed(this.purges, event);
-  }
-}
-
 /** With four nodes, the replicas of `k` are n3, n4 and n1. Without n3, they are n4, n1 and n2. */
-function nodes(...up: number[]): HistoryBuilder<Both> {
-  return new HistoryBuilder(new Both()).startsTogether(...up).at(10);
+function nodes(...up: number[]): HistoryBuilder<ReplicaTracker> {
+  return new HistoryBuilder(new ReplicaTracker(3, COURSE_PLAN)).startsTogether(...up).at(10);
 }
 
-function verdictOf({ sink }: HistoryBuilder<Both>, now = 700, mergeTicks = 0): Verdict {
-  return replicasAgree(sink.copies, sink.purges, now, SETTLE, mergeTicks);
+function verdictOf({ sink }: HistoryBuilder<ReplicaTracker>, now = 700, mergeTicks = 0): Verdict {
+  return replicasAgree(sink, now, { ticks: SETTLE, mergeTicks });
 }
 
 /** Returns the reason if the check fails, and the verdict otherwise. */
-function problem(story: HistoryBuilder<Both>): string {
+function problem(story: HistoryBuilder<ReplicaTracker>): string {
   const { verdict, reason } = verdictOf(story);
   return verdict === 'fail' ? reason : verdict;
 }

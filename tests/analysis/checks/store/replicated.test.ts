@@ -14,7 +14,7 @@ function nodes(...up: number[]): HistoryBuilder<ReplicaTracker> {
 }
 
 function verdictOf({ sink }: HistoryBuilder<ReplicaTracker>, now: number): Verdict {
-  return replicated(sink, now, SETTLE);
+  return replicated(sink, now, { ticks: SETTLE });
 }
 
 test('is undecided if nothing was written', () => {
@@ -65,7 +65,7 @@ test('on a view-based ring, allows the merge time after a false removal', () => 
       .startsTogether(1, 2, 3, 4)
       .at(10);
     story.operates(2, 'create', 'k', [3, 4]).at(100).removes(1, 4);
-    return replicated(story.sink, now, SETTLE, 200).verdict;
+    return replicated(story.sink, now, { ticks: SETTLE, mergeTicks: 200 }).verdict;
   };
   expect(at(SETTLE + 200)).toBe('unknown');
   expect(at(SETTLE + 300)).toBe('fail');
@@ -85,7 +85,9 @@ test('with fewer live nodes than replicas, one copy per node is enough', () => {
   const two = nodes(1, 2).operates(1, 'create', 'k', [1, 2]);
   expect(verdictOf(two, 700).verdict).toBe('pass');
   expect(verdictOf(two.at(400).crashes(1), 700).verdict).toBe('pass');
-  expect(verdictOf(two.at(410).crashes(2), 700).verdict).toBe('pass');
+  expect(verdictOf(two.at(410).crashes(2), 700).reason).toBe(
+    'no replica is up for "k", which no live node has',
+  );
   const lost = nodes(1, 2, 3).operates(3, 'create', 'k', [1, 2]).at(50).crashes(1);
   expect(verdictOf(lost, 700)).toMatchObject({
     verdict: 'fail',

@@ -98,8 +98,13 @@ test('corruption fails the check unless bit rot was injected', () => {
 test('bit rot excuses lost records, but a slow disk does not', () => {
   const changed = (text: string) => {
     const trace = story().emit('changed', 1, { step: 's', text }).starts([1]);
-    return verdictOf(trace.replaysWal(1, {}));
+    return verdictOf(trace.emit('tornTail', 1, { offset: 0, bytes: 9 }).replaysWal(1, {}));
   };
   expect(changed('disk {"rot":"log","offset":3}')).toBe('pass');
   expect(changed('disk {"slowTicks":5}')).toBe('fail');
+});
+
+test('bit rot that the node does not detect excuses nothing', () => {
+  const rotten = story().emit('changed', 1, { step: 's', text: 'disk {"rot":"snapshot"}' });
+  expect(verdictOf(rotten.starts([1]).replaysWal(1, { l: 3 }))).toBe('fail');
 });

@@ -52,7 +52,11 @@ test('an older version may return after a handoff or a tombstone purge', () => {
   expect(verdictOf(story().purges(1, 'l', 5).copies(1, 'k', 4))).toBe('fail');
 });
 
-test('a restart resets the tracked versions of that node only', () => {
-  expect(verdictOf(story().starts([1]).copies(1, 'k', 4))).toBe('pass');
-  expect(verdictOf(story().starts([2]).copies(1, 'k', 4))).toBe('fail');
+test('a new disk or a WAL replay resets the versions of a node, but a restart does not', () => {
+  expect(verdictOf(story().starts([1], 77).copies(1, 'k', 4))).toBe('pass');
+  expect(verdictOf(story().starts([2], 77).copies(1, 'k', 4))).toBe('fail');
+  expect(verdictOf(story().starts([1]).copies(1, 'k', 4))).toBe('fail');
+  const replayed = story().starts([1]).replaysWal(1, { k: 3 });
+  expect(verdictOf(replayed)).toBe('pass');
+  expect(verdictOf(replayed.copies(1, 'k', 2))).toBe('fail');
 });

@@ -1,0 +1,86 @@
+/**
+ * Finds the events that acknowledge a write. Most Redis commands have no `completed` event, so the
+ * end of a round of consensus counts too.
+ */
+
+import { covers, isSameVersion, laterVersion, storedExpiry } from '../../hash-table/data/record';
+import { counterOf, joinVectors } from '../../hash-table/data/version-vector';
+import { requestKey, type RequestKey } from '../../history/request-key';
+import type { Address } from '../../host/base/address';
+import type { EventData, EventView } from '../../host/base/events';
+import type { Version } from '../../host/stored-record';
+
+export interface Write {
+  readonly version: Version;
+  /** False for a delete. */
+  readonly isValue: boolean;
+  /** The tick at which the value expires, assuming correct clocks; Infinity if it has no TTL. */
+  readonly expiresAt: number;
+}
+
+export class AcknowledgedWrites {
+  /** TTLs of in-flight writes, by coordinator and request. */
+  private readonly ttls = new Map<Address, Map<RequestKey, number>>();
+  /** For each key, the ballots that carry a write and may still be chosen. */
+  private readonly proposals = new Map<string, { ballot: Version; write: Write }[]>();
+
+  /** Returns the write that an event acknowledges, if any. */
+  acknowledgedBy(
+    event: EventView<'invoked' | 'completed' | 'proposed' | 'roundEnded'>,
+  ): Write | undefined {
+    const { kind, node, data } = event;
+    if (kind === 'completed') return this.onCompleted(node, data);
+    if (kind === 'roundEnded') return data.reason === '' ? this.onChosen(data) : undefined;
+    if (kind === 'proposed') this.onProposed(data);
+    else if (data.options !== undefined && data.options.ttlTicks > 0) {
+      const ttls = this.ttls.get(node) ?? new Map<RequestKey, number>();
+      this.ttls.set(node, ttls.set(requestKey(data), data.options.ttlTicks));
+    }
+    return undefined;
+  }
+
+  onDown(node: Address): void {
+    this.ttls.delete(node);
+  }
+
+  private onCompleted(node: Address, data: EventData['completed']): Write | undefined {
+    const { operation, outcome, version } = data;
+    const ttlTicks = this.ttls.get(node)?.get(requestKey(data)) ?? Infinity;
+    this.ttls.get(node)?.delete(requestKey(data));
+    if (operation === 'read' || outcome !== 'ok') return undefined;
+    return { version, isValue: operation !== 'delete', expiresAt: version.timestamp + ttlTicks };
+  }
+
+  /** A round without changes of its own can complete the write of a round that failed. */
+  private onProposed(data: EventData['proposed']): void {
+    const { key, ballot, base } = data;
+    const open = this.proposals.get(key) ?? [];
+    const write =
+      proposedWrite(data) ?? open.find((each) => isSameVersion(each.ballot, base))?.write;
+    if (write !== undefined) this.proposals.set(key, [...open, { ballot, write }]);
+  }
+
+  private onChosen({ key, ballot }: EventData['roundEnded']): Write | undefined {
+    const open = this.proposals.get(key) ?? [];
+    this.proposals.set(
+      key,
+      open.filter((each) => !covers(ballot, each.ballot)),
+    );
+    return open.find((each) => isSameVersion(each.ballot, ballot))?.write;
+  }
+}
+
+/** Returns what the commands of a round leave of its key, or undefined if they change nothing. */
+export function proposedWrite({ ballot, effects }: EventData['proposed']): Write | undefined {
+  const last = effects.findLast(({ isApplied }) => isApplied);
+  const expiresAt = storedExpiry(last?.expiresAt) ?? Infinity;
+  return last && { version: ballot, isValue: last.after !== undefined, expiresAt };
+}
+
+/** Returns the version that a record covers only if it covers both. */
+export function joinVersions(a: Version, b: Version): Version {
+  if (covers(b, a)) return b;
+  const { vector: other = [] } = b;
+  const unseen = (a.vector ?? []).filter(({ actor, counter }) => counter > counterOf(other, actor));
+  return { ...laterVersion(a, b), vector: joinVectors(other, unseen) };
+}
