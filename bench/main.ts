@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { courseRun, startUp } from './course';
 import { kernelAveraging } from './kernel-averaging';
 import { linearizability } from './linearizability';
+import { malformedConf } from './malformed-conf';
 import { pluginAveraging } from './plugin-averaging';
 import { programSearch, requests } from './programs';
 import { formatNumber, IS_QUICK, printHeader, printRow, ROUNDS, withRanges } from './report';
@@ -41,6 +42,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   ),
   ...bySize([1, 100], 'Linearizability check, #-key history', linearizability),
   ['Slowest runaway Lua script, until a limit stops it', runawayScripts],
+  ['Slowest malformed `.conf` file of up to 60 kB', malformedConf],
 ];
 
 const [, script, row] = process.argv;

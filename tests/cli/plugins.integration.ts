@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { spawnSync } from 'node:child_process';
 import type { Browser } from 'playwright-core';
-import { startBrowser } from '../support/browser';
+import { openPage, startBrowser } from '../support/browser';
 import { ENVIRONMENT, ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { BEATS, patchedProtocol } from '../support/custom-protocol';
 import { GOSSIP, LOSES_UPDATES, STORE_SCENARIO } from '../support/examples';
@@ -43,7 +43,7 @@ describe.each(BROKEN)('$flag', ({ flag, source, scenario }) => {
     const { code, fingerprint } = await runCli(a.here, 'run', 'x.yaml', flag, 'mine.ts');
     expect(code).toBe(1);
     await runCli(a.here, 'view', 'x.yaml', flag, 'mine.ts', '--no-open');
-    const page = await browser.newPage();
+    const page = await openPage(browser);
     const errors: Error[] = [];
     page.on('pageerror', (error) => errors.push(error));
     await page.goto(pathToFileURL(a.here.at('x.run.html')).href);
@@ -90,7 +90,7 @@ test.each([
   a.here.write(file, source);
   a.here.write('x.yaml', `protocol: ${file}\nduration: 5s\ncluster: { nodes: 2 }`);
   await runCli(a.here, 'shrink', 'x.yaml');
-  const page = await browser.newPage();
+  const page = await openPage(browser);
   await page.goto(pathToFileURL(a.here.at('shrunk/shrunk.html')).href);
   await page.getByText('boom').first().waitFor();
   expect(await page.innerText('body')).toContain(`Error: boom (${file}:${line}`);

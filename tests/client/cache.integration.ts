@@ -107,4 +107,4 @@ test('each policy keeps its guarantee through writes, expiry and the death of a 
     each.kill('SIGINT');
     expect(await once(each, 'close')).toEqual([0, null]);
   }
-}, 120_000);
+});

@@ -3,10 +3,11 @@
 import { getEventListeners, once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { type Client, ClientError, connect } from '../../src/client';
+import { ClusterClient } from '../../src/node/client/cluster-client';
 import { defaultSettings } from '../../src/server/config/settings';
 import { CA, NODE_TLS } from '../support/certificates';
 import { freePort } from '../support/free-port';
-import { call } from '../support/node-client';
+import { call, until } from '../support/node-client';
 import { LOOPBACK, RealNodes } from '../support/real-nodes';
 import { withStubServer } from '../support/resp-servers';
 
@@ -175,7 +176,10 @@ test('reports a full cluster, a stopped one, a replaced one and a closed client'
     const client = await connect(address);
     const full = { code: 'NO_SPACE', mayBeApplied: false };
     await expect(client.put('k', new Uint8Array(1_000_000))).rejects.toMatchObject(full);
+    const disconnected = jest.spyOn(ClusterClient.prototype, 'onDisconnected');
     await own.stop();
+    await until(() => disconnected.mock.calls.some(([node]) => node === address));
+    disconnected.mockRestore();
     await expect(client.put('k', 'v', { timeoutMs: 100 })).rejects.toMatchObject({
       code: 'TIMEOUT',
       mayBeApplied: false,

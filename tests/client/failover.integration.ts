@@ -118,7 +118,7 @@ test('killing each node in turn causes no errors through the library or the prox
   program.kill('SIGINT');
   expect(await once(program, 'close')).toEqual([0, null]);
   expect(lines.at(-1)).toMatch(/^All nodes stopped\. .* --proxy$/);
-}, 120_000);
+});
 
 test('an unreplicated cluster moves a share of its keys to a joining node without errors', async () => {
   const proxyPort = await freePorts(4);
@@ -142,4 +142,4 @@ test('an unreplicated cluster moves a share of its keys to a joining node withou
   expect(Math.min(...(await countKeys()))).toBeGreaterThan(keys.length / 5);
   for (const store of stores)
     expect(await Promise.all(keys.map((key) => store.get(key)))).toEqual(keys);
-}, 120_000);
+});

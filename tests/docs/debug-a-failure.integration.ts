@@ -54,4 +54,4 @@ test('a failed search becomes a regression test that survives edits', () => {
     a.here.read('server.js').replace('reply = await fetch', 'reply = await globalThis.fetch'),
   );
   expect(run('npx jest').stdout).toMatch(/never\s+fired.*^Tests: +1 failed/ms);
-}, 300_000);
+});

@@ -87,7 +87,7 @@ beforeAll(() => {
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(tsconfig));
   jestRun = runNode(join(MODULES, 'jest', 'bin', 'jest.js'), '--ci', '--runInBand');
   compilation = runNode(join(MODULES, 'typescript', 'bin', 'tsc'), '-p', '.');
-}, 180_000);
+});
 
 afterAll(() => {
   rmSync(folder, { recursive: true, force: true });

@@ -60,13 +60,13 @@ describe('the key-value store', () => {
     expect(saved).toMatch(new RegExp(`with: delay.*line: ${line}`, 's'));
     fix();
     expect(run(blockWith('ringsim search')).code).toBe(0);
-  }, 180_000);
+  });
 
   test('fails the simulated test, and passes it with the fix', () => {
     expect(run(blockWith('jest store')).stdout).toMatch(/store\.test\.js:21.*^Tests: +1 failed/ms);
     fix();
     expect(run(blockWith('jest store')).stdout).toMatch(/^Tests: +1 passed/m);
-  }, 180_000);
+  });
 });
 
 test("the adapter's Jest test finds the bank's bug, and passes with the fix", () => {
@@ -80,7 +80,7 @@ test("the adapter's Jest test finds the bank's bug, and passes with the fix", ()
     a.here.read('bank.js').replace('add(1)', `if (error.cause?.code === 'ECONNREFUSED') $&`),
   );
   expect(runJest()).toMatch(/^Tests: +1 passed/m);
-}, 180_000);
+});
 
 test.each([
   [

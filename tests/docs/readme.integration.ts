@@ -23,7 +23,7 @@ describe('in a project with ringsim installed', () => {
     const command = search!.command.replace('npx ringsim', './Application');
     const { code, stdout } = await runCliCommand(a.here, command);
     expect([code, missingExcerpts(search!.output, stdout)]).toEqual([1, []]);
-  }, 180_000);
+  });
 
   test("the README's simulated test finds a repeated ID", () => {
     a.here.write('jest.config.json', '{ "transform": {} }');
@@ -31,7 +31,7 @@ describe('in a project with ringsim installed', () => {
     expect(stdout).toMatch(/ids\.test\.js:8.*^Tests: +1 failed/ms);
     const saved = a.here.read(/shrunk\/\S+yaml/.exec(stdout)![0]);
     expect(saved).toMatch(/with: (crash|disk-error).*line: ids\.js:5/s);
-  }, 180_000);
+  });
 });
 
 test('the example rate limiter fails by a crash between INCR and EXPIRE', async () => {
@@ -39,4 +39,4 @@ test('the example rate limiter fails by a crash between INCR and EXPIRE', async 
   const file = 'examples/apps/rate-limit/bug.yaml';
   const { stdout } = await runCli(a.here, 'search', file, '--faults', '--fail-fast');
   expect(stdout).toMatch(/^Minimal scenario.*^! [^\n]*before (the reply to INCR|[^\n]*EXPIRE)/ms);
-}, 180_000);
+});

@@ -71,7 +71,7 @@ test('the guide explains a stale read, and its regression test fails', async () 
     expect(body).toThrow('a linearizable history');
   };
   run(() => library, runTest, expect);
-}, 180_000);
+});
 
 describeInBrowser('the viewer', () => {
   const tab = tabPerTest();

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { startBrowser } from '../support/browser';
+import { openPage, startBrowser } from '../support/browser';
 import { describeInBrowser } from '../support/tab';
 import { codeBlocksOf, DOCUMENTS } from '../support/documents';
 import { ROOT } from '../support/cli-program';
@@ -43,7 +43,7 @@ describeInBrowser('in a browser', () => {
     async (page) => {
       const browser = await startBrowser();
       try {
-        const tab = await browser.newPage();
+        const tab = await openPage(browser);
         await tab.goto(pathToFileURL(join(SITE, page.replace(/md$/, 'html'))).href);
         const drawn = tab.locator('.language-mermaid svg[aria-roledescription]');
         await drawn.nth(diagramsIn(page).length - 1).waitFor();

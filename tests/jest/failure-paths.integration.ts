@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
-import { BROWSER, startBrowser } from '../support/browser';
+import { BROWSER, openPage, startBrowser } from '../support/browser';
 import { JestProject, type TestResult } from './support/jest-project';
 import { runCli } from '../support/run-cli';
 
@@ -109,7 +109,7 @@ beforeAll(async () => {
   project = new JestProject({ ...MODULES, ...Object.fromEntries(tests) });
   results = project.run();
   if (BROWSER !== undefined) browser = await startBrowser();
-}, 300_000);
+});
 
 afterAll(async () => {
   await browser?.close();
@@ -129,7 +129,7 @@ async function ringsim(...args: string[]) {
 /** Returns the text of the viewer's page, once it has an element. */
 async function view(file: string, selector: string): Promise<string> {
   await ringsim('view', file, '--out', 'run.html', '--no-open');
-  const page = await browser!.newPage();
+  const page = await openPage(browser!);
   await page.goto(pathToFileURL(join(project.path, 'run.html')).href);
   await page.waitForSelector(selector);
   const text = await page.innerText('body');

@@ -49,7 +49,7 @@ let results: Map<string, TestResult>;
 beforeAll(() => {
   project = new JestProject({ 'store.js': STORE, 'store.test.js': TEST });
   results = project.run();
-}, 180_000);
+});
 
 afterAll(() => {
   project.remove();

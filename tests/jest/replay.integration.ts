@@ -54,7 +54,7 @@ let ends: Map<string, TestResult>;
 beforeAll(() => {
   project = new JestProject(FILES);
   ends = project.run();
-}, 60_000);
+});
 
 afterAll(() => {
   project.remove();
@@ -98,7 +98,7 @@ test('the replay command runs only that seed and reproduces the failure', () => 
   const [failure] = again.get(name)!.failureMessages;
   expect(failure).toBe(ends.get(name)!.failureMessages[0]);
   expect(failure).toContain('expect(run).toHaveJoined()');
-}, 30_000);
+});
 
 test('the explain command runs only that seed and prints an explanation', () => {
   const name = 'loss.test.js: all join, seed seven';
@@ -110,7 +110,7 @@ test('the explain command runs only that seed and prints an explanation', () => 
   expect(again.get(name)!.failureMessages[0]).toMatch(
     /Run: .*\n\nAt tick 0 .* n1 started\..* n1\s+received\s+no\s+messages\s+from\s+n2\..*\n\nReplay: /s,
   );
-}, 30_000);
+});
 
 test('replays tests whose names contain shell and regex metacharacters', () => {
   const prefix = `in a group ${ODD_NAME}`;
@@ -125,7 +125,7 @@ test('replays tests whose names contain shell and regex metacharacters', () => {
   const again = project.shell(lastLine(failed).replace('Replay: ', ''));
   expect([...executed(again).keys()]).toEqual([failed]);
   expect(again.get(failed)!.failureMessages[0]).toMatch(/^Error: thrown: three\n\nReplay: /);
-}, 30_000);
+});
 
 test('.only', () => {
   expect(statuses('only.test.js')).toEqual({

@@ -120,7 +120,7 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     const { stdout } = here.shell(`'${process.execPath}' node_modules/${command}`);
     const report = JSON.parse(stdout) as { testResults: { assertionResults: TestResult[] }[] };
     results = report.testResults[0]!.assertionResults;
-  }, 300_000);
+  });
 
   test.each([
     'ordinary',
@@ -160,7 +160,7 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     );
     expect(stdout.match(/0\.\d+ s +client +first ID 1/g)).toHaveLength(1);
     expect(stdout).toContain('The known failure "fixed" matched nothing.');
-  }, 120_000);
+  });
 
   test('a failure names its line, and its reproducer replays and opens in the viewer', () => {
     const line = source.split('\n').findIndex((each) => each.includes('stringMatching')) + 1;
@@ -173,5 +173,5 @@ describe.each(Object.entries(RUNNERS))('%s', (_, { file, command, source }) => {
     expect(replay.code).toBe(0);
     expect(here.run('view', saved, '--out', 'run.html', '--no-open').code).toBe(0);
     expect(here.read('run.html')).toContain('stringMatching(/3/)');
-  }, 120_000);
+  });
 });

@@ -19,7 +19,7 @@ let project: InstalledPackage;
 
 beforeAll(() => {
   project = new InstalledPackage();
-}, 120_000);
+});
 
 afterAll(() => {
   project.remove();
@@ -214,7 +214,7 @@ test('Lua scripts give the same run in the CLI, a search, Jest and Vitest', () =
   expect(project.runJest('lua.test.cjs', { transform: {} }).stderr).toMatch(/^Tests: +1 passed/m);
   expect(project.runVitest('lua.test.mjs').stdout).toMatch(/^ +Tests +1 passed/m);
   project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
-}, 180_000);
+});
 
 test('an example application gives the same run as in the checkout, also on worker threads', () => {
   project.link('ioredis');
@@ -231,7 +231,7 @@ test('an example application gives the same run as in the checkout, also on work
   expect(fingerprint).toBe(run(join(ROOT, 'Application'), ROOT).fingerprint);
   const file = 'node_modules/ringsim/examples/apps/unlock/fix.yaml';
   project.mustRun(PROGRAM, 'search', file, '--seeds', '2', '--jobs', '2');
-}, 120_000);
+});
 
 test("the client library's example runs with import and require, without the simulator", async () => {
   const nodes = new RealNodes();
@@ -328,7 +328,6 @@ test.each([
     project.write(join(template, skeleton), withoutCopies);
     expect(npm('test', '--', '-t', 'keys survive').stderr).toMatch(/^Tests: +1 failed/m);
   },
-  180_000,
 );
 
 test('the app template installs and compiles, and its test passes once the bug is fixed', () => {
@@ -341,7 +340,7 @@ test('the app template installs and compiles, and its test passes once the bug i
   );
   project.write('app/limiter.ts', withoutExpiryBug(project.read('templates/app/limiter.ts')));
   expect(npm('test')).toMatchObject({ code: 0 });
-}, 180_000);
+});
 
 test("vitest runs the testing guide's example and the replay command of a failure", () => {
   const [, example = ''] = /^```ts vitest\n(.*?)^```$/ms.exec(project.read(TESTING_GUIDE)) ?? [];

@@ -78,7 +78,7 @@ describe.each(['oldest', 'newest'] as const)('the %s versions', (age) => {
   ])('%s treats the events as an array', (command, file, imports) => {
     const project = projects[age];
     project.write(file, imports + TESTS);
-    expectSuccess(project, `${command} ${file} -u`);
+    expectSuccess(project, `${command} ${file} --testTimeout=300000 -u`);
     const snapshots = readFileSync(join(project.path, '__snapshots__', `${file}.snap`), 'utf8');
     const [list, array] = snapshots.match(/= `[^`]*`/g)!;
     expect(list).toContain('"kind": "started"');

@@ -120,7 +120,7 @@ beforeAll(() => {
     .entries()) {
     broken.set(what, rules[index]!);
   }
-}, 120_000);
+});
 
 describe.each(PURE_FILES)('%s may not use', (file) => {
   test.each(NAMES)('%s', (what) => {

@@ -205,14 +205,14 @@ test('a tree that follows the rules passes', () => {
   const { status, stdout } = run(CLEAN, 'err');
   expect(stdout).toContain('no dependency violations found');
   expect(status).toBe(0);
-}, 30_000);
+});
 
 describe('a violation is reported if', () => {
   let report: Report;
 
   beforeAll(() => {
     report = check(BROKEN.reduce((all, [, tree]) => ({ ...all, ...tree }), CLEAN));
-  }, 30_000);
+  });
 
   test.each(BROKEN)('%s', (_, __, violation) => {
     expect(report.violations.filter((shown) => shown.endsWith(violation))).not.toEqual([]);

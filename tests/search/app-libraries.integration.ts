@@ -35,4 +35,4 @@ test('redlock and rate-limiter-flexible raise no false alarm under generated fau
   const scenario = cluster({ nodes: 3, preset: 'production', duration: '8s', apps });
   for (const seed of ['1', '2', '3', '4', '5', '6'])
     expect({ seed, unmet: runGenerated(scenario, seed).unmet }).toEqual({ seed, unmet: [] });
-}, 180_000);
+});

@@ -68,7 +68,7 @@ test('joining nodes become owners and receive the existing data', async () => {
   expect(await ask(3, (client) => client.get('k'))).toBe('v');
   expect(await ask(2, (client) => client.set('k', 'w'))).toBe('OK');
   expect(await ask(1, (client) => client.get('k'))).toBe('w');
-}, 30_000);
+});
 
 test('concurrent writes of one key through all nodes succeed', async () => {
   // A pipeline would also run one write at a time, but all of them would share one deadline.
@@ -78,7 +78,7 @@ test('concurrent writes of one key through all nodes succeed', async () => {
     });
   await Promise.all([1, 2, 3].map(write));
   await ask(1, (client) => client.del('hot'));
-}, 30_000);
+});
 
 test('a restarted node returns a write that it missed', async () => {
   await stop(3);
@@ -86,7 +86,7 @@ test('a restarted node returns a write that it missed', async () => {
   await start(3);
   expect(await ask(3, (client) => client.get('k'))).toBe('x');
   expect(ownersOf(3)).toBe('n1 n2 n3');
-}, 30_000);
+});
 
 test('after a full restart, the first node keeps trying to join its peers', async () => {
   await until(() => readIdentity(join(folder, 'data 3'))!.isMember);
@@ -97,7 +97,7 @@ test('after a full restart, the first node keeps trying to join its peers', asyn
   expect(kinds).toContain('joinTried');
   await Promise.all([start(1), start(2)]);
   await until(() => running.get(3)!.status().members.length === 3);
-}, 30_000);
+});
 
 test('a node that lost its data directory rebuilds from its peers', async () => {
   await stop(2);
@@ -105,7 +105,7 @@ test('a node that lost its data directory rebuilds from its peers', async () => 
   await until(() => node.status().store?.isRebuilding === false && node.status().store?.keys === 1);
   await stop(3);
   expect(await ask(2, (client) => client.get('k'))).toBe('x');
-}, 30_000);
+});
 
 test.each([
   ['node1', 1, 'another node1 is running'],

@@ -31,4 +31,4 @@ test('real nodes keep every key readable and writable when a zone is destroyed',
   } finally {
     client.close();
   }
-}, 180_000);
+});

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { type Browser, chromium } from 'playwright-core';
+import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 
 const NAMES = ['chromium', 'chromium-browser', 'google-chrome'];
 /** Flags that disable the browser's background network traffic. */
@@ -25,4 +25,11 @@ export const BROWSER =
 /** Launches the browser with a temporary profile. */
 export function startBrowser(): Promise<Browser> {
   return chromium.launch({ executablePath: BROWSER!, args: QUIET });
+}
+
+/** Playwright's own timeout of 30 s is too short for a simulation on a busy machine. */
+export async function openPage(browser: Browser, options?: BrowserContextOptions): Promise<Page> {
+  const page = await browser.newPage(options);
+  page.setDefaultTimeout(240_000);
+  return page;
 }

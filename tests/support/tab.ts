@@ -1,7 +1,7 @@
 /** Fixtures for browser tests. */
 
 import type { Browser, Page } from 'playwright-core';
-import { BROWSER, startBrowser } from './browser';
+import { BROWSER, openPage, startBrowser } from './browser';
 
 /** Like `describe`, but skips the suite if no browser is installed. */
 export const describeInBrowser = BROWSER === undefined ? describe.skip : describe;
@@ -21,7 +21,7 @@ export function tabPerTest(): Tab {
     browser = await startBrowser();
   });
   beforeEach(async () => {
-    page = await browser.newPage();
+    page = await openPage(browser);
     requests = [];
     page.on('request', (request) => requests.push(request.url()));
   });

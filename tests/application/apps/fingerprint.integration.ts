@@ -49,4 +49,4 @@ faults: [{ at: 2s, interrupt: { with: reset, before: reply, command: SET } }]`,
     const { stdout, stderr } = here.shell(`NO_COLOR=1 node_modules/.bin/${command}`);
     expect(stdout + stderr).toMatch(/Tests:? +2 passed/);
   }
-}, 300_000);
+});

@@ -1,6 +1,6 @@
 import { pathToFileURL } from 'node:url';
 import { IOREDIS, linkPackages } from '../../support/app-runs';
-import { startBrowser } from '../../support/browser';
+import { openPage, startBrowser } from '../../support/browser';
 import { tempDirectoryPerTest } from '../../support/cli-program';
 import { describeInBrowser } from '../../support/tab';
 
@@ -57,12 +57,12 @@ apps: [{ run: app.mjs, env: { REDIS_URL: $REDIS_URL } }]`,
     expect(here.run('view', ...args, '--out', 'page.html').code).toBe(0);
     const browser = await startBrowser();
     try {
-      const page = await browser.newPage({ timezoneId: 'America/St_Johns', locale: 'tr-TR' });
+      const page = await openPage(browser, { timezoneId: 'America/St_Johns', locale: 'tr-TR' });
       await page.goto(pathToFileURL(here.at('page.html')).href);
-      await page.locator('.shown').last().waitFor({ timeout: 120_000 });
+      await page.locator('.shown').last().waitFor();
       expect(await page.locator('.facts').textContent()).toContain(`fingerprint ${fingerprint}`);
     } finally {
       await browser.close();
     }
-  }, 300_000);
+  });
 });

@@ -124,7 +124,7 @@ test('a cluster whose replicas are all damaged merges what each of them salvages
   await startHealthy();
   const values = await call(port(), 'MGET', 'k1', 'k2', 'k3', 'k4');
   expect(values).toEqual(['value 1', 'value 2', 'value 3', 'value 4']);
-}, 60_000);
+});
 
 test.each([SALVAGE, './Application fork --data-dir data/1 --cluster-name drill --yes'])(
   'the files keep their owner after %s',

@@ -174,7 +174,7 @@ describe('a node whose fsync hangs', () => {
     expect(await terminate()).toEqual('execve' in process ? [1, null] : [null, 'SIGKILL']);
     expect(node.log).toContain('could not close its files in time');
     expect(node.log.match(/is stopping/g)).toHaveLength(1);
-  }, 60_000);
+  });
 
   test('is killed by a later signal', async () => {
     node.child!.kill('SIGTERM');
@@ -217,4 +217,4 @@ test('a node is killed if a write to its WAL hangs, but not if it is busy, suspe
   } finally {
     await Promise.all([suspended.remove(), debugged.remove()]);
   }
-}, 90_000);
+});

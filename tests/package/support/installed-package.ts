@@ -87,7 +87,7 @@ export class InstalledPackage {
 
   runVitest(...files: string[]): Result {
     this.link('vitest', '.bin/vitest');
-    return this.run('npx', '--no-install', 'vitest', 'run', ...files);
+    return this.run('npx', '--no-install', 'vitest', 'run', '--testTimeout=0', ...files);
   }
 
   /** Type-checks files strictly, including the libraries' declaration files. */

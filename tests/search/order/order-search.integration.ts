@@ -134,7 +134,7 @@ test('a search saves a few steps, which replay, and pass once the bug is fixed',
   );
   const fixed = runScenario(loadScenario(a.here.at(file), { store: raft }));
   expect(fixed.expected).toMatchObject([{ verdict: { verdict: 'pass' } }]);
-}, 120_000);
+});
 
 test.each([
   [16, []],

@@ -11,4 +11,4 @@ test('several pauses that outlast a lock only together shrink to one', async () 
   expect(code).toBe(0);
   const { faults } = loadScenario(a.here.at('shrunk', 'shrunk.yaml'));
   expect(faults).toMatchObject([{ interrupt: 'pause', command: 'GET' }]);
-}, 180_000);
+});

@@ -125,4 +125,4 @@ test('the node keeps serving, and can stop, if the disk hangs', async () => {
   const send = await start();
   for (let i = 0; i < 70; i++) expect(await send('SET', 'k', `${i}`.padEnd(1e6))).toContain('OK');
   expect(problems).toEqual(['the disk is too slow']);
-}, 60_000);
+});

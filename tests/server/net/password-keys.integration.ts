@@ -71,34 +71,28 @@ test('only a node with the same password joins, and it joins no other cluster', 
   expect(readFileSync(keysFile(1), 'utf8')).not.toContain('right');
   await start(1, undefined);
   await expect(start(2, 'right')).rejects.toThrow('the peer did not prove the password');
-}, 60_000);
+});
 
 test.each([
   ['set', undefined, 'new'],
   ['changed', 'old', 'new'],
   ['removed', 'old', undefined],
-])(
-  'the password is %s one node at a time',
-  async (_, before, after) => {
-    for (const number of [1, 2]) await start(number, before);
-    await untilHealthy();
-    // The second start shows that the previous key is stored.
-    for (const number of [1, 1]) await start(number, after);
-    await untilHealthy();
-    expect(notices).not.toContain('1 passwordChanged');
-    expect(notices.filter((notice) => notice.endsWith('passwordDiffers'))).toEqual(
-      before === undefined ? [] : ['1 passwordDiffers'],
-    );
-    if (after !== undefined) await expect(start(3, before)).rejects.toThrow('password');
-    await start(2, after);
-    await until(
-      () => notices.includes('1 passwordChanged') && notices.includes('2 passwordChanged'),
-    );
-    await untilHealthy();
-    expect(JSON.parse(readFileSync(keysFile(1), 'utf8'))).toHaveProperty('keys.length', 1);
-  },
-  60_000,
-);
+])('the password is %s one node at a time', async (_, before, after) => {
+  for (const number of [1, 2]) await start(number, before);
+  await untilHealthy();
+  // The second start shows that the previous key is stored.
+  for (const number of [1, 1]) await start(number, after);
+  await untilHealthy();
+  expect(notices).not.toContain('1 passwordChanged');
+  expect(notices.filter((notice) => notice.endsWith('passwordDiffers'))).toEqual(
+    before === undefined ? [] : ['1 passwordDiffers'],
+  );
+  if (after !== undefined) await expect(start(3, before)).rejects.toThrow('password');
+  await start(2, after);
+  await until(() => notices.includes('1 passwordChanged') && notices.includes('2 passwordChanged'));
+  await untilHealthy();
+  expect(JSON.parse(readFileSync(keysFile(1), 'utf8'))).toHaveProperty('keys.length', 1);
+});
 
 test('after an upgrade, members need no proof until all of them have given one', async () => {
   for (const number of [1, 2]) await start(number, 'password');
@@ -113,7 +107,7 @@ test('after an upgrade, members need no proof until all of them have given one',
   await running.get(2)!.node.stop();
   await start(1, 'password');
   expect(await readUntilClose(await connectWithoutProof())).toContain('did not prove the password');
-}, 60_000);
+});
 
 test.each(['', '{"format":1,"keys":[]}'])(
   'a damaged key file (%j) stops the node',

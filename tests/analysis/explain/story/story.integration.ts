@@ -104,7 +104,7 @@ test('a report of many different exceptions stays short, and names no event', ()
   expect(text.split('\n').length).toBeLessThanOrEqual(REPORT_LINES_MAX);
   expect(text).toMatch(/^\.\.\. and \d\d more/m);
   expect(text).not.toMatch(/in event|tick/);
-}, 120_000);
+});
 
 test('an exception is a story too', () => {
   const text = output(COUNTER, yamlOf(2), 'run mine.yaml --no-logs');
@@ -292,7 +292,7 @@ test('the replay of a generated run that throws does not warn about its checks',
   const { stdout, stderr } = a.here.run(.../Replay: \S+ (.*)/.exec(text)![1]!.split(' '));
   expect(stdout).toContain('The run crashed');
   expect(stderr).not.toContain('warning');
-}, 120_000);
+});
 
 test.each([
   ['', false],
@@ -343,4 +343,4 @@ test('a handler that hangs unless its timer is late does not hang the report', (
   const steps = '[{ wake: n1 }, { deliver: knock, from: n1, to: n2 }]';
   const yaml = yamlOf(2, `schedule: { pause: true, wakeOnly: true, steps: ${steps} }`);
   expect(output(code, yaml, 'shrink mine.yaml')).toMatch(/Faults\s+needed:\s+delay,\s+pause\./);
-}, 120_000);
+});

@@ -177,8 +177,6 @@ describe("a program's background processes", () => {
 });
 
 describe('a failed run scores zero regardless of its log', () => {
-  const limits = { seconds: 0.2, megabytes: 1 };
-
   test.each([
     ['cp $log dbg.log; exit 139', 'crashed (exit code 139)'],
     ['cp $log dbg.log; exec sleep 100', 'timed out after 0.2 s'],
@@ -189,6 +187,8 @@ describe('a failed run scores zero regardless of its log', () => {
     const { here } = a;
     put(here, ['create'], script);
     const flags = { program: 'mp', runs: '1', part: undefined, json: true };
+    // Only the program that must time out gets a limit that a busy machine could reach.
+    const limits = { seconds: failure.startsWith('timed out') ? 0.2 : 3600, megabytes: 1 };
     const result = await captureOutput(here, () => gradeProgramCommand(flags, limits));
     expect(result.code).toBe(1);
     expect(result.json()).toMatchObject({
@@ -232,7 +232,7 @@ describe('a failed run scores zero regardless of its log', () => {
         isTimedOut: tooLate[scenario.runs.length]!,
         lastError: '',
       });
-    await runRoundRobin({ run }, [scenario], tooLate.length, limits);
+    await runRoundRobin({ run }, [scenario], tooLate.length, { seconds: 0.2, megabytes: 1 });
     expect(scenario.runs).toHaveLength(tooLate.length);
   });
 

@@ -26,7 +26,7 @@ test('stops reading when stdout is closed', () => {
   expect(here.read('code')).toBe('0\n');
   // The producer is killed by SIGPIPE. Exit code 0 would mean that all input was read.
   expect(here.read('fed')).not.toBe('0\n');
-}, 20_000);
+});
 
 test('memory does not grow with the log', () => {
   const { here } = a;
@@ -45,7 +45,7 @@ test('memory does not grow with the log', () => {
       `^\\d+ of ${blocks * 20_000} lines shown, \\d+ collapsed \\(.*\\), \\d+ of these omitted`,
     ),
   );
-}, 60_000);
+});
 
 const ESCAPE = '\u001b';
 

@@ -81,7 +81,7 @@ test('an infinite loop in a built-in handler stops the search and names the hand
     )!;
   expect(stdout).toContain('Stopped after an infinite loop, with 2 seeds left.');
   expect(run('run', 'swim.yaml', '--seed', '7', '--no-logs').stderr).toContain(where);
-}, 240_000);
+});
 
 test('the search example in the docs matches the real output', async () => {
   const text = readFileSync(join(ROOT, 'docs', 'guides', 'search.md'), 'utf8');

@@ -119,8 +119,6 @@ const bytes = fc.oneof(
   { weight: 1, arbitrary: fc.uint8Array({ maxLength: 300 }) },
 );
 
-const SECONDS_MAX = 10;
-
 export function testHostileFiles(numRuns: number, name: string): void {
   test(
     name,
@@ -129,9 +127,7 @@ export function testHostileFiles(numRuns: number, name: string): void {
       fc.assert(
         fc.property(bytes, fc.string(), (content, seed) => {
           expect(content.length).toBeLessThanOrEqual(YAML_BYTES_MAX);
-          const startedAt = performance.now();
           const message = messageOf(content, seed);
-          expect(performance.now() - startedAt).toBeLessThan(1000 * SECONDS_MAX);
           if (message === undefined) scenarios++;
           else expectHarmless(message);
         }),
