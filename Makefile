@@ -192,15 +192,22 @@ $(TEST_PACKAGES)/$(DEPENDENCIES): $(TEST_PACKAGES)/package-lock.json
 	npm ci --prefix $(TEST_PACKAGES) --ignore-scripts --no-audit --no-fund
 	@touch $@
 
+# CI makes these while the linter leaves a core idle.
+.PHONY: integration-inputs
+integration-inputs: build types $(TEST_PACKAGES)/$(DEPENDENCIES)
+
+# Suites with real nodes spend much of their time waiting, so one more worker keeps the cores busy.
+SPARE_WORKER = --maxWorkers=$(shell node -p 'String(os.availableParallelism() + 1)')
+
 # A suite that runs a plug-in leaves threads and memory behind, whose CPU time would count against the
 # time limits of later suites. The memory limit replaces a worker before they pile up.
-test-integration: build types $(TEST_PACKAGES)/$(DEPENDENCIES) ## Runs the tests that need processes, a browser or many runs
-	$(JEST) --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB
+test-integration: integration-inputs ## Runs the tests that need processes, a browser or many runs
+	$(JEST) $(SPARE_WORKER) --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB
 
 # Needs Node.js 22.18 or later; npm skips the binding on older ones.
 test-lsm: build ## Tests lsm storage with RocksDB
 	$(INSTALL_ROCKSDB)
-	$(JEST) --testMatch '**/*.lsm.ts'
+	$(JEST) $(SPARE_WORKER) --testMatch '**/*.lsm.ts'
 
 # Caches results, so that later runs check only what changed.
 LINT := lint-eslint lint-types lint-format lint-imports lint-api

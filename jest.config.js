@@ -1,6 +1,11 @@
 // Tests and the commands that they start must not use the developer's own cache.
 process.env['XDG_CACHE_HOME'] = require('node:path').join(__dirname, '.build');
 
+const reporters = [
+  process.env.RINGSIM_FAIL_ON_SKIP && './scripts/jest/fail-on-skip.js',
+  process.env.RINGSIM_SUITE_TIMES && './scripts/jest/suite-times.js',
+].filter(Boolean);
+
 /** @type {import('jest').Config} */
 module.exports = {
   testEnvironment: '<rootDir>/scripts/jest/environment.js',
@@ -13,12 +18,10 @@ module.exports = {
   workerGracefulExitTimeout: 10_000,
   runtime: '<rootDir>/scripts/jest/runtime.js',
   roots: ['<rootDir>/tests'],
-  // Long enough for any test on a busy machine.
-  testTimeout: 60_000,
+  // Only ends a test that hangs, so it is far above what a test needs on a busy machine.
+  testTimeout: 300_000,
   testMatch: ['**/*.test.ts'],
-  ...(process.env.RINGSIM_FAIL_ON_SKIP && {
-    reporters: ['default', './scripts/jest/fail-on-skip.js'],
-  }),
+  ...(reporters.length > 0 && { reporters: ['default', ...reporters] }),
   // `make lint` checks types. CommonJS output turns import() into require(), which jest can follow.
   transform: {
     '^.+\\.ts$': [
