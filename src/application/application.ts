@@ -4,6 +4,7 @@
  * quickly. `createApplication` adds the `Extensions`.
  */
 
+import type { SentCount } from '../analysis/measures/message-load';
 import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector, type FaultLane } from './faults/injector';
 import type { FaultStep } from '../scenario/model/fault-plan';
@@ -210,9 +211,13 @@ export class Application {
   }
 
   /** Returns the number and encoded size of the messages sent so far, by message kind. */
-  sentByKind(): { readonly kind: string; readonly sent: number; readonly bytes: number }[] {
+  sentByKind(): SentCount[] {
     const { net } = this.kernel;
-    return this.messages.kinds().map(({ name, number }) => ({ kind: name, ...net.sentOf(number) }));
+    return this.messages.kinds().map(({ name, number }) => ({
+      kind: name,
+      ...net.sentOf(number),
+      byClients: net.sentByClients(number),
+    }));
   }
 
   /** Returns the run so far as plain data, without its events. */

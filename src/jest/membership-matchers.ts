@@ -2,6 +2,7 @@
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import { MemberHistory } from '../analysis/checks/membership/member-history';
+import { settleTicksOf } from '../analysis/checks/settle-time';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
 import { runAsWritten } from '../application/run-scenario';
 import { replayScenario } from '../history/replay-scenario';
@@ -58,7 +59,7 @@ export function toHaveJoined(
   const toExplain = () => {
     if (this.isNot === true) return undefined;
     const about = node === undefined ? undefined : addressOf(node, run);
-    return findCheckToExplain({ check: 'viewsAgree', withinTicks: 0 }, run, about);
+    return findCheckToExplain({ check: 'viewsAgree' }, run, about);
   };
   return buildResult(this, run, 'toHaveJoined', args, { ...finding, toExplain });
 }
@@ -181,7 +182,9 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
   const run = requireRun(received, 'toHaveFalseRemovals');
   const expectation = { check: 'noFalseRemovals' } as const;
   const { verdict, reason } = evaluateCheck(expectation, run);
-  const { falseRemovals, falseRemovalCount } = run.events.replayInto(new ViewTracker());
+  const { falseRemovals, falseRemovalCount } = run.events.replayInto(
+    new ViewTracker(settleTicksOf(run.scenario)),
+  );
   const shown = falseRemovals
     .slice(0, 5)
     .map(

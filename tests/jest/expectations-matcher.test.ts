@@ -10,7 +10,7 @@ const scenarioWith = (lists: Pick<ClusterOptions, 'expect' | 'expectFailure'>) =
     ...lists,
   });
 const FAILS = { check: 'noFalseRemovals' } as const;
-const PASSES = { ...FAILS, except: [1, 2, 3] } as const;
+const PASSES = { ...FAILS, atMost: 6 } as const;
 const UNDECIDED = { check: 'replicated' } as const;
 
 test.each([

@@ -8,7 +8,6 @@ import { overdueAtEndOf } from '../measures/overdue';
 import { AvailabilityCheck } from './store/availability';
 import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
-import { LastFault } from './last-fault';
 import { GoesQuiet } from './store/goes-quiet';
 import { HealthyQuorumServes } from './store/healthy-quorum-serves';
 import { LemmasHold } from './consensus/lemmas-hold';
@@ -35,7 +34,7 @@ import { DetectionTracker } from '../measures/detection';
 import { detectionTime, disseminationTime } from './membership/detection-time';
 import { failedRemoved } from './membership/failed-removed';
 import { falseSuspicions } from './membership/false-suspicions';
-import { messageLoad } from './membership/message-load';
+import { MessageLoadCheck } from './membership/message-load';
 import { NewerIncarnations } from './membership/newer-incarnations';
 import { noFalseRemovals } from './membership/no-false-removals';
 import { OneRingPerEpoch } from './ring/one-ring-per-epoch';
@@ -46,6 +45,7 @@ import {
   ringBackoffTicks,
   settleTicksOf,
 } from './settle-time';
+import { LastFault, WrittenDeadline } from './last-fault';
 import { savedAssertion } from './saved-assertion';
 import { Sometimes } from './sometimes';
 import { ViewTracker } from './membership/view-tracker';
@@ -80,25 +80,28 @@ export function createEvaluator(
 
 const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = {
   viewsAgree: (sinks, scenario, { withinTicks }) => {
-    const views = sinks.of(ViewTracker);
-    const deadline = deadlineOf(scenario, withinTicks, 0);
-    return (_run, now) => viewsAgree(views, now, ...deadline);
+    const views = sinks.of(ViewTracker, settleTicksOf(scenario));
+    const deadlineIn = writtenDeadline(sinks, withinTicks);
+    return (run, now) =>
+      viewsAgree(views, now, settleTicksOf(scenario), mergeTicksOf(scenario), deadlineIn(run));
   },
   failedRemoved: (sinks, scenario, { withinTicks = settleTicksOf(scenario) }) => {
-    const views = sinks.of(ViewTracker);
+    const views = sinks.of(ViewTracker, settleTicksOf(scenario));
     return (_run, now) => failedRemoved(views, now, withinTicks, scenario.tickMicros);
   },
-  noFalseRemovals: (sinks, { tickMicros }, options) => {
-    const views = sinks.of(ViewTracker);
-    return () => noFalseRemovals(views, options, tickMicros);
+  noFalseRemovals: (sinks, scenario, options) => {
+    const views = sinks.of(ViewTracker, settleTicksOf(scenario));
+    return () => noFalseRemovals(views, options, scenario.tickMicros);
   },
   newerIncarnations: (sinks) => verdictOf(sinks.add(new NewerIncarnations())),
   oneRingPerEpoch: (sinks, { tickMicros }) => verdictOf(sinks.add(new OneRingPerEpoch(tickMicros))),
   ringChangesFinish: (sinks, scenario, { withinTicks, healthyOnly }) => {
-    const changes = sinks.add(new RingChangesFinish(startingNodes(scenario.cluster)));
-    const [settle, merge] = deadlineOf(scenario, withinTicks, ringBackoffTicks(scenario));
+    const allowed = settleTicksOf(scenario) + ringBackoffTicks(scenario) + mergeTicksOf(scenario);
+    const changes = sinks.of(RingChangesFinish, startingNodes(scenario.cluster), allowed);
+    const deadlineIn = writtenDeadline(sinks, withinTicks);
     const health = healthyOnly === true ? sinks.health(scenario) : undefined;
-    return (run, now) => changes.verdict(now, settle + merge, health && healthyScope(health, run));
+    return (run, now) =>
+      changes.verdict(run, now, deadlineIn(run), health && healthyScope(health, run));
   },
   healthyQuorumServes: (sinks, scenario) =>
     verdictOf(sinks.add(new HealthyQuorumServes(scenario, sinks.health(scenario)))),
@@ -165,17 +168,20 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const check = sinks.add(new AvailabilityCheck(options, tickMicros));
     return (run, now) => check.verdict(now, overdueAtEndOf(run, now));
   },
-  messageLoad: (_sinks, _, options) => (run, now) => messageLoad(run, now, options.atMost),
-  detectionTime: (sinks, { tickMicros }, options) => {
-    const detection = sinks.of(DetectionTracker);
-    return (_run, now) => detectionTime(detection, now, options, tickMicros);
+  messageLoad: (sinks, { tickMicros }, { atMost }) => {
+    const load = sinks.of(MessageLoadCheck);
+    return (_run, now) => load.verdict(now, atMost, tickMicros);
   },
-  disseminationTime: (sinks, { tickMicros }, { atMostTicks }) => {
-    const detection = sinks.of(DetectionTracker);
-    return (_run, now) => disseminationTime(detection, now, atMostTicks, tickMicros);
+  detectionTime: (sinks, scenario, options) => {
+    const detection = sinks.of(DetectionTracker, settleTicksOf(scenario));
+    return (_run, now) => detectionTime(detection, now, options, scenario.tickMicros);
   },
-  falseSuspicions: (sinks, _, { atMost }) => {
-    const detection = sinks.of(DetectionTracker);
+  disseminationTime: (sinks, scenario, { atMostTicks }) => {
+    const detection = sinks.of(DetectionTracker, settleTicksOf(scenario));
+    return (_run, now) => disseminationTime(detection, now, atMostTicks, scenario.tickMicros);
+  },
+  falseSuspicions: (sinks, scenario, { atMost }) => {
+    const detection = sinks.of(DetectionTracker, settleTicksOf(scenario));
     return () => falseSuspicions(detection, atMost);
   },
   outcome: (sinks, _, options) => {
@@ -220,14 +226,17 @@ function replicasConverge(
   };
 }
 
-function verdictOf(check: { readonly verdict: CheckEvaluator }): CheckEvaluator {
-  return (run, now) => check.verdict(run, now);
+function writtenDeadline(
+  sinks: SinkRegistry,
+  withinTicks: number | undefined,
+): (run: RunRecord) => WrittenDeadline | undefined {
+  if (withinTicks === undefined) return () => undefined;
+  const lastFault = sinks.of(LastFault);
+  return (run) => new WrittenDeadline(lastFault.timeIn(run), withinTicks, run.scenario.tickMicros);
 }
 
-/** Returns the ticks allowed for recovery, and the further ticks allowed after a false removal. */
-function deadlineOf(scenario: Scenario, withinTicks: number | undefined, extraTicks: number) {
-  if (withinTicks !== undefined) return [withinTicks, 0] as const;
-  return [settleTicksOf(scenario) + extraTicks, mergeTicksOf(scenario)] as const;
+function verdictOf(check: { readonly verdict: CheckEvaluator }): CheckEvaluator {
+  return (run, now) => check.verdict(run, now);
 }
 
 function freshReads(

@@ -1,9 +1,11 @@
 /** Finds the last fault of a run, from which a written `within` is measured. */
 
+import { formatDuration, formatTime } from '../../common/time-format';
 import type { RunRecord } from '../../history/run';
+import type { PendingProblem } from '../../history/verdict';
 import { isClient } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import type { ResolvedFault } from '../../scenario/model/fault-plan';
+import { hasEffect } from '../../scenario/model/fault-traits';
 
 export class LastFault implements EventSink {
   readonly kinds = ['started', 'crashed', 'stopped', 'paused', 'resumed', 'changed'] as const;
@@ -15,10 +17,34 @@ export class LastFault implements EventSink {
 
   /** A request for a ring change counts too. It has no event if it reached no node. */
   timeIn({ plan }: RunRecord): number {
-    return Math.max(this.time, plan.faults.findLast(isRingRequest)?.at ?? 0);
+    return Math.max(this.time, plan.faults.findLast((step) => hasEffect(step, 'ring'))?.at ?? 0);
   }
 }
 
-export function isRingRequest(step: ResolvedFault) {
-  return 'addOwner' in step || 'removeOwner' in step || 'forceRemove' in step;
+/** A written `within`, and the last fault, from which it counts. */
+export class WrittenDeadline {
+  /** The shortest run that includes the deadline. */
+  readonly decidedAt: number;
+
+  constructor(
+    private readonly lastFault: number,
+    private readonly withinTicks: number,
+    private readonly tickMicros?: number,
+  ) {
+    this.decidedAt = lastFault + withinTicks + 1;
+  }
+
+  /** Returns a problem if the cluster reached its final state after the deadline. */
+  missedBy(what: string, { time, event }: Moment): PendingProblem[] {
+    const { lastFault, withinTicks, tickMicros, decidedAt } = this;
+    if (time < decidedAt) return [];
+    const when = `${formatDuration(time - lastFault, tickMicros)} after the last fault at ${formatTime(lastFault, tickMicros)}`;
+    const description = `${what} ${when} (limit: ${formatDuration(withinTicks, tickMicros)})`;
+    return [{ code: 'late', description, event, decidedAt }];
+  }
+}
+
+export interface Moment {
+  readonly time: number;
+  readonly event: number;
 }

@@ -20,8 +20,9 @@ export class SinkRegistry {
 
   constructor(private readonly cluster: Scenario['cluster']) {}
 
-  of<T extends EventSink>(Sink: new () => T): T {
-    return this.getOrCreate(Sink, () => new Sink());
+  /** Returns the shared sink of a class. Every call for that class must pass the same arguments. */
+  of<T extends EventSink, A extends unknown[]>(Sink: new (...args: A) => T, ...args: A): T {
+    return this.getOrCreate(Sink, () => new Sink(...args));
   }
 
   /** Registers an event listener that belongs to a single check. */

@@ -10,7 +10,7 @@ import {
   type Problem,
 } from '../../history/verdict';
 
-/** Counts what a check has seen. Each thing is either examined or excused, never both. */
+/** Counts what a check has seen. A thing that an exemption skips does not count as examined. */
 export class Tally {
   examined = 0;
   private readonly excused = new Map<string, number>();

@@ -164,7 +164,7 @@ function* explainByCheck(
       return found?.filter(({ role }) => role !== 'faults').concat(faults);
     }
     case 'falseSuspicions':
-      return yield* explainEvidence(scenario, yield* findFalseSuspicion());
+      return yield* explainEvidence(scenario, yield* findFalseSuspicion(scenario));
     case 'availability':
       return yield* explainAvailability(scenario, expectation);
     case 'replicasAgree':

@@ -19,6 +19,11 @@ export interface DetectionTimes {
 }
 
 export class DetectionProgress {
+  /**
+   * The longest time after the failure for which an observer stayed unaware and then went down
+   * (`all`), and the part of it before any detection (`first`). `times` leaves out such an observer.
+   */
+  abandoned = { first: 0, all: 0 };
   private by = 0;
   private first: number | undefined;
   private last: number | undefined;
@@ -46,9 +51,11 @@ export class DetectionProgress {
     if (this.hasDetected(observer) !== true) this.last = time - this.failedAt;
   }
 
-  /** Stops waiting for an observer, for example because it went down. */
-  dropObserver(observer: Address): void {
-    this.pending.delete(observer);
+  /** Stops waiting for an observer that went down. Call this before its opinion is forgotten. */
+  dropObserver(observer: Address, time: number): void {
+    if (!this.pending.delete(observer) || this.hasDetected(observer) !== false) return;
+    const all = time - this.failedAt;
+    this.abandoned = { first: this.first ?? all, all };
   }
 
   times(): DetectionTimes {

@@ -60,9 +60,9 @@ class TrackedFailure {
   }
 
   /** Stops waiting for an observer to detect this failure. */
-  dropObserver(observer: Address): void {
-    this.suspicion.dropObserver(observer);
-    this.removal.dropObserver(observer);
+  dropObserver(observer: Address, time: number): void {
+    this.suspicion.dropObserver(observer, time);
+    this.removal.dropObserver(observer, time);
   }
 
   measured(): MeasuredFailure {
@@ -80,13 +80,15 @@ class TrackedFailure {
 const TRACKED_MAX = 1000;
 
 export class DetectionTracker implements EventSink {
-  private readonly standing = new MemberStanding();
+  readonly standing = new MemberStanding();
   readonly kinds = this.standing.kinds;
   /**
    * Number of suspicions of live nodes, excluding late suspicions of a node that crashed and has
    * since restarted.
    */
   falseSuspicions = 0;
+  /** Number of those late suspicions. */
+  lateSuspicions = 0;
   /**
    * Number of removals of live nodes, excluding late removals of a node that crashed and has since
    * restarted.
@@ -96,14 +98,18 @@ export class DetectionTracker implements EventSink {
   hadTwoLiveNodes = false;
   /** Number of crashes left untracked because the tracking limit was reached. */
   untracked = 0;
+  readonly crashes: TrackedFailure[] = [];
   private readonly up = new NodeSet();
-  private readonly crashes: TrackedFailure[] = [];
   /** The failure of each node that is down. */
   private readonly latest = new Map<Address, TrackedFailure>();
   /** Failures that some observers have not detected yet. */
   private readonly open = new Set<TrackedFailure>();
 
-  constructor(private readonly trackedMax = TRACKED_MAX) {}
+  /** @param lateTicks how long after a restart a detection may still concern the earlier boot */
+  constructor(
+    private readonly lateTicks = Infinity,
+    private readonly trackedMax = TRACKED_MAX,
+  ) {}
 
   on(event: ViewFor<DetectionTracker>): void {
     const { kind, node, time, data } = event;
@@ -132,7 +138,7 @@ export class DetectionTracker implements EventSink {
   private onEnd(node: Address, time: number, isCrash: boolean): void {
     this.up.delete(node);
     for (const failure of this.open) {
-      failure.dropObserver(node);
+      failure.dropObserver(node, time);
       this.closeIfComplete(failure);
     }
     if (!isCrash) return;
@@ -152,8 +158,10 @@ export class DetectionTracker implements EventSink {
       failure.suspicion.recordDetection(observer, time);
       if (kind !== 'suspected') failure.removal.recordDetection(observer, time);
       this.closeIfComplete(failure);
-    } else if (this.up.has(member) && !this.standing.knowsEarlierBoot(observer, member)) {
-      if (kind === 'suspected') this.falseSuspicions++;
+    } else if (this.up.has(member)) {
+      if (this.standing.hasMissedRestart(observer, member, time - this.lateTicks))
+        this.lateSuspicions += Number(kind === 'suspected');
+      else if (kind === 'suspected') this.falseSuspicions++;
       else if (kind === 'removed') this.falseRemovals++;
     }
   }

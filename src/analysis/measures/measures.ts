@@ -2,9 +2,10 @@
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../host/base/events';
+import { settleTicksOf } from '../checks/settle-time';
 import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
-import { type KindCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
+import { type SentCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 import { ownerOf } from '../../scenario/model/cluster-plugins';
 import { CustomMeasureCollector, type Measurement } from './custom-measures';
@@ -44,13 +45,14 @@ const MICROS_PER_HOUR = 3.6e9;
 export class MeasureCollector {
   /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
-  private readonly detection = new DetectionTracker();
+  private readonly detection: DetectionTracker;
   private readonly upTime = new UpTime();
   private readonly custom = new CustomMeasureCollector();
   private readonly store: StoreMeasureCollector | undefined;
   private readonly cache: CacheMeasureCollector | undefined;
 
   constructor(private readonly scenario: Scenario) {
+    this.detection = new DetectionTracker(settleTicksOf(scenario));
     this.store =
       scenario.cluster.store === undefined
         ? undefined
@@ -71,7 +73,7 @@ export class MeasureCollector {
    * @param sent message counts by kind
    * @param now the tick at which the run ended (exclusive)
    */
-  finish(sent: readonly KindCount[], now = this.scenario.durationTicks): Measures {
+  finish(sent: readonly SentCount[], now = this.scenario.durationTicks): Measures {
     const { detection, upTime, store, scenario } = this;
     const custom = this.custom.finish();
     const pairHours = (upTime.pairTicks(now) * (scenario.tickMicros ?? 1e6)) / MICROS_PER_HOUR;

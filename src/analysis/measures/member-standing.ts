@@ -31,13 +31,13 @@ export class MemberStanding implements EventSink {
   /** The founders that have not gone down since. */
   private readonly firstBoots = new NodeSet();
   private readonly opinions = new Map<Address, Opinions>();
-  /** For each member that has restarted, the nodes that have added it since it last started. */
-  private readonly updated = new Map<Address, NodeSet>();
-  private readonly booted = new NodeSet();
+  /** For each member that has restarted, when it last did, and the nodes that have added it since. */
+  private readonly restarts = new Map<Address, { time: number; knownTo: NodeSet }>();
+  readonly booted = new NodeSet();
 
-  on({ kind, node, data }: ViewFor<MemberStanding>): void {
+  on({ kind, node, time, data }: ViewFor<MemberStanding>): void {
     if (kind === 'started') {
-      if (this.booted.has(node)) this.updated.set(node, new NodeSet());
+      if (this.booted.has(node)) this.restarts.set(node, { time, knownTo: new NodeSet() });
       this.booted.add(node);
     } else if (kind === 'crashed' || kind === 'stopped') {
       this.firstBoots.delete(node);
@@ -46,7 +46,7 @@ export class MemberStanding implements EventSink {
       this.founders.add(node);
       this.firstBoots.add(node);
     } else if (kind === 'joined' || kind === 'returned') {
-      this.updated.get(data.member)?.add(node);
+      this.restarts.get(data.member)?.knownTo.add(node);
       this.set(node, data.member, 'alive');
     } else if (kind === 'aliveAgain') this.set(node, data.member, 'alive');
     else this.set(node, data.member, kind === 'suspected' ? kind : 'removed');
@@ -61,9 +61,10 @@ export class MemberStanding implements EventSink {
     return isInitial || opinions?.alive.has(observer) ? false : undefined;
   }
 
-  /** Whether the observer's view has the member as it was before its latest restart. */
-  knowsEarlierBoot(observer: Address, member: Address): boolean {
-    return this.updated.get(member)?.has(observer) === false;
+  /** Whether the member restarted at or after a tick, and the observer has not learned of it. */
+  hasMissedRestart(observer: Address, member: Address, since: number): boolean {
+    const restart = this.restarts.get(member);
+    return restart !== undefined && restart.time >= since && !restart.knownTo.has(observer);
   }
 
   private set(observer: Address, member: Address, opinion: keyof Opinions): void {

@@ -11,7 +11,12 @@ export interface KindCount {
   readonly bytes: number;
 }
 
-/** Traffic sent per node per second, averaged over the time that nodes were up. */
+/** The totals, and the part of them that is no load of the nodes. */
+export interface SentCount extends KindCount {
+  readonly byClients?: Omit<KindCount, 'kind'>;
+}
+
+/** Traffic that the nodes sent, per node per second of uptime. It excludes that of clients. */
 export interface PerNodeSecond {
   readonly messages: number;
   readonly bytes: number;
@@ -63,23 +68,24 @@ const MICROS_PER_SECOND = 1_000_000;
  * @param tickMicros tick length in microseconds; one second by default
  */
 export function computeMessageLoad(
-  sent: readonly KindCount[],
+  sent: readonly SentCount[],
   nodeTicks: number,
   tickMicros: number = MICROS_PER_SECOND,
 ): MessageLoad {
   const nodeSeconds = (nodeTicks * tickMicros) / MICROS_PER_SECOND;
-  const perNodeSecond = (messages: number, bytes: number): PerNodeSecond =>
-    nodeSeconds === 0
-      ? { messages: 0, bytes: 0 }
-      : { messages: messages / nodeSeconds, bytes: bytes / nodeSeconds };
-  const kinds = sent.filter((each) => each.sent > 0);
-  const sum = (of: (count: KindCount) => number) => kinds.reduce((all, each) => all + of(each), 0);
-  return {
-    nodeSeconds,
-    perNodeSecond: perNodeSecond(
-      sum((each) => each.sent),
-      sum(({ bytes }) => bytes),
-    ),
-    kinds: kinds.map((each) => ({ ...each, perNodeSecond: perNodeSecond(each.sent, each.bytes) })),
+  const rateOf = (counts: readonly SentCount[], of: 'sent' | 'bytes') => {
+    const total = counts.reduce((sum, each) => sum + each[of] - (each.byClients?.[of] ?? 0), 0);
+    return nodeSeconds === 0 ? 0 : total / nodeSeconds;
   };
+  const perNodeSecond = (counts: readonly SentCount[]): PerNodeSecond => ({
+    messages: rateOf(counts, 'sent'),
+    bytes: rateOf(counts, 'bytes'),
+  });
+  const kinds = sent
+    .filter((each) => each.sent > 0)
+    .map((each) => {
+      const { byClients: _, ...totals } = each;
+      return { ...totals, perNodeSecond: perNodeSecond([each]) };
+    });
+  return { nodeSeconds, perNodeSecond: perNodeSecond(sent), kinds };
 }

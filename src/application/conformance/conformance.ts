@@ -127,7 +127,13 @@ export class CaseChecker {
 
   /** Evaluates the case's checks on the finished run. */
   finish(run: RunRecord): CaseResult {
-    const expected = this.expectations.finish(run);
+    // A node that restarts quickly need not be removed, which leaves `failedRemoved` nothing to judge.
+    const expected = this.expectations
+      .finish(run)
+      .filter(
+        ({ result, verdict }) =>
+          !(verdict.check === 'failedRemoved' && result === 'unknown' && verdict.examined === 0),
+      );
     const own = [
       checkSelfJoined(this.views),
       this.incarnations.verdict(),

@@ -15,6 +15,7 @@ import {
   type EventLog,
   KERNEL_EVENTS,
 } from '../../host/base/events';
+import { isClient } from '../../host/base/address';
 import { isSegmentKind } from '../../host/base/segment';
 import type { LinkGuarantees } from './link-guarantees';
 import { LinkLoad } from './link-load';
@@ -160,9 +161,9 @@ export class EmulNet {
     },
   };
   private inFlight = 0;
-  /** The number of messages sent, by message type. */
-  private readonly sentOfType = new Float64Array(TYPES);
-  private readonly bytesOfType = new Float64Array(TYPES);
+  /** The number of messages sent, by message type: first by all hosts, then by clients alone. */
+  private readonly sentOfType = new Float64Array(2 * TYPES);
+  private readonly bytesOfType = new Float64Array(2 * TYPES);
   private readonly order = new SendOrder();
   private readonly draws: MessageRandomness;
   private readonly rules = new LinkRules();
@@ -278,6 +279,10 @@ export class EmulNet {
     this.counts.bytes += bytes;
     this.sentOfType[type]!++;
     this.bytesOfType[type]! += bytes;
+    if (isClient(from)) {
+      this.sentOfType[TYPES + type]!++;
+      this.bytesOfType[TYPES + type]! += bytes;
+    }
     const exists = (to >= 1 && to <= this.nodes) || this.hasLinks(to);
     // Assign a sequence number even to a message that is dropped, so that an overloaded network
     // does not change the random decisions for other messages.
@@ -332,6 +337,10 @@ export class EmulNet {
   /** Records a delivered message whose kind the receiver did not recognize. */
   dropUnknown(from: number, to: number, type: number, sentId: number): void {
     this.drop('unknown kind', from, to, type, sentId);
+  }
+
+  sentByClients(type: number): { readonly sent: number; readonly bytes: number } {
+    return this.sentOf(TYPES + type);
   }
 
   sentOf(type: number): { readonly sent: number; readonly bytes: number } {

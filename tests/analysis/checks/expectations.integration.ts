@@ -252,11 +252,12 @@ test('only the trackers that the checks need are attached', () => {
     return sinks.map(({ constructor }) => constructor.name);
   };
   expect(kindsFor()).toEqual([]);
-  expect(kindsFor({ check: 'messageLoad', atMost: 1 })).toEqual([]);
+  expect(kindsFor({ check: 'messageLoad', atMost: 1 })).toEqual(['MessageLoadCheck']);
   expect(kindsFor({ check: 'viewsAgree' }, { check: 'failedRemoved' })).toEqual(['ViewTracker']);
   expect(kindsFor(...TWINS.map(([expectation]) => expectation)).sort()).toEqual([
     'AvailabilityCheck',
     'LastFault',
+    'MessageLoadCheck',
     'ReplicaDeadline',
     'ScriptedOutcomes',
     'StaleReadDetector',

@@ -3,7 +3,7 @@ import { HistoryBuilder } from '../../support/history-builder';
 import { feed } from '../../support/feed-event';
 
 function story(followedMax?: number): HistoryBuilder<DetectionTracker> {
-  return new HistoryBuilder(new DetectionTracker(followedMax));
+  return new HistoryBuilder(new DetectionTracker(Infinity, followedMax));
 }
 
 /** Five nodes with complete views. n3 fails at tick 100. */

@@ -12,11 +12,11 @@ import {
   reportProblems,
   reportPendingProblems,
   type RawVerdict,
-  nothingToCheck,
   type PendingProblem,
   pass,
 } from '../../../history/verdict';
 import { formatDuration, formatTime } from '../../../common/time-format';
+import { Tally } from '../violations';
 
 type DetectionTime = Extract<Expectation, { readonly check: 'detectionTime' }>;
 
@@ -32,6 +32,8 @@ interface Deadline {
   readonly since: number | undefined;
   /** How many ticks detection or dissemination took; undefined if it has not finished. */
   readonly took: number | undefined;
+  /** How many ticks it had already taken when an unaware observer went down. */
+  readonly abandoned: number;
 }
 
 /**
@@ -45,12 +47,14 @@ export function detectionTime(
   wanted: DetectionTime,
   tickMicros?: number,
 ): RawVerdict {
-  return checkDeadlines('detectionTime', detectionDeadlines(detection, wanted), now, tickMicros);
+  const deadlines = detectionDeadlines(detection, wanted);
+  return checkDeadlines('detectionTime', detection, deadlines, now, tickMicros);
 }
 
 function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime): Deadline[] {
   const { of = 'removal', firstTicks, allTicks } = wanted;
-  const deadlines = detection.failures().flatMap((failure): Deadline[] => {
+  const deadlines = detection.crashes.flatMap((crash): Deadline[] => {
+    const failure = crash.measured();
     const { first, all } = of === 'removal' ? failure.removed : failure.suspected;
     const common = { failure, since: failure.at };
     return [
@@ -60,6 +64,7 @@ function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime):
         what: `the first ${of}`,
         atMost: firstTicks ?? Infinity,
         took: first,
+        abandoned: crash[of].abandoned.first,
       },
       {
         ...common,
@@ -67,13 +72,11 @@ function detectionDeadlines(detection: DetectionTracker, wanted: DetectionTime):
         what: `${of} by all nodes`,
         atMost: allTicks ?? Infinity,
         took: all,
+        abandoned: crash[of].abandoned.all,
       },
     ];
   });
-  return deadlines.filter(
-    ({ atMost, took, failure }) =>
-      atMost < Infinity && (took !== undefined || hasObservers(failure)),
-  );
+  return deadlines.filter(({ atMost }) => atMost < Infinity);
 }
 
 /**
@@ -86,24 +89,20 @@ export function disseminationTime(
   atMost: number,
   tickMicros?: number,
 ): RawVerdict {
-  return checkDeadlines(
-    'disseminationTime',
-    disseminationDeadlines(detection, atMost),
-    now,
-    tickMicros,
-  );
+  const deadlines = disseminationDeadlines(detection, atMost);
+  return checkDeadlines('disseminationTime', detection, deadlines, now, tickMicros);
 }
 
 function disseminationDeadlines(detection: DetectionTracker, atMost: number): Deadline[] {
-  return detection
-    .failures()
-    .filter(hasObservers)
-    .map((failure): Deadline => {
-      const { first } = failure.removed;
-      const since = first === undefined ? undefined : failure.at + first;
-      const what = 'dissemination of the removal';
-      return { failure, code: 'all', what, atMost, since, took: disseminationTicks(failure) };
-    });
+  return detection.crashes.map((crash): Deadline => {
+    const failure = crash.measured();
+    const { first } = failure.removed;
+    const since = first === undefined ? undefined : failure.at + first;
+    const what = 'dissemination of the removal';
+    const took = disseminationTicks(failure);
+    const abandoned = crash.removal.abandoned.all - crash.removal.abandoned.first;
+    return { failure, code: 'all', what, atMost, since, took, abandoned };
+  });
 }
 
 /** Returns the first crash that missed a time limit, and the tick of its late detection, if any. */
@@ -118,46 +117,54 @@ export function firstMissedDeadline(
       : disseminationDeadlines(detection, wanted.atMostTicks);
   const missed = deadlines.find((each) => isLate(each, now));
   if (missed === undefined) return undefined;
-  const { failure, since, took } = missed;
-  return { ...failure, metAt: took === undefined ? undefined : since! + took };
+  const { failure, since, took = 0, atMost } = missed;
+  return { ...failure, metAt: took <= atMost ? undefined : since! + took };
 }
 
 function checkDeadlines(
   check: string,
+  { untracked }: DetectionTracker,
   deadlines: readonly Deadline[],
   now: number,
   tickMicros?: number,
 ): RawVerdict {
-  // Ignore a crash if the node restarted before it was detected and before the time limit, because
-  // we cannot tell whether the limit would have been met.
-  const observable = deadlines.filter(
-    (each) => each.took !== undefined || each.failure.returnedAt === undefined || isLate(each, now),
+  const late = deadlines.filter((each) => isLate(each, now));
+  const met = deadlines.filter(({ took }) => took !== undefined).sort((a, b) => b.took! - a.took!);
+  const open = deadlines.filter(
+    ({ took, failure }) =>
+      took === undefined && failure.returnedAt === undefined && hasObservers(failure),
   );
+  const tally = new Tally();
+  tally.examined = new Set([...late, ...met, ...open]).size;
+  // The node restarted or its observers went down, so the limit was neither met nor missed.
+  tally.excuse('cut short by a restart or crash', deadlines.length - tally.examined);
+  tally.excuse('beyond the tracking limit', untracked);
+  const conclude = (found: RawVerdict) => tally.conclude(found, 'failures to check');
   const describe = (each: Deadline) => toProblem(each, tickMicros);
-  const late = observable.filter((each) => isLate(each, now));
-  if (late.length > 0) return reportProblems(check, 'fail', late.map(describe), []);
-  const open = observable.filter(({ took }) => took === undefined);
-  if (open.length > 0) return reportPendingProblems(check, now, open.map(describe));
-  if (observable.length === 0) return nothingToCheck(check, 'failures to check');
-  const [{ what, took }] = [...observable].sort((a, b) => b.took! - a.took!) as [Deadline];
-  return pass(check, `${what} took at most ${formatDuration(took!, tickMicros)}`);
+  if (late.length > 0) return conclude(reportProblems(check, 'fail', late.map(describe), []));
+  if (open.length > 0) return conclude(reportPendingProblems(check, now, open.map(describe)));
+  const { what = '', took = 0 } = met[0] ?? {};
+  return conclude(pass(check, `${what} took at most ${formatDuration(took, tickMicros)}`));
 }
 
 /**
  * Whether the time limit was exceeded. An unfinished detection is late once the limit has passed.
  */
-function isLate({ failure, atMost, since, took }: Deadline, now: number): boolean {
+function isLate({ failure, atMost, since, took, abandoned }: Deadline, now: number): boolean {
+  if (abandoned > atMost) return true;
   if (took !== undefined) return took > atMost;
-  return since !== undefined && (failure.returnedAt ?? now) - since > atMost;
+  if (since === undefined || !hasObservers(failure)) return false;
+  return (failure.returnedAt ?? now) - since > atMost;
 }
 
 function toProblem(
   { failure, code, what, atMost, since, took }: Deadline,
   tickMicros?: number,
 ): PendingProblem {
-  const soFar = took === undefined ? 'did not finish' : `took ${formatDuration(took, tickMicros)}`;
+  const isFinished = took !== undefined && took > atMost;
+  const soFar = isFinished ? `took ${formatDuration(took, tickMicros)}` : 'did not finish';
   return {
-    code: code + (took === undefined ? 'Unfinished' : 'Late'),
+    code: code + (isFinished ? 'Late' : 'Unfinished'),
     description: `${nodeName(failure.node)} failed at ${formatTime(failure.at, tickMicros)}: ${what} ${soFar} (limit: ${formatDuration(atMost, tickMicros)})`,
     event: 0,
     decidedAt: (since ?? Infinity) + atMost + 1,

@@ -7,10 +7,10 @@ import { nodeName } from '../../../host/base/address';
 import {
   reportPendingProblems,
   type RawVerdict,
-  nothingToCheck,
   type PendingProblem,
   pass,
 } from '../../../history/verdict';
+import { Tally } from '../violations';
 import type { ViewTracker } from './view-tracker';
 import { formatDuration, formatTime } from '../../../common/time-format';
 
@@ -19,7 +19,7 @@ const CHECK = 'failedRemoved';
 /**
  * Checks that no live node still has a failed node in its membership view.
  * @param now the tick at which the run ended (exclusive)
- * @param settleTicks time allowed between a failure and its removal
+ * @param settleTicks time allowed between a failure and its removal, apart from the observer's pauses
  */
 export function failedRemoved(
   views: ViewTracker,
@@ -27,7 +27,11 @@ export function failedRemoved(
   settleTicks: number,
   tickMicros?: number,
 ): RawVerdict {
-  if (!views.hasFailed) return nothingToCheck(CHECK, 'failures to check');
+  const tally = new Tally();
+  tally.examined = views.failuresRemoved;
+  tally.excuse('cut short by a restart or crash', views.failuresCutShort);
+  const delayed = views.pausedRemovalTicks.filter((ticks) => ticks > settleTicks);
+  tally.excuse('delayed by a pause', delayed.length);
   const up = views.up();
   const problems: PendingProblem[] = [];
   for (const [node, { failedAt, changedBy }] of views.boots) {
@@ -35,14 +39,13 @@ export function failedRemoved(
     const observers = up.filter((observer) => views.boots.get(observer)!.view.has(node));
     if (observers.length === 0) continue;
     const who = `${observers.length} of ${up.length} live nodes, including ${nodeName(observers[0]!)},`;
-    const resumedAt = Math.min(
-      ...observers.map((observer) => views.boots.get(observer)!.resumedAt),
-    );
+    tally.examined += observers.length;
+    const waited = Math.max(...observers.map((each) => views.runningTicks(each, failedAt, now)));
     problems.push({
       code: 'notRemoved',
       description: `${who} have not removed ${nodeName(node)}, which failed at ${formatTime(failedAt, tickMicros)}`,
       event: changedBy,
-      decidedAt: Math.max(failedAt, Math.min(resumedAt, now)) + settleTicks + 1,
+      decidedAt: now - waited + settleTicks + 1,
     });
   }
   for (const [node, { event, observer, failedAt, ticks }] of views.slowestRemovals) {
@@ -51,6 +54,9 @@ export function failedRemoved(
     const description = `${nodeName(observer)} kept ${what}`;
     problems.push({ code: 'removedLate', description, event, decidedAt: 0 });
   }
-  if (problems.length === 0) return pass(CHECK, 'every failed node was removed from every view');
-  return reportPendingProblems(CHECK, now, problems);
+  const found =
+    problems.length === 0
+      ? pass(CHECK, 'every failed node was removed from every view')
+      : reportPendingProblems(CHECK, now, problems);
+  return tally.conclude(found, 'failures to check');
 }

@@ -6,7 +6,7 @@ import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 
 export class NewerIncarnations implements EventSink {
-  readonly kinds = ['started', 'joined', 'returned'] as const;
+  readonly kinds = ['started', 'joined', 'returned', 'removed', 'left'] as const;
   /** The latest incarnation number that each node knows for each member, keyed in that order. */
   private readonly known = new Map<number, Map<number, number>>();
   private readonly violations = new Violations();
@@ -19,8 +19,13 @@ export class NewerIncarnations implements EventSink {
     const { member, incarnation } = data;
     const known = this.known.get(node)!;
     const before = known.get(member);
+    if (kind === 'removed' || kind === 'left') {
+      // No earlier event gives the incarnation of a member of a prepopulated view.
+      known.set(member, before ?? incarnation);
+      return;
+    }
     known.set(member, incarnation);
-    this.violations.hasChecked ||= member !== node;
+    if (member !== node) this.violations.examined++;
     if (before === undefined || incarnation > before) return;
     const description = `${nodeName(node)} added ${nodeName(member)} again at incarnation ${incarnation}, although it had already seen incarnation ${before}`;
     this.violations.add({ code: 'oldIncarnation', description }, id);

@@ -2,7 +2,8 @@
 
 import { type Address, nodeName } from '../../../host/base/address';
 import { formatNodeList } from '../format-nodes';
-import { reportProblems, type RawVerdict, nothingToCheck, pass } from '../../../history/verdict';
+import { reportProblems, type RawVerdict, pass } from '../../../history/verdict';
+import { Tally } from '../violations';
 import type { ViewTracker } from './view-tracker';
 import { formatTime } from '../../../common/time-format';
 
@@ -20,19 +21,26 @@ export function noFalseRemovals(
   { except = [], atMost = 0 }: Allowed = {},
   tickMicros?: number,
 ): RawVerdict {
-  if (!views.hasSeenPeer)
-    return nothingToCheck(CHECK, 'views to check: no node ever learned of another');
   const { count, earliest } = views.tallyFalseRemovals(except);
+  const tally = new Tally();
+  if (views.hasSeenPeer)
+    tally.examined = [...views.boots.keys()].filter((node) => !except.includes(node)).length;
+  tally.excuse('soon after a restart', views.excusedRemovals.afterRestart);
+  tally.excuse('during a graceful leave', views.excusedRemovals.onLeave);
+  tally.excuse('under `except`', views.falseRemovalCount - count);
+  const lacking = views.hasSeenPeer
+    ? 'nodes to check: `except` lists them all'
+    : 'views to check: no node ever learned of another';
   if (count <= atMost) {
     const removals = `false removal${count === 1 ? '' : 's'}`;
     const summary = count === 0 ? 'no live node was removed' : `${count} ${removals}`;
     const but = except.length === 0 ? '' : `, not counting ${formatNodeList(except)}`;
-    return pass(CHECK, `${summary}${but}`);
+    return tally.conclude(pass(CHECK, `${summary}${but}`), lacking);
   }
   const problems = earliest.map(({ time, observer, member }) => ({
     code: 'falseRemoval',
     description: `${nodeName(observer)} removed the live node ${nodeName(member)} at ${formatTime(time, tickMicros)}`,
   }));
   const events = earliest.map(({ event }) => event);
-  return reportProblems(CHECK, 'fail', problems, events, count);
+  return tally.conclude(reportProblems(CHECK, 'fail', problems, events, count), lacking);
 }

@@ -3,6 +3,7 @@
 import { EVIDENCE_MAX } from '../../../history/verdict';
 import { isClient } from '../../../host/base/address';
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
+import type { Moment } from '../last-fault';
 import { InitialViews } from './initial-views';
 
 /** The state of a node since its most recent start. */
@@ -10,12 +11,14 @@ export interface NodeBoot {
   readonly startedAt: number;
   /** The tick at which the node went down; undefined while it is up. */
   failedAt: number | undefined;
-  /** The tick at which the node last resumed: 0 if it has not been paused, Infinity while it is. */
-  resumedAt: number;
+  /** The node's pauses, oldest first. One that still lasts ends at Infinity. */
+  readonly pauses: { readonly from: number; to: number }[];
   /** ID of the node's latest start or failure event. */
   changedBy: number;
   /** Maps each member of the view to the tick at which it was added. */
   readonly view: Map<number, number>;
+  /** The members that the node has ever removed from this view. */
+  readonly removed: Set<number>;
 }
 
 /** The removal of a live node from an observer's view. */
@@ -34,10 +37,11 @@ export interface FalseRemovalTally {
 
 /** Describes the observer that took longest to remove a failed node from its view. */
 export interface SlowestRemoval {
-  /** ID of the removal event, or of an earlier restart of the failed node or pause of the observer. */
+  /** ID of the removal event, or of an earlier restart of the failed node or failure of the observer. */
   readonly event: number;
   readonly observer: number;
   readonly failedAt: number;
+  /** Excludes the time for which the observer was paused. */
   readonly ticks: number;
 }
 
@@ -62,8 +66,16 @@ export class ViewTracker implements EventSink {
   readonly boots = new Map<number, NodeBoot>();
   readonly falseRemovals: FalseRemoval[] = [];
   falseRemovalCount = 0;
-  /** Whether any node has crashed or stopped. */
-  hasFailed = false;
+  /** Removals of live nodes that are not false, by reason. */
+  readonly excusedRemovals = { afterRestart: 0, onLeave: 0 };
+  /** How often an observer removed a failed node, or had removed it already. */
+  failuresRemoved = 0;
+  /** How often the failed node restarted first, or the observer went down. */
+  failuresCutShort = 0;
+  /** The whole time of each removal of a failed node during which the observer was paused. */
+  readonly pausedRemovalTicks: number[] = [];
+  /** When a view last gained or lost a member. */
+  lastViewChange: Moment = { time: 0, event: 0 };
   /** Whether any node has had another node in its view. */
   hasSeenPeer = false;
   /** For each failed node, the longest time that a live observer kept it in view. */
@@ -72,6 +84,9 @@ export class ViewTracker implements EventSink {
   lastChange = 0;
   private readonly talliesByMember = new Map<number, FalseRemovalTally>();
   private readonly first = new InitialViews();
+
+  /** @param lateTicks how long after a restart a removal may still concern the earlier boot */
+  constructor(private readonly lateTicks = Infinity) {}
 
   on(event: ViewFor<ViewTracker>): void {
     const { kind, node, time, id } = event;
@@ -86,7 +101,8 @@ export class ViewTracker implements EventSink {
       this.boots.set(node, {
         startedAt: time,
         failedAt: undefined,
-        resumedAt: 0,
+        pauses: [],
+        removed: new Set(),
         changedBy: id,
         view,
       });
@@ -95,8 +111,10 @@ export class ViewTracker implements EventSink {
     }
     const boot = this.boots.get(node)!;
     if (kind === 'crashed' || kind === 'stopped') {
-      this.hasFailed = true;
+      for (const member of boot.view.keys()) this.recordRemovalTime(event, node, member);
       boot.failedAt = time;
+      for (const { failedAt, removed, view } of this.boots.values())
+        if (failedAt === undefined && removed.has(node) && !view.has(node)) this.failuresRemoved++;
       boot.changedBy = id;
       this.lastChange = time;
       return;
@@ -106,11 +124,13 @@ export class ViewTracker implements EventSink {
       return;
     }
     const { member } = event.data;
-    if (kind === 'removed' || kind === 'left') {
-      if (kind === 'removed' && this.knowsCurrentBoot(boot, member))
-        this.addFalseRemoval(event, member);
+    const isRemoval = kind === 'removed' || kind === 'left';
+    if (isRemoval === boot.view.has(member)) this.lastViewChange = { time, event: id };
+    if (isRemoval) {
+      this.checkAccuracy(event, boot, member);
       this.recordRemovalTime(event, node, member);
       boot.view.delete(member);
+      boot.removed.add(member);
     } else {
       this.hasSeenPeer ||= member !== node;
       boot.view.set(member, time);
@@ -147,12 +167,21 @@ export class ViewTracker implements EventSink {
     };
   }
 
-  /** A paused node cannot detect failures, so its time to remove a member restarts on resume. */
-  private onPauseOrResume(event: EventView): void {
-    const boot = this.boots.get(event.node)!;
-    if (event.kind === 'paused')
-      for (const member of boot.view.keys()) this.recordRemovalTime(event, event.node, member);
-    boot.resumedAt = event.kind === 'paused' ? Infinity : event.time;
+  /** Returns for how long a node was not paused between two ticks. */
+  runningTicks(node: number, start: number, end: number): number {
+    return this.boots
+      .get(node)!
+      .pauses.reduce(
+        (ticks, { from, to }) => ticks - Math.max(0, Math.min(to, end) - Math.max(from, start)),
+        end - start,
+      );
+  }
+
+  private onPauseOrResume({ kind, node, time }: EventView): void {
+    const { pauses } = this.boots.get(node)!;
+    const last = pauses.at(-1);
+    if (last?.to === Infinity) last.to = time;
+    if (kind === 'paused') pauses.push({ from: time, to: Infinity });
   }
 
   private onKnewAll(node: number, { view }: NodeBoot, time: number): void {
@@ -164,21 +193,26 @@ export class ViewTracker implements EventSink {
     view.set(node, time);
   }
 
-  /**
-   * Whether the member is up and the observer added it to its view after the member's latest start.
-   */
-  private knowsCurrentBoot({ view }: NodeBoot, member: number): boolean {
+  /** Counts the removal of a live member as false or as excused. */
+  private checkAccuracy(event: EventView, { view }: NodeBoot, member: number): void {
     const boot = this.boots.get(member);
-    if (boot === undefined || boot.failedAt !== undefined) return false;
-    return (view.get(member) ?? -1) >= boot.startedAt;
+    const addedAt = view.get(member);
+    if (boot === undefined || boot.failedAt !== undefined || addedAt === undefined) return;
+    if (addedAt < boot.startedAt && event.time - boot.startedAt <= this.lateTicks)
+      this.excusedRemovals.afterRestart++;
+    else if (event.kind === 'left') this.excusedRemovals.onLeave++;
+    else this.addFalseRemoval(event, member);
   }
 
   /** Records how long the observer kept a failed member in its view. */
-  private recordRemovalTime({ id, time }: EventView, observer: number, member: number): void {
+  private recordRemovalTime({ kind, id, time }: EventView, observer: number, member: number): void {
     const failedAt = this.boots.get(member)?.failedAt;
-    const { view, resumedAt } = this.boots.get(observer)!;
-    if (failedAt === undefined || !view.has(member)) return;
-    const ticks = Math.max(0, time - Math.max(failedAt, resumedAt));
+    if (failedAt === undefined || !this.boots.get(observer)!.view.has(member)) return;
+    const ticks = this.runningTicks(observer, failedAt, time);
+    if (kind === 'removed' || kind === 'left') {
+      this.failuresRemoved++;
+      if (ticks < time - failedAt) this.pausedRemovalTicks.push(time - failedAt);
+    } else this.failuresCutShort++;
     const slowest = this.slowestRemovals.get(member);
     if (slowest !== undefined && slowest.ticks >= ticks) return;
     this.slowestRemovals.set(member, { event: id, observer, failedAt, ticks });

@@ -9,6 +9,7 @@ import {
   type PendingProblem,
   pass,
 } from '../../../history/verdict';
+import type { WrittenDeadline } from '../last-fault';
 import type { ViewTracker } from './view-tracker';
 
 const CHECK = 'viewsAgree';
@@ -18,15 +19,17 @@ const CHECK = 'viewsAgree';
  * @param now the tick at which the run ended (exclusive)
  * @param settleTicks how long the check stays undecided after a start or a failure
  * @param mergeTicks extra time allowed if live nodes are missing from each other's views
+ * @param deadline replaces both of those times
  */
 export function viewsAgree(
   views: ViewTracker,
   now: number,
   settleTicks: number,
   mergeTicks = 0,
+  deadline?: WrittenDeadline,
 ): RawVerdict {
   const up = views.up();
-  if (up.length === 0) return nothingToCheck(CHECK, 'live nodes to check');
+  if (up.length === 0) return { ...nothingToCheck(CHECK, 'live nodes to check'), examined: 0 };
   const problems: Omit<PendingProblem, 'decidedAt'>[] = [];
   let hasDiverged = false;
   for (const observer of up) {
@@ -48,11 +51,15 @@ export function viewsAgree(
           : views.missingSince(observer, lacked),
     });
   }
-  if (problems.length === 0) return pass(CHECK, `the views of all ${up.length} live nodes agree`);
-  const decidedAt = views.lastChange + settleTicks + (hasDiverged ? mergeTicks : 0) + 1;
-  return reportPendingProblems(
-    CHECK,
-    now,
-    problems.map((problem) => ({ ...problem, decidedAt })),
-  );
+  const decidedAt =
+    deadline?.decidedAt ?? views.lastChange + settleTicks + (hasDiverged ? mergeTicks : 0) + 1;
+  const found = problems.map((problem) => ({ ...problem, decidedAt }));
+  // The same nodes have been up since the last fault, so a view was wrong until its last change.
+  if (found.length === 0 && deadline)
+    found.push(...deadline.missedBy('the views agreed only', views.lastViewChange));
+  const verdict =
+    found.length === 0
+      ? pass(CHECK, `the views of all ${up.length} live nodes agree`)
+      : reportPendingProblems(CHECK, now, found);
+  return { ...verdict, examined: up.length };
 }

@@ -1,5 +1,6 @@
 /** Agreement check for ring consensus: all nodes that adopt an epoch adopt the same ring state. */
 
+import { canonicalJson } from '../../../history/canonical-json';
 import type { RawVerdict } from '../../../history/verdict';
 import { type Address, nodeName } from '../../../host/base/address';
 import type { EventSink, ViewFor } from '../../../host/base/events';
@@ -23,7 +24,7 @@ export class OneRingPerEpoch implements EventSink {
 
   on({ id, node, time, data: ring }: ViewFor<OneRingPerEpoch>): void {
     const first = this.firstAdoptions.get(ring.epoch);
-    this.violations.hasChecked = true;
+    this.violations.examined++;
     if (first === undefined) this.firstAdoptions.set(ring.epoch, { node, event: id, ring });
     else if (!isSameProposal(first.ring, ring)) {
       const other = `${nodeName(first.node)} had adopted a different one`;
@@ -40,5 +41,7 @@ export class OneRingPerEpoch implements EventSink {
 
 /** Two proposals count as different even with equal content, because Paxos must choose only one. */
 function isSameProposal(a: RingChangedEvent, b: RingChangedEvent): boolean {
-  return a.coordinator === b.coordinator && a.boot === b.boot && hasSameContent(a, b);
+  const rest = ({ coordinator, boot, checksum, zones = [] }: RingChangedEvent) =>
+    canonicalJson([coordinator, boot, checksum, zones]);
+  return hasSameContent(a, b) && rest(a) === rest(b);
 }

@@ -11,25 +11,18 @@ import {
   reportPendingProblems,
 } from '../../../history/verdict';
 import { type Address, nodeName } from '../../../host/base/address';
-import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
-import type { RingCommand } from '../../../hash-table/ring/consensus/ring-messages';
+import type { EventSink, ViewFor } from '../../../host/base/events';
+import { formatTime } from '../../../common/time-format';
 import type { RunRecord } from '../../../history/run';
 import type { ClusterHealth } from '../../state/cluster-health';
 import { formatNodeList } from '../format-nodes';
+import type { Moment, WrittenDeadline } from '../last-fault';
+import { Tally } from '../violations';
 import { type AdoptedRing, hasSameContent, INITIAL_RING } from './adopted-ring';
+import { type RingRequest, RingRequests } from './ring-requests';
 
 const CHECK = 'ringChangesFinish';
-const COMMANDS: Readonly<Record<string, string>> = {
-  addOwner: 'add',
-  replaceOwner: 'add',
-  removeOwner: 'remove',
-};
-
-interface PendingCommand {
-  readonly command: RingCommand;
-  readonly node: Address;
-  readonly event: number;
-}
+const BLOCKED = 'blocked by a lasting fault';
 
 type RingProblem = Omit<PendingProblem, 'decidedAt'>;
 
@@ -39,6 +32,8 @@ interface Scope {
   canDecide(epoch: number): boolean;
   canStream(epoch: number): boolean;
 }
+
+const ALL_NODES: Scope = { isHealthy: () => true, canDecide: () => true, canStream: () => true };
 
 /** Returns the scope of the nodes that have no lasting fault, or undefined if no node has one. */
 export function healthyScope(health: ClusterHealth, run: RunRecord): Scope | undefined {
@@ -61,118 +56,135 @@ export class RingChangesFinish implements EventSink {
    * The ring of each running node. A node counts as running once its membership protocol has
    * started, because a server ignores commands until it has passed its startup checks.
    */
-  private readonly rings = new Map<Address, AdoptedRing>();
-  private newest = INITIAL_RING;
-  /** ID of the event in which a node first adopted `newest`. */
-  private newestEvent = 0;
-  private pending: PendingCommand[] = [];
-  private hasChecked = false;
-  /** The tick of the latest fault, command or new epoch. */
+  private readonly rings = new Map<Address, Moment & { readonly ring: AdoptedRing }>();
+  private readonly requests: RingRequests;
+  private liveNodes = 0;
+  /** The tick of the latest fault or command. */
   private lastChange = 0;
 
-  constructor(private readonly initialOwners: readonly Address[]) {}
+  /** @param settleTicks default time allowed since the latest fault, command or new epoch */
+  constructor(
+    initialOwners: readonly Address[],
+    private readonly settleTicks: number,
+  ) {
+    this.requests = new RingRequests(initialOwners);
+  }
 
   on(event: ViewFor<RingChangesFinish>): void {
-    const { kind, node } = event;
+    const { kind, node, time, id, data } = event;
+    const { rings, requests } = this;
     if (kind === 'joined' || kind === 'knewAll') {
-      if (!this.rings.has(node)) this.rings.set(node, INITIAL_RING);
-    } else if (kind === 'command') this.onCommand(event);
-    else if (kind === 'ringChanged') this.onRingChanged(event);
-    else if (kind === 'moveRefused') this.onRejected(event);
+      if (!rings.has(node)) rings.set(node, { ring: INITIAL_RING, time: 0, event: 0 });
+    } else if (kind === 'command') {
+      if (data.kind === 'operation' || !rings.has(node)) return;
+      this.lastChange = time;
+      requests.onCommand(event, data, rings.get(node)!.ring);
+    } else if (kind === 'ringChanged') {
+      rings.set(node, { ring: data, time, event: id });
+      requests.onRingChanged(event);
+    } else if (kind === 'moveRefused') requests.onRejected(event);
     else {
-      this.lastChange = event.time;
+      this.lastChange = time;
+      if (kind === 'started') this.liveNodes++;
       if (kind !== 'crashed' && kind !== 'stopped') return;
-      this.rings.delete(node);
-      // A node keeps commands only in memory.
-      this.pending = this.pending.filter((each) => each.node !== node);
+      this.liveNodes--;
+      rings.delete(node);
+      requests.onDown(node);
     }
   }
 
-  /**
-   * @param now the tick at which the run ended (exclusive)
-   * @param settleTicks time allowed since the latest fault, command or new epoch
-   */
-  verdict(now: number, settleTicks: number, scope?: Scope): RawVerdict {
-    if (!this.hasChecked) return nothingToCheck(CHECK, 'ring changes to check');
-    const decidedAt = this.lastChange + settleTicks + 1;
-    const problems = this.problems(scope).map((problem) => ({ ...problem, decidedAt }));
-    if (problems.length > 0) return reportPendingProblems(CHECK, now, problems);
-    if (scope !== undefined)
-      return pass(CHECK, 'every ring change that the healthy nodes can finish has finished');
-    return pass(CHECK, 'every ring change finished, and all live nodes have the newest ring');
-  }
-
-  private problems(scope: Scope | undefined): RingProblem[] {
-    const { newestEvent: event } = this;
-    const isHealthy = (node: Address) => scope?.isHealthy(node) ?? true;
-    const rings = [...this.rings].filter(([node]) => isHealthy(node));
+  /** @param now the tick at which the run ended (exclusive) */
+  verdict(run: RunRecord, now: number, deadline?: WrittenDeadline, scope = ALL_NODES): RawVerdict {
+    const rings = [...this.rings].filter(([node]) => scope.isHealthy(node));
+    const adoptions = rings.map(([, adoption]) => adoption);
     // A node with a lasting fault may be unable to announce the ring that it has decided.
     const newest =
-      scope === undefined
-        ? this.newest
-        : rings.reduce((most, [, ring]) => (ring.epoch > most.epoch ? ring : most), INITIAL_RING);
-    const canDecide = scope?.canDecide(newest.epoch) ?? true;
-    const pending = this.pending.filter(({ node }) => canDecide && isHealthy(node));
-    const problems = pending.map(({ command, node, event: received }): RingProblem => {
-      const what = `${COMMANDS[command.kind]!} ${nodeName(command.member)}`;
-      const description = `${nodeName(node)} has neither started nor rejected the command to ${what}`;
-      return { code: 'commandIgnored', description, event: received };
+      scope === ALL_NODES
+        ? this.requests.newest.ring
+        : adoptions.reduce(
+            (most, { ring }) => (ring.epoch > most.epoch ? ring : most),
+            INITIAL_RING,
+          );
+    const canDecide = scope.canDecide(newest.epoch);
+    const canMove = newest.moving.length > 0 && canDecide && scope.canStream(newest.epoch);
+    const all = this.requests.among(run.plan.faults);
+    const requests = all.filter(({ outcome, queued, by }) => {
+      if (scope !== ALL_NODES && rings.length === 0) return false;
+      const receiver = queued?.node ?? by;
+      return (
+        outcome !== undefined ||
+        (canDecide && (receiver === undefined || scope.isHealthy(receiver)))
+      );
     });
-    const behind = rings.filter(([, ring]) => !hasSameContent(ring, newest));
-    if (behind.length > 0) {
-      const nodes = formatNodeList(behind.map(([node]) => node).sort((a, b) => a - b));
-      problems.unshift({
-        code: 'ringBehind',
-        description: `the ring of epoch ${newest.epoch} has not reached ${nodes}`,
-        event,
-      });
+    const tally = new Tally();
+    tally.examined = requests.length + (newest === INITIAL_RING ? 0 : rings.length);
+    tally.excuse(BLOCKED, all.length - requests.length + (canMove ? 0 : newest.moving.length));
+    tally.excuse('with a lasting fault', this.rings.size - rings.length);
+    tally.excuse('still starting', this.liveNodes - this.rings.size);
+
+    const behind = rings.flatMap(([node, { ring }]) => (hasSameContent(ring, newest) ? [] : node));
+    const decidedAt =
+      deadline?.decidedAt ??
+      Math.max(this.lastChange, this.requests.newest.time) + this.settleTicks + 1;
+    const problems = [
+      ...this.ringProblems(newest, canMove, behind),
+      ...requests.flatMap(ignoredCommand),
+    ].map((problem) => ({ ...problem, decidedAt }));
+    const moments = [...adoptions, ...requests.flatMap(({ outcome }) => outcome ?? [])];
+    const [last] = moments.sort((a, b) => b.event - a.event);
+    if (problems.length === 0 && deadline && last)
+      problems.push(...deadline.missedBy('the ring changes finished', last));
+    const found =
+      problems.length > 0
+        ? reportPendingProblems(CHECK, now, problems)
+        : passUnlessLost(requests, scope, run.scenario.tickMicros);
+    return tally.conclude(found, 'ring changes to check');
+  }
+
+  private ringProblems(newest: AdoptedRing, canMove: boolean, behind: Address[]): RingProblem[] {
+    const { event } = this.requests.newest;
+    const problems: RingProblem[] = [];
+    if (canMove) {
+      const member = newest.moving[0]!;
+      const verb = this.requests.isOwner(newest, member) ? 'leaving' : 'joining';
+      const description = `${nodeName(member)} has not finished ${verb} the ring`;
+      problems.push({ code: verb, description, event });
     }
-    const [member] = newest.moving;
-    if (member !== undefined && canDecide && (scope?.canStream(newest.epoch) ?? true)) {
-      const verb = this.isOwner(newest, member) ? 'leaving' : 'joining';
-      problems.unshift({
-        code: verb,
-        description: `${nodeName(member)} has not finished ${verb} the ring`,
-        event,
-      });
+    if (behind.length > 0) {
+      const nodes = formatNodeList(behind.sort((a, b) => a - b));
+      const description = `the ring of epoch ${newest.epoch} has not reached ${nodes}`;
+      problems.push({ code: 'ringBehind', description, event });
     }
     return problems;
   }
+}
 
-  private onCommand({ id, node, time, data: command }: EventView<'command'>): void {
-    const ring = this.rings.get(node);
-    if (command.kind === 'operation' || command.kind === 'forceRemove' || ring === undefined)
-      return;
-    this.hasChecked = true;
-    this.lastChange = time;
-    if (this.reflects(ring, command) || this.reflects(this.newest, command)) return;
-    this.pending.push({ command, node, event: id });
-  }
+function ignoredCommand(request: RingRequest): RingProblem[] {
+  if (request.queued === undefined) return [];
+  const { node, event } = request.queued;
+  const description = `${nodeName(node)} has neither started nor rejected the command to ${describe(request)}`;
+  return [{ code: 'commandIgnored', description, event }];
+}
 
-  private onRingChanged({ id, node, time, data: ring }: EventView<'ringChanged'>): void {
-    this.hasChecked = true;
-    this.rings.set(node, ring);
-    this.pending = this.pending.filter(({ command }) => !this.reflects(ring, command));
-    if (ring.epoch <= this.newest.epoch) return;
-    this.newest = ring;
-    this.newestEvent = id;
-    this.lastChange = time;
+/** A correct cluster can lose a request, so that is no failure, and a search skips such a run. */
+function passUnlessLost(
+  requests: readonly RingRequest[],
+  scope: Scope,
+  tickMicros?: number,
+): RawVerdict {
+  const lost = requests.find(({ outcome }) => outcome === undefined);
+  if (lost !== undefined) {
+    const request = `the request at ${formatTime(lost.at, tickMicros)} to ${describe(lost)}`;
+    return nothingToCheck(
+      CHECK,
+      `outcome to check: ${request} was lost; repeat it in a later step`,
+    );
   }
+  return scope === ALL_NODES
+    ? pass(CHECK, 'every ring change finished, and all live nodes have the newest ring')
+    : pass(CHECK, 'every ring change that the healthy nodes can finish has finished');
+}
 
-  private onRejected({ node, data }: EventView<'moveRefused'>): void {
-    const { member } = data;
-    this.pending = this.pending.filter(({ node: receiver, command }) => {
-      const replaced = command.kind === 'replaceOwner' ? command.replaced : undefined;
-      return receiver !== node || (command.member !== member && replaced !== member);
-    });
-  }
-
-  /** Whether the change that a command asks for is queued, in progress or complete. */
-  private reflects(ring: AdoptedRing, { kind, member }: RingCommand): boolean {
-    return ring.moving.includes(member) || this.isOwner(ring, member) !== (kind === 'removeOwner');
-  }
-
-  private isOwner({ added, taken }: AdoptedRing, node: Address): boolean {
-    return added.includes(node) || (this.initialOwners.includes(node) && !taken.includes(node));
-  }
+function describe({ isRemoval, members }: RingRequest): string {
+  return `${isRemoval ? 'remove' : 'add'} ${formatNodeList(members)}`;
 }

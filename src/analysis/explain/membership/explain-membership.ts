@@ -13,6 +13,7 @@ import { type Expectation, PAIRS_NODES_MAX } from '../../../scenario/model/expec
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';
 import { ViewTracker } from '../../checks/membership/view-tracker';
+import { settleTicksOf } from '../../checks/settle-time';
 import { SinkRegistry } from '../../checks/sink-registry';
 import { DetectionTracker } from '../../measures/detection';
 import { MemberStanding } from '../../measures/member-standing';
@@ -31,7 +32,7 @@ type Explained = Passes<Explanation | undefined>;
  * @param about the node to explain; by default, the first affected node
  */
 export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Address): Explained {
-  const views = new ViewTracker();
+  const views = new ViewTracker(settleTicksOf(scenario));
   const { counts } = yield { sinks: [views], isEnough: () => false };
   const up = views.up();
   const viewOf = (node: Address) => views.boots.get(node)!.view;
@@ -106,8 +107,8 @@ export function* explainDetectionTime(
 }
 
 /** Returns the ID of the first suspicion of a live node. */
-export function* findFalseSuspicion(): Passes<number | undefined> {
-  const detection = new DetectionTracker();
+export function* findFalseSuspicion(scenario: Scenario): Passes<number | undefined> {
+  const detection = new DetectionTracker(settleTicksOf(scenario));
   let first: number | undefined;
   const on = (event: ViewFor<DetectionTracker>) => {
     detection.on(event);

@@ -1,7 +1,7 @@
 /** Counts sent messages by type and by sender, to explain a failed `messageLoad` check. */
 
 import { messageTypeOf } from '../../../history/event';
-import { nodeName } from '../../../host/base/address';
+import { isClient, nodeName } from '../../../host/base/address';
 import type { EventSink, EventView } from '../../../host/base/events';
 import { formatPercent } from '../format/describe-fault';
 import { joinWithAnd } from '../format/join-with-and';
@@ -16,6 +16,7 @@ export class MessageLoadCounter implements EventSink {
   private readonly byNode = new Map<string, number>();
 
   on(event: EventView<'sent'>): void {
+    if (isClient(event.node)) return;
     this.count++;
     addOne(this.byType, messageTypeOf(event));
     addOne(this.byNode, nodeName(event.node));

@@ -62,7 +62,7 @@ const exemptKeys = {
 
 const deadlineKeys = {
   within: duration(
-    'Deadline, measured from the last fault; for `failedRemoved`, from each failure.',
+    'Deadline, measured from the last fault; for `failedRemoved`, from each failure. A later recovery does not make up for missing it.',
     {
       min: 0,
       field: 'withinTicks',
@@ -249,7 +249,7 @@ export const CHECKS = {
     ),
   ),
   messageLoad: check(
-    'Limits the average message rate per node.',
+    'Limits the messages that the nodes send, per node and unit of uptime. Those of clients do not count.',
     { atMost: rate('Maximum rate.') },
     exemptKeys,
   ),
@@ -262,7 +262,7 @@ export const CHECKS = {
         field: 'firstTicks',
       }),
       all: duration(
-        'Maximum time from the crash until every node that stayed up has detected it.',
+        'Maximum time from the crash until every node that is still up has detected it.',
         {
           min: 0,
           field: 'allTicks',

@@ -58,7 +58,9 @@ test('the reason gives the measured time and any exceeded limit', () => {
 
 test('ignores a node that restarts before the deadline, but not one that restarts later', () => {
   const back = () => failing().at(110).starts(3);
-  expect(detected(back(), 200, { firstTicks: 20 }).reason).toBe('no failures to check');
+  expect(detected(back(), 200, { firstTicks: 20 }).reason).toBe(
+    'no failures to check (excused: 1 cut short by a restart or crash)',
+  );
   expect(detected(back(), 200, { firstTicks: 9 }).verdict).toBe('fail');
 });
 
@@ -69,7 +71,9 @@ test('is undecided if no node failed', () => {
 
 test('ignores a failure that no node stayed up to detect', () => {
   const trace = new HistoryBuilder(new DetectionTracker()).startsTogether(1, 2).crashes(1, 2);
-  expect(detected(trace, 200, { firstTicks: 20 }).reason).toBe('no failures to check');
+  expect(detected(trace, 200, { firstTicks: 20 }).reason).toBe(
+    'no failures to check (excused: 2 cut short by a restart or crash)',
+  );
 });
 
 test('dissemination time is measured from the first removal', () => {
@@ -82,4 +86,10 @@ test('dissemination time is measured from the first removal', () => {
     'fail',
     'unknown',
   ]);
+});
+
+test('an observer that misses a limit fails the check, even if it crashes later', () => {
+  const trace = failing().at(120).removes(1, 3).at(150).crashes(2).removes(1, 2);
+  const verdicts = [50, 49].map((allTicks) => detected(trace, 200, { allTicks }).verdict);
+  expect(verdicts).toEqual(['pass', 'fail']);
 });

@@ -49,7 +49,7 @@ test('fails on an old undetected failure even if there is a recent one', () => {
   const story = () =>
     new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(2);
   expect(verdictOf(story().at(690).crashes(3), 700).verdict).toBe('fail');
-  const noticed = story().at(110).removes(1, 2).at(690).crashes(3);
+  const noticed = story().at(110).removedBy(2, 1, 3).at(690).crashes(3);
   expect(verdictOf(noticed, 700).verdict).toBe('unknown');
 });
 
@@ -80,7 +80,7 @@ test('fails if the removal or restart comes after the settle time', () => {
         .starts(2),
       700,
     ).verdict,
-  ).toBe('pass');
+  ).toBe('unknown');
   expect(
     verdictOf(
       story()
@@ -97,14 +97,14 @@ test('does not require removing a node that was never in the view or has restart
     .at(5)
     .starts(3)
     .crashes(3);
-  expect(verdictOf(stranger, 700).verdict).toBe('pass');
+  expect(verdictOf(stranger, 700)).toMatchObject({ verdict: 'unknown', examined: 0 });
   const again = new HistoryBuilder(new ViewTracker())
     .startsTogether(1, 2)
     .at(100)
     .crashes(2)
     .at(110)
     .starts(2);
-  expect(verdictOf(again, 700).verdict).toBe('pass');
+  expect(verdictOf(again, 700)).toMatchObject({ verdict: 'unknown', examined: 0 });
 });
 
 test('passes if a removed node restarts and fails again before rejoining', () => {
@@ -124,8 +124,8 @@ test('ignores observers that are down or started after the failure', () => {
     .crashes(2)
     .at(101)
     .crashes(1);
-  expect(verdictOf(dead, 700).verdict).toBe('pass');
-  expect(verdictOf(dead.at(200).starts(1), 700).verdict).toBe('pass');
+  expect(verdictOf(dead, 700)).toMatchObject({ verdict: 'unknown', examined: 0 });
+  expect(verdictOf(dead.at(200).starts(1), 700)).toMatchObject({ verdict: 'unknown', examined: 0 });
 });
 
 test('accepts a false removal that precedes the failure', () => {
@@ -137,7 +137,7 @@ test('accepts a false removal that precedes the failure', () => {
   expect(verdictOf(story.crashes(2), 700).verdict).toBe('pass');
 });
 
-test('a paused observer has the settle time after it resumes', () => {
+test('the time for which an observer is paused does not count', () => {
   const pausedAt = (tick: number) =>
     new HistoryBuilder(new ViewTracker())
       .startsTogether(1, 2)
@@ -148,7 +148,7 @@ test('a paused observer has the settle time after it resumes', () => {
   const removedAt = (pause: number, tick: number) =>
     verdictOf(pausedAt(pause).at(300).resumes(1).at(tick).removes(1, 2), 700).verdict;
   expect(verdictOf(pausedAt(110), 700).verdict).toBe('unknown');
-  expect(removedAt(110, 300 + SETTLE)).toBe('pass');
-  expect(removedAt(110, 301 + SETTLE)).toBe('fail');
+  expect(removedAt(110, 290 + SETTLE)).toBe('pass');
+  expect(removedAt(110, 291 + SETTLE)).toBe('fail');
   expect(removedAt(101 + SETTLE, 301)).toBe('fail');
 });

@@ -40,7 +40,7 @@ test('tolerates the removals allowed by except and atMost', () => {
   expect(verdict({ atMost: 1 })).toBe('fail');
   expect(verdict({ atMost: 2 })).toBe('pass');
   expect(noFalseRemovals(story.sink, { except: [2], atMost: 1 }).reason).toBe(
-    '1 false removal, not counting n2',
+    '1 false removal, not counting n2 (excused: 1 under `except`)',
   );
 });
 

@@ -60,8 +60,17 @@ expect: [{ ringChangesFinish: { within: ${within} } }]
   });
 
   test.each([
+    ['reaches no node', '{ at: 2s, crash: { nodes: n1, restartAfter: 1100ms } }'],
+    ['is lost in a crash', '{ at: 3001ms, crash: { nodes: n1, restartAfter: 100ms } }'],
+  ])('is undecided if a request %s, until it is repeated', (_, fault) => {
+    expect(verdictOf(`{ at: 1s, removeOwner: n4 }, ${fault}`)).toBe(
+      'unknown: no outcome to check: the request at 3 s to remove n5 was lost; repeat it in a later step',
+    );
+    expect(verdictOf(`${fault}, { at: 4s, removeOwner: n5 }`)).toMatch(/^pass: /);
+  });
+
+  test.each([
     ['the command is rejected', '{ at: 2s, removeOwner: n4 }, { at: 2500ms, removeOwner: n3 }'],
-    ['the command is lost in a crash', `${drop('messages: [ringAccept]')}, { at: 4s, crash: n1 }`],
     ['only a dead node lacks the newest ring', `${STALE_SPARE}, { at: 4s, crash: n6 }`],
   ])('passes if %s', (_, fault) => {
     expect(verdictOf(fault)).toMatch(/^pass: /);
