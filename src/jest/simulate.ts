@@ -99,10 +99,14 @@ function searchOf(name: string, options: SimulateOptions, testPath: string) {
     ...(app.replace && { replace: mapReplacements(app.replace as Record<string, string>, locate) }),
   }));
   const hasSteps = Array.isArray(faults) && faults.some((each) => typeof each === 'object');
+  // Vitest has no public way to read this setting.
+  const vitest = Reflect.get(globalThis, '__vitest_worker__') as
+    { config: { sequence: { hooks: string } } } | undefined;
+  const order = vitest && { args: [`--sequence.hooks=${vitest.config.sequence.hooks}`] };
   const scenario = cluster({
     ...keys,
     name,
-    apps: [...servers, { run: testPath, client: true, test: name }],
+    apps: [...servers, { run: testPath, client: true, test: name, ...order }],
     ...(hasSteps && { faults: faults as NonNullable<ProgramOptions['faults']> }),
   });
   const generated = !hasSteps && (faults as NonNullable<SearchOptions['faults']>);

@@ -85,4 +85,6 @@ export interface ProcessLink<Services = unknown> {
   keepAlive(): () => void;
   /** Stops the run. The program cannot catch this. */
   unsupported(message: string): never;
+  /** From now on, an API that is not simulated throws an error with the code `NOT_SIMULATED`. */
+  throwIfUnsupported(): void;
 }

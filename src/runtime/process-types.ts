@@ -152,3 +152,5 @@ export interface Hits {
   /** If it is undefined, `branches` need be right only for `catch` blocks. */
   readonly sites: Uint8Array | undefined;
 }
+
+export const NOT_SIMULATED = 'ERR_NOT_SIMULATED';

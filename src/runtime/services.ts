@@ -24,8 +24,6 @@ export interface Services {
   faults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void): void;
   /** Runs a fault step, given as JSON in the syntax of a scenario file, and then calls `done`. */
   inject(json: string, site: SourceSite | undefined, done: () => void): void;
-  /** Reports that only the test's hooks are left. An API that is not simulated just ends those. */
-  testEnded(): void;
   /** Reports a call of `eventually`. */
   waits(limitMs: number): void;
   /** Reports a call of `ringsim/client`, before any of its messages is sent. */

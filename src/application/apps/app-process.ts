@@ -100,7 +100,6 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
   private readonly sockets = new Set<AppSocket>();
   private timer: TimerId | undefined;
   private isOver = false;
-  private hasTestEnded = false;
   /** The crash or pause that takes effect when the current turn ends. */
   private stopping: Hit | undefined;
   /** Input and output that an `interrupt` holds up, in order; undefined if there is no hold. */
@@ -349,7 +348,6 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       assert: this.assert.bind(this),
       faults: this.changeFaults.bind(this),
       inject: this.inject.bind(this),
-      testEnded: () => void (this.hasTestEnded = true),
       waits: (limitMs) => this.context.observer?.onEventually(limitMs),
       called: (request, description, site) => {
         const call = this.onCall(description, site);
@@ -424,9 +422,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     return socket;
   }
 
-  private onEnded(given: ProcessEnd): void {
-    const isInHook = given.kind === 'unsupported' && this.hasTestEnded;
-    const end: ProcessEnd = isInHook ? { kind: 'exit', code: 0, site: undefined } : given;
+  private onEnded(end: ProcessEnd): void {
     if (end.kind === 'unsupported') this.unsupported(end.message, end.site);
     const code = end.kind === 'exit' ? end.code : end.kind === 'signal' ? SIGTERM_EXIT_CODE : 1;
     const isClean = code === 0 || (code === SIGTERM_EXIT_CODE && this.isTerminating);

@@ -1,7 +1,7 @@
 /** The `expect` of Jest or Vitest, which is evaluated on first use. */
 
 import { link } from '../../runtime/modules/link';
-import { memberOf, reject } from './inert';
+import { chosenTest, inert, memberOf, reject, standIns, unavailable } from './inert';
 
 interface Expect {
   (...args: unknown[]): unknown;
@@ -19,10 +19,13 @@ const SNAPSHOT_MATCHERS = [
 
 let real: Expect | undefined;
 
+/** Only Vitest has `assert`. */
+// eslint-disable-next-line @typescript-eslint/no-require-imports -- the compiler resolves this name
+export const library = () => require('ringsim-expect') as { expect: Expect; assert?: unknown };
+
 function load(): Expect {
   if (real !== undefined) return real;
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- the compiler resolves this name
-  real = (require('ringsim-expect') as { expect: Expect }).expect;
+  real = library().expect;
   for (const name of SNAPSHOT_MATCHERS)
     real.extend({ [name]: () => reject(name, 'compare with a value instead') });
   return real;
@@ -52,6 +55,9 @@ function watched(assertion: object, isAsync: boolean): object {
 export const expect: unknown = new Proxy(() => undefined, {
   apply(_, __, args: unknown[]) {
     const site = link.site();
+    chosenTest.assertedLines.add(site?.line);
+    // The test cannot have used a mock, so only the test runner's call of a hook can judge one.
+    if (chosenTest.phase === 'ended' && standIns.has(args[0] as object)) return inert('matcher');
     link.callHost(() => {
       link.services.assert({ assertion: 'assert', name: '' }, site);
     });
@@ -59,8 +65,9 @@ export const expect: unknown = new Proxy(() => undefined, {
     const mayBeAsync = typeof args[0] === 'function' || 'then' in Object(args[0]);
     return mayBeAsync ? watched(assertion, false) : assertion;
   },
-  get: (_, key) =>
-    OF_RUNNER.includes(key as string)
-      ? memberOf('expect.', key)
-      : (Reflect.get(load(), key) as unknown),
+  get(_, key) {
+    if (key === 'getState' && chosenTest.phase === 'ended') unavailable('expect.getState');
+    if (OF_RUNNER.includes(key as string)) return memberOf('expect.', key);
+    return Reflect.get(load(), key) as unknown;
+  },
 });

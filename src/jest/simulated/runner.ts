@@ -5,47 +5,55 @@
 
 import { formatSite } from '../../runtime/process-types';
 import { link } from '../../runtime/modules/link';
-import { expect, pendingAssertions } from './expect';
+import { type Hook, runHook, vitestArguments } from './after-hooks';
+import { expect, library, pendingAssertions } from './expect';
 import { chosenTest, inert, memberOf, reject } from './inert';
 
-type Body = (...args: unknown[]) => unknown;
+type Body = Hook['body'];
 
-/** The hooks of a `describe`: the names of those that prepare a test, and those of `afterEach`. */
-interface Scope {
-  readonly before: string[];
-  readonly after: Body[];
-}
+/** These would prepare state outside the simulation, where the test cannot use it. */
+const REFUSED_HOOKS = ['beforeAll', 'beforeEach', 'aroundAll', 'aroundEach'];
+
+/** The hooks of a `describe`, in the order of their definition. */
+type Scope = Hook[];
+
+/** Under Vitest, `test.simulate` passes the setting `sequence.hooks`, which the file must not see. */
+const sequence = /^--sequence\.hooks=(\w+)$/.exec(process.argv.at(-1)!)?.[1];
+if (sequence !== undefined) process.argv.pop();
 
 /** The time for which a test waits for the assertions that it has not awaited. */
 const PENDING_MS = 30_000;
 
 /** One for each `describe` that is being evaluated, outermost first. */
-let scopes: Scope[] = [{ before: [], after: [] }];
+let scopes: Scope[] = [[]];
+/** Vitest evaluates a `describe` after its parent, and awaits it. */
+const deferred: (() => unknown)[] = [];
+const finishers: Hook[] = [];
 const candidates: { readonly body: Body; readonly scopes: Scope[] }[] = [];
 
-const VARIANTS: readonly unknown[] = ['only', 'failing', 'fails', 'concurrent', 'sequential'];
+const VARIANTS = ['only', 'failing', 'fails', 'concurrent', 'sequential', 'shuffle'];
 
 /** Gives a function some members, its variants such as `only`, and stand-ins for the rest. */
 function withMembers(name: string, call: Body, members: Record<string | symbol, unknown>): unknown {
   const whole: unknown = new Proxy(call, {
     get(_, key) {
       if (Object.hasOwn(members, key)) return members[key];
-      return VARIANTS.includes(key) ? whole : memberOf(`${name}.`, key);
+      return VARIANTS.includes(key as string) ? whole : memberOf(`${name}.`, key);
     },
   });
   return whole;
 }
 
-const test = withMembers('test', () => undefined, {
-  simulate(name: string, _: unknown, body: Body) {
-    if (name === link.services.test) candidates.push({ body, scopes });
-  },
-});
+const bodyIn = (args: unknown[]) => args.find((each): each is Body => typeof each === 'function');
 
-function describeSuite(...args: unknown[]): void {
+function describeSuite(_: unknown, ...args: unknown[]): void {
   const outer = scopes;
-  scopes = [...outer, { before: [], after: [] }];
-  (args.find((each, i) => i > 0 && typeof each === 'function') as Body | undefined)?.();
+  const collect = () => {
+    scopes = [...outer, []];
+    return bodyIn(args)?.(test);
+  };
+  if (sequence === undefined) collect();
+  else deferred.push(collect);
   scopes = outer;
 }
 
@@ -60,9 +68,9 @@ function rowsOf(table: readonly unknown[], cells: unknown[]): readonly unknown[]
 
 function forRows(argumentsOf: (row: unknown) => unknown[]) {
   return (table: readonly unknown[], ...cells: unknown[]) =>
-    (name: string, define: Body) => {
+    (name: string, ...args: unknown[]) => {
       for (const row of rowsOf(table, cells))
-        describeSuite(name, () => define(...argumentsOf(row)));
+        describeSuite(name, () => bodyIn(args)?.(...argumentsOf(row)));
     };
 }
 
@@ -73,41 +81,55 @@ const describe: unknown = withMembers('describe', describeSuite, {
   runIf: (isRun: unknown) => (isRun ? describe : inert('describe')),
 });
 
-const hook = (name: string) => () => {
-  scopes.at(-1)!.before.push(`${name} (${formatSite(link.site())})`);
+const hook = (name: string) => (body: Body, timeoutMs?: number) => {
+  const title = `${name} (${formatSite(link.site())})`;
+  const isFinisher = name === 'onTestFinished';
+  if (chosenTest.phase !== (isFinisher ? 'ended' : 'collecting'))
+    reject(title, 'use try and finally, or define an afterEach outside the test');
+  (isFinisher ? finishers : scopes.at(-1)!).push({ name, title, body, timeoutMs });
 };
+const hooks = Object.fromEntries(
+  [...REFUSED_HOOKS, 'afterEach', 'afterAll', 'onTestFinished'].map((name) => [name, hook(name)]),
+);
 
-/** Collects the stack frames that use `process.env`, which lacks the test runner's variables. */
-function watchEnvironment(): ReadonlySet<string | undefined> {
-  const frames = new Set<string | undefined>();
-  let { env } = process;
-  Object.defineProperty(process, 'env', {
-    get() {
-      frames.add(new Error().stack?.split('\n')[1]);
-      return env;
-    },
-    set: (given: typeof env) => void (env = given),
-  });
-  return frames;
+const test: unknown = withMembers('test', () => undefined, {
+  ...{ ...hooks, describe, suite: describe },
+  // The hooks of a derived `test` apply to every test of their suite.
+  ...{ extend: () => test, skipIf: () => test, runIf: () => test },
+  simulate(name: string, _: unknown, body: Body) {
+    if (name === link.services.test) candidates.push({ body, scopes });
+  },
+});
+
+async function awaitAssertions(): Promise<void> {
+  if (pendingAssertions.size === 0) return;
+  const limit = new Promise((resolve) => setTimeout(resolve, PENDING_MS));
+  await Promise.race([Promise.allSettled(pendingAssertions), limit]);
 }
 
-/**
- * Runs a hook for its checks alone. It may also use what exists only outside the simulation, where
- * the test runner calls it too, so the errors that this causes do not count.
- */
-async function runChecksOf(afterEach: Body): Promise<void> {
-  const envReaders = watchEnvironment();
-  try {
-    await afterEach(inert('context'));
-  } catch (error) {
-    const { name, code, message, stack = '' } = Object(error) as NodeJS.ErrnoException;
-    if (stack.split('\n').some((frame) => envReaders.has(frame))) return;
-    const isOwn = name === 'Error' && code === undefined && !message.includes('Matcher error');
-    if (isOwn || name === 'AssertionError' || 'matcherResult' in Object(error)) throw error;
+async function runAfterHooks(innermostFirst: readonly Scope[]): Promise<void> {
+  const order = sequence ?? (library().assert === undefined ? 'jest' : 'stack');
+  const args = order === 'jest' ? undefined : vitestArguments(hooks['onTestFinished']);
+  for (const name of ['afterEach', 'afterAll']) {
+    for (const scope of innermostFirst) {
+      const own = scope.filter((each) => each.name === name);
+      if (order === 'parallel') await Promise.all(own.map((each) => runHook(each, args)));
+      else for (const each of order === 'stack' ? own.reverse() : own) await runHook(each, args);
+    }
+    for (const each of finishers.splice(0).reverse()) await runHook(each, args);
+  }
+  await awaitAssertions();
+}
+
+async function collectDeferred(): Promise<void> {
+  for (const collect of deferred.splice(0)) {
+    await collect();
+    await collectDeferred();
   }
 }
 
 async function runChosenTest(): Promise<void> {
+  await collectDeferred();
   const [chosen, other] = candidates;
   const name = JSON.stringify(link.services.test);
   if (chosen === undefined)
@@ -116,38 +138,34 @@ async function runChosenTest(): Promise<void> {
     );
   if (other !== undefined)
     link.unsupported(`two tests of test.simulate are named ${name}; give each its own name`);
-  const [before] = chosen.scopes.flatMap((scope) => scope.before);
-  if (before !== undefined)
-    reject(before, 'move the setup into the test, or into a describe with the tests that need it');
-  chosenTest.isRunning = true;
-  await chosen.body();
-  if (pendingAssertions.size > 0) {
-    const limit = new Promise((resolve) => setTimeout(resolve, PENDING_MS));
-    await Promise.race([Promise.allSettled(pendingAssertions), limit]);
-  }
-  const hooks = chosen.scopes.toReversed().flatMap((scope) => scope.after);
-  chosenTest.isRunning = false;
-  link.callHost(() => {
-    link.services.testEnded();
-  });
-  for (const afterEach of hooks) await runChecksOf(afterEach);
+  const all = chosen.scopes.flat();
+  const setup = all.find((each) => REFUSED_HOOKS.includes(each.name))?.title;
+  if (setup !== undefined)
+    reject(setup, 'move the setup into the test, or into a describe with the tests that need it');
+  chosenTest.phase = 'running';
+  await chosen.body.call(chosenTest.self);
+  await awaitAssertions();
+  chosenTest.phase = 'ended';
+  link.throwIfUnsupported();
+  if (all.length > 0) await runAfterHooks(chosen.scopes.toReversed());
   // A test ends with its function, whatever timers and sockets it leaves behind. Only a rejection
   // that it has ignored is reported first.
   setImmediate(() => process.exit(0));
 }
 
 const globals = {
-  ...{ test, it: test, fit: test, describe, fdescribe: describe, expect },
-  ...{ beforeAll: hook('beforeAll'), beforeEach: hook('beforeEach') },
-  afterEach: (body: Body) => void scopes.at(-1)!.after.push(body),
-  ...Object.fromEntries(
-    ['afterAll', 'xit', 'xtest', 'xdescribe', 'jest', 'vi'].map((name) => [name, inert(name)]),
-  ),
+  ...{ test, it: test, fit: test, describe, fdescribe: describe, suite: describe, expect },
+  ...hooks,
+  vi: withMembers('vi', () => undefined, { hoisted: (create: Body) => create() }),
+  ...Object.fromEntries(['xit', 'xtest', 'xdescribe', 'jest'].map((name) => [name, inert(name)])),
 };
 Object.assign(globalThis, globals);
 // Unlike Node.js, Jest lets a test assign this global.
 Object.defineProperty(globalThis, 'crypto', { value: globalThis.crypto, writable: true });
 
 // The bundler keeps the prototype of a CommonJS module's exports, so every import finds something.
-const others = new Proxy({}, { get: (_, key) => memberOf('', key) });
+const others = new Proxy(
+  {},
+  { get: (_, key) => (key === 'assert' ? library().assert : memberOf('', key)) },
+);
 module.exports = Object.setPrototypeOf({ ...globals, runChosenTest }, others) as unknown;

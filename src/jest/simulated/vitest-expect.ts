@@ -9,6 +9,8 @@ const { extend } = chai.expect as unknown as {
   extend: (expect: unknown, matchers: object) => void;
 };
 
+export const { assert } = chai;
+
 export const expect = Object.assign(chai.expect, {
   extend(matchers: object) {
     extend.call(chai.expect, chai.expect, matchers);

@@ -1,6 +1,6 @@
 /** The state of the running code: its position, its remaining steps, and whether it has stopped. */
 
-import type { ProcessEnd, SourceSite } from '../process-types';
+import { NOT_SIMULATED, type ProcessEnd, type SourceSite } from '../process-types';
 import { captureAdvice } from './advice';
 import { program, realm } from './current-realm';
 
@@ -21,6 +21,7 @@ export const execution = {
   /** The number of jobs that have run in this turn. */
   jobs: 0,
   stop: undefined as Stop | undefined,
+  throwsIfUnsupported: false,
   /**
    * Called before the user's code leaves `site`, with the next line unless a function returns, and
    * with what that line awaits. Only coverage and the replay for a report set it.
@@ -99,7 +100,8 @@ export function stop(reason: Stop): never {
   throw STOPPED;
 }
 
-export function unsupported(message: string): never {
+export function unsupported(message: string, throws = execution.throwsIfUnsupported): never {
+  if (throws) throw Object.assign(new Error(message), { code: NOT_SIMULATED });
   stop({ kind: 'unsupported', message, site: currentSite() });
 }
 
@@ -133,6 +135,7 @@ export function callHost<T>(call: () => T): T {
   try {
     return call();
   } catch (error) {
+    if (Reflect.get(Object(error) as object, 'code') === NOT_SIMULATED) throw error;
     return stop({ kind: 'host error', error, site: execution.site });
   }
 }

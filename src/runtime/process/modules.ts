@@ -27,7 +27,8 @@ const link: ProcessLink = {
   services: host.services,
   site: siteWithCallers,
   callHost,
-  unsupported,
+  unsupported: (message) => unsupported(message, false),
+  throwIfUnsupported: () => void (execution.throwsIfUnsupported = true),
   asTurn(callback) {
     const { site } = execution;
     return (...args) => {

@@ -1,0 +1,129 @@
+/** Gives the same hooks to a simulated test and to a plain one, under Jest and Vitest. */
+
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT, TempDirectory } from '../support/cli-program';
+import type { TestResult } from './support/jest-project';
+
+/** Hooks, for a test that increments `s.leaks`, and the name by which a simulation refuses them. */
+type Case = readonly [hooks: string, refused?: string];
+
+const ORDER: Case[] = [
+  ['afterEach(reset); afterEach(check)'],
+  ['afterEach(check); afterEach(reset)'],
+];
+const COMMON: Case[] = [
+  ...ORDER,
+  ["afterEach(() => { if (s.leaks) throw new RangeError('leak'); })"],
+  ["afterEach(() => { if (s.leaks) throw 'leak'; })"],
+  ['afterEach(() => { if (s.leaks) s.missing.close(); })'],
+  [
+    'afterEach(() => new Promise((done) => s.leaks ? setTimeout(done, 60_000).unref() : done()), 50)',
+  ],
+  ['afterEach(outside); afterEach(check); afterEach(outside)'],
+  ['afterEach(() => { expect(s.leaks).toBeLessThan(2); outside(); })'],
+  ['afterEach(async () => { await outside(); expect(s.leaks).toBe(0); })', 'afterEach'],
+  ['afterEach(() => { outside(); check(); })', 'afterEach'],
+  ['afterEach(() => { outside(); nodeAssert.equal(s.leaks, 0); })', 'afterEach'],
+  ["afterEach(() => { nodeAssert.equal(process.env.NODE_ENV, 'test'); })"],
+  [
+    'afterEach(() => { expect(process.env.PATH).toBeDefined();\nexpect(s.leaks).toBe(0); })',
+    'afterEach',
+  ],
+  ['afterEach(() => { expect(s.leaks).toBe(Number(process.env.LEAKS ?? 0)); })', 'afterEach'],
+  ['afterEach(() => { expect(mock).not.toHaveBeenCalled(); })'],
+  ['afterEach(() => { expect(mock).not.toHaveBeenCalled(); check(); })'],
+  ['afterEach(() => { globalThis.fromSetup.reset(); })'],
+  ['afterEach(() => { database.reset(); })'],
+  ['afterEach(reset); afterAll(check)'],
+];
+const JEST: Case[] = [
+  ['afterEach((done) => { setTimeout(done, 1); })'],
+  ["afterEach((done) => { setTimeout(done, 1, s.leaks && new Error('leak')); })"],
+  ['afterEach(function () { expect(this.leaks).toBeUndefined(); })'],
+  ['afterEach(function* () { check(); })', 'afterEach'],
+];
+const VITEST: Case[] = [
+  ['afterEach(({ expect }) => { expect(s.leaks).toBe(0); })'],
+  ["afterEach(({ task }) => { if (task.result.state === 'pass') check(); })"],
+  ['afterEach(({ task }) => { s.file = task.file.name; })'],
+  ['afterEach(({ task }) => { if (task.file) expect(s.leaks).toBe(0); })', 'afterEach'],
+  ['afterEach(({ onTestFinished }) => { onTestFinished(check); })'],
+  ['afterEach(() => { assert.equal(s.leaks, 0); })'],
+  ['afterEach(() => { assert.isBelow(s.leaks, 2); })'],
+  ['test.afterEach(check)'],
+  ['test.extend({}).afterEach(check)'],
+  ['await null; afterEach(check)'],
+  ['afterEach(() => { expect.soft(s.leaks).toBe(0); })', 'expect.soft'],
+  ['afterEach(() => vi.waitFor(check, 1))', 'vi.waitFor'],
+  ['aroundEach((run) => run())', 'aroundEach'],
+  ['aroundAll((run) => run())', 'aroundAll'],
+  ['test.beforeEach(reset)', 'beforeEach'],
+];
+
+const JEST_HEAD = `require('ringsim/jest');
+const nodeAssert = require('node:assert');
+const mock = jest.fn();`;
+const VITEST_HEAD = `import { afterAll, afterEach, aroundAll, aroundEach, assert, describe, expect, vi } from 'vitest';
+import nodeAssert from 'node:assert';
+import { test } from 'ringsim/vitest';
+const mock = vi.fn();`;
+const RUN_VITEST = 'vitest/vitest.mjs run --reporter=json';
+
+const suiteOf = (hooks: string, name: string | number) => `
+describe('', ${hooks.startsWith('await') ? 'async ' : ''}() => {
+  const s = { leaks: 0 };
+  const check = () => { expect(s.leaks).toBe(0); };
+  const reset = () => { s.leaks = 0; };
+  function work() { expect(++s.leaks).toBe(1); if (this) this.leaks = 1; }
+  ${hooks};
+  test.simulate('simulated ${name}', options, async function () { await fetch('http://web'); work.call(this); });
+  test('plain ${name}', work);
+});`;
+
+const here = new TempDirectory();
+mkdirSync(here.at('node_modules'));
+symlinkSync(ROOT, here.at('node_modules', 'ringsim'));
+for (const name of ['jest', 'vitest'])
+  symlinkSync(join(ROOT, 'node_modules', name), here.at('node_modules', name));
+here.write('package.json', '{ "jest": { "transform": {} } }');
+here.write('server.js', "require('node:http').createServer((_, reply) => reply.end()).listen(80);");
+afterAll(() => {
+  here.remove();
+});
+
+describe.each([
+  ['jest/bin/jest.js -i --json', JEST_HEAD, [...COMMON, ...JEST]],
+  [RUN_VITEST, VITEST_HEAD, [...COMMON, ...VITEST]],
+  [`${RUN_VITEST} --sequence.hooks=list`, VITEST_HEAD, ORDER],
+])('%s', (command, head, cases) => {
+  let results: readonly TestResult[];
+  const resultOf = (name: string) => results.find(({ fullName }) => fullName.endsWith(name))!;
+  const messageOf = (name: string) => resultOf(name).failureMessages.join().replace(/\s+/g, ' ');
+
+  beforeAll(() => {
+    const source = `${head}
+const options = { apps: [{ name: 'web', run: './server.js' }], seeds: 1, faults: false, shrink: false };
+const outside = () => void require('node:child_process').execSync('true');
+if (process.env.PATH) for (const name of ['fromSetup', 'database']) Reflect.set(globalThis, name, { reset() {} });
+${cases.map(([hooks], i) => suiteOf(hooks, i)).join('')}
+${suiteOf('afterAll(check)', 'last')}`;
+    here.write('a.test.js', source);
+    const { stdout } = here.shell(`'${process.execPath}' node_modules/${command}`);
+    const report = JSON.parse(stdout) as { testResults: { assertionResults: TestResult[] }[] };
+    results = report.testResults[0]!.assertionResults;
+  }, 300_000);
+
+  test.each(cases.map(([hooks, refused], i) => [hooks, refused, i] as const))(
+    '%s',
+    (_, refused, i) => {
+      const message = messageOf(`simulated ${i}`);
+      const expected = resultOf(`plain ${i}`).status === 'passed' ? /^$/ : /appsPass: failed/;
+      expect(message).toMatch(refused ? RegExp(`${refused} (\\S+ )?does not work`) : expected);
+    },
+  );
+
+  test('a false assertion in afterAll fails the simulated test', () => {
+    expect(messageOf('simulated last')).toContain('appsPass: failed');
+  });
+});
