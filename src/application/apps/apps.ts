@@ -26,16 +26,19 @@ import { appLanOf } from './app-network';
 import type { Lan } from '../../runtime/machine/lan';
 import { versionsOf } from '../../scenario/builder/programs';
 import { InjectedSteps } from '../faults/injected-steps';
+import { RollingUpgrade } from '../faults/rolling-upgrade';
+import { RECOVERY_TICKS } from '../../scenario/model/app-events';
 
 const READY_POLL_TICKS = 10;
 /** A client may wait forever for a server that fails at every boot, and the run has failed anyway. */
 const FAILURES_MAX = 10;
 /** How long clients wait for a server to listen: at first, when it may never, and after faults. */
-const PATIENCE_TICKS = { boot: 10_000, recovery: 60_000 };
+const PATIENCE_TICKS = { boot: 10_000, recovery: RECOVERY_TICKS };
 
 export class Apps {
   readonly window: FaultWindow;
   readonly injected: InjectedSteps;
+  readonly rolling: RollingUpgrade;
   readonly machines: readonly Address[];
   private readonly placed: readonly AppMachine[];
   private readonly context: ProcessContext;
@@ -61,10 +64,17 @@ export class Apps {
     this.unfinished = new Set(this.machines.filter((_, i) => mustFinish(this.placed[i]!.app)));
     interrupts.processOf = (machine) => this.processes.get(machine);
     this.window = new FaultWindow(kernel, this.recover.bind(this));
-    this.injected = new InjectedSteps(kernel, scenario, () =>
-      this.servers().some(
-        ({ address, app, version }) => this.upgraded.has(address) && version === app,
-      ),
+    this.injected = new InjectedSteps(
+      kernel,
+      scenario,
+      () =>
+        this.rolling.hasWaitingSteps ||
+        this.servers().some(
+          ({ address, app, version }) => this.upgraded.has(address) && version === app,
+        ),
+    );
+    this.rolling = new RollingUpgrade(kernel, this.window, () =>
+      this.servers().every((server) => !this.upgraded.has(server.address) || this.isReady(server)),
     );
     this.context = {
       kernel,
@@ -167,6 +177,9 @@ export class Apps {
     );
   }
 
+  private readonly isReady = ({ address, ports, isTerminating }: AppProcess): boolean =>
+    this.kernel.isUp(address) && !isTerminating && ports >= (this.ports.get(address) ?? 0);
+
   private isClusterReady(): boolean {
     const { kernel, deployment } = this;
     if (deployment === undefined) return true;
@@ -201,9 +214,7 @@ export class Apps {
   /** Starts the servers that are down, and calls `done` once they listen as they did before. */
   private recover(done: () => void): void {
     const { kernel } = this;
-    const lastTick = kernel.now + PATIENCE_TICKS.recovery;
-    const isReady = ({ address, ports, isTerminating }: AppProcess) =>
-      kernel.isUp(address) && !isTerminating && ports >= (this.ports.get(address) ?? 0);
+    let lastTick = kernel.now + PATIENCE_TICKS.recovery;
     // A busy server's disk may never be idle, so only the operations of this moment count.
     const diskTick = Math.max(0, ...this.machines.map((machine) => kernel.diskIdleTick(machine)));
     const hasRecovered = () => {
@@ -212,7 +223,13 @@ export class Apps {
         if (!kernel.isUp(address) && ending !== 'failed') kernel.start(address);
       // The programs need a moment to react to a connection that closes.
       if (this.halfOpen.close() && kernel.now < lastTick) return false;
-      return kernel.now >= lastTick || (this.isClusterReady() && this.servers().every(isReady));
+      if (this.rolling.hasWaitingSteps && !this.window.isOpen) {
+        lastTick = kernel.now + PATIENCE_TICKS.recovery;
+        return false;
+      }
+      return (
+        kernel.now >= lastTick || (this.isClusterReady() && this.servers().every(this.isReady))
+      );
     };
     this.when(() => hasRecovered() && kernel.now > diskTick, done);
   }

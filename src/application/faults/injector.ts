@@ -36,10 +36,12 @@ import type { ActionRunner } from '../../plugins/running/action-runner';
 import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
 import type { Interrupts } from './interrupts';
+import type { RollingUpgrade } from './rolling-upgrade';
 
 /** What fault steps need of the code that starts and restarts `apps`. */
 interface Supervisor {
   readonly window: FaultWindow;
+  readonly rolling: RollingUpgrade;
   readonly machines: readonly Address[];
   terminate(machine: Address): void;
   canUpgrade(machine: Address): boolean;
@@ -236,9 +238,18 @@ export class FaultInjector {
   }
 
   private apply(occurrence: Occurrence): void {
+    const { step, drawn } = occurrence;
+    if (step.during && !this.cluster.apps!.window.isOpen) return;
+    if ('upgrade' in drawn && drawn.rolling === true)
+      this.cluster.apps!.rolling.add(drawn, () => {
+        this.applyNow({ ...occurrence, at: this.kernel.now });
+      });
+    else this.applyNow(occurrence);
+  }
+
+  private applyNow(occurrence: Occurrence): void {
     const { id, at, step, drawn } = occurrence;
     const window = step.during && this.cluster.apps!.window;
-    if (window?.isOpen === false) return;
     this.wasRuledOut = false;
     const action = this.execute(drawn, occurrence);
     this.updateIdleSteps(step, action);

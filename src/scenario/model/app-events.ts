@@ -25,6 +25,8 @@ export const SIGTERM_EXIT_CODE = 143;
 
 /** How long an old version may take to exit after SIGTERM, as with `docker stop`. */
 export const SHUTDOWN_TICKS = 10_000;
+/** How long `withFaults` and a rolling upgrade wait for a server to listen again. */
+export const RECOVERY_TICKS = 60_000;
 
 interface CallerFields {
   /** The last one or two calls that led to `source`, as `file:line`, innermost first. */

@@ -180,8 +180,11 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   else if ('forceRemove' in step) requireOwnerChange(place, [step.by], limits);
   else if ('crash' in step || 'disk' in step) requireFiles(place, step, limits);
   else if ('act' in step) requireActionName(withDetail(place, 'act'), step.act, actionsOf(limits));
-  else if ('upgrade' in step) requireUpgradable(place, step.upgrade, limits);
-  else if ('partition' in step) requireGroups(place, step.partition);
+  else if ('upgrade' in step) {
+    requireUpgradable(place, step.upgrade, limits);
+    if (step.rolling !== true && (step.withinTicks ?? step.maxDowntime) !== undefined)
+      throw new InputError(place, '`within` and `maxDowntime` need `rolling: true`');
+  } else if ('partition' in step) requireGroups(place, step.partition);
   else if ('link' in step)
     requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
   else if (!hasEffect(step, 'up', 'pause', 'resume', 'heal', 'admin'))

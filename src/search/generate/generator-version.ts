@@ -9,11 +9,12 @@ import type { Scenario } from '../../scenario/model/scenario';
 
 export const GENERATOR_VERSION = 10;
 /** Libraries change the explorer's budget, system calls add faults, and programs have their own. */
-const VERSIONS = { libraries: 11, systemCalls: 12, programs: 14 };
+const VERSIONS = { libraries: 11, systemCalls: 12, programs: 14, upgrades: 15 };
 
 export const GENERATOR_VERSIONS = [GENERATOR_VERSION, ...Object.values(VERSIONS)];
 
 export function generatorVersionOf(scenario: Scenario): number {
+  if (scenario.apps?.some((app) => app.upgrade !== undefined)) return VERSIONS.upgrades;
   if (hasPrograms(scenario)) return VERSIONS.programs;
   if (makesSystemCalls(scenario)) return VERSIONS.systemCalls;
   return pluginsIn(scenario.cluster).some(({ libraryBytes }) => libraryBytes > 0)

@@ -1,4 +1,5 @@
 import { cluster, loadScenario } from '../../../src';
+import { runAsWritten } from '../../../src/application/run-scenario';
 import { validateScenario } from '../../../src/scenario/builder/cluster';
 import { generate } from '../../../src/search/generate/generate-scenario';
 import { runSeedSync } from '../../../src/search/seed-run';
@@ -49,4 +50,56 @@ assert.ok((await call('store')) >= stored, 'lost');`;
   expect(runSeedSync({ scenario, seed: '3' }, ['upgrade']).result.failure?.reason).toContain(
     'lost',
   );
+});
+
+describe('a rolling upgrade of slow servers', () => {
+  function shards(bootMs: number, drainMs: number) {
+    const source = (version: number) => `import http from 'node:http';
+const listener = http.createServer((_, response) => response.setHeader('connection', 'close').end('${version}'));
+setTimeout(() => listener.listen(80), ${bootMs});
+process.on('SIGTERM', () => { listener.close(); setTimeout(process.exit, ${drainMs}); });`;
+    return server(source(1), { upgrade: server(source(2)).run, copies: 4 });
+  }
+  const watcher = (rounds: number, after = '') =>
+    client(`const versions = () => Promise.all([1, 2, 3, 4].map((n) => call('store-' + n).catch(() => '')));
+let outages = 0;
+await withFaults(async () => {
+  for (let i = 0; i < ${rounds}; i++) {
+    const up = (await versions()).join('').length;
+    assert.ok(up >= 3, 'two servers are down');
+    assert.ok(up === 4 || ++outages <= 27, 'the outages exceed 27 s');
+    await sleep(1000);
+  }
+});
+${after}`);
+
+  test.each([
+    [3000, 0, 6],
+    [0, 9000, 60],
+  ])('with a boot of %d ms and a shutdown of %d ms keeps its limits', (boot, drain, rounds) => {
+    const scenario = cluster({ apps: [shards(boot, drain), watcher(rounds)] });
+    for (const seed of SEEDS.slice(0, 3))
+      expect(runSeedSync({ scenario, seed }, ['upgrade']).result.failure).toBeUndefined();
+  });
+
+  test('is complete when withFaults returns', () => {
+    const check = `assert.equal((await versions()).join(''), '2222');`;
+    const scenario = cluster({ apps: [shards(9000, 9000), watcher(4, check)], duration: '30s' });
+    expect(runSeedSync({ scenario, seed: '1' }, ['upgrade']).result.failure).toBeUndefined();
+  });
+
+  test('rejects a limit without `rolling`', () => {
+    const upgrade = { nodes: ['store-1'], within: '1s' as const };
+    const faults = [{ at: '1s' as const, upgrade }];
+    expect(() => cluster({ apps: [shards(2500, 0)], faults })).toThrow('need `rolling: true`');
+  });
+
+  test('skips a step that has waited for longer than `within`', () => {
+    const faults = (['1s', '5s', '8s'] as const).map((within, i) => ({
+      at: '4s' as const,
+      upgrade: { nodes: [`store-${i + 1}`], rolling: true, within },
+    }));
+    const { plan } = runAsWritten(cluster({ apps: [shards(2500, 0)], faults, duration: '20s' }));
+    expect(plan.faults.map(({ at }) => Math.round(at / 100))).toEqual([40, 85]);
+  });
 });

@@ -334,6 +334,15 @@ export const FAULTS = {
           implicitDefault: 'none',
         },
       ),
+      rolling: flag('Wait until the servers of earlier `rolling` steps listen again.'),
+      within: duration('With `rolling`, the wait after which the step is skipped.', {
+        implicitDefault: 'unlimited',
+        field: 'withinTicks',
+      }),
+      maxDowntime: duration(
+        'With `rolling`, wait for the end of `withFaults` if the total downtime would exceed this.',
+        { implicitDefault: 'unlimited' },
+      ),
     },
   ),
   act: keyedFaultWithShorthand(

@@ -49,7 +49,7 @@ export class Lengths {
   /** What is left of the limit for all long faults together. */
   private left: number;
   /** How much longer faults may keep a client waiting, if they all fall on one of its operations. */
-  private patienceLeft: number;
+  patienceLeft: number;
   private hasAdmitted = false;
 
   constructor(

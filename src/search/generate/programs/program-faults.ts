@@ -6,7 +6,7 @@
  */
 
 import type { FaultKindName } from '../../../common/fault-kinds';
-import { HALF_OPEN_TICKS } from '../../../scenario/model/app-events';
+import { HALF_OPEN_TICKS, RECOVERY_TICKS } from '../../../scenario/model/app-events';
 import type { FaultStep } from '../../../scenario/model/fault-plan';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { RandomRoot, Stream } from '../../../simulation/random';
@@ -26,7 +26,7 @@ export interface ProgramFaults {
   /** The IDs of the steps of each kind that applies, and of each case with the seed that aims at it. */
   readonly kinds: ReadonlyMap<string, readonly string[]>;
   readonly cases: ReadonlyMap<Case, { readonly seed: number; readonly ids: readonly string[] }>;
-  /** The time to add to the run, so that a server can notice a half-open connection. */
+  /** The time to add to the run, to notice a half-open connection and to finish an upgrade. */
   readonly extraTicks: number;
   /** Whether a server reads the wall clock, which no seed steps. */
   readonly skipsClock: boolean;
@@ -102,7 +102,9 @@ export function generateProgramFaults(
     steps: plan.steps,
     kinds: new Map(names.map((name) => [name, idsOf(name)])),
     cases: new Map(cases),
-    extraTicks: plan.steps.some((step) => 'halfOpen' in step) ? HALF_OPEN_TICKS : 0,
+    extraTicks:
+      (plan.steps.some((step) => 'halfOpen' in step) ? HALF_OPEN_TICKS : 0) +
+      RECOVERY_TICKS * plan.steps.filter((step) => 'rolling' in step && step.during).length,
     skipsClock:
       named?.includes('clock') !== true &&
       targets.servers.some((server) => probe.clockReaders.has(server)),
@@ -185,11 +187,12 @@ function addOutages(plan: Plan, draw: Stream, choices: Choices, turn: number): v
 /** After the plain upgrades, most have the random faults of another strategy too. */
 function addUpgrades(plan: Plan, draw: Stream, choices: Choices, turn: number): void {
   const { probe, targets, timed, healthy } = choices;
-  addUpgrade(plan, draw, targets.upgradable, probe.ticks, turn);
-  const choice = turn < PLAIN_UPGRADES ? undefined : draw.below(4);
-  if (choice === 0 && healthy.length > 0) addCases(plan, draw, choices);
-  else if ((choice === 1 || choice === 2) && timed.length > 0)
-    addOutages(plan, draw, choices, Infinity);
+  addUpgrade(plan, draw, targets.upgradable, probe.ticks, turn, () => {
+    const choice = turn < PLAIN_UPGRADES ? undefined : draw.below(4);
+    if (choice === 0 && healthy.length > 0) addCases(plan, draw, choices);
+    else if ((choice === 1 || choice === 2) && timed.length > 0)
+      addOutages(plan, draw, choices, Infinity);
+  });
 }
 
 function addCases(plan: Plan, draw: Stream, { probe, healthy }: Choices): void {

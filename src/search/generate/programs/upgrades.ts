@@ -11,6 +11,7 @@ export const PLAIN_UPGRADES = 2;
 /**
  * Later turns take the servers in any order, and some stop halfway, which leaves a mixed cluster.
  * @param ticks the length of the time in which faults may fall
+ * @param addOthers adds the run's other faults; the upgrade may use the time that they leave
  */
 export function addUpgrade(
   plan: Plan,
@@ -18,6 +19,7 @@ export function addUpgrade(
   servers: readonly Address[],
   ticks: number,
   turn: number,
+  addOthers: () => void,
 ): void {
   const isPlain = turn < PLAIN_UPGRADES;
   const count = draw.below(3) === 0 ? draw.integer(1, servers.length) : servers.length;
@@ -29,16 +31,27 @@ export function addUpgrade(
   // The last write may come at the very end, so some upgrades finish only then.
   const endsLate = turn % 3 === PLAIN_UPGRADES;
   const steps = order.map((server) => {
-    // A server is back before the next one stops.
     const downtimeMax = Math.min(Math.floor(gap / 2), plan.lengths.fit(plan.lengths.late));
     const isSlow = !isPlain && downtimeMax > 0 && draw.below(2) === 0;
     return {
       upgrade: { nodes: [server] },
+      rolling: true,
       ...(isSlow && { restartAfter: logUniform(draw, 1, downtimeMax) }),
     };
   });
-  // The upgrade is the run's first fault, so it always fits.
-  plan.lengths.admit(steps);
-  for (const [i, step] of steps.entries())
-    plan.add('upgrade', endsLate && i === steps.length - 1 ? ticks : start + i * gap, step);
+  const { lengths } = plan;
+  const patience = lengths.patienceLeft;
+  // The upgrade is the run's first fault, so one server's restart always fits.
+  lengths.admit(steps);
+  const reserved = patience - lengths.patienceLeft;
+  addOthers();
+  for (const [i, step] of steps.entries()) {
+    const at = endsLate && i === steps.length - 1 ? ticks : start + i * gap;
+    const left = reserved + lengths.patienceLeft - (step.restartAfter ?? 0);
+    // Without a client, nothing waits for the upgrade, so it must leave the time for recovery.
+    const limit = Number.isFinite(patience)
+      ? { maxDowntime: Math.max(1, Math.floor(left)) }
+      : { withinTicks: Math.max(1, Math.floor(ticks - at)) };
+    plan.add('upgrade', at, { ...step, ...limit });
+  }
 }
