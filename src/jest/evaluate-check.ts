@@ -5,8 +5,9 @@ import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
 import { type CheckToExplain, replayPasses } from '../application/explain-run';
 import { type Address, nodeName, parseAddress } from '../host/base/address';
-import type { Expectation } from '../scenario/model/expectation';
+import { type Expectation, samplesWork } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/passes';
+import { InputError } from '../common/input-error';
 import { object } from '../common/validators';
 import { mapDefined, omitUndefined } from '../common/omit-undefined';
 import { type EventSink, mergeSinks, RENAMED_EVENTS } from '../host/base/events';
@@ -37,20 +38,26 @@ function parseValue(place: string, value: unknown, tickMicros: number | undefine
   const rate = place === 'messageLoad.atMost' ? parseRate(value) : undefined;
   if (rate === undefined) return value;
   const { count, per } = rate;
-  return (
-    (1000 * count) / ('ticks' in per ? per.ticks : ticksOf(place, `${per.micros}us`, tickMicros))
-  );
+  if ('ticks' in per) return count / (per.ticks / 1000);
+  if (tickMicros === undefined)
+    throw new InputError(place, "the scenario is in ticks, so give a rate such as '5/10 ticks'");
+  return count / (per.micros / tickMicros / 1000);
 }
 
 /** Returns the check with a matcher's parameters. Throws if they are invalid for the run. */
 export function expectationOf(
   check: Expectation['check'],
   parameters: object,
-  { scenario, events }: ObservedRun,
+  run: ObservedRun,
 ): Expectation {
+  const { scenario, events } = run;
   const fields = Object.keys(checks[check]);
   const fieldsByKey = new Map(fields.map((field) => [field, field]));
   for (const field of fields) fieldsByKey.set(fileKeyOf(field), field);
+  const { after, ...others } = Object(parameters) as Readonly<Record<string, unknown>>;
+  // A file may spell out the only point from which a deadline can be measured.
+  if (after === 'lastFault' && fields.includes('withinTicks'))
+    return expectationOf(check, others, run);
   requireOptions(parameters, [...fieldsByKey.keys()]);
   const inTicks: Record<string, unknown> = {};
   for (const [key, value] of Object.entries(parameters as Readonly<Record<string, unknown>>)) {
@@ -80,7 +87,10 @@ export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdi
   const { sinks } = evaluator;
   const recorded = asRecorded(run);
   const all = mergeSinks(sinks);
-  if (all.kinds.every((kind) => run.events.kinds.includes(kind))) run.events.replayInto(all);
+  // Nodes report their pending work only if the scenario asks for it.
+  if (recorded === undefined && samplesWork(scenario) && !samplesWork(run.scenario))
+    replayPasses({ ...run.record(), scenario }, run.now, onePass(sinks));
+  else if (all.kinds.every((kind) => run.events.kinds.includes(kind))) run.events.replayInto(all);
   // The check needs events that the history does not keep, so produce them again.
   else if (recorded === undefined) replayPasses(run.record(), run.now, onePass(sinks));
   else recorded.runPasses(onePass(sinks));

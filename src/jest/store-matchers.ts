@@ -24,6 +24,7 @@ import {
 } from './observation';
 import { isEmpty, buildResult } from './result';
 import { notApplicable } from '../analysis/checks/applicability';
+import { NEEDS_STORE } from '../scenario/validate/assertions';
 import type { TicksOrDuration } from '../scenario/parts/ticks';
 
 /** Options for `toReplicate`. */
@@ -50,28 +51,30 @@ export function toReplicate(
 ): MatcherResult {
   const run = requireRun(received, 'toReplicate');
   // Throw, so that `.not` cannot pass either.
+  if (run.scenario.cluster.store === undefined) throw new TypeError(`toReplicate ${NEEDS_STORE}`);
   const skipped = notApplicable('replicated', run.scenario);
   if (skipped !== undefined) throw new TypeError(`toReplicate ${skipped.reason}`);
   if (typeof key !== 'string')
     throw new TypeError(`key must be a string, but got ${JSON.stringify(key)}`);
   requireOptions(replication, ['copies', 'within']);
   const { cluster } = run.scenario;
-  const { copies: wanted = cluster.store?.replicas ?? 3 } = replication;
+  const { copies: wanted = cluster.store!.replicas } = replication;
   requireNumber(wanted, 'copies', 1);
   const within = ticksWithin(replication.within, run);
   const copies = new ReplicaTracker(wanted, ringPlan(cluster));
   const required = () => replication.copies ?? Math.max(1, Math.min(wanted, copies.liveCount));
   const isShort = () =>
     copies.liveReplicas(key).length - copies.liveReplicasLacking(key).length < required();
-  const longest = longestPeriod(run, copies, (time) => {
+  const expiresAt = () => {
     const state = copies.keys.get(key);
-    return state?.isWritten === true && time < state.expiresAt && isShort();
-  });
+    return state?.isWritten === true ? state.expiresAt : 0;
+  };
+  const longest = longestPeriod(run, copies, () => (isShort() ? expiresAt() : 0));
   const state = copies.keys.get(key);
   const holders = copies.holders(key);
   const lacking = copies.liveReplicasLacking(key);
   const down = copies.replicasOf(key).filter((node) => !copies.liveReplicas(key).includes(node));
-  const isWritten = state?.isWritten === true;
+  const isWritten = run.now < expiresAt();
   const isInTime = within === undefined || longest <= within;
   const limit =
     within === undefined
@@ -92,29 +95,44 @@ export function toReplicate(
             ...(down.length === 0 ? [] : [`down: ${names(down)}`, STILL_OWNER]),
             `longest under-replicated period: ${formatRunDuration(longest, run)}`,
           ]
-        : ['the key has no acknowledged value'],
-      toExplain: () => (isWritten && this.isNot !== true ? state.writtenBy : undefined),
+        : [
+            state?.isWritten === true
+              ? 'its value has expired'
+              : 'the key has no acknowledged value',
+          ],
+      toExplain: () => (isWritten && this.isNot !== true ? state!.writtenBy : undefined),
     },
   );
 }
 
-/** Replays a run into the tracker, and returns the longest time for which a condition held. */
+/**
+ * Replays a run into the tracker, and returns the longest time for which a condition held. Only the
+ * state at the end of a tick counts, so a copy that exists for no time does not end a period.
+ * @param holdsUntil returns the tick until which the condition holds if nothing more happens
+ */
 function longestPeriod(
   run: ObservedRun,
   tracker: ReplicaTracker,
-  holds: (time: number) => boolean,
+  holdsUntil: () => number,
 ): number {
   let longest = 0;
-  let since = Infinity;
+  let since = 0;
+  let tick = 0;
+  const advanceTo = (next: number) => {
+    const until = holdsUntil();
+    longest = Math.max(longest, Math.min(until, next) - since);
+    if (until < next) since = next;
+    tick = next;
+  };
   run.events.replayInto({
     kinds: tracker.kinds,
     on(event: ViewFor<ReplicaTracker>) {
+      if (event.time > tick) advanceTo(event.time);
       tracker.on(event);
-      longest = Math.max(longest, event.time - since);
-      since = holds(event.time) ? Math.min(since, event.time) : Infinity;
     },
   });
-  return Math.max(longest, run.now - since);
+  advanceTo(run.now);
+  return longest;
 }
 
 const OUTCOMES: readonly string[] = ['ok', 'fail', 'unknown'] satisfies Outcome[];

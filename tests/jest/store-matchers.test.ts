@@ -79,6 +79,14 @@ describe('toReplicate', () => {
     ).toContain(nothing);
   });
 
+  test('fails once the value has expired', () => {
+    const story = written().at(30).operatesFor(20, 2, 'put', 'k', [3, 4, 5]);
+    expect(observation(story.at(49))).toReplicate('k');
+    expect(() => {
+      expect(observation(story.at(50))).toReplicate('k');
+    }).toThrow('its value has expired');
+  });
+
   test('reports zero copies if all replicas that hold the value are down', () => {
     const story = written().at(60).crashes(3, 4, 5).at(64);
     expect(

@@ -11,11 +11,13 @@ export function notApplicable(
   check: Expectation['check'],
   { cluster, workload }: Scenario,
 ): RawVerdict | undefined {
-  const { customStore, preset } = cluster;
+  const { customStore, preset, recorded } = cluster;
   const undecided = (reason: string) => reportProblem(check, 'unknown', 'notApplicable', reason);
   const needsPreset = check === 'healthyQuorumServes' || check === 'goesQuiet';
   if (needsPreset && preset === undefined && customStore === undefined)
     return undecided('needs `preset: production`');
+  if (check === 'goesQuiet' && recorded !== undefined)
+    return undecided('does not apply to a recording, which lacks the pending work of the nodes');
   if (customStore === undefined || !needsStore(check)) return undefined;
   if (CHECK_TRAITS[check].reads !== 'clients')
     return undecided(

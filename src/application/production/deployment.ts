@@ -15,6 +15,7 @@ import { zoneLookup } from '../../hash-table/ring/placement/zones';
 import { nodeZonesOf } from '../../scenario/parts/zones';
 import type { Host } from '../../host/host';
 import { type Scenario, startingNodes } from '../../scenario/model/scenario';
+import { samplesWork } from '../../scenario/model/expectation';
 import type { Kernel } from '../../simulation/kernel';
 import { typicalLinkTicks } from '../../simulation/network/delay';
 import { runOn } from './action-timer';
@@ -62,8 +63,7 @@ export class Deployment {
         kernel.at(kernel.now + 1, 'faults', this.resetConnections.bind(this, client));
       },
     });
-    const { expect, expectFailure } = scenario;
-    if ([...expect, ...expectFailure].some(({ check }) => check === 'goesQuiet')) this.sampleWork();
+    if (samplesWork(scenario)) this.sampleWork();
   }
 
   server(node: Address): Server {

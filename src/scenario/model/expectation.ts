@@ -10,3 +10,11 @@ export type Expectation = {
  * quadratic in the number of nodes.
  */
 export const PAIRS_NODES_MAX = 2000;
+
+/** Whether a run of the scenario has `workPending` events, which only `goesQuiet` needs. */
+export function samplesWork({
+  expect,
+  expectFailure,
+}: Readonly<Record<'expect' | 'expectFailure', readonly Expectation[]>>): boolean {
+  return [...expect, ...expectFailure].some(({ check }) => check === 'goesQuiet');
+}

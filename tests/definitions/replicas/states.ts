@@ -30,7 +30,7 @@ export interface State {
   readonly purged: readonly Copy[];
   /** The writes that have been proposed or have ended. */
   readonly writes: readonly Write[];
-  readonly replicasOf: (key: string) => number[];
+  readonly replicasOf: (key: string, count?: number) => number[];
 }
 
 export function memoized<K extends object, V>(compute: (key: K) => V): (key: K) => V {
@@ -131,8 +131,8 @@ export const statesOf = memoized((log: Log): State[] => {
     if (kind === 'ringChanged') ring.onRingChanged(data);
     ring.onUp(live);
     const { current } = ring;
-    const replicasOf = (key: string) =>
-      current.preferenceList(key, cluster.store!.replicas).map(({ address }) => address);
+    const replicasOf = (key: string, count = cluster.store!.replicas) =>
+      current.preferenceList(key, count).map(({ address }) => address);
     return {
       id,
       time,

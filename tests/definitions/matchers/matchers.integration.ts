@@ -1,0 +1,153 @@
+/** Compares each `to…` matcher with its definition, with and without `.not`. */
+
+import { type Run, runScenario } from '../../../src/index';
+import type { Document } from '../../support/random-scenarios';
+import { Choices } from '../choices';
+import { findBoundary, requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
+import type { Log } from '../definition';
+import { logOf } from '../logs';
+import { wildScenario } from '../wild-scenarios';
+import { failureOf } from './call-matcher';
+import { type Fields, MATCHER_DEFINITIONS, type MatcherDefinition } from './definitions';
+
+type Name = keyof typeof MATCHER_DEFINITIONS;
+
+const seen = new Set<string>();
+
+class Comparison {
+  readonly disagreements: string[] = [];
+  readonly log: Log;
+  readonly run: Run;
+
+  constructor(file: Document, seed: string) {
+    this.log = logOf(file, seed);
+    this.run = runScenario(this.log.scenario, { seed });
+  }
+
+  /** @param written the same arguments in another form, for the matcher */
+  compare(name: Name, args: readonly unknown[], written = args): void {
+    for (const isNot of [false, true]) {
+      const answer = this.answer(name, isNot, args);
+      if (!isNot) seen.add(`${name}: ${answer}`);
+      // These two then consult a longer replay, which the log does not cover.
+      if (isNot && answer === 'unknown' && ['toHaveJoined', 'toHaveRemoved'].includes(name))
+        continue;
+      const passes = failureOf(this.run, isNot, name, written) === undefined;
+      if (passes === (answer === (isNot ? 'fail' : 'pass'))) continue;
+      this.disagreements.push(
+        `${isNot ? 'not.' : ''}${name} ${JSON.stringify(args)}: ${answer} by definition`,
+      );
+    }
+  }
+
+  /** Compares a matcher without an option, and on both sides of the option's measured value. */
+  compareThreshold(
+    name: Name,
+    subject: unknown,
+    others: object,
+    option: 'within' | 'copies',
+  ): void {
+    const argsAt = (value: number) => [subject, { ...others, [option]: value }];
+    const answerAt = (value: number) => this.answer(name, false, argsAt(value));
+    const range = option === 'within' ? ([0, this.log.end] as const) : ([1, 6] as const);
+    const boundary = findBoundary(range, (value) => answerAt(value) !== 'fail');
+    if (boundary[0] !== undefined && answerAt(boundary[0]) === 'pass')
+      seen.add(`${name}.${option}: exact`);
+    this.compare(name, [subject, others]);
+    for (const value of boundary.length > 0 ? boundary : [range[0]])
+      this.compare(name, argsAt(value));
+  }
+
+  private answer(name: Name, isNot: boolean, args: readonly unknown[]) {
+    const definition: MatcherDefinition = MATCHER_DEFINITIONS[name];
+    return definition(this.log, isNot, ...(args as never[]));
+  }
+}
+
+function compareMembership(comparison: Comparison, random: Choices): void {
+  const nodes = Array.from(
+    { length: comparison.log.scenario.cluster.nodes },
+    (_, i) => `n${i + 1}`,
+  );
+  for (const node of nodes) {
+    const peer = () => random.pick(nodes.filter((other) => other !== node));
+    const observers = random.maybe(70, { by: random.pick(['all', 'any', [peer(), peer()]]) });
+    comparison.compareThreshold('toHaveJoined', node, observers, 'within');
+    comparison.compareThreshold('toHaveRemoved', node, observers, 'within');
+  }
+  comparison.compareThreshold('toHaveJoined', undefined, {}, 'within');
+  comparison.compare('toHaveFalseRemovals', []);
+}
+
+function compareStore(comparison: Comparison, random: Choices): void {
+  const { operations, scenario } = comparison.run;
+  for (const key of ['k1', 'scripted']) {
+    comparison.compareThreshold('toReplicate', key, random.maybe(30, { copies: 2 }), 'within');
+    comparison.compareThreshold('toReplicate', key, {}, 'copies');
+  }
+  for (const { id } of operations.filter(({ client }) => client === undefined || random.chance(10)))
+    comparison.compare('toHaveOutcome', [id, random.pick(['ok', 'fail', 'unknown'])]);
+  if (scenario.cluster.store!.clock !== 'vector')
+    comparison.compare('toBeLinearizable', [{ conditions: random.chance(50) }]);
+}
+
+function compareEvents(comparison: Comparison, random: Choices): void {
+  const { events, scenario } = comparison.run;
+  const patterns = Array.from({ length: random.between(1, 3) }, () => {
+    const { kind, node, time } = random.pick(events);
+    return { kind, ...(node !== undefined && { node }), time };
+  });
+  const written = patterns.map((pattern): Fields => {
+    const time = `${pattern.time * scenario.tickMicros!}us`;
+    const fields = { ...pattern, time: random.pick([time, { from: time, to: time }]) };
+    return random.chance(50) ? fields : (expect.objectContaining(fields) as Fields);
+  });
+  comparison.compare('toHaveEventsInOrder', [patterns], [written]);
+}
+
+/** Nodes fail and return again and again, both before and after their peers have noticed. */
+function churn(random: Choices): Document {
+  const membership = random.pick(['heartbeat', 'swim', 'lifeguard', 'phi']);
+  const faults = Array.from({ length: random.between(2, 6) }, () => {
+    const nodes = random.pick(['n1', 'n2', 'n3', 'n3']);
+    const length = `${random.between(1, 30)}s`;
+    const crash = { crash: { nodes, ...random.maybe(80, { restartAfter: length }) } };
+    const action = random.pick([crash, crash, crash, { pause: { nodes, for: length } }]);
+    return { at: `${random.between(1, 700)}00ms`, ...action };
+  });
+  const start = random.maybe(membership === 'swim' ? 50 : 0, { start: 'converged' });
+  return { tick: '10ms', duration: '90s', cluster: { nodes: 4, membership, ...start }, faults };
+}
+
+test.each(seedsUpTo(20))('wild scenario, seed %s', (seed) => {
+  const random = new Choices(seed, 'matchers');
+  const checks = {
+    expect: ['viewsAgree'],
+    ...random.maybe(40, { expectFailure: ['noFalseRemovals'] }),
+  };
+  const comparison = new Comparison({ ...wildScenario(seed), ...checks }, seed);
+  comparison.compare('toMeetExpectations', []);
+  compareMembership(comparison, random);
+  compareEvents(comparison, random);
+  if (comparison.log.scenario.cluster.store !== undefined) compareStore(comparison, random);
+  requireNoDisagreement(comparison.disagreements, seed, comparison.log.text);
+});
+
+test.each(seedsUpTo(20))('churn, seed %s', (seed) => {
+  const random = new Choices(seed, 'churn');
+  const comparison = new Comparison(churn(random), seed);
+  compareMembership(comparison, random);
+  requireNoDisagreement(comparison.disagreements, seed, comparison.log.text);
+});
+
+const THRESHOLDS = [
+  'toHaveJoined.within',
+  'toHaveRemoved.within',
+  'toReplicate.within',
+  'toReplicate.copies',
+];
+
+requireSeen(seen, [
+  ...Object.keys(MATCHER_DEFINITIONS).flatMap((name) => [`${name}: pass`, `${name}: fail`]),
+  ...THRESHOLDS.map((name) => `${name}: exact`),
+]);
