@@ -155,7 +155,7 @@ a \`wake\` step has woken, and that has received nothing since. For any other se
 In a *timed* schedule, every step has \`at\`, and no step waits. A node's messages to itself arrive without a step.
 `,
   'expect[]': `The checks that \`expect\` and \`expectFailure\` can list.
-[Membership protocols](membership.md#checks) explains deadlines, and what the checks of membership and the ring excuse.
+[Membership protocols](membership.md#checks) explains deadlines, and what the checks of membership and the ring excuse. [Results](results.md#checks-of-clients) lists what the checks of the store excuse.
 
 With \`replication.atomic\`, which the production preset turns on, use \`linearizable\` instead of the following checks.
 They assume writes without consensus, so the scenario is rejected if it lists one:

@@ -6,6 +6,8 @@ import { ringPlan, type Scenario, startingNodes } from '../../scenario/model/sce
 import { acknowledgedWritesSurvive, deletesStayDeleted } from './store/stale-reads';
 import { overdueAtEndOf } from '../measures/overdue';
 import { AvailabilityCheck } from './store/availability';
+import { withForgottenRequests } from '../trackers/forgotten-requests';
+import { COMMAND_KINDS } from '../../scenario/parts/clients';
 import { CacheCoherent } from './store/cache-coherent';
 import type { SinkRegistry } from './sink-registry';
 import { GoesQuiet } from './store/goes-quiet';
@@ -136,7 +138,17 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
     const locks = sinks.add(new LockChecks(scenario));
     return () => locks.tokenVerdict();
   },
-  cacheCoherent: (sinks, scenario) => verdictOf(sinks.add(new CacheCoherent(scenario))),
+  cacheCoherent: (sinks, scenario) => {
+    // Commands such as EXPIRE rule out a cache, and uncached reads must be linearizable.
+    const mix = 'clients' in scenario.workload ? scenario.workload.clients.mix : undefined;
+    if (COMMAND_KINDS.some((kind) => (mix?.[kind] ?? 0) > 0)) {
+      const evaluate = FACTORIES.linearizable(sinks, scenario, { check: 'linearizable' });
+      return (run, now) => ({ ...evaluate(run, now), check: 'cacheCoherent' });
+    }
+    const check = new CacheCoherent(scenario);
+    sinks.add(withForgottenRequests(check, scenario));
+    return verdictOf(check);
+  },
   versionsNeverFall: (sinks, { tickMicros }) =>
     verdictOf(sinks.add(new VersionsNeverFall(tickMicros))),
   quorumsMeet: (sinks, { tickMicros }) =>
@@ -166,7 +178,7 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   },
   availability: (sinks, { tickMicros }, options) => {
     const check = sinks.add(new AvailabilityCheck(options, tickMicros));
-    return (run, now) => check.verdict(now, overdueAtEndOf(run, now));
+    return (run, now) => check.verdict(now, overdueAtEndOf(run, now), run.plan.operations);
   },
   messageLoad: (sinks, { tickMicros }, { atMost }) => {
     const load = sinks.of(MessageLoadCheck);

@@ -24,7 +24,6 @@ import {
 } from './membership/explain-membership';
 import { MessageLoadCounter } from './network/message-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
-import { overdueAtEndOf } from '../measures/overdue';
 import { UnansweredOperations } from './operations/unanswered-operations';
 import { NO_EXPLAINER } from './select-explainer';
 import { hasStory, tell, type Telling } from './story/story';
@@ -219,7 +218,7 @@ function* explainAvailability(
   options: CheckOptions['availability'],
 ): Passes<Explanation> {
   const operations = new UnansweredOperations(scenario, options);
-  operations.finish(overdueAtEndOf(yield { sinks: [operations], isEnough: () => false }));
+  operations.finish(yield { sinks: [operations], isEnough: () => false });
   return [
     ...operations.sections(),
     ...((yield* explainEvidence(scenario, operations.first)) ?? []),

@@ -24,6 +24,13 @@ const REMEMBERED_TICKS = 60_000;
 const FORGETTING: EventName[] = ['crashed', 'stopped', 'ringChanged'];
 const UNKNOWN = { kind: 'answered', outcome: 'unknown', reason: '' };
 
+export const FORGOTTEN_RETRY = 'for a gRPC retry that may be applied again';
+
+/** Whether an operation stands for a retry that counts as a separate write. */
+export function isForgottenRetry({ request }: { readonly request: number }): boolean {
+  return request < 0;
+}
+
 /** Returns a sink that passes a run's events on to `sink`, with retries as described above. */
 export function withForgottenRequests(sink: EventSink, { workload }: Scenario): EventSink {
   const clients = 'clients' in workload ? workload.clients : undefined;

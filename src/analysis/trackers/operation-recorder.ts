@@ -13,6 +13,7 @@ import type {
 import type { HistoryOperation } from '../linearizability/model';
 import type { StoreInput, StoreOutput } from '../linearizability/models/store';
 import type { ChangeResult } from '../../hash-table/data/change';
+import { isForgottenRetry } from './forgotten-requests';
 
 /**
  * An operation of a simulated run. The integer part of each time is the tick, and the fraction
@@ -42,6 +43,8 @@ export class OperationRecorder implements EventSink {
   readonly kinds = ['asked', 'answered', 'invoked', 'completed'] as const;
   /** Whether the run had more than `OPERATIONS_MAX` operations. */
   isTruncated = false;
+  /** Number of gRPC retries that count as separate writes. */
+  forgottenRetries = 0;
   private readonly recorded = new Set<RecordedOperation>();
   private readonly inFlight = new Map<RequestKey, RecordedOperation>();
   private tick = 0;
@@ -79,6 +82,7 @@ export class OperationRecorder implements EventSink {
       command,
       result: undefined,
     };
+    if (isForgottenRetry(payload)) this.forgottenRetries++;
     this.recorded.add(operation);
     this.inFlight.set(requestKey(payload), operation);
   }

@@ -2,9 +2,11 @@
  * Tracks which values each write may replace, judging only by what clients sent and received. A write
  * with a context replaces the values of the read that returned the context. A write without one
  * replaces the values acknowledged before it began, and may replace any concurrent value. A read must
- * return every acknowledged value that no write may have replaced, and no value that an acknowledged
- * write has replaced. An unacknowledged write may take effect at any time, so it is exempt from both
- * rules. Values identify writes, so repeated values can hide a violation.
+ * return every acknowledged value that no write has replaced, and no value that an acknowledged
+ * write has replaced. A write that only may have replaced a value explains its absence once a read
+ * has returned that write instead, or if the write leaves nothing to return. An unacknowledged write
+ * may take effect at any time, so its own value is exempt from both rules. Values identify writes,
+ * so repeated values can hide a violation.
  */
 
 import {
@@ -18,6 +20,8 @@ import { requestKey, type RequestKey } from '../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
 import { decodeChange } from '../../history/change';
+import { ProvisionalReads } from './provisional-reads';
+import { isForgottenRetry } from './forgotten-requests';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */
 export interface WrongRead {
@@ -37,13 +41,16 @@ interface Write {
   readonly value: string;
   readonly isDelete: boolean;
   readonly hasContext: boolean;
-  readonly expiresFrom: number;
+  /** The first tick at which the write may have left no value: its expiry, or 0 for a delete. */
+  readonly emptyFrom: number;
+  /** ID of the event that began the write. */
+  readonly start: number;
   /** ID of the event that acknowledged the write. */
   acknowledgment: number | undefined;
   /** The contexts of the reads that returned the value. */
   readonly seenIn: Set<string>;
-  /** The number of writes that may have replaced the value. */
-  replacers: number;
+  /** The writes that may have replaced the value, until one is known to have done so. */
+  replacers: Set<Write> | undefined;
   /** The values that this write may replace, and those that it must replace if it succeeds. */
   mayReplace: Write[];
   mustReplace: Write[];
@@ -54,37 +61,44 @@ interface KeyHistory {
   readonly values: Set<Write>;
   /** The writes without a context that are in flight. */
   readonly overwrites: Set<Write>;
-  /** Whether a write without a context had an unknown outcome. It can take effect at any time. */
-  hasUnknownOverwrite: boolean;
+  /** The writes without a context whose outcome is unknown. They can take effect at any time. */
+  readonly unknownOverwrites: Set<Write>;
   /** Maps recently replaced values to the write that replaced them, oldest first. */
   readonly replaced: Map<string, Replacement>;
+  /** Of the acknowledged writes and of the acknowledged deletes, the one that began last. */
+  newest: { readonly replaced?: Write; readonly deleted?: Write };
 }
 
 interface Replacement {
   /** The write of the replaced value. */
   readonly old: Write;
-  readonly event: number;
-  readonly isDelete: boolean;
+  readonly by: Write;
 }
 
 interface Read {
   /** ID of the event that began the read. */
   readonly event: number;
-  readonly acknowledged: readonly Write[];
+  readonly newest: KeyHistory['newest'];
 }
 
 /** Limits on what is remembered per key, and on the stored violations of each kind. */
-const VALUES_MAX = 1000;
+export const VALUES_MAX = 1000;
 const WRONG_READS_MAX = 1000;
 
 export class SiblingTracker implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'changed'] as const;
   readonly wrongReads: WrongRead[] = [];
   readonly counts = { lost: 0, replaced: 0, deleted: 0 };
-  /** Whether any read has begun after an acknowledged write, or delete, of a value of its key. */
-  readonly hasChecked = { byWrite: false, byDelete: false };
+  /** Number of reads that began after an acknowledged write, or delete, of their key. */
+  readonly examined = { byWrite: 0, byDelete: 0 };
+  /** Number of findings that depend on writes that are no longer remembered. */
+  readonly undecidedCounts = { lost: 0, replaced: 0, deleted: 0 };
+  /** Number of reads that lacked a value whose absence only a wrong clock can explain. */
+  excusedByClockFaults = 0;
+  /** Number of gRPC retries that count as separate writes. */
+  forgottenRetries = 0;
+  private readonly provisional = new ProvisionalReads<Write>();
   private readonly keys = new Map<string, KeyHistory>();
-  private readonly deletedKeys = new Set<string>();
   private readonly reads = new Map<RequestKey, Read>();
   private readonly writes = new Map<RequestKey, Write>();
   private hasClockFaults = false;
@@ -107,27 +121,30 @@ export class SiblingTracker implements EventSink {
     }
   }
 
-  private beginWrite({ time }: EventView, payload: OperationStart): void {
-    const { values, overwrites, hasUnknownOverwrite, replaced } = this.historyOf(payload.key);
+  private beginWrite({ id, time }: EventView, payload: OperationStart): void {
+    const { values, overwrites } = this.historyOf(payload.key);
     const { ttlTicks = 0, context } = payload.options ?? {};
     const basis = context && nameOf(context.version);
     const mayReplace = [...values].filter(({ seenIn }) => basis === undefined || seenIn.has(basis));
-    for (const each of mayReplace) each.replacers++;
+    const isDelete = payload.operation === 'delete';
     const write: Write = {
       value: payload.value,
-      isDelete: payload.operation === 'delete',
+      isDelete,
       hasContext: basis !== undefined,
-      expiresFrom: ttlTicks === 0 ? Infinity : time + ttlTicks,
+      emptyFrom: isDelete ? 0 : time + (ttlTicks || Infinity),
+      start: id,
       acknowledgment: undefined,
       seenIn: new Set(),
-      replacers: overwrites.size + Number(hasUnknownOverwrite),
+      replacers: new Set(overwrites),
       mayReplace,
       mustReplace: mayReplace.filter((each) => basis !== undefined || isAcknowledged(each)),
     };
+    for (const each of mayReplace) each.replacers?.add(write);
+    if (isForgottenRetry(payload)) this.forgottenRetries++;
+    this.provisional.begin(write);
     this.writes.set(requestKey(payload), write);
     if (!write.isDelete) {
       for (const other of overwrites) other.mayReplace.push(write);
-      replaced.delete(write.value);
       evictOldest(values.add(write));
     }
     if (basis === undefined) overwrites.add(write);
@@ -136,6 +153,7 @@ export class SiblingTracker implements EventSink {
   private endWrite({ id }: EventView, payload: OperationEnd): void {
     const write = this.writes.get(requestKey(payload));
     if (write === undefined) return;
+    this.provisional.end(write, payload.outcome === 'fail');
     this.writes.delete(requestKey(payload));
     const history = this.historyOf(payload.key);
     const { values, overwrites, replaced } = history;
@@ -143,23 +161,25 @@ export class SiblingTracker implements EventSink {
     // Release the older writes, which would otherwise form a chain back to the start of the run.
     write.mayReplace = write.mustReplace = [];
     const isOverwrite = overwrites.delete(write);
-    if (payload.outcome === 'unknown') history.hasUnknownOverwrite ||= isOverwrite;
-    else if (payload.outcome === 'fail') {
-      for (const each of mayReplace) each.replacers--;
+    if (payload.outcome !== 'ok' || isDelete) write.replacers = undefined;
+    if (payload.outcome === 'unknown') {
+      if (isOverwrite) evictOldest(history.unknownOverwrites.add(write));
+    } else if (payload.outcome === 'fail') {
+      for (const each of mayReplace) each.replacers?.delete(write);
       values.delete(write);
     } else {
       write.acknowledgment = id;
-      if (isDelete) this.deletedKeys.add(payload.key);
+      if (write.start > (history.newest[effectOf(write)]?.start ?? 0))
+        history.newest = { ...history.newest, [effectOf(write)]: write };
       for (const old of mustReplace) {
-        if (!values.delete(old) || [...values].some(({ value }) => value === old.value)) continue;
-        evictOldest(replaced.set(old.value, { old, event: id, isDelete }));
+        old.replacers = undefined;
+        if (values.delete(old)) evictOldest(replaced.set(old.value, { old, by: write }));
       }
     }
   }
 
   private beginRead({ id }: EventView, payload: OperationStart): void {
-    const acknowledged = [...this.historyOf(payload.key).values].filter(isAcknowledged);
-    this.reads.set(requestKey(payload), { event: id, acknowledged });
+    this.reads.set(requestKey(payload), { event: id, newest: this.historyOf(payload.key).newest });
   }
 
   private endRead({ id, time }: EventView, payload: OperationEnd): void {
@@ -167,26 +187,59 @@ export class SiblingTracker implements EventSink {
     this.reads.delete(requestKey(payload));
     const { key, outcome, siblings = outcome === 'ok' ? [payload.value] : [] } = payload;
     if (read === undefined || !isAnswered(payload)) return;
-    const { values, replaced } = this.historyOf(key);
+    const { values, unknownOverwrites } = this.historyOf(key);
     const returned = [...values].filter(({ value }) => siblings.includes(value));
     const version =
       payload.context?.version ?? ('version' in payload ? payload.version : undefined);
     if (version !== undefined) for (const { seenIn } of returned) seenIn.add(nameOf(version));
-    this.hasChecked.byWrite ||= read.acknowledged.length > 0;
-    this.hasChecked.byDelete ||= this.deletedKeys.has(key);
-    const latestClock = time + (this.hasClockFaults ? this.earlyExpiryTicks : 0);
+    if (read.newest.replaced !== undefined) this.examined.byWrite++;
+    if (read.newest.deleted !== undefined) this.examined.byDelete++;
+    const where = { event: id, time, key };
     const winner = returned.findLast(({ hasContext }) => hasContext)?.acknowledgment;
-    for (const { value, replacers, expiresFrom, acknowledgment } of read.acknowledged) {
-      const mayHaveExpired = expiresFrom < Infinity && expiresFrom <= latestClock;
-      if (siblings.includes(value) || replacers > 0 || mayHaveExpired) continue;
-      this.report({ kind: 'lost', event: id, time, key, value, write: acknowledgment!, winner });
+    let isExcused = false;
+    for (const write of values) {
+      const { value, replacers, acknowledgment = Infinity } = write;
+      if (replacers === undefined || siblings.includes(value)) continue;
+      const causes = [write, ...replacers, ...unknownOverwrites];
+      if (causes.some((each) => siblings.includes(each.value))) write.replacers = undefined;
+      if (write.replacers === undefined || acknowledgment > read.event) continue;
+      const empty = causes.filter(({ emptyFrom }) => emptyFrom <= time);
+      if (empty.length === 0 && this.mayBeSkewed(causes, time)) isExcused = true;
+      else
+        this.provisional.ifAllFail(empty, () => {
+          if (unknownOverwrites.size === VALUES_MAX) this.undecidedCounts.lost++;
+          else this.report({ kind: 'lost', ...where, value, write: acknowledgment, winner });
+        });
     }
-    for (const value of siblings) {
-      const by = replaced.get(value);
-      if (by?.old.acknowledgment === undefined) continue;
-      if (Math.max(by.event, by.old.acknowledgment) > read.event) continue;
-      const kind = by.isDelete ? 'deleted' : 'replaced';
-      this.report({ kind, event: id, time, key, value, write: by.event });
+    if (isExcused) this.excusedByClockFaults++;
+    for (const value of siblings)
+      if (!returned.some((each) => each.value === value))
+        this.checkReplaced(read, { ...where, value });
+  }
+
+  /**
+   * Whether a wrong clock can have removed a value, which is the first of `causes`. A value can expire
+   * early, and a retry can replace a later value before it is dropped as a duplicate.
+   */
+  private mayBeSkewed(causes: readonly Write[], time: number): boolean {
+    const mayBeEarly = ({ emptyFrom }: Write) =>
+      emptyFrom < Infinity && emptyFrom <= time + this.earlyExpiryTicks;
+    return this.hasClockFaults && (causes.some(mayBeEarly) || causes.slice(1).some(wasReturned));
+  }
+
+  /** Blames a replaced value on the write that replaced it, and on any later write or delete. */
+  private checkReplaced(read: Read, found: Omit<WrongRead, 'kind' | 'write'>): void {
+    const { replaced } = this.historyOf(found.key);
+    const { old, by } = replaced.get(found.value) ?? {};
+    const writtenAt = old?.acknowledgment ?? Infinity;
+    for (const kind of ['replaced', 'deleted'] as const) {
+      const newest = read.newest[kind];
+      if (newest === undefined) continue;
+      if (by === undefined && replaced.size === VALUES_MAX) this.undecidedCounts[kind]++;
+      if (by === undefined || Math.max(by.acknowledgment!, writtenAt) > read.event) continue;
+      const missed = effectOf(by) === kind ? by : newest;
+      if (missed === by || missed.start > writtenAt)
+        this.report({ kind, ...found, write: missed.acknowledgment! });
     }
   }
 
@@ -198,12 +251,21 @@ export class SiblingTracker implements EventSink {
     const history = this.keys.get(key) ?? {
       values: new Set(),
       overwrites: new Set(),
-      hasUnknownOverwrite: false,
+      unknownOverwrites: new Set(),
+      newest: {},
       replaced: new Map(),
     };
     this.keys.set(key, history);
     return history;
   }
+}
+
+function effectOf({ isDelete }: Write): 'replaced' | 'deleted' {
+  return isDelete ? 'deleted' : 'replaced';
+}
+
+function wasReturned({ seenIn }: Write): boolean {
+  return seenIn.size > 0;
 }
 
 function isAcknowledged({ acknowledgment }: Write): boolean {

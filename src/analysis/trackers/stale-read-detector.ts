@@ -18,8 +18,13 @@ import { isAnswered, type OperationStart, type OperationEnd } from '../../histor
 import { decodeChange } from '../../history/change';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from './early-expiry';
+import { ProvisionalReads } from './provisional-reads';
+import { isForgottenRetry } from './forgotten-requests';
 
-/** A read that returned a superseded value, or one that no write stored. */
+/**
+ * A read that returned a superseded value, or one that no write stored. A read that missed both a
+ * write and a delete is listed once for each, with the later of the two first.
+ */
 export interface StaleRead {
   /** ID of the event that completed the read. */
   readonly event: number;
@@ -35,69 +40,48 @@ export interface StaleRead {
   readonly byDelete: boolean;
 }
 
-/** A write that is in flight or has an unknown outcome. */
-interface UnsettledWrite {
-  /** How often a coordinator has received the write. Each attempt may take effect separately. */
-  attempts: number;
-  /** The tick at which a read first returned the value, or Infinity. */
-  observedAt: number;
-}
+/** Whether a value is superseded by another value or by a delete. */
+type Kind = 'byWrite' | 'byDelete';
 
-/** Summarizes all writes of one value to a key, or all deletes of the key. */
-interface Writes {
-  /** The writes of this value that are still in flight. */
-  readonly open: Set<UnsettledWrite>;
-  /** The latest tick at which an acknowledged write of this value ended. */
-  endedAt: number;
+/** In this file, a field whose name ends in `At` is a position in the run; see `positionOf`. */
+interface Write {
+  /** Undefined for a delete, and for the initial absence of a key. */
+  readonly value: string | undefined;
   /** The first tick at which the value may have expired, assuming correct clocks. */
   expiresFrom: number;
+  /** How often a coordinator has received the value. Each attempt may take effect separately. */
+  attempts: number;
+  /** When a read first returned the value, or Infinity. */
+  observedAt: number;
+  /** Undefined until the write is acknowledged. */
+  endedAt: number | undefined;
 }
 
-/** Among a key's acknowledged writes, the one that started last. */
-interface NewestWrite {
-  readonly begunAt: number;
-  readonly event: number;
-  readonly isDelete: boolean;
-}
+/** Among a key's acknowledged writes of each kind, the one that started last. */
+type NewestWrites = Readonly<Record<Kind, { readonly begunAt: number; readonly event: number }>>;
 
 interface KeyHistory {
-  /**
-   * The key's writes, grouped by the value written. Deletes and the key's initial absence are
-   * grouped under `undefined`.
-   */
-  readonly writes: Map<string | undefined, Writes>;
-  /** The writes with an unknown outcome, by value; `undefined` stands for a delete. */
-  readonly unknown: Map<string | undefined, UnsettledWrite>;
-  /** The first tick at which a value from a write with an unknown outcome may have expired. */
-  unknownExpiresFrom: number;
+  /** The writes in flight, and the acknowledged ones that a read may still return. */
+  readonly writes: Set<Write>;
+  /** The writes with an unknown outcome, by value. */
+  readonly unknown: Map<string | undefined, Write>;
+  /** The last write of each value that was removed from `writes`. */
+  readonly superseded: Map<string | undefined, Write>;
   /** In-flight operations, oldest first. */
   readonly open: Map<RequestKey, TrackedOperation>;
-  newest: NewestWrite;
-  /**
-   * Whether a superseded value has been dropped from `writes` to save memory. If so, a value
-   * missing from `writes` may still have been written.
-   */
-  hasPruned: boolean;
-  /**
-   * Whether a value has been evicted from `unknown` to save memory. If so, a read that looks stale
-   * may be valid.
-   */
-  hasEvictedUnknown: boolean;
+  newest: NewestWrites;
+  /** The latest end and the first expiry of the writes that were evicted to save memory. */
+  readonly evicted: { endedAt: number; expiresFrom: number };
 }
 
-/** The value of a write with an unknown outcome. */
-interface UnknownValue {
-  readonly key: KeyHistory;
-  readonly value: string;
-}
-
-interface TrackedOperation extends UnsettledWrite {
-  readonly payload: OperationStart | OperationEnd;
+interface TrackedOperation {
+  readonly payload: OperationStart;
   /** The node that received the operation. */
   readonly node: Address;
   readonly begunAt: number;
-  /** The newest acknowledged write at the time the operation began. */
-  readonly newest: NewestWrite;
+  /** The newest acknowledged writes at the time the operation began. */
+  readonly newest: NewestWrites;
+  readonly write: Write | undefined;
 }
 
 /**
@@ -105,11 +89,12 @@ interface TrackedOperation extends UnsettledWrite {
  * and reads that missed a delete. Further stale reads are only counted.
  */
 const STALE_READS_MAX = 1000;
-/** Maximum number of writes with an unknown outcome to remember. The oldest is evicted. */
+/** Maximum number of writes with an unknown outcome to remember, and of superseded writes. */
 export const UNKNOWN_MAX = 10_000;
 /** Maximum number of failed writes to remember. They affect only how a wrong read is described. */
 const FAILED_MAX = 5000;
-const NOTHING: NewestWrite = { begunAt: -1, event: 0, isDelete: false };
+const NOTHING = { begunAt: -1, event: 0 };
+const KINDS = ['byWrite', 'byDelete'] as const;
 
 export class StaleReadDetector implements EventSink {
   readonly kinds = [
@@ -126,15 +111,11 @@ export class StaleReadDetector implements EventSink {
    * Number of stale reads that missed a write (`byWrite`) and that missed a delete (`byDelete`).
    */
   readonly staleCounts = { byWrite: 0, byDelete: 0 };
-  /**
-   * Whether any read has followed an acknowledged write (`byWrite`) or delete (`byDelete`) of its
-   * key.
-   */
-  readonly hasChecked = { byWrite: false, byDelete: false };
-  /**
-   * Number of reads that could not be checked. Each looks stale, but may have returned the value of
-   * a write with an unknown outcome that the detector no longer remembers.
-   */
+  /** Number of reads that followed an acknowledged write, or delete, of their key. */
+  readonly examined = { byWrite: 0, byDelete: 0 };
+  /** Number of gRPC retries that count as separate writes. */
+  forgottenRetries = 0;
+  /** Number of reads that could not be checked, because they may have returned an evicted write. */
   readonly undecidedCounts = { byWrite: 0, byDelete: 0 };
   /**
    * Number of "key not found" reads that could not be checked, because clock skew may have made the
@@ -143,9 +124,13 @@ export class StaleReadDetector implements EventSink {
   undecidedByClockFaults = 0;
   /** True once a fault has changed the clock of any node. */
   private hasClockFaults = false;
+  private readonly provisional = new ProvisionalReads<Write>();
   private readonly keys = new Map<string, KeyHistory>();
-  /** Eviction queue of the values written by operations with an unknown outcome, oldest first. */
-  private readonly unknown: UnknownValue[] = [];
+  /** The eviction queue of each table, oldest first. */
+  private readonly queues: Record<'unknown' | 'superseded', [KeyHistory, string][]> = {
+    unknown: [],
+    superseded: [],
+  };
   /** The events that reported writes as failed, by key and value, oldest first. */
   private readonly failed = new Map<string, number>();
 
@@ -184,7 +169,7 @@ export class StaleReadDetector implements EventSink {
       else this.end(event, event.data, event.data.outcome);
     }
     if (event.kind === 'invoked' && event.data.operation !== 'read')
-      for (const write of unsettledWrites(this.keyOf(event.data.key), writtenBy(event.data)))
+      for (const write of writesOf(this.keyOf(event.data.key), writtenBy(event.data)))
         write.attempts++;
   }
 
@@ -200,22 +185,23 @@ export class StaleReadDetector implements EventSink {
     }
   }
 
-  private begin({ time, node }: EventView, payload: OperationStart): void {
-    const key = this.keyOf(payload.key);
-    const { newest } = key;
-    const operation = { payload, node, begunAt: time, newest, attempts: 0, observedAt: Infinity };
-    key.open.set(requestKey(payload), operation);
-    if (payload.operation === 'read') return;
-    const written = writtenBy(payload);
-    const writes = key.writes.get(written) ?? {
-      open: new Set(),
-      endedAt: -Infinity,
-      expiresFrom: Infinity,
-    };
-    writes.open.add(operation);
-    const ttlTicks = payload.options?.ttlTicks ?? 0;
-    if (ttlTicks > 0) writes.expiresFrom = Math.min(writes.expiresFrom, time + ttlTicks);
-    key.writes.set(written, writes);
+  /** Events of one tick are ordered, unless they come from different real machines. */
+  private positionOf({ id, time }: EventView): number {
+    return this.versionClocks === 'real' ? time : id;
+  }
+
+  private begin(event: EventView, payload: OperationStart): void {
+    const { writes, open, newest } = this.keyOf(payload.key);
+    const expiresFrom = event.time + ((payload.options?.ttlTicks ?? 0) || Infinity);
+    const write =
+      payload.operation === 'read' ? undefined : newWrite(writtenBy(payload), expiresFrom);
+    if (write !== undefined) {
+      writes.add(write);
+      this.provisional.begin(write);
+    }
+    if (isForgottenRetry(payload)) this.forgottenRetries++;
+    const begunAt = this.positionOf(event);
+    open.set(requestKey(payload), { payload, node: event.node, begunAt, newest, write });
   }
 
   private end(event: EventView, payload: OperationStart | OperationEnd, outcome: Outcome): void {
@@ -224,168 +210,168 @@ export class StaleReadDetector implements EventSink {
     const open = key.open.get(id);
     if (open === undefined) return;
     key.open.delete(id);
-    if (payload.operation !== 'read') this.endWrite(event, payload, outcome, open, key);
+    if (payload.operation !== 'read') this.endWrite(event, outcome, open, key);
     else if ('outcome' in payload && isAnswered(payload)) this.checkRead(event, payload, open, key);
   }
 
   private endWrite(
     event: EventView,
-    payload: OperationStart | OperationEnd,
     outcome: Outcome,
     open: TrackedOperation,
     key: KeyHistory,
   ): void {
-    const isDelete = payload.operation === 'delete';
-    const written = writtenBy(payload);
-    const writes = key.writes.get(written);
-    // `begin` created this entry for the same value, so it should always exist.
-    if (writes === undefined) return;
-    writes.open.delete(open);
-    if (outcome === 'unknown') {
-      this.keepUnknown(key, written, open);
-      key.unknownExpiresFrom = Math.min(key.unknownExpiresFrom, writes.expiresFrom);
-    }
-    if (outcome === 'fail' && !isDelete && writes.endedAt === -Infinity) {
+    const { payload, begunAt } = open;
+    const write = open.write!;
+    if (outcome === 'ok') {
+      write.endedAt = Math.min(this.positionOf(event), this.endOf(write));
+      const kind = write.value === undefined ? 'byDelete' : 'byWrite';
+      if (begunAt >= key.newest[kind].begunAt)
+        key.newest = { ...key.newest, [kind]: { begunAt, event: event.id } };
+      this.prune(key);
+    } else key.writes.delete(write);
+    if (outcome === 'unknown') this.remember('unknown', key, write);
+    else if (outcome === 'fail' && write.value !== undefined) {
       this.failed.set(nameOf(payload), event.id);
       if (this.failed.size > FAILED_MAX) this.failed.delete(this.failed.keys().next().value!);
     }
-    if (outcome !== 'ok') return;
-    if (this.failed.size > 0) this.failed.delete(nameOf(payload));
-    writes.endedAt = Math.max(writes.endedAt, Math.min(event.time, this.endOf(open)));
-    if (open.begunAt < key.newest.begunAt) return;
-    key.newest = { begunAt: open.begunAt, event: event.id, isDelete };
-    this.prune(key);
+    this.provisional.end(write, outcome === 'fail');
   }
 
   private checkRead(
     event: EventView,
     payload: OperationEnd,
-    open: TrackedOperation,
+    { newest }: TrackedOperation,
     key: KeyHistory,
   ): void {
+    for (const kind of KINDS) if (newest[kind] !== NOTHING) this.examined[kind]++;
     const value = payload.outcome === 'ok' ? payload.value : undefined;
-    const { newest } = open;
-    if (newest !== NOTHING) this.hasChecked[newest.isDelete ? 'byDelete' : 'byWrite'] = true;
-    if ((key.writes.get(value)?.endedAt ?? -Infinity) >= newest.begunAt) return;
-    const expiresFrom = value === undefined ? firstExpiry(key, newest.begunAt) : Infinity;
+    const isCurrent = (write: Write) => this.endOf(write) >= lastStart(newest);
+    const sources = writesOf(key, value).filter(isCurrent);
+    if (sources.some(({ endedAt }) => endedAt !== undefined)) return;
+    const expiresFrom = value === undefined ? firstExpiry(key, isCurrent) : Infinity;
     if (expiresFrom <= event.time) return;
     const isNearExpiry =
       expiresFrom < Infinity && expiresFrom - event.time <= this.earlyExpiryTicks;
     const mayBeExpired = isNearExpiry && this.hasClockFaults;
-    const sources = unsettledWrites(key, value).filter(
-      (each) => this.endOf(each) >= newest.begunAt,
-    );
-    if (sources.length === 1 && !mayBeExpired && !key.hasEvictedUnknown)
-      sources[0]!.observedAt = Math.min(sources[0]!.observedAt, event.time);
-    if (sources.length > 0) return;
-    if (mayBeExpired) {
-      this.undecidedByClockFaults++;
-      return;
-    }
-    if (value !== undefined && key.hasEvictedUnknown) {
-      this.undecidedCounts[newest.isDelete ? 'byDelete' : 'byWrite']++;
-      return;
-    }
-    const isNeverWritten =
-      value !== undefined && !key.writes.has(value) && !key.unknown.has(value) && !key.hasPruned;
-    const failedWrite =
-      value === undefined || key.unknown.has(value) ? undefined : this.failed.get(nameOf(payload));
-    const byDelete = newest.isDelete && !isNeverWritten;
-    const supersededBy = isNeverWritten || failedWrite !== undefined ? 0 : newest.event;
-    const count = ++this.staleCounts[byDelete ? 'byDelete' : 'byWrite'];
-    if (count > STALE_READS_MAX) return;
-    const { id, time } = event;
-    const read = { event: id, time, key: payload.key, value };
-    this.staleReads.push({ ...read, supersededBy, failedWrite, byDelete });
+    if (sources.length === 1 && !mayBeExpired && key.evicted.endedAt < Infinity)
+      sources[0]!.observedAt = Math.min(sources[0]!.observedAt, this.positionOf(event));
+    const outdated = writesOf(key, value).filter((write) => !isCurrent(write));
+    const ends = outdated.concat(key.superseded.get(value) ?? []).map((write) => this.endOf(write));
+    const read = { event: event.id, time: event.time, key: payload.key, value };
+    this.provisional.ifAllFail(sources, () => {
+      if (mayBeExpired) this.undecidedByClockFaults++;
+      else this.reportStale(read, Math.max(...ends), newest);
+    });
   }
 
   /**
-   * Returns the tick after which a write cannot take effect, as far as reads show. They show nothing
-   * if clocks order the writes and may be wrong: a write with a timestamp from a fast clock can wait
-   * on a minority of the replicas, be read there, and still win over later writes.
+   * Finds out whether a read of a value that is not current missed a write, a delete or both.
+   * @param endedAt the end of the last remembered write of the value, or -Infinity
    */
-  private endOf({ attempts, observedAt }: UnsettledWrite): number {
-    const mayBeSkewed =
-      this.versionClocks === 'real' || (this.versionClocks === 'simulated' && this.hasClockFaults);
-    return attempts > 1 || mayBeSkewed ? Infinity : observedAt;
-  }
-
-  /** Forgets superseded values that no in-flight or future read can validly return. */
-  private prune(key: KeyHistory): void {
-    const { writes, open, newest } = key;
-    const [first] = open.values();
-    const oldest = first === undefined ? newest.begunAt : first.newest.begunAt;
-    for (const [written, all] of writes) {
-      if (mayBeCurrent(all, oldest)) continue;
-      writes.delete(written);
-      // The `undefined` entry stands for an absent key, not for a written value.
-      if (written !== undefined) key.hasPruned = true;
+  private reportStale(
+    found: Pick<StaleRead, 'event' | 'time' | 'key' | 'value'>,
+    endedAt: number,
+    newest: NewestWrites,
+  ): void {
+    const evictedAt = found.value === undefined ? -Infinity : this.keyOf(found.key).evicted.endedAt;
+    const failedWrite = endedAt > -Infinity ? undefined : this.failed.get(nameOf(found));
+    const isNeverWritten = Math.max(endedAt, evictedAt) === -Infinity;
+    for (const kind of [...KINDS].sort((a, b) => newest[b].begunAt - newest[a].begunAt)) {
+      const byDelete = kind === 'byDelete';
+      const { begunAt, event: acknowledgment } = newest[kind];
+      const mayBeDeleted = isNeverWritten
+        ? (failedWrite ?? Infinity) < acknowledgment
+        : acknowledgment > 0;
+      if (endedAt >= begunAt || (byDelete && !mayBeDeleted)) continue;
+      const supersededBy = isNeverWritten || failedWrite !== undefined ? 0 : acknowledgment;
+      const read = { ...found, supersededBy, failedWrite, byDelete };
+      if (evictedAt >= begunAt) this.undecidedCounts[kind]++;
+      else if (++this.staleCounts[kind] <= STALE_READS_MAX) this.staleReads.push(read);
     }
   }
 
-  /** Remembers a write with an unknown outcome. Several of one value count as attempts of one. */
-  private keepUnknown(
-    key: KeyHistory,
-    written: string | undefined,
-    { attempts, observedAt }: UnsettledWrite,
-  ): void {
-    const isRepeated = key.unknown.has(written);
-    key.unknown.set(written, { attempts: isRepeated ? Infinity : attempts, observedAt });
-    if (isRepeated) return;
-    // Do not queue deletes for eviction: all deletes of a key share one entry, so they use little
-    // memory.
-    if (written === undefined) return;
-    this.unknown.push({ key, value: written });
-    if (this.unknown.length <= UNKNOWN_MAX) return;
-    const oldest = this.unknown.shift()!;
-    oldest.key.unknown.delete(oldest.value);
-    oldest.key.hasEvictedUnknown = true;
+  /**
+   * Returns the position after which a write cannot take effect. Reads show nothing about it
+   * if clocks order the writes and may be wrong: a write with a timestamp from a fast clock can wait
+   * on a minority of the replicas, be read there, and still win over later writes.
+   */
+  private endOf({ attempts, observedAt, endedAt }: Write): number {
+    const mayBeSkewed =
+      this.versionClocks === 'real' || (this.versionClocks === 'simulated' && this.hasClockFaults);
+    return endedAt ?? (attempts > 1 || mayBeSkewed ? Infinity : observedAt);
+  }
+
+  /** Sets aside the writes that no in-flight or future read can validly return. */
+  private prune(key: KeyHistory): void {
+    const [first] = key.open.values();
+    const oldest = lastStart((first ?? key).newest);
+    for (const write of key.writes) {
+      if ((write.endedAt ?? Infinity) >= oldest) continue;
+      key.writes.delete(write);
+      this.remember('superseded', key, write);
+    }
+  }
+
+  /** Adds a write to a bounded table, in which several of one value count as attempts of one. */
+  private remember(table: 'unknown' | 'superseded', key: KeyHistory, write: Write): void {
+    const { value, expiresFrom, endedAt } = write;
+    const same = key[table].get(value);
+    if (same !== undefined) {
+      same.attempts = Infinity;
+      same.expiresFrom = Math.min(same.expiresFrom, expiresFrom);
+      if (endedAt !== undefined) same.endedAt = Math.max(same.endedAt!, endedAt);
+      return;
+    }
+    key[table].set(value, write);
+    // All deletes of a key share one entry, so they need no eviction.
+    if (value === undefined || this.queues[table].push([key, value]) <= UNKNOWN_MAX) return;
+    const [{ evicted, [table]: entries }, oldestValue] = this.queues[table].shift()!;
+    const oldest = entries.get(oldestValue)!;
+    entries.delete(oldestValue);
+    evicted.endedAt = Math.max(evicted.endedAt, oldest.endedAt ?? Infinity);
+    if (table === 'unknown')
+      evicted.expiresFrom = Math.min(evicted.expiresFrom, oldest.expiresFrom);
   }
 
   private keyOf(name: string): KeyHistory {
     const known = this.keys.get(name);
     if (known !== undefined) return known;
-    const before: Writes = { open: new Set(), endedAt: NOTHING.begunAt, expiresFrom: Infinity };
     const key: KeyHistory = {
-      writes: new Map([[undefined, before]]),
+      writes: new Set([{ ...newWrite(undefined, Infinity), endedAt: NOTHING.begunAt }]),
       unknown: new Map(),
-      unknownExpiresFrom: Infinity,
+      superseded: new Map(),
       open: new Map(),
-      newest: NOTHING,
-      hasPruned: false,
-      hasEvictedUnknown: false,
+      newest: { byWrite: NOTHING, byDelete: NOTHING },
+      evicted: { endedAt: -Infinity, expiresFrom: Infinity },
     };
     this.keys.set(name, key);
     return key;
   }
 }
 
+function newWrite(value: string | undefined, expiresFrom: number): Write {
+  return { value, expiresFrom, attempts: 0, observedAt: Infinity, endedAt: undefined };
+}
+
 function writtenBy({ operation, value }: OperationStart | OperationEnd): string | undefined {
   return operation === 'delete' ? undefined : value;
 }
 
-function nameOf({ key, value }: OperationStart | OperationEnd): string {
+function nameOf({ key, value }: Pick<StaleRead, 'key' | 'value'>): string {
   return JSON.stringify([key, value]);
 }
 
-function unsettledWrites(key: KeyHistory, value: string | undefined): UnsettledWrite[] {
-  const unknown = key.unknown.get(value);
-  return [...(key.writes.get(value)?.open ?? []), ...(unknown === undefined ? [] : [unknown])];
+function writesOf({ writes, unknown }: KeyHistory, value: string | undefined): Write[] {
+  return [...writes].filter((write) => write.value === value).concat(unknown.get(value) ?? []);
 }
 
-/**
- * Whether the value of `writes` may still be current, given that the key's latest acknowledged
- * write began at tick `newest`.
- */
-function mayBeCurrent(writes: Writes, newest: number): boolean {
-  return writes.open.size > 0 || writes.endedAt >= newest;
+function lastStart({ byWrite, byDelete }: NewestWrites): number {
+  return Math.max(byWrite.begunAt, byDelete.begunAt);
 }
 
-/**
- * Returns the first tick at which the key may have expired, considering every value that it may
- * have held since tick `newest`.
- */
-function firstExpiry({ writes, unknownExpiresFrom }: KeyHistory, newest: number): number {
-  const standing = [...writes.values()].filter((all) => mayBeCurrent(all, newest));
-  return Math.min(unknownExpiresFrom, ...standing.map(({ expiresFrom }) => expiresFrom));
+/** Returns the first tick at which any value that the key may hold may have expired. */
+function firstExpiry(key: KeyHistory, isCurrent: (write: Write) => boolean): number {
+  return [...key.writes, ...key.unknown.values()]
+    .filter(isCurrent)
+    .reduce((first, { expiresFrom }) => Math.min(first, expiresFrom), key.evicted.expiresFrom);
 }

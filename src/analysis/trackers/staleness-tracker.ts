@@ -16,6 +16,7 @@ import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from './early-expiry';
 import { decodeChange } from '../../history/change';
+import { parseInteger } from '../../hash-table/data/numbers';
 
 export interface MeasuredRead {
   /** ID of the event that ended the read. */
@@ -27,20 +28,26 @@ export interface MeasuredRead {
   readonly value: string | undefined;
   /** 0 if the result was current at some time during the read. */
   readonly staleTicks: number;
-  /** ID of the event that acknowledged the superseding write, if there is one. */
+  /** ID of the event that acknowledged a superseding write before the read began, or 0. */
   readonly supersededBy: number;
   /** ID of the event that acknowledged a write of the same client that the read missed, or 0. */
   readonly missedOwnWrite: number;
   /** Whether the value's TTL had certainly ended when the read began. */
   readonly isExpired: boolean;
+  /** After a clock fault, what the measures would be if no expiry could be early or late. */
+  readonly onCorrectClocks: Freshness | undefined;
 }
 
-/** All writes of one value to a key, or all deletes of the key. */
-interface Origin {
-  /** The number of writes that are in flight or have an unknown outcome. */
-  pending: number;
-  endedAt: number;
-  /** Infinity while the value may be current. */
+/** How fresh a result is, if it came from a particular write. */
+type Freshness = Pick<MeasuredRead, 'staleTicks' | 'supersededBy' | 'missedOwnWrite' | 'isExpired'>;
+
+interface Write {
+  /** Undefined for a delete, and for the initial absence of a key. */
+  value: string | undefined;
+  /** IDs of the events that began and acknowledged the write. */
+  readonly start: number;
+  end: number;
+  /** The tick and the ID of the first acknowledgment that superseded the write. */
   supersededAt: number;
   supersededBy: number;
   /** The earliest and the latest time at which the value expires, if all clocks are correct. */
@@ -48,31 +55,26 @@ interface Origin {
   expiresBy: number;
 }
 
-interface AcknowledgedWrite {
-  readonly begunAt: number;
-  readonly event: number;
-}
-
 interface KeyHistory {
-  /** By value. Deletes and the key's initial absence are under `undefined`. */
-  readonly origins: Map<string | undefined, Origin>;
-  /** Stands for all values that were removed from `origins`, and is no older than any of them. */
-  readonly forgotten: Origin;
+  /** The writes that may have had an effect, oldest first. */
+  readonly writes: Set<Write>;
+  /** The increments without a response, and so without a sum. Their value is what they add. */
+  readonly increments: Set<Write>;
+  /** Stands for all writes that were removed from `writes`, and is no older than any of them. */
+  forgotten?: Write;
   /** For each client, its acknowledged write that began last. */
-  readonly ownWrites: Map<number, AcknowledgedWrite>;
-  /** The number of increments that are in flight or have an unknown outcome, and so an unknown sum. */
-  pendingIncrements: number;
+  readonly ownWrites: Map<number, Write>;
 }
 
 interface Begun {
+  readonly event: number;
   readonly at: number;
-  /** The TTL of a write; Infinity if it has none. */
-  readonly ttlTicks: number;
-  readonly ownWrite: AcknowledgedWrite | undefined;
+  /** The write itself or, for a read, the latest write of its client. */
+  readonly write: Write | undefined;
 }
 
-/** The number of values per key above which superseded ones are forgotten. */
-const ORIGINS_MAX = 256;
+/** The number of writes per key above which those that no cache may still return are forgotten. */
+const WRITES_MAX = 256;
 
 export class StalenessTracker implements EventSink {
   readonly kinds = ['asked', 'answered', 'invoked', 'completed', 'changed'] as const;
@@ -80,11 +82,15 @@ export class StalenessTracker implements EventSink {
   private readonly inFlight = new Map<RequestKey, Begun>();
   /** How far clock faults may have moved an expiry, in either direction. */
   private expiryErrorTicks = 0;
+  private readonly cacheTicks: number;
 
   constructor(
     private readonly scenario: Scenario,
     private readonly onRead: (read: MeasuredRead) => void,
-  ) {}
+  ) {
+    const { workload } = scenario;
+    this.cacheTicks = ('course' in workload ? 0 : workload.clients?.cache?.ttlTicks) ?? 0;
+  }
 
   on(event: ViewFor<StalenessTracker>): void {
     if (event.kind === 'changed') {
@@ -92,127 +98,133 @@ export class StalenessTracker implements EventSink {
         this.expiryErrorTicks = earlyExpiryTicks(this.scenario);
       return;
     }
-    if (event.kind === startEventKind(event.data)) this.begin(event.time, event.data);
+    if (event.kind === startEventKind(event.data)) this.begin(event, event.data);
     else if (event.kind === endEventKind(event.data)) this.end(event, event.data);
   }
 
-  private begin(at: number, payload: OperationStart): void {
-    const { client, operation, key, options } = payload;
-    const history = this.historyOf(key);
-    const { ownWrites } = history;
-    const ttlTicks = (options?.ttlTicks ?? 0) || Infinity;
-    this.inFlight.set(requestKey(payload), { at, ttlTicks, ownWrite: ownWrites.get(client) });
-    if (operation === 'increment') history.pendingIncrements++;
-    if (operation === 'read' || operation === 'increment') return;
-    const origin = originOf(history, payload);
-    origin.pending++;
-    origin.expiresFrom = Math.min(origin.expiresFrom, at + ttlTicks);
+  private begin({ id: event, time: at }: EventView, payload: OperationStart): void {
+    const { client, operation, key, value, options } = payload;
+    const { writes, increments, ownWrites } = this.historyOf(key);
+    let write = ownWrites.get(client);
+    if (operation !== 'read') {
+      const expiresFrom = at + ((options?.ttlTicks ?? 0) || Infinity);
+      write = newWrite(operation === 'delete' ? undefined : value, event, expiresFrom);
+      (operation === 'increment' ? increments : writes).add(write);
+    }
+    this.inFlight.set(requestKey(payload), { event, at, write });
   }
 
   private end(event: EventView, payload: OperationEnd): void {
     const begun = this.inFlight.get(requestKey(payload));
     this.inFlight.delete(requestKey(payload));
     if (begun === undefined || payload.outcome === 'unknown') return;
-    const history = this.historyOf(payload.key);
-    if (payload.operation === 'read') {
-      if (isAnswered(payload)) this.endRead(event, payload, begun, history);
-      return;
-    }
-    const isIncrement = payload.operation === 'increment';
-    if (isIncrement) history.pendingIncrements--;
-    else originOf(history, payload).pending--;
-    if (payload.outcome === 'fail') return;
-    const origin = originOf(history, payload);
-    // An increment keeps the expiry of the value that it finds, which may be any earlier one.
-    if (isIncrement)
-      for (const { expiresFrom } of [history.forgotten, ...history.origins.values()])
-        origin.expiresFrom = Math.min(origin.expiresFrom, expiresFrom);
-    origin.endedAt = event.time;
-    origin.supersededAt = Infinity;
-    origin.expiresBy = Math.max(origin.expiresBy, event.time + begun.ttlTicks);
-    if (begun.at >= (history.ownWrites.get(payload.client)?.begunAt ?? 0))
-      history.ownWrites.set(payload.client, { begunAt: begun.at, event: event.id });
-    supersede(history, begun.at, event);
+    if (payload.operation !== 'read') this.endWrite(event, payload, begun.write!, begun.at);
+    else if (isAnswered(payload)) this.endRead(event, payload, begun);
   }
 
-  private endRead(
+  private endWrite(
     { id, time }: EventView,
-    { client, key, value: found, outcome }: OperationEnd,
-    { at, ownWrite }: Begun,
-    { origins, forgotten, pendingIncrements }: KeyHistory,
+    payload: OperationEnd,
+    write: Write,
+    begunAt: number,
   ): void {
-    const value = outcome === 'ok' ? found : undefined;
-    const candidates = [origins.get(value) ?? forgotten];
-    if (value === undefined) {
-      const mayHaveExpired = ({ expiresFrom }: Origin) =>
-        expiresFrom !== Infinity && expiresFrom <= time + this.expiryErrorTicks;
-      candidates.push(...[forgotten, ...origins.values()].filter(mayHaveExpired));
+    const history = this.historyOf(payload.key);
+    const { writes, increments, ownWrites } = history;
+    const isIncrement = increments.delete(write);
+    if (payload.outcome === 'fail') {
+      writes.delete(write);
+      return;
     }
-    const mayBeSum = pendingIncrements > 0 && value !== undefined;
-    const isPending = mayBeSum || candidates.some(({ pending }) => pending > 0);
-    const newest = candidates.reduce((a, b) => (b.supersededAt > a.supersededAt ? b : a));
-    const missesOwn = candidates.every(({ endedAt }) => endedAt < (ownWrite?.begunAt ?? -Infinity));
-    this.onRead({
-      event: id,
-      begunAt: at,
-      client,
-      key,
-      value,
-      staleTicks: isPending ? 0 : Math.max(0, at - Math.max(0, newest.supersededAt)),
-      supersededBy: newest.supersededBy,
-      missedOwnWrite: missesOwn && !isPending ? ownWrite!.event : 0,
-      isExpired: value !== undefined && !isPending && at > newest.expiresBy + this.expiryErrorTicks,
-    });
+    write.end = id;
+    write.expiresBy = write.expiresFrom + time - begunAt;
+    if (isIncrement) write.value = payload.value;
+    if (write.start > (ownWrites.get(payload.client)?.start ?? 0))
+      ownWrites.set(payload.client, write);
+    // A slow increment may have found a value whose expiry has since been forgotten.
+    if (isIncrement && (history.forgotten?.supersededBy ?? 0) > write.start)
+      write.expiresFrom = begunAt;
+    for (const other of writes.add(write)) {
+      // An increment keeps the expiry of the value that it finds.
+      if (isIncrement && other.supersededBy > write.start)
+        write.expiresFrom = Math.min(write.expiresFrom, other.expiresFrom);
+      if (other.end > write.start) continue;
+      other.supersededAt = Math.min(other.supersededAt, time);
+      other.supersededBy = Math.min(other.supersededBy, id);
+      if (writes.size <= WRITES_MAX || other.supersededAt + this.cacheTicks >= time) continue;
+      writes.delete(other);
+      if (other.end > (history.forgotten?.end ?? -1)) history.forgotten = other;
+    }
+  }
+
+  private endRead({ id, time }: EventView, payload: OperationEnd, read: Begun): void {
+    const { client, key, outcome } = payload;
+    const { writes, increments, forgotten } = this.historyOf(key);
+    const value = outcome === 'ok' ? payload.value : undefined;
+    const leadsToResult = originTest(value, increments);
+    const measure = (errorTicks: number): Freshness => {
+      const found: Freshness[] = [];
+      for (const write of writes) {
+        const { expiresFrom, expiresBy } = write;
+        const mayHaveExpired = expiresFrom < Infinity && expiresFrom <= time + errorTicks;
+        if (mayHaveExpired && leadsToResult(undefined)) found.push(freshnessOf(read, write));
+        else if (leadsToResult(write.value))
+          found.push(freshnessOf(read, write, read.at > expiresBy + errorTicks));
+      }
+      // A slow read may have returned a write that was forgotten while it ran.
+      if (forgotten && (found.length === 0 || forgotten.supersededAt + this.cacheTicks >= read.at))
+        found.push(freshnessOf(read, forgotten));
+      found.sort((a, b) => rankOf(a) - rankOf(b) || a.staleTicks - b.staleTicks);
+      return (
+        found[0] ?? { staleTicks: read.at, supersededBy: 0, missedOwnWrite: 0, isExpired: false }
+      );
+    };
+    const onCorrectClocks = this.expiryErrorTicks === 0 ? undefined : measure(0);
+    const freshness = measure(this.expiryErrorTicks);
+    this.onRead({ event: id, begunAt: read.at, client, key, value, ...freshness, onCorrectClocks });
   }
 
   private historyOf(key: string): KeyHistory {
     const history = this.keys.get(key) ?? {
-      origins: new Map([[undefined, { ...newOrigin(), supersededAt: Infinity }]]),
-      forgotten: { ...newOrigin(), expiresBy: Infinity },
+      writes: new Set([{ ...newWrite(undefined, 0, Infinity), end: 0 }]),
+      increments: new Set(),
       ownWrites: new Map(),
-      pendingIncrements: 0,
     };
     this.keys.set(key, history);
     return history;
   }
 }
 
-/** Marks the values that an acknowledged write supersedes, and forgets the oldest of them. */
-function supersede({ origins, forgotten }: KeyHistory, begunAt: number, by: EventView): void {
-  for (const [value, origin] of origins) {
-    if (origin.endedAt >= begunAt) continue;
-    if (origin.supersededAt === Infinity) {
-      origin.supersededAt = by.time;
-      origin.supersededBy = by.id;
-    }
-    if (origins.size <= ORIGINS_MAX || value === undefined || origin.pending > 0) continue;
-    origins.delete(value);
-    forgotten.endedAt = Math.max(forgotten.endedAt, origin.endedAt);
-    forgotten.expiresFrom = Math.min(forgotten.expiresFrom, origin.expiresFrom);
-    if (origin.supersededAt <= forgotten.supersededAt) continue;
-    forgotten.supersededAt = origin.supersededAt;
-    forgotten.supersededBy = origin.supersededBy;
-  }
+function newWrite(value: string | undefined, start: number, expiresFrom: number): Write {
+  const open = { end: Infinity, supersededAt: Infinity, supersededBy: Infinity };
+  return { value, start, ...open, expiresFrom, expiresBy: Infinity };
 }
 
-/** Returns the origin of a value that has never been current. */
-function newOrigin(): Origin {
-  return {
-    pending: 0,
-    endedAt: -Infinity,
-    supersededAt: -Infinity,
-    supersededBy: 0,
-    expiresFrom: Infinity,
-    expiresBy: -Infinity,
+/**
+ * Returns a test of whether a value equals `result`, or can become it through pending increments.
+ * Such a sum is superseded together with the value that it builds on.
+ */
+function originTest(result: string | undefined, increments: ReadonlySet<Write>) {
+  const sum = increments.size === 0 ? undefined : parseInteger(result ?? '');
+  if (sum === undefined) return (value: string | undefined) => value === result;
+  const steps = Array.from(increments, ({ value }) => parseInteger(value!) ?? 0n);
+  const lowest = steps.reduce((base, step) => (step > 0n ? base - step : base), sum);
+  const highest = steps.reduce((base, step) => (step < 0n ? base - step : base), sum);
+  return (value = '0') => {
+    const base = parseInteger(value);
+    return base !== undefined && lowest <= base && base <= highest;
   };
 }
 
-function originOf(
-  { origins }: KeyHistory,
-  { operation, value }: OperationStart | OperationEnd,
-): Origin {
-  const written = operation === 'delete' ? undefined : value;
-  const origin = origins.get(written) ?? newOrigin();
-  origins.set(written, origin);
-  return origin;
+function freshnessOf({ event, at, write: own }: Begun, write: Write, isExpired = false): Freshness {
+  return {
+    staleTicks: Math.max(0, at - write.supersededAt),
+    supersededBy: write.supersededBy < event ? write.supersededBy : 0,
+    missedOwnWrite: own !== undefined && write.end < own.start ? own.end : 0,
+    isExpired,
+  };
+}
+
+/** Orders the explanations of a read. A policy may allow staleness, but neither of the other flaws. */
+function rankOf({ isExpired, missedOwnWrite, supersededBy }: Freshness): number {
+  return isExpired || missedOwnWrite > 0 ? 2 : Math.sign(supersededBy);
 }

@@ -57,7 +57,7 @@ export const CHECK_TRAITS = {
   writesReachQuorum: row('replicas', 'safety', 'effect', ['plainWrites']),
   replicasAgree: row('replicas', 'convergence', 'effect', ['antiEntropy']),
   goesQuiet: row('replicas', 'convergence', 'effect', ['readmission']),
-  readsAreMonotone: row('replicas', 'safety', 'effect', []),
+  readsAreMonotone: row('replicas', 'safety', 'effect', ['freshReads']),
   linearizable: row('clients', 'safety', 'effect', ['singleValue', 'freshReads']),
   lemmasHold: row('replicas', 'safety', 'effect', []),
   locksAreExclusive: row('replicas', 'safety', 'effect', []),

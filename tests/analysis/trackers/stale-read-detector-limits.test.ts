@@ -46,11 +46,11 @@ describe('the limit on writes with unknown outcomes', () => {
     expect(verdicts(lost(UNKNOWN_MAX + 1).reads(5, 6, 'k', undefined))).toEqual(['fail', 'pass']);
   });
 
-  test('after a delete, a read of an evicted value leaves deletesStayDeleted undecided', () => {
+  test('after a delete, a read of an evicted value leaves both checks undecided', () => {
     const trace = lost(UNKNOWN_MAX + 1)
       .deletes(7, 8, 'k')
       .reads(9, 10, 'k', 'lost 0');
-    expect(verdicts(trace)).toEqual(['pass', 'unknown']);
+    expect(verdicts(trace)).toEqual(['unknown', 'unknown']);
   });
 
   test('a delete with an unknown outcome is never evicted', () => {

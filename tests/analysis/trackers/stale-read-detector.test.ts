@@ -48,10 +48,6 @@ describe('a read may return', () => {
       },
     ],
     [
-      'a value whose write completed in the tick in which the next write began',
-      (trace) => trace.writes(1, 3, 'k', 'a').writes(3, 5, 'k', 'b').reads(6, 7, 'k', 'a'),
-    ],
-    [
       'the value of a write with an unknown outcome, at any later time',
       (trace) =>
         trace
@@ -415,4 +411,22 @@ describe('a value with a TTL', () => {
     trace.writes(7, 8, 'k', 'b').reads(9, 10, 'k', undefined);
     expect([stale(trace), trace.sink.undecidedByClockFaults]).toEqual([['k=-', 'k=-'], 1]);
   });
+});
+
+test.each([
+  ['simulated', 1],
+  ['real', 0],
+] as const)('events of one tick are ordered only in a simulation: %s clocks', (clocks, stale) => {
+  const trace = new ClientHistoryBuilder(new StaleReadDetector(Infinity, clocks));
+  trace.writes(1, 3, 'k', 'a').writes(3, 5, 'k', 'b').reads(6, 7, 'k', 'a');
+  expect(trace.sink.staleReads).toHaveLength(stale);
+});
+
+test('an overwritten TTL does not explain the loss of the same value', () => {
+  const trace = new ClientHistoryBuilder(new StaleReadDetector());
+  trace
+    .ends(trace.puts('k', 'a', 5))
+    .writes(1, 2, 'k', 'a')
+    .reads(8, 9, 'k', undefined);
+  expect(trace.sink.staleReads).toHaveLength(1);
 });

@@ -37,10 +37,8 @@ function isExplained(history: readonly Operation[]): boolean {
       (read) =>
         (read.value === undefined && isVisible(-1, read)) ||
         writes.some(
-          ({ value, result, to }, i) =>
-            value === read.value &&
-            !(result === 'refused' && to < read.to) &&
-            isVisible(times[i]!, read),
+          ({ value, result }, i) =>
+            value === read.value && result !== 'refused' && isVisible(times[i]!, read),
         ),
     );
   };

@@ -229,7 +229,8 @@ export class LemmasHold implements EventSink {
   private onAnswer(version: Version, isPut: boolean): void {
     const write = this.proposalOf(version);
     if (write === undefined) return;
-    this.violations.hasChecked = true;
+    if (covers(write.key.purged, version)) this.violations.excuse('after a purge');
+    else this.violations.examined++;
     if (isPut) write.key.complete(write, this.event.id);
     else write.key.read(write, this.event.id);
   }

@@ -1,7 +1,7 @@
 /** Checks each read against the guarantee of its client's cache policy. */
 
 import type { RawVerdict } from '../../../history/verdict';
-import { clientAddress, clientNumber, nodeName } from '../../../host/base/address';
+import { type Address, clientAddress, clientNumber, nodeName } from '../../../host/base/address';
 import { LEASE_TICKS } from '../../../node/client/cache/subscriptions';
 import { type EventSink, type EventView, type EventName, hasKind } from '../../../host/base/events';
 import type { Scenario } from '../../../scenario/model/scenario';
@@ -9,6 +9,8 @@ import { cacheOf } from '../../../scenario/parts/client-cache';
 import type { ClientsOptions } from '../../../scenario/parts/clients';
 import { InvalidationTracker } from '../../trackers/invalidation-tracker';
 import { type MeasuredRead, StalenessTracker } from '../../trackers/staleness-tracker';
+import { FORGOTTEN_RETRY, isForgottenRetry } from '../../trackers/forgotten-requests';
+import { decodeChange } from '../../../history/change';
 import { Violations } from '../violations';
 import { formatTime } from '../../../common/time-format';
 
@@ -23,16 +25,14 @@ export class CacheCoherent implements EventSink {
   private readonly staleness: StalenessTracker;
   private readonly invalidations = new InvalidationTracker();
   private readonly violations = new Violations();
-  /** The rate of the slowest clock. A client measures TTLs and leases on its own clock. */
-  private readonly clockRate: number;
+  /** The lowest drift of each host so far. A client measures TTLs and leases on its own clock. */
+  private readonly drifts = new Map<Address, number>();
   /** Why the read that is about to end should not have been a hit, and the event that shows it. */
   private missedInvalidation: Incoherence | undefined;
 
   constructor(private readonly scenario: Scenario) {
-    const { workload, faults } = scenario;
-    const drifts = faults.map((step) => ('clock' in step ? (step.driftPpm ?? 0) : 0));
+    const { workload } = scenario;
     this.clients = 'course' in workload ? undefined : workload.clients;
-    this.clockRate = 1 + Math.min(0, ...drifts) / MILLION;
     this.staleness = new StalenessTracker(scenario, (read) => {
       this.onRead(read);
     });
@@ -40,6 +40,11 @@ export class CacheCoherent implements EventSink {
   }
 
   on(event: EventView): void {
+    const fault = event.kind === 'changed' ? decodeChange(event) : undefined;
+    if (fault?.kind === 'clock')
+      this.drifts.set(event.node, Math.min(fault.driftPpm ?? 0, this.drifts.get(event.node) ?? 0));
+    if (event.kind === 'asked' && isForgottenRetry(event.data))
+      this.violations.excuse(FORGOTTEN_RETRY);
     if (event.kind === 'cacheRead') this.onCacheRead(event);
     else if (hasKind(event, this.staleness.kinds)) this.staleness.on(event);
     else if (hasKind(event, this.invalidations.kinds)) this.invalidations.on(event);
@@ -56,7 +61,7 @@ export class CacheCoherent implements EventSink {
     if (result === 'miss' || cacheOf(this.clients, client)?.policy !== 'invalidate') return;
     const { from, outdated, isInvalidated } = this.invalidations.entryOf(client, key)!;
     if (outdated === undefined) return;
-    if (!isInvalidated && time - outdated.time <= this.onSlowestClock(LEASE_TICKS)) return;
+    if (!isInvalidated && time - outdated.time <= this.onClockOf(client, LEASE_TICKS)) return;
     const since = `${nodeName(from)} ${outdated.cause} at ${formatTime(outdated.time, this.scenario.tickMicros)}`;
     const why = isInvalidated ? 'invalidated the key' : 'the lease had ended';
     const code = isInvalidated ? 'invalidated' : 'leaseEnded';
@@ -64,10 +69,12 @@ export class CacheCoherent implements EventSink {
   }
 
   private onRead(read: MeasuredRead): void {
-    const { event, begunAt, client, key, value } = read;
+    const { event, begunAt, client, key, value, onCorrectClocks } = read;
     const [code, problem, evidence] = this.missedInvalidation ?? this.problemOf(read) ?? [];
     this.missedInvalidation = undefined;
-    this.violations.hasChecked = true;
+    if (code === undefined && onCorrectClocks && this.problemOf({ ...read, ...onCorrectClocks }))
+      this.violations.excuse('after a clock fault');
+    else this.violations.examined++;
     if (code === undefined) return;
     const reader = client === 0 ? 'a' : `${nodeName(clientAddress(client))}'s`;
     const result = value === undefined ? 'nothing' : JSON.stringify(value);
@@ -79,8 +86,9 @@ export class CacheCoherent implements EventSink {
   private problemOf(read: MeasuredRead): Incoherence | undefined {
     const { client, begunAt, staleTicks, supersededBy, missedOwnWrite, isExpired } = read;
     const { policy = 'validate', ttlTicks = 0 } = cacheOf(this.clients, client) ?? {};
-    if (staleTicks > (policy === 'validate' ? 0 : this.onSlowestClock(ttlTicks))) {
-      if (supersededBy === 0) return ['neverWritten', 'although no write stored it', 0];
+    if (staleTicks > 0 && supersededBy === 0)
+      return ['neverWritten', 'although no write stored it', 0];
+    if (policy === 'validate' ? supersededBy > 0 : staleTicks > this.onClockOf(client, ttlTicks)) {
       return [
         'stale',
         `although it was superseded at ${formatTime(begunAt - staleTicks, this.scenario.tickMicros)}`,
@@ -92,7 +100,7 @@ export class CacheCoherent implements EventSink {
     return isExpired ? ['expired', 'after its expiry', 0] : undefined;
   }
 
-  private onSlowestClock(ticks: number): number {
-    return Math.ceil(ticks / this.clockRate);
+  private onClockOf(client: number, ticks: number): number {
+    return Math.ceil(ticks / (1 + (this.drifts.get(clientAddress(client)) ?? 0) / MILLION));
   }
 }

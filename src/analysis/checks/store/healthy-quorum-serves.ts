@@ -1,13 +1,13 @@
 /**
  * Liveness check: no request fails while its key has a healthy quorum, whatever the other nodes do.
  * A call of the client library is judged by its result. Any other client uses a single node, so its
- * request is judged by that node's response, and only if that node is healthy.
+ * request is judged by that node's response, and only if that node is healthy. So is a scripted
+ * operation.
  */
 
 import { requestKey } from '../../../history/request-key';
 import type { RunRecord } from '../../../history/run';
 import {
-  nothingToCheck,
   pass,
   type RawVerdict,
   reportProblems,
@@ -18,13 +18,11 @@ import { type Address, clientAddress, isClient, nodeName } from '../../../host/b
 import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { ACTIVE_CALLS_MAX } from '../../../node/client/call-queue';
 import { CALL_TIMEOUT_TICKS } from '../../../node/client/cluster-client';
-import type {
-  StoreAnsweredEvent,
-  StoreAskedEvent,
-} from '../../../hash-table/messages/store-events';
+import type { StoreAskedEvent } from '../../../hash-table/messages/store-events';
+import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
-import { isAnswered } from '../../../history/operation-span';
+import { isAnswered, type OperationEnd } from '../../../history/operation-span';
 import type {
   Operation,
   OperationResponse,
@@ -59,13 +57,23 @@ export interface FailedRequest extends Request, Period {
 }
 
 export class HealthyQuorumServes implements EventSink {
-  readonly kinds = ['asked', 'answered', 'sent', 'completed', 'scanned', 'startup'] as const;
+  readonly kinds = [
+    'asked',
+    'answered',
+    'command',
+    'sent',
+    'completed',
+    'scanned',
+    'startup',
+  ] as const;
   /** The requests in progress, oldest first. */
   private readonly pending = new Map<string, Request>();
   /** The number of requests in progress for each key, and when one last began during another. */
   private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
   private readonly errors: FailedRequest[] = [];
   private answered = 0;
+  /** Number of requests that were rejected because of overload or a configured limit. */
+  private limited = 0;
   private clusters = 0;
   private overloadedAt = -1;
   private readonly libraryCount: number;
@@ -87,9 +95,13 @@ export class HealthyQuorumServes implements EventSink {
         this.begin(event, data as Operation, event.to);
       else if (data?.kind === 'answer' && isClient(event.to))
         this.end(event, data as OperationResponse, node);
+    } else if (kind === 'command') {
+      if (data.kind === 'operation' && (data as Operation).client === 0)
+        this.begin(event, data as Operation, node);
     } else if (kind === 'completed') {
       const request = this.pending.get(nameOf(data, node));
       if (request !== undefined) request.event = id;
+      if (data.client === 0) this.end(event, data, node);
     } else if (kind === 'scanned') this.onScanned(event);
     else if (kind === 'startup') this.clusters += Number(data.step === 'created');
     else if (data.client > this.libraryCount) return;
@@ -99,7 +111,15 @@ export class HealthyQuorumServes implements EventSink {
 
   verdict(run: RunRecord, now: number): RawVerdict {
     const violations = this.violations(run, now);
-    const { answered, errors } = this;
+    const tally = new Tally();
+    tally.examined = this.answered + violations.length;
+    tally.excuse('without a healthy quorum', this.errors.length - violations.length);
+    tally.excuse('at a limit', this.limited);
+    return tally.conclude(this.report(violations, run), 'requests were answered');
+  }
+
+  private report(violations: readonly FailedRequest[], run: RunRecord): RawVerdict {
+    const { answered, errors, limited } = this;
     const evidence = violations.map(({ event }) => event);
     if (violations.length > 0)
       return reportProblems(
@@ -115,10 +135,8 @@ export class HealthyQuorumServes implements EventSink {
         'truncated',
         `more than ${ERRORS_MAX} requests failed`,
       );
-    if (answered === 0) return nothingToCheck(CHECK, 'requests were answered');
-    const failed =
-      errors.length === 0 ? 'none failed' : `${errors.length} failed without a healthy quorum`;
-    return pass(CHECK, `${answered} requests were answered, and ${failed}`);
+    const failed = errors.length + limited === 0 ? ', and none failed' : '';
+    return pass(CHECK, `${answered} requests were answered${failed}`);
   }
 
   /** Returns the requests that failed although the cluster had to serve them. */
@@ -146,7 +164,7 @@ export class HealthyQuorumServes implements EventSink {
     this.expire(time);
     if (this.pending.has(name)) return;
     this.pending.set(name, {
-      client: clientAddress(client),
+      client: client === 0 ? node! : clientAddress(client),
       node,
       what,
       key,
@@ -162,7 +180,7 @@ export class HealthyQuorumServes implements EventSink {
 
   private end(
     { id, time }: EventView,
-    data: OperationResponse | StoreAnsweredEvent,
+    data: OperationResponse | OperationEnd,
     node: Address | undefined,
   ): void {
     const request = this.pending.get(nameOf(data, node));
@@ -170,7 +188,8 @@ export class HealthyQuorumServes implements EventSink {
     const { reason } = data;
     const isShed = reason === 'overloaded' && this.overloadedAt >= request.from;
     if (isAnswered(data)) this.answered++;
-    else if (!isShed && !LIMIT_REASONS.includes(reason)) {
+    else if (isShed || LIMIT_REASONS.includes(reason)) this.limited++;
+    else {
       if (request.event === request.start) request.event = id;
       this.addError(request, time, reason || 'timeout');
     }
@@ -220,7 +239,8 @@ function describe(
   { client, node, what, key, until, error }: FailedRequest,
   tickMicros?: number,
 ): Problem {
-  const subject = `${nodeName(client)}'s ${what}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
+  const whose = client === node ? 'a scripted' : `${nodeName(client)}'s`;
+  const subject = `${whose} ${what}${key === undefined ? '' : ` of ${JSON.stringify(key)}`}`;
   const place = node === undefined ? 'in the client library' : `on ${nodeName(node)}`;
   const description = `${subject} failed ${place} at ${formatTime(until, tickMicros)} (${error}), though a quorum was healthy`;
   return { code: `${node === undefined ? 'client' : 'node'} ${what}: ${error}`, key, description };

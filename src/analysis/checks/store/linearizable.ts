@@ -2,7 +2,6 @@
 
 import { formatTime } from '../../../common/time-format';
 import {
-  nothingToCheck,
   pass,
   PROBLEMS_MAX,
   type RawVerdict,
@@ -25,7 +24,8 @@ import {
 } from '../../trackers/operation-recorder';
 import { storeBehind } from '../../../plugins/running/attached-store';
 import { ClockBounds } from '../../trackers/clock-bounds';
-import { withForgottenRequests } from '../../trackers/forgotten-requests';
+import { Tally } from '../violations';
+import { FORGOTTEN_RETRY, withForgottenRequests } from '../../trackers/forgotten-requests';
 import { Proposals } from '../../trackers/proposals';
 import { mergeUnobservedWrites } from '../../trackers/unobserved-writes';
 import { describeRecorded } from './describe-recorded';
@@ -87,6 +87,23 @@ export class LinearizableCheck {
 
   private computeVerdict(): RawVerdict {
     const operations = this.history.operations();
+    const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
+    const isObservation = ({ input }: RecordedOperation) =>
+      input.type === 'read' || input.type === 'change';
+    const isConditional = (operation: RecordedOperation) =>
+      !isObservation(operation) && operation.input.type !== 'put';
+    const hasConditions = completed.some(isConditional);
+    const checksConditions = hasConditions && this.hasConditions;
+    const caveat =
+      hasConditions && !checksConditions ? ', if every write is taken as unconditional' : '';
+    const tally = new Tally();
+    // Unconditional writes alone fit any order.
+    if (checksConditions || completed.some(isObservation)) tally.examined = completed.length;
+    tally.excuse(FORGOTTEN_RETRY, this.history.forgottenRetries);
+    return tally.conclude(this.judge(operations, caveat), 'reads to check');
+  }
+
+  private judge(operations: readonly RecordedOperation[], caveat: string): RawVerdict {
     const result = this.check(operations);
     if (result.verdict === 'fail')
       return failure(
@@ -102,17 +119,6 @@ export class LinearizableCheck {
       const reason = `only the first ${OPERATIONS_MAX} operations were checked; shorten the run`;
       return reportProblem(CHECK, 'unknown', 'truncated', reason);
     }
-    const completed = operations.filter(({ completedAt }) => completedAt !== undefined);
-    const isObservation = ({ input }: RecordedOperation) =>
-      input.type === 'read' || input.type === 'change';
-    const isConditional = (operation: RecordedOperation) =>
-      !isObservation(operation) && operation.input.type !== 'put';
-    const hasConditions = completed.some(isConditional);
-    const checksConditions = hasConditions && this.hasConditions;
-    if (!checksConditions && !completed.some(isObservation))
-      return nothingToCheck(CHECK, 'reads to check');
-    const caveat =
-      hasConditions && !checksConditions ? ', if every write is taken as unconditional' : '';
     return pass(CHECK, `the history of every key is linearizable${caveat}`);
   }
 

@@ -16,6 +16,9 @@ interface Grant {
   readonly askedAt: number;
   readonly answeredAt: number;
   readonly event: number;
+  /** For an acquisition, its token and the highest ones before its request and its response. */
+  readonly tokens:
+    readonly [own: Token, atRequest: Token | undefined, atResponse: Token | undefined] | undefined;
 }
 
 interface Token {
@@ -24,7 +27,7 @@ interface Token {
   readonly event: number;
 }
 
-const NOTHING = 'locks to check: no client acquired one';
+const NOTHING = 'locks to check: no client held one';
 
 export class LockChecks implements EventSink {
   readonly kinds = ['asked', 'answered', 'changed'] as const;
@@ -34,9 +37,7 @@ export class LockChecks implements EventSink {
   private readonly grants: Grant[] = [];
   /** The tick at which each owner first asked to release the lock. */
   private readonly releases = new Map<string, number>();
-  private readonly tokens = new Map<bigint, Token>();
   private highest: Token | undefined;
-  private readonly tokenViolations = new Violations();
 
   constructor(private readonly scenario: Scenario) {
     this.clocks = new ClockBounds(scenario);
@@ -62,20 +63,27 @@ export class LockChecks implements EventSink {
     if (data.result?.status !== 'applied') return;
     const { operand, expected, time: ttlTicks } = command.change;
     const owner = command.name === 'lock' ? operand : expected;
-    this.grants.push({ client, owner, ttlTicks, askedAt, answeredAt: time, event: id });
-    if (command.name === 'lock')
-      this.onToken({ token: BigInt(data.result.number), client, event: id }, highest, time);
+    const own =
+      command.name === 'lock'
+        ? { token: BigInt(data.result.number), client, event: id }
+        : undefined;
+    const tokens = own && ([own, highest, this.highest] as const);
+    this.grants.push({ client, owner, ttlTicks, askedAt, answeredAt: time, event: id, tokens });
+    if ((own?.token ?? 0n) > (this.highest?.token ?? 0n)) this.highest = own;
   }
 
   exclusionVerdict(): RawVerdict {
     const violations = new Violations();
-    violations.hasChecked = this.grants.length > 0;
     /** Of the grants so far, the one that is valid for longest. */
     let held: { readonly grant: Grant; readonly until: number } | undefined;
     for (const grant of this.grants) {
       const { client, owner, answeredAt, event } = grant;
       const until = this.validUntil(grant);
-      if (until <= answeredAt) continue;
+      if (until <= answeredAt) {
+        violations.excuse('that may have ended before the response');
+        continue;
+      }
+      violations.examined++;
       if (held !== undefined && held.grant.owner !== owner && answeredAt < held.until) {
         const other = `client ${held.grant.client} held it from ${formatTime(held.grant.answeredAt, this.scenario.tickMicros)} to ${formatTime(held.until, this.scenario.tickMicros)}`;
         const description = `client ${client} got the lock at ${formatTime(answeredAt, this.scenario.tickMicros)}, but ${other}`;
@@ -87,21 +95,23 @@ export class LockChecks implements EventSink {
   }
 
   tokenVerdict(): RawVerdict {
-    const passed = "every holder's fencing token exceeded those of all earlier holders";
-    return this.tokenViolations.verdict('tokensNeverFall', passed, NOTHING);
-  }
-
-  /** @param earlier the highest token that any client had received before the request began */
-  private onToken(own: Token, earlier: Token | undefined, time: number): void {
-    const { token, client, event } = own;
-    const other = earlier !== undefined && earlier.token > token ? earlier : this.tokens.get(token);
-    this.tokenViolations.hasChecked = true;
-    if (other !== undefined) {
-      const description = `client ${client} got the fencing token ${token} at ${formatTime(time, this.scenario.tickMicros)}, after client ${other.client} had got ${other.token}`;
-      this.tokenViolations.add({ code: 'staleToken', description }, event, other.event);
+    const violations = new Violations();
+    const seen = new Map<bigint, Token>();
+    for (const grant of this.grants) {
+      if (grant.tokens === undefined) continue;
+      const [own, atRequest, atResponse] = grant.tokens;
+      const { token, client, event } = own;
+      // A response that arrives after the lock may have ended can trail those of later holders.
+      const earlier = grant.answeredAt < this.validUntil(grant) ? atResponse : atRequest;
+      const other = earlier !== undefined && earlier.token > token ? earlier : seen.get(token);
+      seen.set(token, own);
+      violations.examined++;
+      if (other === undefined) continue;
+      const description = `client ${client} got the fencing token ${token} at ${formatTime(grant.answeredAt, this.scenario.tickMicros)}, after client ${other.client} had got ${other.token}`;
+      violations.add({ code: 'staleToken', description }, event, other.event);
     }
-    this.tokens.set(token, own);
-    if (token > (this.highest?.token ?? 0n)) this.highest = own;
+    const passed = "every holder's fencing token exceeded those of all earlier holders";
+    return violations.verdict('tokensNeverFall', passed, NOTHING);
   }
 
   /** The first tick at which the lock may no longer belong to the owner. */

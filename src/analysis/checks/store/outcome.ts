@@ -37,9 +37,11 @@ export class ScriptedOutcomes implements EventSink {
     const outcome = end?.outcome ?? (step.coordinator === undefined ? 'fail' : 'unknown');
     const what = end?.outcome === 'ok' ? JSON.stringify(end.value) : end?.reason;
     const found = `operation ${JSON.stringify(operation)} had outcome ${outcome}${what === undefined ? '' : ` (${what})`}`;
-    const isRight = outcome === is && (value === undefined || end?.value === value);
-    if (isRight) return pass(CHECK, found);
+    // A delete, and a read that found nothing, only echo the value that their step logs.
+    const hasValue = step.operation === 'read' ? outcome === 'ok' : step.operation !== 'delete';
+    const isRight = outcome === is && (value === undefined || (hasValue && end?.value === value));
+    if (isRight) return { ...pass(CHECK, found), examined: 1 };
     const code = end === undefined ? 'noResult' : end.reason || outcome;
-    return reportProblem(CHECK, 'fail', code, found, end === undefined ? [] : [end.event]);
+    return { ...reportProblem(CHECK, 'fail', code, found, end && [end.event]), examined: 1 };
   }
 }

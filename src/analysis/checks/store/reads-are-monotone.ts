@@ -5,13 +5,17 @@
  * that both find no value count as equal.
  */
 
-import { compareVersions, NO_VERSION } from '../../../hash-table/data/record';
+import { compareVersions, covers, NO_VERSION } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
-import type { StoreCompletedEvent } from '../../../hash-table/messages/store-events';
-import type { EventSink, ViewFor } from '../../../host/base/events';
+import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../../trackers/purge-tracker';
-import { startEventKind, endEventKind, isAnswered } from '../../../history/operation-span';
+import {
+  startEventKind,
+  endEventKind,
+  isAnswered,
+  type OperationEnd,
+} from '../../../history/operation-span';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
@@ -20,8 +24,9 @@ const CHECK = 'readsAreMonotone';
 
 export interface ReadResult {
   readonly version: Version;
-  /** Whether the read returned a value, as opposed to "key not found". */
-  readonly isValue: boolean;
+  /** Undefined if the key was not found. */
+  readonly value: string | undefined;
+  readonly time: number;
   /** ID of the event that completed the read; 0 if there is no read yet. */
   readonly event: number;
 }
@@ -32,16 +37,19 @@ interface Read {
    * ended before this one began.
    */
   readonly floor: ReadResult;
-  result: ReadResult | undefined;
+  /** The results of its attempts, of which the client receives at most one. */
+  readonly results: ReadResult[];
 }
 
-const NOTHING: ReadResult = { version: NO_VERSION, isValue: false, event: 0 };
+const NOTHING: ReadResult = { version: NO_VERSION, value: undefined, time: 0, event: 0 };
 
 export class ReadsAreMonotone implements EventSink {
-  readonly kinds = ['asked', 'invoked', 'completed', 'answered'] as const;
+  readonly kinds = ['asked', 'invoked', 'completed', 'answered', 'cacheFilled'] as const;
   /** For each key, the newest result of a finished read. */
   private readonly newest = new Map<string, ReadResult>();
   private readonly reads = new Map<RequestKey, Read>();
+  /** The version that each client last cached for each key. */
+  private readonly cached = new Map<string, Version>();
   private readonly violations = new Violations();
 
   /** @param onRegression called with the event that completes a read, and the earlier result */
@@ -51,20 +59,25 @@ export class ReadsAreMonotone implements EventSink {
     private readonly onRegression?: (event: number, earlier: ReadResult) => void,
   ) {}
 
-  on({ kind, id, time, data }: ViewFor<ReadsAreMonotone>): void {
-    if (data.operation !== 'read') return;
+  on(event: ViewFor<ReadsAreMonotone>): void {
+    const { kind, node, data } = event;
+    if (kind === 'cacheFilled') this.cached.set(`${node} ${data.key}`, data.version);
+    if (kind === 'cacheFilled' || data.operation !== 'read') return;
     const name = requestKey(data);
-    if (kind === startEventKind(data)) {
-      this.reads.set(name, { floor: this.newest.get(data.key) ?? NOTHING, result: undefined });
-    }
+    if (kind === startEventKind(data))
+      this.reads.set(name, { floor: this.newest.get(data.key) ?? NOTHING, results: [] });
     const read = this.reads.get(name);
     // Ignore a coordinator's late response to a read that the client has already completed.
     if (read === undefined) return;
-    if (kind === 'completed' && read.result === undefined && isAnswered(data)) {
-      read.result = { version: data.version, isValue: data.outcome === 'ok', event: id };
-      this.checkRead(id, time, data, read.floor);
-    }
-    if (kind === endEventKind(data)) this.end(name, data.key, read);
+    if (kind === 'completed' && isAnswered(data)) this.addResult(read, event, data.version);
+    if (kind !== endEventKind(data)) return;
+    this.reads.delete(name);
+    if (!isAnswered(data)) return;
+    // A read that no coordinator served was a cache hit.
+    const cached = read.results.length > 0 ? undefined : this.cached.get(`${node} ${data.key}`);
+    if (cached !== undefined) this.addResult(read, event, cached);
+    const result = read.results.find(({ value }) => value === valueOf(data));
+    if (result !== undefined) this.checkRead(data.key, result, read.floor);
   }
 
   verdict(): RawVerdict {
@@ -73,29 +86,45 @@ export class ReadsAreMonotone implements EventSink {
     return this.violations.verdict(CHECK, passed, what);
   }
 
-  private checkRead(
-    event: number,
-    time: number,
-    payload: StoreCompletedEvent,
-    floor: ReadResult,
+  private addResult(
+    { floor, results }: Read,
+    { id, time, data }: EventView<'completed' | 'answered'>,
+    version: Version,
   ): void {
-    const { key, value, version, outcome } = payload;
-    if (floor !== NOTHING) this.violations.hasChecked = true;
-    if (compareVersions(version, floor.version) >= 0) return;
-    if (outcome !== 'ok' && !floor.isValue) return;
-    if (this.purges.mayBePurged(key, floor.version, time)) return;
-    this.onRegression?.(event, floor);
-    const what = outcome === 'ok' ? JSON.stringify(value) : 'nothing';
+    const result = { version, value: valueOf(data), time, event: id };
+    results.push(result);
+    if (this.onRegression && this.compare(data.key, result, floor) === 'older')
+      this.onRegression(id, floor);
+  }
+
+  private checkRead(key: string, result: ReadResult, floor: ReadResult): void {
+    const { version, value, time, event } = result;
+    if (isOlder((this.newest.get(key) ?? NOTHING).version, version)) this.newest.set(key, result);
+    if (floor === NOTHING) return;
+    const order = this.compare(key, result, floor);
+    if (order === 'purged') this.violations.excuse('after a tombstone may have been purged');
+    else this.violations.examined++;
+    if (order !== 'older') return;
+    const what = value === undefined ? 'nothing' : JSON.stringify(value);
     const where = `a read of ${JSON.stringify(key)} returned ${what} at ${formatTime(time, this.tickMicros)}`;
-    const code = outcome === 'ok' ? 'olderValue' : 'missingValue';
+    const code = value === undefined ? 'missingValue' : 'olderValue';
     const description = `${where}, which is older than the result of an earlier read`;
     this.violations.add({ code, key, description }, event, floor.event);
   }
 
-  private end(name: RequestKey, key: string, { result }: Read): void {
-    this.reads.delete(name);
-    const newest = this.newest.get(key) ?? NOTHING;
-    if (result === undefined || compareVersions(result.version, newest.version) <= 0) return;
-    this.newest.set(key, result);
+  /** A purge explains why a key is missing, but never why an older value is back. */
+  private compare(key: string, { version, value, time }: ReadResult, floor: ReadResult) {
+    if (!isOlder(version, floor.version) || (value ?? floor.value) === undefined) return 'current';
+    const isPurged = value === undefined && this.purges.mayBePurged(key, floor.version, time);
+    return isPurged ? 'purged' : 'older';
   }
+}
+
+function valueOf({ outcome, value }: OperationEnd): string | undefined {
+  return outcome === 'ok' ? value : undefined;
+}
+
+/** With vector clocks, a version that lacks a sibling can still have the highest stamp. */
+function isOlder(a: Version, b: Version): boolean {
+  return compareVersions(a, b) < 0 || (covers(b, a) && !covers(a, b));
 }

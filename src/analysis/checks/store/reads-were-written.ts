@@ -27,7 +27,7 @@ export class ReadsWereWritten implements EventSink {
       return;
     }
     if (operation !== 'read' || kind !== endEventKind(data) || !isAnswered(data)) return;
-    this.violations.hasChecked = true;
+    this.violations.examined++;
     // A read of a missing key returns no value to check.
     if (data.outcome === 'fail') return;
     const invented = (data.siblings ?? [value]).find((each) => !this.written.has(key, each));

@@ -1,13 +1,15 @@
 /** The verdicts of the checks that compare reads with what each write had seen. */
 
 import {
-  nothingToCheck,
+  reportProblem,
   pass,
   type RawVerdict,
   reportProblems,
   type Problem,
 } from '../../../history/verdict';
-import type { SiblingTracker, WrongRead } from '../../trackers/sibling-tracker';
+import { FORGOTTEN_RETRY } from '../../trackers/forgotten-requests';
+import { Tally } from '../violations';
+import { type SiblingTracker, VALUES_MAX, type WrongRead } from '../../trackers/sibling-tracker';
 import { formatTime } from '../../../common/time-format';
 
 const CHECKS = {
@@ -27,6 +29,21 @@ export function siblingReads(
   tracker: SiblingTracker,
   tickMicros?: number,
 ): RawVerdict {
+  const isAboutDeletes = check === 'deletesStayDeleted';
+  const excused = isAboutDeletes ? 0 : tracker.excusedByClockFaults;
+  const tally = new Tally();
+  tally.examined = tracker.examined[isAboutDeletes ? 'byDelete' : 'byWrite'] - excused;
+  tally.excuse('after a clock fault', excused);
+  tally.excuse(FORGOTTEN_RETRY, tracker.forgottenRetries);
+  const what = `reads to check: no read followed an acknowledged ${isAboutDeletes ? 'delete' : 'write'}`;
+  return tally.conclude(reportWrongReads(check, tracker, tickMicros), what);
+}
+
+function reportWrongReads(
+  check: keyof typeof CHECKS,
+  tracker: SiblingTracker,
+  tickMicros?: number,
+): RawVerdict {
   const kinds: readonly WrongRead['kind'][] = CHECKS[check].kinds;
   const wrong = tracker.wrongReads.filter(({ kind }) => kinds.includes(kind));
   if (wrong.length > 0) {
@@ -40,11 +57,10 @@ export function siblingReads(
       count,
     );
   }
-  const isAboutDeletes = check === 'deletesStayDeleted';
-  if (tracker.hasChecked[isAboutDeletes ? 'byDelete' : 'byWrite'])
+  if (kinds.every((kind) => tracker.undecidedCounts[kind] === 0))
     return pass(check, CHECKS[check].passed);
-  const write = isAboutDeletes ? 'delete' : 'write';
-  return nothingToCheck(check, `reads to check: no read followed an acknowledged ${write}`);
+  const reason = `a read cannot be checked: only the last ${VALUES_MAX} writes of its key are remembered`;
+  return reportProblem(check, 'unknown', 'truncated', reason);
 }
 
 function describe({ kind, key, value, time }: WrongRead, tickMicros?: number): Problem {

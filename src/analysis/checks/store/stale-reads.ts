@@ -6,11 +6,12 @@ import {
 import {
   reportProblems,
   type RawVerdict,
-  nothingToCheck,
   pass,
   type Problem,
   reportProblem,
 } from '../../../history/verdict';
+import { FORGOTTEN_RETRY } from '../../trackers/forgotten-requests';
+import { Tally } from '../violations';
 import { pluralize } from '../../../common/pluralize';
 import { formatTime } from '../../../common/time-format';
 
@@ -30,11 +31,24 @@ export function acknowledgedWritesSurvive(
   return noStaleReads('acknowledgedWritesSurvive', ledger, false, tickMicros);
 }
 
+function noStaleReads(
+  check: string,
+  ledger: StaleReadDetector,
+  byDelete: boolean,
+  tickMicros?: number,
+): RawVerdict {
+  const tally = new Tally();
+  tally.examined = ledger.examined[byDelete ? 'byDelete' : 'byWrite'];
+  tally.excuse(FORGOTTEN_RETRY, ledger.forgottenRetries);
+  const what = `reads to check: no read followed an acknowledged ${byDelete ? 'delete' : 'write'} of its key`;
+  return tally.conclude(reportStaleReads(check, ledger, byDelete, tickMicros), what);
+}
+
 /**
  * Returns a verdict that fails if stale reads were detected. If `byDelete` is true, it considers
  * only reads that returned a deleted value. Otherwise it considers all other stale reads.
  */
-function noStaleReads(
+function reportStaleReads(
   check: string,
   ledger: StaleReadDetector,
   byDelete: boolean,
@@ -53,13 +67,6 @@ function noStaleReads(
       describeClockFaultReads(undecidedByClockFaults),
     );
   }
-  if (stale.length === 0 && !ledger.hasChecked[byDelete ? 'byDelete' : 'byWrite']) {
-    const write = byDelete ? 'delete' : 'write';
-    return nothingToCheck(
-      check,
-      `reads to check: no read followed an acknowledged ${write} of its key`,
-    );
-  }
   if (stale.length === 0) return pass(check, 'no read was stale');
   const evidence = stale.flatMap((read) => [read.event, read.failedWrite ?? read.supersededBy]);
   return reportProblems(
@@ -71,7 +78,7 @@ function noStaleReads(
 }
 
 function describeUndecidedReads(reads: number): string {
-  return `${formatReadCount(reads)} cannot be checked: more than ${UNKNOWN_MAX} writes have an unknown outcome`;
+  return `${formatReadCount(reads)} cannot be checked: more than ${UNKNOWN_MAX} writes were superseded or have an unknown outcome`;
 }
 
 function describeClockFaultReads(reads: number): string {

@@ -8,7 +8,8 @@ import { type EventSink, type EventView, hasKind } from '../../../host/base/even
 import type { CheckOptions } from '../../../scenario/generated/validators';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { AvailabilityCheck } from '../../checks/store/availability';
-import type { OverdueTest } from '../../measures/overdue';
+import type { RunRecord } from '../../../history/run';
+import { overdueAtEndOf } from '../../measures/overdue';
 import { joinWithAnd } from '../format/join-with-and';
 import { durationOf, timeOf } from '../times';
 import type { Section } from '../types';
@@ -36,6 +37,8 @@ export class UnansweredOperations implements EventSink {
   private readonly byHost = new Map<Address, number>();
   /** When each answered operation began. */
   private readonly answered: number[] = [];
+  /** The IDs of the scripted operations that no node began. They have no events. */
+  private unreceived: string[] = [];
 
   constructor(
     private readonly scenario: Scenario,
@@ -59,7 +62,9 @@ export class UnansweredOperations implements EventSink {
   }
 
   /** Adds the operations that are overdue. Call it once, after the last event. */
-  finish(isOverdue: OverdueTest): void {
+  finish(run: RunRecord): void {
+    const isOverdue = overdueAtEndOf(run);
+    this.unreceived = this.check.unreceived(run.plan.operations, isOverdue).map(({ id }) => id);
     for (const [id] of this.check.overdue(isOverdue)) {
       const operation = this.causes.take(id);
       this.count(operation, '', { id: operation.event, node: operation.origin });
@@ -67,6 +72,16 @@ export class UnansweredOperations implements EventSink {
   }
 
   sections(): Section[] {
+    const { unreceived } = this;
+    if (unreceived.length === 0) return this.sectionsByCause();
+    const title = `${pluralize(unreceived.length, 'scripted operation')} found no running coordinator`;
+    return [
+      { role: 'cause', title, lines: [abridge(unreceived, 'others')] },
+      ...this.sectionsByCause(),
+    ];
+  }
+
+  private sectionsByCause(): Section[] {
     const tallies = [...this.tallies.values()].sort((a, b) => b.starts.length - a.starts.length);
     const count = tallies.reduce((sum, { starts }) => sum + starts.length, 0);
     if (count === 0) return [];

@@ -63,19 +63,39 @@ class History {
 test.each([
   ['ttl', TTL, 5_000],
   ['invalidate', INVALIDATE, 5_000],
-  ['validate', VALIDATE, 0],
 ])('%s bounds staleness from the first superseding write', (_policy, client, ticks) => {
   const history = new History().operation(10, WRITER, 'put', 'new');
-  if (ticks > 0) history.operation(20, WRITER, 'delete', '');
+  history.operation(20, WRITER, 'delete', '');
   expect(history.read(10 + ticks, client)).toBe('pass');
   expect(history.read(11 + ticks, client)).toMatch('"old" although it was superseded at 10 ms');
+});
+
+test('validate allows no staleness, even within a tick', () => {
+  const history = new History().operation(10, WRITER, 'put', 'new');
+  expect(history.read(10, VALIDATE)).toMatch('superseded at 10 ms');
+});
+
+test("a node's slow clock does not extend a client's TTL", () => {
+  const slow = (host: number) =>
+    new History()
+      .emit(2, host, 'changed', { text: 'clock {"driftPpm":-500000}' })
+      .operation(10, WRITER, 'put', 'new');
+  expect(slow(clientAddress(TTL)).read(6_000, TTL)).toBe('pass');
+  expect(slow(1).read(6_000, TTL)).toMatch('superseded');
+});
+
+test('an increment with an unknown outcome explains only its own sum', () => {
+  const history = new History().operation(2, WRITER, 'put', '3').operation(3, WRITER, 'put', '7');
+  history.operation(4, WRITER, 'increment', '1', { outcome: 'unknown' });
+  expect(history.read(20, VALIDATE, { value: '8' })).toBe('pass');
+  expect(history.read(20, VALIDATE, { value: '3' })).toMatch('superseded');
 });
 
 test('a value is still known to be stale after hundreds of later writes', () => {
   const history = new History();
   for (let i = 0; i < 300; i++) history.operation(10 + i, WRITER, 'put', String(i));
   expect(history.read(5_000, TTL)).toBe('pass');
-  expect(history.read(5_400, TTL)).toMatch('superseded');
+  expect(history.read(5_011, TTL)).toMatch('superseded');
 });
 
 test('a write with an unknown outcome supersedes nothing', () => {

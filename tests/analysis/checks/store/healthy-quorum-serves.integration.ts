@@ -53,7 +53,7 @@ describe('if the client library fails every call on one key', () => {
     '{ at: 3s, clock: { nodes: n1, step: 60min } }, { at: 4s, stop: n2 }',
     '{ at: 3s, crash: n1 }, { at: 3s, crash: { nodes: n2, wipe: true, restartAfter: 1s } }',
   ])('the faults [%s] excuse the error', (faults) => {
-    expect(verdictOf(faults)).toMatch(/^pass: .* and 1 failed without a healthy quorum$/);
+    expect(verdictOf(faults)).toMatch(/^pass: .* \(excused: 1 without a healthy quorum\)$/);
   });
 
   test('so does background loss', () => {

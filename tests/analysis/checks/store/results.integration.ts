@@ -107,8 +107,8 @@ describe.each(PLAIN_WRITES)('a plain %s', (type, rejections, after) => {
       expect({ value, ...verdicts }).toEqual({
         value,
         linearizable: verdict,
-        acknowledgedWritesSurvive: isDeleted ? 'unknown' : verdict,
-        deletesStayDeleted: isDeleted ? verdict : 'unknown',
+        acknowledgedWritesSurvive: isDeleted ? passIf(!isInvented) : verdict,
+        deletesStayDeleted: isDeleted ? passIf(value !== OLD) : 'unknown',
         readsWereWritten: passIf(!isInvented),
         availability: passIf(isServed(result)),
       });
