@@ -1,0 +1,111 @@
+import type { Expectation } from '../../../src/scenario/model/expectation';
+import type { Choices } from '../choices';
+import { compareWithDefinitions } from '../compare';
+import type { Log } from '../definition';
+import { logOf } from '../logs';
+import { wildScenario } from '../wild-scenarios';
+import { DEFINITIONS } from './definitions';
+import { successesOf } from './service';
+import {
+  productionScenario,
+  scriptedScenario,
+  withError,
+  withWrongGrant,
+  withWrongRead,
+} from './sources';
+
+const VALUES = [
+  'acknowledgedWritesSurvive',
+  'noLostUpdates',
+  'deletesStayDeleted',
+  'readsWereWritten',
+] as const;
+const GENERAL = [...VALUES, 'readsAreMonotone', 'availability', 'outcome'] as const;
+const LOCKS = ['locksAreExclusive', 'tokensNeverFall'] as const;
+
+function cachedLog(seed: string, random: Choices): Log {
+  const policy = random.pick(['ttl', 'invalidate', 'validate', 'mixed']);
+  const cache = { policy, ttl: random.pick(['200ms', '5s']) };
+  const mix = { read: '70%', put: '25%', delete: '5%' };
+  return logOf(
+    productionScenario(random, { cache, mix, ...random.maybe(40, { ttl: '200ms' }) }),
+    seed,
+  );
+}
+
+/** The clients outlast the recovery time of every fault. */
+function recoveringLog(seed: string, random: Choices): Log {
+  return logOf(
+    { ...productionScenario(random, { thinkTime: '2s', to: '19s' }), duration: '20s' },
+    seed,
+  );
+}
+
+function checks({ run, end }: Log, random: Choices): Expectation[] {
+  const times = [0, end - 1, ...run.plan.operations.map(({ at }) => at)];
+  const [firstTick = 0, lastTick = 0] = [random.pick(times), random.pick(times)].sort(
+    (a, b) => a - b,
+  );
+  return [
+    ...(
+      [...VALUES, ...LOCKS, 'readsAreMonotone', 'cacheCoherent', 'healthyQuorumServes'] as const
+    ).map((check) => ({ check })),
+    { check: 'availability', atLeast: random.pick([0.5, 0.9, 1]), firstTick, lastTick },
+    ...run.plan.operations.slice(-4).map(({ id }): Expectation => ({
+      check: 'outcome',
+      operation: id,
+      is: random.pick(['ok', 'ok', 'fail', 'unknown'] as const),
+      ...random.maybe(40, { value: random.pick(run.plan.operations).value }),
+    })),
+  ];
+}
+
+compareWithDefinitions({
+  definitions: DEFINITIONS,
+  checks,
+  sources: {
+    wild: {
+      seeds: 16,
+      only: GENERAL,
+      log: (seed) =>
+        logOf(wildScenario(seed, ['quorums', 'vectors', 'production', 'atomic']), seed),
+    },
+    scripted: {
+      seeds: 80,
+      only: GENERAL,
+      log: (seed, random) => logOf(scriptedScenario(random), seed),
+    },
+    'wrong read': {
+      seeds: 80,
+      only: VALUES,
+      log: (seed, random) => withWrongRead(logOf(scriptedScenario(random), seed), random, 1),
+    },
+    cache: { seeds: 4, only: ['cacheCoherent', 'readsAreMonotone'], log: cachedLog },
+    'wrong cached read': {
+      seeds: 8,
+      only: ['cacheCoherent'],
+      log: (seed, random) => withWrongRead(cachedLog(seed, random), random),
+    },
+    'wrong grant': {
+      seeds: 8,
+      only: LOCKS,
+      log: (seed, random) =>
+        withWrongGrant(logOf(productionScenario(random, { mix: { lock: '100%' } }), seed), random),
+    },
+    outages: { seeds: 3, only: ['healthyQuorumServes'], log: recoveringLog },
+    error: {
+      seeds: 8,
+      only: ['healthyQuorumServes'],
+      log: (seed, random) => withError(recoveringLog(seed, random), random),
+    },
+  },
+  thresholds: {
+    'availability.atLeast': {
+      range: (log) => [0, successesOf(log).length],
+      check: (answered, log) => ({
+        check: 'availability',
+        atLeast: answered / Math.max(1, successesOf(log).length),
+      }),
+    },
+  },
+});

@@ -1,0 +1,118 @@
+/** Runs at the edges of the checks of clients, which random scenarios rarely produce. */
+
+import { Choices } from '../choices';
+import { eventsOf } from '../definition';
+import { edited, logOf, verdictsOf } from '../logs';
+import { wildScenario } from '../wild-scenarios';
+import { productionScenario } from './sources';
+
+const ISOLATE_N3 = { at: '2500ms', partition: { groups: [['n1', 'n2'], ['n3']] } };
+
+/** Runs operations such as `n1 put old` on one key, one each second from 2 s on. */
+function verdictOn(check: unknown, steps: string[], faults: object[], replication = {}) {
+  const operations = steps.map((step, i) => {
+    const [coordinator, operation, value] = step.split(' ');
+    return { at: `${2 + i}s`, coordinator, operation, key: 'k', value };
+  });
+  const cluster = { nodes: 3, replication: { r: 1, ...replication } };
+  const log = logOf({
+    duration: `${steps.length + 2}s`,
+    cluster,
+    workload: { operations },
+    faults,
+    expect: [check],
+  });
+  return verdictsOf(log, log.scenario.expect)[0]!;
+}
+
+describe.each(['wall', 'vector'])('with %s clocks', (clock) => {
+  describe.each(['acknowledgedWritesSurvive', 'deletesStayDeleted'])('%s', (check) => {
+    test.each([
+      ['n1 delete', 'n1 put new'],
+      ['n1 put new', 'n1 delete'],
+    ])('fails for a read that missed %s and %s', (...missed) => {
+      const steps = ['n1 put old', ...missed, 'n3 read'];
+      expect(verdictOn(check, steps, [ISOLATE_N3], { clock })).toMatchObject({
+        verdict: 'fail',
+        examined: 1,
+      });
+    });
+  });
+
+  test('a write that timed out does not explain why a key is missing', () => {
+    const faults = [
+      { ...ISOLATE_N3, partition: { ...ISOLATE_N3.partition, for: '1s' } },
+      { at: '3900ms', partition: { groups: [['n1', 'n3'], ['n2']] } },
+    ];
+    const steps = ['n1 read', 'n3 put a', 'n1 put b', 'n2 read'];
+    expect(verdictOn('noLostUpdates', steps, faults, { clock }).verdict).toBe('fail');
+  });
+});
+
+test('the grace period of a tombstone excuses a missing key, but no older value', () => {
+  const verdictAfter = (first: string) =>
+    verdictOn(
+      'readsAreMonotone',
+      [first, 'n1 put new', 'n1 read', 'n1 delete', 'n1 delete', 'n3 read'],
+      [ISOLATE_N3],
+      { tombstoneGrace: '1s' },
+    );
+  expect(verdictAfter('n1 put old').verdict).toBe('fail');
+  expect(verdictAfter('n1 read')).toMatchObject({
+    verdict: 'unknown',
+    excused: { 'after a tombstone may have been purged': 1 },
+  });
+});
+
+test.each(['crash', 'pause'])(
+  'availability counts an operation that no node begins after a %s',
+  (fault) => {
+    const faults = [{ at: '2500ms', [fault]: 'n1' }];
+    expect(
+      verdictOn({ availability: { atLeast: '100%' } }, ['n1 read', 'n1 read'], faults),
+    ).toMatchObject({ verdict: 'fail', reason: '1 of 2 operations were answered' });
+  },
+);
+
+test.each([
+  ['56%', 'pass'],
+  ['56.01%', 'fail'],
+])('14 answers of 25 and atLeast: %s give %s', (atLeast, verdict) => {
+  const steps = Array.from({ length: 25 }, (_, i) => (i < 14 ? 'n1 read' : 'n3 put v'));
+  expect(verdictOn({ availability: { atLeast } }, steps, [ISOLATE_N3]).verdict).toBe(verdict);
+});
+
+test('cacheCoherent accepts commands such as EXPIRE, and still finds a wrong read', () => {
+  const mix = { read: '50%', put: '10%', expire: '15%', persist: '5%', change: '20%' };
+  const log = logOf(productionScenario(new Choices('1', 'commands'), { mix }));
+  const last = eventsOf(log, 'answered').findLast(({ data }) => data.operation === 'read')!;
+  const wrong = edited(last, { data: { ...last.data, outcome: 'ok', value: 'invented' } });
+  const logs = [
+    log,
+    { ...log, events: log.events.map((event) => (event === last ? wrong : event)) },
+  ];
+  const verdicts = logs.map((each) => verdictsOf(each, [{ check: 'cacheCoherent' }])[0]!.verdict);
+  expect(verdicts).toEqual(['pass', 'fail']);
+});
+
+test('sometimes cites the first matching event, if there is one', () => {
+  const log = logOf(wildScenario('1', ['quorums']));
+  const patterns = [1, 2, 9].flatMap((node) => [
+    ...['k1', 'unused'].map((key) => ({ kind: 'served', node, key }) as const),
+    ...[2, 9].map((member) => ({ kind: 'joined', node, member }) as const),
+  ]);
+  const first = patterns.map(
+    (pattern) =>
+      eventsOf(log, pattern.kind).find(({ node, data }) =>
+        Object.entries(pattern).every(
+          ([field, value]) => ({ ...data, node })[field as 'node'] === value,
+        ),
+      )?.id,
+  );
+  const verdicts = verdictsOf(
+    log,
+    patterns.map((pattern) => ({ check: 'sometimes', ...pattern })),
+  );
+  expect(verdicts.map(({ evidence }) => evidence[0])).toEqual(first);
+  expect(new Set(first.map((id) => typeof id))).toEqual(new Set(['number', 'undefined']));
+});

@@ -1,0 +1,139 @@
+/** Scenarios and edits that make the checks of clients fail in one place at a time. */
+
+import type { EventView } from '../../../src/host/base/events';
+import type { Document } from '../../support/random-scenarios';
+import type { Choices } from '../choices';
+import { eventsOf, type Log } from '../definition';
+import { edited } from '../logs';
+
+const NODES = ['n1', 'n2', 'n3'];
+
+/** A few operations on one key, often overlapping, on a store with weak quorums. */
+export function scriptedScenario(random: Choices): Document {
+  const clock = random.pick(['wall', 'hybrid', 'vector']);
+  const reads: string[] = [];
+  let ticks = 100;
+  const operations = Array.from({ length: random.between(4, 14) }, (_, i) => {
+    const operation = random.pick(['put', 'put', 'update', 'read', 'read', 'read', 'delete']);
+    const id = `op${i}`;
+    ticks += random.pick([0, 1, 2, 8, 30, 80]);
+    const step = {
+      id,
+      at: `${10 * ticks}ms`,
+      operation,
+      key: 'k',
+      coordinator: random.pick(NODES),
+      quorum: random.pick([1, 1, 2, 3]),
+    };
+    if (operation === 'read') reads.push(id);
+    if (operation === 'read') return step;
+    const basis =
+      reads.length > 0 &&
+      operation !== 'update' &&
+      random.maybe(40, { basedOn: random.pick(reads) });
+    return {
+      ...step,
+      ...basis,
+      ...(operation !== 'delete' && { value: `v${i}`, ...random.maybe(15, { ttl: '300ms' }) }),
+    };
+  });
+  const time = (min: number) => `${10 * random.between(min, ticks)}ms`;
+  const faults = [
+    { partition: { groups: [['n1', 'n2'], ['n3']], for: time(1) } },
+    { crash: { nodes: random.pick([['n1'], NODES]), wipe: true, restartAfter: '100ms' } },
+    { pause: { nodes: 'n2', for: time(1) } },
+  ];
+  return {
+    tick: '10ms',
+    duration: `${10 * (ticks + random.pick([1, 100]))}ms`,
+    cluster: { nodes: 3, replication: { clock, ...random.maybe(30, { tombstoneGrace: '1s' }) } },
+    workload: { operations },
+    faults: faults.filter(() => random.chance(50)).map((fault) => ({ at: time(100), ...fault })),
+  };
+}
+
+/** Three production nodes that crash or pause, with every kind of client. */
+export function productionScenario(random: Choices, workload: Document): Document {
+  const time = () => `${random.between(2000, 6000)}ms`;
+  const faults = [
+    { crash: { nodes: 'n1', restartAfter: '500ms' } },
+    { pause: { nodes: 'n2', for: '1s' } },
+  ];
+  return {
+    duration: '8s',
+    cluster: { nodes: 3, preset: 'production', ring: { tokens: 4 } },
+    network: { latency: { distribution: 'uniform', min: '1ms', max: '30ms' } },
+    workload: {
+      clients: 4,
+      libraryClients: 2,
+      grpcClients: 1,
+      thinkTime: '150ms',
+      keys: 1,
+      from: '2s',
+      to: '6s',
+      retries: 0,
+      operations: NODES.map((coordinator) => ({
+        id: coordinator,
+        at: time(),
+        operation: 'read',
+        key: 'k1',
+        coordinator,
+      })),
+      ...workload,
+    },
+    faults: faults.filter(() => random.chance(40)).map((fault) => ({ at: time(), ...fault })),
+  };
+}
+
+function editOne<E extends EventView>(
+  log: Log,
+  random: Choices,
+  candidates: readonly E[],
+  change: (event: E) => object,
+): Log {
+  if (candidates.length === 0) return log;
+  const chosen = random.pick(candidates);
+  const fields = change(chosen);
+  const copy = edited(chosen, { data: { ...(chosen.data as object), ...fields } });
+  const text = `${log.text}# Event ${chosen.id} has ${JSON.stringify(fields)}`;
+  return { ...log, text, events: log.events.map((event) => (event === chosen ? copy : event)) };
+}
+
+function responsesOf(log: Log) {
+  return eventsOf(log, 'answered', 'completed').filter(
+    ({ kind, data }) => kind === 'answered' || data.client === 0,
+  );
+}
+
+/** Makes one of the last reads return a recent value, an invented one or none. */
+export function withWrongRead(log: Log, random: Choices, last = Infinity): Log {
+  const responses = responsesOf(log);
+  const reads = responses.filter(({ data }) => data.operation === 'read').slice(-last);
+  return editOne(log, random, reads, ({ id, data: { key } }) => {
+    const earlier = responses.filter((each) => each.id < id && each.data.key === key).slice(-8);
+    const value = random.pick(['', 'invented', ...earlier.map(({ data }) => data.value)]);
+    const result =
+      value === '' ? { outcome: 'fail', reason: 'no such key' } : { outcome: 'ok', reason: '' };
+    return { ...result, value, siblings: undefined };
+  });
+}
+
+/** Grants one request for the lock, with a token near that of a recent holder. */
+export function withWrongGrant(log: Log, random: Choices): Log {
+  const requests = eventsOf(log, 'answered').filter(({ data }) => data.command?.name === 'lock');
+  return editOne(log, random, requests, ({ id }) => {
+    const last = requests.findLast((each) => each.id < id && each.data.outcome === 'ok');
+    const number = `${BigInt(last?.data.result!.number ?? 2) + BigInt(random.between(-1, 1))}`;
+    return { outcome: 'ok', reason: '', result: { status: 'applied', number } };
+  });
+}
+
+/** Makes one request fail: a scripted one, a call of the library, or one that a node answers. */
+export function withError(log: Log, random: Choices): Log {
+  const responses = random.pick<EventView[]>([
+    responsesOf(log).filter(({ data }) => data.client === 0),
+    responsesOf(log).filter(({ data }) => data.client === 1),
+    eventsOf(log, 'sent').filter(({ data }) => data?.kind === 'answer'),
+  ]);
+  return editOne(log, random, responses, () => ({ outcome: 'unknown', reason: 'no quorum' }));
+}
