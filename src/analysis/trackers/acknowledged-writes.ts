@@ -3,7 +3,13 @@
  * end of a round of consensus counts too.
  */
 
-import { covers, isSameVersion, laterVersion, storedExpiry } from '../../hash-table/data/record';
+import {
+  covers,
+  isSameVersion,
+  laterVersion,
+  NO_VERSION,
+  storedExpiry,
+} from '../../hash-table/data/record';
 import { counterOf, joinVectors } from '../../hash-table/data/version-vector';
 import { requestKey, type RequestKey } from '../../history/request-key';
 import type { Address } from '../../host/base/address';
@@ -83,4 +89,12 @@ export function joinVersions(a: Version, b: Version): Version {
   const { vector: other = [] } = b;
   const unseen = (a.vector ?? []).filter(({ actor, counter }) => counter > counterOf(other, actor));
   return { ...laterVersion(a, b), vector: joinVectors(other, unseen) };
+}
+
+/** Splits a version with a vector into its writes, which different replicas may hold. */
+export function splitVersion(version: Version): Version[] {
+  const { vector = [] } = version;
+  return vector.length === 0
+    ? [version]
+    : vector.map((entry) => ({ ...NO_VERSION, vector: [entry] }));
 }

@@ -156,13 +156,12 @@ export class ReplicaTracker implements EventSink {
     return this.liveReplicas(key).filter((node) => this.lacks(copies, node));
   }
 
-  /** All replicas, up or down, that lack the key's acknowledged value, in ascending order. */
-  replicasLacking(key: string): Address[] {
-    const copies = this.keys.get(key);
-    const replicasLacking = this.placement
-      .replicasOf(key)
-      .filter((node) => copies === undefined || !holds(copies, node));
-    return replicasLacking.sort((a, b) => a - b);
+  /** All replicas, up or down, that lack a version of a key, in ascending order. */
+  replicasLacking(key: string, version: Version): Address[] {
+    const held = this.keys.get(key)?.held;
+    return this.replicasOf(key)
+      .filter((node) => !covers(held?.get(node) ?? NO_VERSION, version))
+      .sort((a, b) => a - b);
   }
 
   /** The key's replicas, primary first. */

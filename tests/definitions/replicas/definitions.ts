@@ -6,6 +6,7 @@ import {
   isSameVersion,
   NO_VERSION,
 } from '../../../src/hash-table/data/record';
+import { containsDot } from '../../../src/hash-table/data/version-vector';
 import type { ReplicaRequest } from '../../../src/hash-table/messages/store-messages';
 import type { EventView } from '../../../src/host/base/events';
 import { type Answer, type Definitions, eventsOf, type Log } from '../definition';
@@ -41,11 +42,16 @@ function isServedRead({ data }: EventView<'served' | 'completed'>): boolean {
 
 /** The coordinators' responses for which a client was still waiting, each with its request. */
 function responsesOf(log: Log) {
-  const starts = eventsOf(log, 'asked', 'invoked');
+  const [requests, invocations] = [eventsOf(log, 'asked'), eventsOf(log, 'invoked')];
+  const startOf = (end: EventView<'completed'>) =>
+    requests.find((each) => isSameRequest(each, end)) ??
+    invocations
+      .filter(isBetween(end.node, 0, end.id))
+      .findLast((each) => isSameRequest(each, end))!;
   const answers = eventsOf(log, 'answered');
   return eventsOf(log, 'completed')
     .filter((end) => !answers.some((answer) => answer.id < end.id && isSameRequest(answer, end)))
-    .map((end) => ({ end, start: starts.find((start) => isSameRequest(start, end))! }));
+    .map((end) => ({ end, start: startOf(end) }));
 }
 
 function mayBePurged({ scenario }: Log, state: State, write: Write, time: number): boolean {
@@ -55,6 +61,12 @@ function mayBePurged({ scenario }: Log, state: State, write: Write, time: number
   return (
     isPurged(state, write) || state.writes.some((each) => supersedes(each, write) && isDue(each))
   );
+}
+
+function holdsAnySibling(state: State, node: number, write: Write): boolean {
+  const { vector = [] } = versionOn(state, node, write.key);
+  const siblings = write.version.vector?.filter(({ hasSibling }) => hasSibling) ?? [];
+  return holds(state, node, write) || siblings.some((dot) => containsDot(vector, dot));
 }
 
 function bitRotOf(log: Log): EventView[] {
@@ -169,18 +181,20 @@ export const DEFINITIONS = {
     );
     const effects = eventsOf(log, 'served', 'completed').filter(isOkWrite);
     return all(
-      eventsOf(log, 'asked').flatMap((request) => {
-        const own = attempts.filter((attempt) => isSameRequest(attempt, request));
-        const versions = effects
-          .filter((effect) => isSameRequest(effect, request))
-          .filter(
-            ({ kind, data }) =>
-              kind === 'completed' ||
-              own.some((attempt) => isSameVersion(attempt.data.version, data.version)),
-          )
-          .map(({ data }) => data.version);
-        return versions.map((version) => isSameVersion(version, versions[0]!));
-      }),
+      eventsOf(log, 'invoked')
+        .filter(({ data }) => data.client > 0)
+        .flatMap((request) => {
+          const own = attempts.filter((attempt) => isSameRequest(attempt, request));
+          const versions = effects
+            .filter((effect) => isSameRequest(effect, request))
+            .filter(
+              ({ kind, data }) =>
+                kind === 'completed' ||
+                own.some((attempt) => isSameVersion(attempt.data.version, data.version)),
+            )
+            .map(({ data }) => data.version);
+          return versions.map((version) => isSameVersion(version, versions[0]!));
+        }),
     );
   },
 
@@ -240,7 +254,7 @@ export const DEFINITIONS = {
         const valuesBefore = (event: EventView) =>
           latestValues(stateBefore(log, event)).filter((value) => value.key === key);
         const value = valuesBefore(start).find((each) =>
-          remaining.some((damage) => holds(stateBefore(log, damage), damage.node, each)),
+          remaining.some((damage) => holdsAnySibling(stateBefore(log, damage), damage.node, each)),
         );
         if (value === undefined) return [];
         const mayBeRemoved =

@@ -11,7 +11,7 @@ import type { Version } from '../../../host/stored-record';
 import { decodeChange } from '../../../history/change';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
-import { proposedWrite } from '../../trackers/acknowledged-writes';
+import { proposedWrite, splitVersion } from '../../trackers/acknowledged-writes';
 import type { ReplicaTracker } from '../../trackers/replica-tracker';
 import { Violations } from '../violations';
 
@@ -94,9 +94,12 @@ export class DamageIsNotHidden implements EventSink {
     const state = this.copies.keys.get(key);
     this.reads.delete(read);
     if (state?.isWritten !== true) return;
+    const values = splitVersion(state.acknowledged).filter(
+      ({ vector }) => vector?.[0]?.hasSibling !== false,
+    );
     const write = [...this.damaged.values()]
       .flatMap((writes) => writes.get(key) ?? [])
-      .find(({ version }) => covers(version, state.acknowledged));
+      .find(({ version }) => values.some((value) => covers(version, value)));
     if (write !== undefined) this.reads.set(read, { ...write, version: state.acknowledged });
   }
 

@@ -11,6 +11,7 @@ import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import type { Version } from '../../../host/stored-record';
 import { Violations } from '../violations';
 import { UncontendedWrites } from '../../trackers/uncontended-writes';
+import { isInternalClient } from '../../../history/internal-client';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict, Problem } from '../../../history/verdict';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';
@@ -74,6 +75,11 @@ export class OneVersionPerRequest implements EventSink {
   ): void {
     const { kind, id, node, data } = event;
     const name = requestKey(data);
+    // A node makes its own requests for Redis commands, and retries them through other nodes.
+    if (kind === 'invoked' && isInternalClient(data.client) && !this.writes.has(name)) {
+      this.writes.set(name, {});
+      this.forgetLater(name);
+    }
     if (kind === 'invoked') this.uncontended.onInvoked(data);
     else if (kind === 'asked') this.onAsked(name, data);
     else if (kind === 'answered') this.onAnswered(name, data);
@@ -113,6 +119,10 @@ export class OneVersionPerRequest implements EventSink {
 
   private onAnswered(name: RequestKey, payload: OperationEnd): void {
     this.uncontended.onAnswered(name, payload);
+    this.forgetLater(name);
+  }
+
+  private forgetLater(name: RequestKey): void {
     this.answered.add(name);
     if (this.answered.size <= ANSWERED_MAX) return;
     const [oldest] = this.answered;

@@ -20,6 +20,7 @@ import type { RawVerdict } from '../../../history/verdict';
 import { compareVersions } from '../../../hash-table/data/record';
 import type { Version } from '../../../host/stored-record';
 import type { ReplicaTracker, KeyReplication } from '../../trackers/replica-tracker';
+import { splitVersion } from '../../trackers/acknowledged-writes';
 import { Violations } from '../violations';
 import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { formatNodeList } from '../format-nodes';
@@ -97,7 +98,10 @@ export class QuorumsKeepAcknowledged implements EventSink {
     const state = this.copies.keys.get(key);
     if (state === undefined || state.writtenBy === 0 || this.reported.has(key)) return;
     if (state.isWritten && state.expiresAt === Infinity) this.values.set(key, state.acknowledged);
-    const found = this.findViolation(key, state);
+    const results = splitVersion(state.acknowledged).map((write) =>
+      this.findViolation(key, state, write),
+    );
+    const found = results.find((each) => typeof each === 'object') ?? results.find(Boolean);
     if (typeof found === 'string') this.violations.excuse(found);
     else this.violations.examined++;
     if (typeof found !== 'object') return;
@@ -111,8 +115,9 @@ export class QuorumsKeepAcknowledged implements EventSink {
   private findViolation(
     key: string,
     { held, acknowledged }: KeyReplication,
+    write: Version,
   ): [code: string, problem: string] | string | undefined {
-    const lacking = this.copies.replicasLacking(key);
+    const lacking = this.copies.replicasLacking(key, write);
     if (lacking.length === 0) return undefined;
     const without = lacking.filter((node) => this.lost.get(node)?.has(key) ?? true);
     const name = JSON.stringify(key);

@@ -11,7 +11,8 @@ import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import { joinVersions } from '../../trackers/acknowledged-writes';
 import type { PurgeTracker } from '../../trackers/purge-tracker';
-import { startEventKind, endEventKind, isAnswered } from '../../../history/operation-span';
+import { isAnswered } from '../../../history/operation-span';
+import { isInternalClient } from '../../../history/internal-client';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
@@ -65,14 +66,16 @@ export class QuorumsMeet implements EventSink {
     });
   }
 
-  private onRead({ kind, id, time, data }: ViewFor<QuorumsMeet>): void {
-    const name = requestKey(data);
-    if (kind === startEventKind(data))
+  private onRead({ kind, id, node, time, data }: ViewFor<QuorumsMeet>): void {
+    // Only the reads of the workload's clients have events outside their coordinator.
+    const isAsked = data.client > 0 && !isInternalClient(data.client);
+    const name = isAsked ? requestKey(data) : `${node}/${requestKey(data)}`;
+    if (kind === (isAsked ? 'asked' : 'invoked'))
       this.floors.set(name, this.acknowledged.get(data.key) ?? NONE);
     const floor = this.floors.get(name);
     if (floor === undefined) return;
     if (kind === 'completed' && isAnswered(data)) this.checkRead(id, time, data, floor);
-    if (kind === endEventKind(data)) this.floors.delete(name);
+    if (kind === (isAsked ? 'answered' : 'completed')) this.floors.delete(name);
   }
 
   private checkRead(

@@ -13,12 +13,14 @@ import type {
 } from '../../../hash-table/messages/store-events';
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
-import { startEventKind, endEventKind, type OperationStart } from '../../../history/operation-span';
+import type { OperationStart } from '../../../history/operation-span';
+import { isInternalClient } from '../../../history/internal-client';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
 
 const CHECK = 'writesReachQuorum';
+const COMPLETED_MAX = 10_000;
 
 interface Write {
   /** Maps each node that applied the write, in any attempt, to the version that it stored. */
@@ -30,6 +32,8 @@ interface Write {
 export class WritesReachQuorum implements EventSink {
   readonly kinds = ['asked', 'invoked', 'served', 'completed', 'answered'] as const;
   private readonly writes = new Map<RequestKey, Write>();
+  /** Completed writes without a client's events. A node may still forward them again. */
+  private readonly completed = new Set<RequestKey>();
   private readonly violations = new Violations();
 
   constructor(
@@ -40,13 +44,19 @@ export class WritesReachQuorum implements EventSink {
   on({ kind, id, node, time, data }: ViewFor<WritesReachQuorum>): void {
     if (data.operation === 'read') return;
     const name = requestKey(data);
-    if (kind === startEventKind(data)) this.writes.set(name, this.createWrite(data));
+    const isAsked = data.client > 0 && !isInternalClient(data.client);
+    if (kind === 'asked' || (kind === 'invoked' && !isAsked && !this.writes.has(name)))
+      this.writes.set(name, this.createWrite(data));
     const write = this.writes.get(name);
     // Ignore a coordinator's late response to a write that the client has already completed.
     if (write === undefined) return;
     if (kind === 'served') onServed(write, node, data);
     else if (kind === 'completed') this.onCompleted(write, id, time, data);
-    if (kind === endEventKind(data)) this.writes.delete(name);
+    if (kind === 'answered') this.writes.delete(name);
+    if (kind !== 'completed' || isAsked || this.completed.add(name).size <= COMPLETED_MAX) return;
+    const [oldest] = this.completed;
+    this.completed.delete(oldest!);
+    this.writes.delete(oldest!);
   }
 
   verdict(): RawVerdict {

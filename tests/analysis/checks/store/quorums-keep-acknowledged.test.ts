@@ -119,3 +119,17 @@ test('a rebuild excuses a replica only until it serves the key', () => {
   const absent = { outcome: 'fail', reason: 'no such key', version: 0 } as const;
   expect(verdictOf(trace.serves([1, 2], trace.createRequest(0, 'read', 'k'), absent))).toBe('fail');
 });
+
+test('with vector clocks, each concurrent write needs its own quorum', () => {
+  const trace = written().at(20);
+  const versionOf = (...actors: number[]) => {
+    const vector = actors.map((actor) => ({ actor, counter: 1, usedAt: 0, hasSibling: true }));
+    return { timestamp: actors.at(-1), storageId: 1, counter: 1, vector };
+  };
+  for (const [i, version] of [versionOf(1), versionOf(1, 2), versionOf(2)].entries())
+    trace.emit('copied', i + 1, { key: 's', version });
+  for (const version of [versionOf(1), versionOf(2)])
+    trace.emit('completed', 1, { ...trace.createRequest(0, 'put', 's'), outcome: 'ok', version });
+  expect(verdictOf(trace)).toBe('pass');
+  expect(verdictOf(trace.emit('handedOff', 1, { key: 's' }))).toBe('fail');
+});

@@ -2,6 +2,7 @@ import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { QuorumsMeet } from '../../../../src/analysis/checks/store/quorums-meet';
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
+import { FIRST_INTERNAL_CLIENT } from '../../../../src/hash-table/messages/request-numbers';
 import { StoreHistory } from '../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
@@ -101,4 +102,10 @@ test('a later unacknowledged delete does not extend the grace period', () => {
   const unknown = trace.createRequest(0, 'delete', 'k');
   trace.invokes(1, unknown).completes(1, unknown, { outcome: 'unknown', version: 30 });
   expect(verdictOf(trace.at(54).does('read', 'k', 0, ''))).toBe('pass');
+});
+
+test('covers the requests that a node makes for Redis commands', () => {
+  const trace = story().does('put', 'k', 3);
+  const read = trace.createRequest(FIRST_INTERNAL_CLIENT, 'read', 'k');
+  expect(verdictOf(trace.invokes(1, read).completes(1, read, { version: 2 }))).toBe('fail');
 });
