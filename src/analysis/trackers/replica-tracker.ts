@@ -19,6 +19,8 @@ export interface KeyReplication {
   acknowledged: Version;
   /** The newest version whose tombstone some node has purged, or NO_VERSION. */
   purged: Version;
+  /** The newest acknowledged delete that left no sibling, or NO_VERSION. */
+  emptied: Version;
   /**
    * Whether the newest acknowledged write stored a value. False if it was a delete, or if there is
    * none yet.
@@ -249,7 +251,13 @@ export class ReplicaTracker implements EventSink {
       copies.isWritten = write.isValue || (mayRemain && hasSiblings(copies.acknowledged));
       if (!mayRemain) copies.expiresAt = write.expiresAt;
       else if (write.isValue) copies.expiresAt = Math.max(expiresAt, write.expiresAt);
+    } else if (write.isValue && hasSiblings(acknowledged) && !covers(copies.emptied, version)) {
+      // A concurrent write was acknowledged first, and may have kept this value as a sibling.
+      copies.expiresAt = Math.max(isWritten ? expiresAt : 0, write.expiresAt);
+      copies.isWritten ||= !covers(copies.purged, version);
     }
+    if (!write.isValue && !hasSiblings(version) && covers(version, copies.emptied))
+      copies.emptied = version;
     copies.changedAt = time;
     this.updateReplication(key, copies, time);
   }
@@ -261,6 +269,7 @@ export class ReplicaTracker implements EventSink {
       changedAt: 0,
       acknowledged: NO_VERSION,
       purged: NO_VERSION,
+      emptied: NO_VERSION,
       isWritten: false,
       writtenBy: 0,
       held: new Map(),

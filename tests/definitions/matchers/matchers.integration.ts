@@ -119,7 +119,10 @@ function churn(random: Choices): Document {
   return { tick: '10ms', duration: '90s', cluster: { nodes: 4, membership, ...start }, faults };
 }
 
-test.each(seedsUpTo(20))('wild scenario, seed %s', (seed) => {
+/** A value is acknowledged after a concurrent delete that has kept it as a sibling. */
+const LATE_SIBLING_SEED = '77';
+
+test.each([...new Set([...seedsUpTo(20), LATE_SIBLING_SEED])])('wild scenario, seed %s', (seed) => {
   const random = new Choices(seed, 'matchers');
   const checks = {
     expect: ['viewsAgree'],
