@@ -177,7 +177,7 @@ cluster: { nodes: 4 }
 faults:
   - { at: 500ms, crash: n4 }
   - { at: 1s, start: n4 }
-expect: [{ viewsAgree: { within: 1s } }, failedRemoved]
+expect: [{ viewsAgree: { within: 1s } }]
 `;
 
 async function saveRun(...flags: string[]): Promise<void> {

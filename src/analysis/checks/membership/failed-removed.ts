@@ -28,9 +28,11 @@ export function failedRemoved(
   tickMicros?: number,
 ): RawVerdict {
   const tally = new Tally();
-  tally.examined = views.failuresRemoved;
-  tally.excuse('cut short by a restart or crash', views.failuresCutShort);
-  const delayed = views.pausedRemovalTicks.filter((ticks) => ticks > settleTicks);
+  const isInTime = (ticks: number) => ticks <= settleTicks;
+  const cutShort = views.cutShortTicks.filter(isInTime).length;
+  const delayed = views.pausedRemovals.filter(([net, whole]) => isInTime(net) && !isInTime(whole));
+  tally.examined = views.failuresRemoved + views.cutShortTicks.length - cutShort;
+  tally.excuse('cut short by a restart or crash', cutShort);
   tally.excuse('delayed by a pause', delayed.length);
   const up = views.up();
   const problems: PendingProblem[] = [];

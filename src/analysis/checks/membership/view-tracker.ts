@@ -70,10 +70,10 @@ export class ViewTracker implements EventSink {
   readonly excusedRemovals = { afterRestart: 0, onLeave: 0 };
   /** How often an observer removed a failed node, or had removed it already. */
   failuresRemoved = 0;
-  /** How often the failed node restarted first, or the observer went down. */
-  failuresCutShort = 0;
-  /** The whole time of each removal of a failed node during which the observer was paused. */
-  readonly pausedRemovalTicks: number[] = [];
+  /** The wait for each removal that the failed node's restart or the observer's failure ended. */
+  readonly cutShortTicks: number[] = [];
+  /** The time of each removal during which the observer was paused, without and with the pauses. */
+  readonly pausedRemovals: (readonly [number, number])[] = [];
   /** When a view last gained or lost a member. */
   lastViewChange: Moment = { time: 0, event: 0 };
   /** Whether any node has had another node in its view. */
@@ -211,8 +211,8 @@ export class ViewTracker implements EventSink {
     const ticks = this.runningTicks(observer, failedAt, time);
     if (kind === 'removed' || kind === 'left') {
       this.failuresRemoved++;
-      if (ticks < time - failedAt) this.pausedRemovalTicks.push(time - failedAt);
-    } else this.failuresCutShort++;
+      if (ticks < time - failedAt) this.pausedRemovals.push([ticks, time - failedAt]);
+    } else this.cutShortTicks.push(ticks);
     const slowest = this.slowestRemovals.get(member);
     if (slowest !== undefined && slowest.ticks >= ticks) return;
     this.slowestRemovals.set(member, { event: id, observer, failedAt, ticks });

@@ -152,3 +152,13 @@ test('the time for which an observer is paused does not count', () => {
   expect(removedAt(110, 291 + SETTLE)).toBe('fail');
   expect(removedAt(101 + SETTLE, 301)).toBe('fail');
 });
+
+test('counts an excuse only if it keeps the check from failing', () => {
+  const story = new HistoryBuilder(new ViewTracker()).startsTogether(1, 2, 3).at(100).crashes(3);
+  story.pauses(1).at(110).resumes(1).at(120).crashes(2).at(130).removes(1, 3).removes(1, 2);
+  expect([30, 20, 19].map((within) => failedRemoved(story.sink, 700, within).excused)).toEqual([
+    { 'cut short by a restart or crash': 1 },
+    { 'cut short by a restart or crash': 1, 'delayed by a pause': 1 },
+    undefined,
+  ]);
+});
