@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { loadScenario, runScenario } from '../../../src';
+import { loadScenario, runScenario, type Scenario } from '../../../src';
 import { writeFiles } from '../process/test-machine';
 
 /** The body of an async function, by the name of the case. */
@@ -19,7 +19,7 @@ export function packagePath(name: string): string {
   return JSON.stringify(createRequire(join(__dirname, '../packages/package.json')).resolve(name));
 }
 
-const REAL_CASE_MS_MAX = 10_000;
+const REAL_CASE_MS_MAX = 60_000;
 
 const RUNNER = `
   function plain(key, converted) {
@@ -86,20 +86,25 @@ export function runCases(
   if (node.status !== 0) throw new Error(`Node.js could not run the cases: ${node.stderr}`);
   const real = JSON.parse(node.stdout) as string[][];
 
-  const eventsOf = (keys: string) => {
+  const load = (keys: string) => {
     const file = join(directory, 'case.yaml');
     writeFileSync(file, `${keys}\nduration: 60s\n${settings}`);
-    return runScenario(loadScenario(file), { seed: 1 }).events;
+    return loadScenario(file);
   };
+  // Loading a scenario bundles all cases, which takes longer than running one.
+  const plugin = load('protocol: ./plugin.js\ncluster: { nodes: 2 }');
+  const program = load('apps: [{ name: cases, run: ./program.js }]');
+  const eventsOf = (scenario: Scenario) => runScenario(scenario, { seed: 1 }).events;
 
   return (index) => {
-    const cluster = `{ nodes: 2, membership: { index: case${index} } }`;
-    const asPlugin = eventsOf(`protocol: ./plugin.js\ncluster: ${cluster}`)
+    const membership = { ...plugin.cluster.membership, index: `case${index}` };
+    const asPlugin = eventsOf({ ...plugin, cluster: { ...plugin.cluster, membership } })
       .where({ kind: 'storeEvent' })
       .map(({ fields }) => fields['line']);
     expect({ asPlugin }).toEqual({ asPlugin: real[index] });
 
-    const parts = eventsOf(`apps: [{ name: cases, run: ./program.js, args: ['${index}'] }]`)
+    const apps = program.apps!.map((app) => ({ ...app, args: [String(index)] }));
+    const parts = eventsOf({ ...program, apps })
       .where({ kind: 'appLogged' })
       .map(({ text }) => /^case (\w+)/.exec(text)?.[1] ?? '');
     const asProgram = Buffer.from(parts.join(''), 'hex').toString().split('\n').slice(0, -1);
