@@ -108,10 +108,12 @@ test('make rebuilds after a source file changes', () => {
 });
 
 test("the course graders' sequence works: make clean, make, run", () => {
+  run('./Application', './testcases/create.conf');
+  run('make', 'clean');
+  expect(LOGS.filter((log) => existsSync(join(copy, log)))).toEqual([]);
+  run('make');
   for (const scenario of ['create', 'singlefailure']) {
-    run('make', 'clean');
-    expect(LOGS.filter((log) => existsSync(join(copy, log)))).toEqual([]);
-    run('make');
+    rmSync(join(copy, 'dbg.log'), { force: true });
     run('./Application', `./testcases/${scenario}.conf`);
     expect(readFileSync(join(copy, 'dbg.log'), 'utf8')).toMatch(
       /^131\n\n 1\.0\.0\.0:0 \[0\] APP\n/,

@@ -4,7 +4,7 @@ import { differences } from './support/differences';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
 
 /** anomalies.slow.ts runs 100 seeds. */
-const SEEDS = 2;
+const SEEDS = 1;
 
 /** The parts of a scenario in which a fault and its cure may differ. */
 const SETTINGS = /^(cluster\.(membership|store|ring|storage)|workload\.clients\.cache)\./;

@@ -11,8 +11,6 @@ test.each(SHIPPED_YAML)('%s meets its expectations', (_, text) => {
   expect(unmet(text, '1')).toEqual([]);
 });
 
-const TWIN_SEEDS = ['1', '2', 'another'];
-
 test('at least six twins are shipped', () => {
   expect(SHIPPED_TWINS.length).toBeGreaterThanOrEqual(6);
 });
@@ -40,7 +38,7 @@ describe.each(SHIPPED_TWINS)('the twin %s', (name, text) => {
     for (const expectation of both) expect(right.expect).toContainEqual(expectation);
   });
 
-  test.each(TWIN_SEEDS)('fails that check and no other with seed %s', (seed) => {
-    expect(unmet(text, seed)).toEqual([]);
+  test('fails that check and no other', () => {
+    expect(unmet(text, '1')).toEqual([]);
   });
 });

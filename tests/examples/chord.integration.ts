@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { loadScenario, runScenario } from '../../src/index';
 import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
 import { runCliCommand } from '../support/run-cli';
+import { trialSeeds } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 
@@ -27,7 +28,7 @@ test.each(['atLeastOneRing', 'connectedAppendages', 'orderedMerges', 'validSucce
   },
 );
 
-test.each([1, 2, 3, 4, 5, 6, 7, 8])('the corrected rules pass a search: seed %i', async (seed) => {
+test.each(trialSeeds(16))('the corrected rules pass a search: seed %s', async (seed) => {
   const { code, stdout } = await search(`churn.yaml --seeds ${seed}..${seed}`);
   expect(stdout).toContain('The run met the expectations');
   expect(code).toBe(0);

@@ -312,7 +312,10 @@ describe('a search', () => {
       `const fd = fs.openSync('a', 'w'); fs.writeSync(fd, 'ab'); fs.writeSync(fd, 'c', 0);`,
       'mine.js:6 overwrites a file',
     ],
-    [`fs.writeFileSync('a', Buffer.alloc(5e6));`, 'mine.js:6 leaves more than 4 MiB unsynced'],
+    [
+      `if (host.self === 1) fs.writeFileSync('a', Buffer.alloc(4.2e6));`,
+      'mine.js:6 leaves more than 4 MiB unsynced',
+    ],
     [
       `fs.writeFileSync('a', '', { mode: 0o400 }); fs.openSync('a', 'w');`,
       'mine.js:6 opens a file whose mode',

@@ -1,6 +1,7 @@
 import { cluster } from '../../src';
 import { app } from '../support/app-runs';
 import { runGenerated } from './run-generated';
+import { trialSeeds } from '../support/trials';
 
 const PROGRAM = `import { setTimeout as sleep } from 'node:timers/promises';
 import Redis from 'ioredis';
@@ -33,6 +34,6 @@ for (;;) {
 test('redlock and rate-limiter-flexible raise no false alarm under generated faults', () => {
   const apps = [app(PROGRAM, { copies: 2, restartAfter: '1s' })];
   const scenario = cluster({ nodes: 3, preset: 'production', duration: '8s', apps });
-  for (const seed of ['1', '2', '3', '4', '5', '6'])
+  for (const seed of trialSeeds(16))
     expect({ seed, unmet: runGenerated(scenario, seed).unmet }).toEqual({ seed, unmet: [] });
 });

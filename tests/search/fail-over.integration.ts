@@ -8,6 +8,7 @@ import { ResultAccumulator } from '../../src/search/results';
 import { runSeedSync } from '../../src/search/seed-run';
 import type { Scenario } from '../../src/scenario/model/scenario';
 import { client, server } from '../support/programs';
+import { scaledTrials } from '../support/trials';
 
 const seedsTo = (count: number) => Array.from({ length: count }, (_, i) => String(i + 1));
 
@@ -113,7 +114,8 @@ await withFaults(async () => {
 });`);
     const apps = [serving(`response.end('a');`), patient];
     const kinds: FaultKindName[] = ['partition', 'restart', 'pause', 'delay', 'reset'];
-    expect(search(cluster({ apps }), 60, kinds)).toMatchObject({ runs: 60, failures: [] });
+    const runs = scaledTrials(240);
+    expect(search(cluster({ apps }), runs, kinds)).toMatchObject({ runs, failures: [] });
   });
 
   describe('a client with a timeout outlasts', () => {
@@ -128,7 +130,8 @@ await withFaults(async () => {
         `await fs.promises.writeFile('a', 'b', { flush: true }); response.end();`,
       );
       const apps = [writer, patient(10_000, '30s')];
-      expect(search(cluster({ apps }), 100, [kind])).toMatchObject({ runs: 100, failures: [] });
+      const runs = scaledTrials(240);
+      expect(search(cluster({ apps }), runs, [kind])).toMatchObject({ runs, failures: [] });
     });
 
     test.each<FaultKindName>(['upgrade', 'restart'])('a slow shutdown for %s', (kind) => {
@@ -136,8 +139,9 @@ await withFaults(async () => {
 const listener = http.createServer((_, response) => response.end()).listen(80);
 process.on('SIGTERM', () => { listener.close(); setTimeout(process.exit, 9000); });`;
       const apps = [server(source, { upgrade: server(source).run }), patient(1000, '15s')];
-      const found = search(cluster({ apps }), 150, [kind, 'partition', 'reset']);
-      expect(found).toMatchObject({ runs: 150, failures: [] });
+      const runs = scaledTrials(240);
+      const found = search(cluster({ apps }), runs, [kind, 'partition', 'reset']);
+      expect(found).toMatchObject({ runs, failures: [] });
     });
   });
 });

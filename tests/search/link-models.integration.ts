@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { tempDirectoryPerTest } from '../support/cli-program';
 import { runCli } from '../support/run-cli';
+import { scaledTrials } from '../support/trials';
 
 const a = tempDirectoryPerTest();
 const ORDERED = 'invariants: { ordered: every(({ isOrdered }) => isOrdered) }';
@@ -60,7 +61,8 @@ test.each([
   [0, ["tolerates: ['delay']", ORDERED, COMPLETE, FIFO]],
 ])('a search exits with %d for %j', async (code, members) => {
   write(members);
-  const flags = '--faults --seeds 1..40 --jobs 1 --fail-fast --no-shrink'.split(' ');
+  const seeds = code === 0 ? scaledTrials(64) : 40;
+  const flags = `--faults --seeds ${seeds} --jobs 1 --fail-fast --no-shrink`.split(' ');
   expect(await runCli(a.here, 'search', 's.yaml', ...flags)).toMatchObject({ code });
 });
 

@@ -36,7 +36,7 @@ test('the safe scenario passes under every kind of fault that its settings toler
 });
 
 test.each(SHIPPED_CURES)('%s raises no false alarm under generated faults', (_, text) => {
-  for (const seed of ['1', '2', '3'])
+  for (const seed of trialSeeds(8))
     expect([seed, seedResultOf(runGenerated(scenarioOf(text, seed), seed)).failure]).toEqual([
       seed,
       undefined,

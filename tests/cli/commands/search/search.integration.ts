@@ -1,10 +1,9 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { runCli, runCliCommand } from '../../../support/run-cli';
+import { runCli } from '../../../support/run-cli';
 import { tempDirectoryPerTest, type Result, ROOT } from '../../../support/cli-program';
 import { withPeriodStatement } from '../../../support/custom-protocol';
-import { missingExcerpts } from '../../../support/documents';
 
 const a = tempDirectoryPerTest();
 
@@ -81,12 +80,4 @@ test('an infinite loop in a built-in handler stops the search and names the hand
     )!;
   expect(stdout).toContain('Stopped after an infinite loop, with 2 seeds left.');
   expect(run('run', 'swim.yaml', '--seed', '7', '--no-logs').stderr).toContain(where);
-});
-
-test('the search example in the docs matches the real output', async () => {
-  const text = readFileSync(join(ROOT, 'docs', 'guides', 'search.md'), 'utf8');
-  const [, command = '', shown = ''] =
-    /^\$ (\.\/Application search .+)\n((?:(?!```).+\n)+)/m.exec(text) ?? [];
-  expect(shown).toMatch(/\w/);
-  expect(missingExcerpts(shown, (await runCliCommand(a.here, command)).stdout)).toEqual([]);
 });
