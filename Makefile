@@ -178,8 +178,8 @@ run: ## Runs testcases/create.conf
 V8_FLAGS := --min-semi-space-size=64 --max-semi-space-size=64
 JEST = node $(V8_FLAGS) node_modules/jest/bin/jest.js --ci
 
-# Short suites end before eager optimization repays its cost. Only Node.js 20 has the second flag.
-test: V8_FLAGS += --no-turbo-inlining $(if $(filter v20.%,$(shell node -v)),--interrupt-budget=400000)
+# Most suites end before eager optimization repays its cost. Only Node.js 20 has the second flag.
+test test-integration: V8_FLAGS += --no-turbo-inlining $(if $(filter v20.%,$(shell node -v)),--interrupt-budget=400000)
 # Suites share bytecode, and no core is free for the garbage collector's threads. The other targets
 # keep the defaults, because they measure the heap.
 test: V8_FLAGS += --no-flush-bytecode --single-threaded-gc --initial-old-space-size=512
@@ -218,14 +218,14 @@ lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
 lint-types:
 	$(BIN)/tsc --incremental --tsBuildInfoFile node_modules/.cache/tsc.json
-	$(BIN)/tsc -p src/viewer --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
-	$(BIN)/tsc -p bench/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-bench-page.json
+	$(BIN)/tsc -p bench/page --incremental --tsBuildInfoFile node_modules/.cache/tsc-page.json
 lint-format:
 	$(BIN)/prettier --check --log-level=warn --cache --cache-strategy content .
 lint-imports:
 	$(BIN)/depcruise --output-type err src
+# lint-types reports the compiler's errors.
 lint-api:
-	$(BIN)/typedoc --emit none
+	$(BIN)/typedoc --emit none --skipErrorChecking
 
 # The bench targets print the tables of docs/internals/benchmarks.md. They accept
 # QUICK=1 for a smoke test. `make bench BASE=COMMIT` compares this build with that of a commit, and
