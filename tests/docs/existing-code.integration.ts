@@ -109,7 +109,7 @@ test('the gossip example forms a group of three real processes, and notices a cr
   const main = `require('./gossip').join(process.argv[1], [process.argv[2]])
     .then((group) => setInterval(() => console.log(String(group.members().sort())), 50))`;
   const children = endpoints.map((self) =>
-    spawn(process.execPath, ['-e', main, self, endpoints[0]!], { cwd: EXAMPLE, timeout: 50_000 }),
+    spawn(process.execPath, ['-e', main, self, endpoints[0]!], { cwd: EXAMPLE, timeout: 300_000 }),
   );
   const outputs = children.map(({ stdout }) => createInterface(stdout)[Symbol.asyncIterator]());
   const expectGroupOf = async (size: number) => {

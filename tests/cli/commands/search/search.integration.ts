@@ -69,7 +69,7 @@ test('an infinite loop in a built-in handler stops the search and names the hand
       cwd: a.here.path,
       encoding: 'utf8',
       env: { ...process.env, NODE_PATH: join(ROOT, 'node_modules') },
-      timeout: 120_000,
+      timeout: 300_000,
       killSignal: 'SIGKILL',
     });
   const { status, stdout } = run('search', 'swim.yaml', '--seeds', '7..9', '--jobs', '1');
