@@ -41,8 +41,6 @@ export class Tally {
 
 /** Keeps the first few violations, and the first of each code. */
 export class Violations extends Tally {
-  /** Whether the check has had anything to verify. If it has not, the verdict is undecided. */
-  hasChecked = false;
   private readonly problems: Problem[] = [];
   private readonly evidence: number[] = [];
   private count = 0;
@@ -69,6 +67,6 @@ export class Violations extends Tally {
       this.count === 0
         ? pass(check, passed)
         : reportProblems(check, 'fail', this.problems, this.evidence, this.count);
-    return this.hasChecked ? found : this.conclude(found, what);
+    return this.conclude(found, what);
   }
 }
