@@ -1,0 +1,36 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { matchers } from '../../src/jest/matchers';
+import { CHECK_TRAITS } from '../../src/scenario/model/check-traits';
+import { DEFINITIONS as CLIENT_DEFINITIONS } from './clients/definitions';
+import { MATCHER_DEFINITIONS } from './matchers/definitions';
+import { MEMBERSHIP_DEFINITIONS } from './membership/membership';
+import { RING_DEFINITIONS } from './membership/ring';
+import { DEFINITIONS as REPLICA_DEFINITIONS } from './replicas/definitions';
+
+/** These checks are compared with models of their own. */
+const MODELED = ['linearizable', 'lemmasHold'];
+/** These checks report what the user's own code asserts. */
+const ASSERTED_BY_USER = ['invariants', 'eventually', 'appsPass', 'assertion'];
+/** It cannot fail in one run, so `clients/examples.integration.ts` compares its evidence instead. */
+const COVERAGE = 'sometimes';
+
+test('every check and every matcher has a definition', () => {
+  const defined = Object.keys({
+    ...MEMBERSHIP_DEFINITIONS,
+    ...RING_DEFINITIONS,
+    ...REPLICA_DEFINITIONS,
+    ...CLIENT_DEFINITIONS,
+    ...MATCHER_DEFINITIONS,
+  });
+  const covered = [...defined, ...MODELED, ...ASSERTED_BY_USER, COVERAGE];
+  const names = Object.keys({ ...CHECK_TRAITS, ...matchers });
+  expect(names.filter((name) => !covered.includes(name))).toEqual([]);
+});
+
+test('no definition imports the code of the checks', () => {
+  const importers = readdirSync(__dirname, { recursive: true, encoding: 'utf8' })
+    .filter((file) => /(?<!\.test|\.integration)\.ts$/.test(file))
+    .filter((file) => readFileSync(join(__dirname, file), 'utf8').includes('/src/analysis/'));
+  expect(importers).toEqual(['logs.ts']);
+});
