@@ -199,8 +199,7 @@ integration-inputs: build types $(TEST_PACKAGES)/$(DEPENDENCIES)
 # Suites with real nodes spend much of their time waiting, so one more worker keeps the cores busy.
 SPARE_WORKER = --maxWorkers=$(shell node -p 'String(os.availableParallelism() + 1)')
 
-# A suite that runs a plug-in leaves threads and memory behind. The memory limit replaces a worker
-# before they pile up.
+# A suite that runs a plug-in leaves memory behind. The limit replaces a worker before that piles up.
 test-integration: integration-inputs ## Runs the tests that need processes, a browser or many runs
 	$(JEST) $(SPARE_WORKER) --testMatch '**/*.integration.ts' --workerIdleMemoryLimit=800MB
 
