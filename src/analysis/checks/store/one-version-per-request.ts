@@ -11,7 +11,7 @@ import type { EventSink, EventView, ViewFor } from '../../../host/base/events';
 import type { Version } from '../../../host/stored-record';
 import { Violations } from '../violations';
 import { UncontendedWrites } from '../../trackers/uncontended-writes';
-import { isInternalClient } from '../../../history/internal-client';
+import { FIRST_ROUTER_ID } from '../../../hash-table/messages/request-numbers';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict, Problem } from '../../../history/verdict';
 import type { OperationStart, OperationEnd } from '../../../history/operation-span';
@@ -76,7 +76,7 @@ export class OneVersionPerRequest implements EventSink {
     const { kind, id, node, data } = event;
     const name = requestKey(data);
     // A node makes its own requests for Redis commands, and retries them through other nodes.
-    if (kind === 'invoked' && isInternalClient(data.client) && !this.writes.has(name)) {
+    if (kind === 'invoked' && data.client >= FIRST_ROUTER_ID && !this.writes.has(name)) {
       this.writes.set(name, {});
       this.forgetLater(name);
     }

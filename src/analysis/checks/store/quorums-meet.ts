@@ -12,7 +12,7 @@ import { Violations } from '../violations';
 import { joinVersions } from '../../trackers/acknowledged-writes';
 import type { PurgeTracker } from '../../trackers/purge-tracker';
 import { isAnswered } from '../../../history/operation-span';
-import { isInternalClient } from '../../../history/internal-client';
+import { FIRST_ROUTER_ID } from '../../../hash-table/messages/request-numbers';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
@@ -68,7 +68,7 @@ export class QuorumsMeet implements EventSink {
 
   private onRead({ kind, id, node, time, data }: ViewFor<QuorumsMeet>): void {
     // Only the reads of the workload's clients have events outside their coordinator.
-    const isAsked = data.client > 0 && !isInternalClient(data.client);
+    const isAsked = data.client > 0 && data.client < FIRST_ROUTER_ID;
     const name = isAsked ? requestKey(data) : `${node}/${requestKey(data)}`;
     if (kind === (isAsked ? 'asked' : 'invoked'))
       this.floors.set(name, this.acknowledged.get(data.key) ?? NONE);

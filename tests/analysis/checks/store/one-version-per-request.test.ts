@@ -1,6 +1,6 @@
 import { OneVersionPerRequest } from '../../../../src/analysis/checks/store/one-version-per-request';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { FIRST_INTERNAL_CLIENT } from '../../../../src/hash-table/messages/request-numbers';
+import { FIRST_ROUTER_ID } from '../../../../src/hash-table/messages/request-numbers';
 import { StoreHistory } from '../../support/store-history';
 
 function story(): StoreHistory<OneVersionPerRequest> {
@@ -93,7 +93,7 @@ test('retains only the last 10,000 answered requests', () => {
 
 test('covers the requests that a node makes for Redis commands', () => {
   const trace = story();
-  const put = trace.createRequest(FIRST_INTERNAL_CLIENT, 'put', 'k', 'v');
+  const put = trace.createRequest(FIRST_ROUTER_ID, 'put', 'k', 'v');
   trace.invokes(1, put).serves([2], put, { version: 5 });
   expect(verdictOf(trace.invokes(2, put).serves([3], put, { version: 6 }))).toBe('fail');
 });

@@ -2,7 +2,7 @@ import { PurgeTracker } from '../../../../src/analysis/trackers/purge-tracker';
 import { QuorumsMeet } from '../../../../src/analysis/checks/store/quorums-meet';
 import { NO_VERSION } from '../../../../src/hash-table/data/record';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { FIRST_INTERNAL_CLIENT } from '../../../../src/hash-table/messages/request-numbers';
+import { FIRST_ROUTER_ID } from '../../../../src/hash-table/messages/request-numbers';
 import { StoreHistory } from '../../support/store-history';
 
 /** Tombstones are kept for 50 ticks. */
@@ -106,6 +106,6 @@ test('a later unacknowledged delete does not extend the grace period', () => {
 
 test('covers the requests that a node makes for Redis commands', () => {
   const trace = story().does('put', 'k', 3);
-  const read = trace.createRequest(FIRST_INTERNAL_CLIENT, 'read', 'k');
+  const read = trace.createRequest(FIRST_ROUTER_ID, 'read', 'k');
   expect(verdictOf(trace.invokes(1, read).completes(1, read, { version: 2 }))).toBe('fail');
 });

@@ -1,6 +1,6 @@
 import { WritesReachQuorum } from '../../../../src/analysis/checks/store/writes-reach-quorum';
 import { finalizeDefaultVerdict } from '../../../../src/history/verdict';
-import { FIRST_INTERNAL_CLIENT } from '../../../../src/hash-table/messages/request-numbers';
+import { FIRST_ROUTER_ID } from '../../../../src/hash-table/messages/request-numbers';
 import { StoreHistory } from '../../support/store-history';
 
 /** W is 2. */
@@ -83,7 +83,7 @@ test("combines replicas across a client's attempts until the client gets a respo
 
 test('covers the requests that a node makes for Redis commands', () => {
   const trace = story();
-  const put = trace.createRequest(FIRST_INTERNAL_CLIENT, 'put', 'k', 'v');
+  const put = trace.createRequest(FIRST_ROUTER_ID, 'put', 'k', 'v');
   trace.invokes(1, put).serves([2, 3], put, { version: 5 }).completes(1, put, { version: 5 });
   expect(verdictOf(trace.invokes(2, put).completes(2, put, { version: 5 }))).toBe('pass');
   expect(verdictOf(trace.invokes(3, put).completes(3, put, { version: 6 }))).toBe('fail');
