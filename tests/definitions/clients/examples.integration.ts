@@ -1,5 +1,8 @@
 /** Runs at the edges of the checks of clients, which random scenarios rarely produce. */
 
+import { lockChange } from '../../../src/hash-table/data/atomic-changes';
+import { clientAddress } from '../../../src/host/base/address';
+import { createView } from '../../../src/host/base/events';
 import { Choices } from '../choices';
 import { eventsOf } from '../definition';
 import { edited, logOf, verdictsOf } from '../logs';
@@ -115,4 +118,26 @@ test('sometimes cites the first matching event, if there is one', () => {
   );
   expect(verdicts.map(({ evidence }) => evidence[0])).toEqual(first);
   expect(new Set(first.map((id) => typeof id))).toEqual(new Set(['number', 'undefined']));
+});
+
+test.each([
+  [1000, 'fail'],
+  [1, 'pass'],
+])('a lower token for an overlapping request with a TTL of %d ticks: %s', (ttlTicks, verdict) => {
+  const log = logOf('{ duration: 1s, cluster: { nodes: 3, preset: production } }');
+  const events = ['asked', 'asked', 'answered', 'answered'].map((kind, i) => {
+    const client = 1 + (i % 2);
+    const command = { name: 'lock', change: lockChange(`owner ${client}`, ttlTicks) };
+    const result = { status: 'applied', number: `${9 - client}` };
+    return createView({
+      id: i + 1,
+      time: i,
+      node: clientAddress(client),
+      kind,
+      data: { client, request: 1, command, result },
+    });
+  });
+  expect(verdictsOf({ ...log, events }, [{ check: 'tokensNeverFall' }])).toMatchObject([
+    { verdict },
+  ]);
 });
