@@ -2,7 +2,7 @@
 
 import type { MatcherContext, MatcherResult } from './matcher';
 import { MemberHistory } from '../analysis/checks/membership/member-history';
-import { settleTicksOf } from '../analysis/checks/settle-time';
+import { settleTicksOf } from '../analysis/measures/settle-time';
 import { ViewTracker } from '../analysis/checks/membership/view-tracker';
 import { runAsWritten } from '../application/run-scenario';
 import { replayScenario } from '../history/replay-scenario';

@@ -4,7 +4,7 @@
  * checks once the clients have stopped, and ends as soon as the result is known.
  */
 
-import { settleTicksOf } from '../analysis/checks/settle-time';
+import { settleTicksOf } from '../analysis/measures/settle-time';
 import { ClusterHealth } from '../analysis/state/cluster-health';
 import type { Application } from '../application/application';
 import {

@@ -46,7 +46,7 @@ import {
   mergeTicksOf,
   ringBackoffTicks,
   settleTicksOf,
-} from './settle-time';
+} from '../measures/settle-time';
 import { LastFault, WrittenDeadline } from './last-fault';
 import { savedAssertion } from './saved-assertion';
 import { Sometimes } from './sometimes';

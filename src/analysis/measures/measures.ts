@@ -2,7 +2,7 @@
 
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventSink } from '../../host/base/events';
-import { settleTicksOf } from '../checks/settle-time';
+import { settleTicksOf } from './settle-time';
 import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
 import { type SentCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';

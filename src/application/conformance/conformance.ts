@@ -2,7 +2,7 @@
 
 import type { RunRecord } from '../../history/run';
 import { Expectations } from '../../analysis/checks/expectations';
-import { mergeTicksOf, settleTicksOf } from '../../analysis/checks/settle-time';
+import { mergeTicksOf, settleTicksOf } from '../../analysis/measures/settle-time';
 import type { Verdict } from '../../history/verdict';
 import { ViewTracker } from '../../analysis/checks/membership/view-tracker';
 import { protocolOf, type Protocols } from '../../membership/protocols';

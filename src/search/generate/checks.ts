@@ -1,6 +1,6 @@
 /** Selects the checks of a run with generated faults. */
 
-import { settleTicksOf } from '../../analysis/checks/settle-time';
+import { settleTicksOf } from '../../analysis/measures/settle-time';
 import { canonicalJson } from '../../history/canonical-json';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';

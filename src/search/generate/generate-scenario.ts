@@ -6,7 +6,7 @@ import {
   mergeTicksOf,
   ringBackoffTicks,
   settleTicksOf,
-} from '../../analysis/checks/settle-time';
+} from '../../analysis/measures/settle-time';
 import { recoveryTicksOf } from '../../analysis/state/cluster-health';
 import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';

@@ -1,6 +1,6 @@
 /** Runs a generated schedule in the simulator, with the checks that the explorer lacks. */
 
-import { settleTicksOf } from '../../analysis/checks/settle-time';
+import { settleTicksOf } from '../../analysis/measures/settle-time';
 import type { Application } from '../../application/application';
 import { RunEvaluator } from '../../application/run-evaluator';
 import type { UntimedRunner } from '../../application/schedule/untimed-runner';

@@ -1,5 +1,5 @@
 import { cluster, type FaultKindName, keyValueStore } from '../../../src';
-import { settleTicksOf } from '../../../src/analysis/checks/settle-time';
+import { settleTicksOf } from '../../../src/analysis/measures/settle-time';
 import { FAULT_KINDS } from '../../../src/common/fault-kinds';
 import { digestOf } from '../../../src/history/canonical-json';
 import { validateScenario } from '../../../src/scenario/builder/cluster';

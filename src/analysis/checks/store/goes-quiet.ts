@@ -24,7 +24,7 @@ import {
   mergeTicksOf,
   ringBackoffTicks,
   settleTicksOf,
-} from '../settle-time';
+} from '../../measures/settle-time';
 import { Tally } from '../violations';
 
 const CHECK = 'goesQuiet';

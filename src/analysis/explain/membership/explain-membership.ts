@@ -13,7 +13,7 @@ import { type Expectation, PAIRS_NODES_MAX } from '../../../scenario/model/expec
 import type { Scenario } from '../../../scenario/model/scenario';
 import { firstMissedDeadline } from '../../checks/membership/detection-time';
 import { ViewTracker } from '../../checks/membership/view-tracker';
-import { settleTicksOf } from '../../checks/settle-time';
+import { settleTicksOf } from '../../measures/settle-time';
 import { SinkRegistry } from '../../checks/sink-registry';
 import { DetectionTracker } from '../../measures/detection';
 import { MemberStanding } from '../../measures/member-standing';

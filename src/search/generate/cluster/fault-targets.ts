@@ -1,6 +1,6 @@
 /** Determines which nodes, keys and messages the generated faults of a run can target. */
 
-import { settleTicksOf } from '../../../analysis/checks/settle-time';
+import { settleTicksOf } from '../../../analysis/measures/settle-time';
 import { spareRoundTripTicks } from '../../../analysis/state/cluster-health';
 import { healthyBandwidthOf } from '../../../analysis/state/impairments';
 import { hasWal } from '../../../hash-table/storage/storage-options';

@@ -1,4 +1,4 @@
-import { mergeTicksOf, settleTicksOf } from '../../../src/analysis/checks/settle-time';
+import { mergeTicksOf, settleTicksOf } from '../../../src/analysis/measures/settle-time';
 import { runAsWritten } from '../../../src/application/run-scenario';
 import { cluster, type ClusterOptions } from '../../../src/scenario/builder/cluster';
 
