@@ -2,7 +2,10 @@
 
 /* eslint-disable @typescript-eslint/no-require-imports -- the new thread cannot use this file's imports */
 
-import { existsSync, realpathSync } from 'node:fs';
+import * as fs from 'node:fs';
+
+/** A test may replace these functions later. */
+const { existsSync, readlinkSync } = fs;
 
 export const IDLE = 0;
 export const ABORTING = -1;
@@ -27,13 +30,15 @@ export function startHangWatcher(): WatchedThread {
 function describeThisThread() {
   const { threadId } = require('node:worker_threads') as typeof import('node:worker_threads');
   const sharedNumber = () => new Int32Array(new SharedArrayBuffer(4));
-  const directory = existsSync('/proc/thread-self') ? realpathSync('/proc/thread-self') : undefined;
+  const directory = existsSync('/proc/thread-self')
+    ? `/proc/${readlinkSync('/proc/thread-self')}`
+    : undefined;
   return { state: sharedNumber(), progress: sharedNumber(), threadId, directory, IDLE, ABORTING };
 }
 
 /** The thread evaluates this function's source text, so it must not refer to anything outside. */
 function watch(watched: ReturnType<typeof describeThisThread>): void {
-  const { readFileSync } = require('node:fs') as typeof import('node:fs');
+  const { existsSync, readFileSync } = require('node:fs') as typeof import('node:fs');
   const { Session } = require('node:inspector') as typeof import('node:inspector');
   const { state, progress, threadId, directory } = watched;
   const POLL_MS = 100;
@@ -42,7 +47,7 @@ function watch(watched: ReturnType<typeof describeThisThread>): void {
 
   /** Only Linux tells the time of another thread. Elsewhere, that of the process must do. */
   function cpuMsOf(thread: string | undefined): number {
-    if (directory === undefined) return process.cpuUsage().user / 1000;
+    if (directory === undefined || !existsSync(directory)) return process.cpuUsage().user / 1000;
     const stat = readFileSync(`${thread!}/stat`, 'latin1');
     // After the name, `utime` and `stime` are in hundredths of a second; see proc(5).
     const fields = stat.slice(stat.lastIndexOf(')')).split(' ');

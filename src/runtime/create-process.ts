@@ -11,6 +11,7 @@ import type { CompiledProgram } from './process-types';
 import type { Realm, Runtime } from './realm';
 import { SLOPPY_PROLOGUE } from './sloppy-mode';
 import { SharedObjects } from './shared-objects';
+import { noteProgress } from '../simulation/time-limit';
 import { workMeter } from './work-meter';
 
 /** These become parameters, which are much faster to read than the properties of a `with` object. */
@@ -94,6 +95,7 @@ export function createRuntime(program: CompiledProgram, host: ProcessHost): Runt
     sharedObjects,
     openTurn,
     workMeter,
+    noteProgress,
     SharedObjects,
     builtIns,
     stackMaps,

@@ -41,6 +41,8 @@ export interface Realm {
   readonly sharedObjects: Map<unknown, string>;
   readonly openTurn: { abort: (() => void) | undefined };
   readonly workMeter: { steps: number; bootBytes: number };
+  /** Restarts the time limit. */
+  readonly noteProgress: () => void;
   readonly SharedObjects: typeof SharedObjects;
   /** Watches `sharedObjects`. */
   readonly builtIns: SharedObjects;

@@ -84,7 +84,7 @@ test('Ctrl-C during the first seed still prints how to resume', () => {
   a.here.write(
     'p.js',
     `const interrupt = process.kill.bind(process, process.pid, 'SIGINT');
-    module.exports = { name: 'p', ownsNode: true, messages: {}, create() { interrupt(); for (;;); } };`,
+    module.exports = { name: 'p', ownsNode: true, messages: {}, create() { interrupt(); Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); } };`,
   );
   const { code, lastLine } = run('search', 'a.yaml', '--protocol', './p.js', '--fail-fast');
   expect(lastLine).toContain('Interrupted with 1000 seeds left. To resume:');

@@ -54,6 +54,14 @@ test.each([
   expect(run(script)).toEqual([TIMEOUT, TIMEOUT, TIMEOUT, TIMEOUT, 'its own', 'ended']);
 });
 
+test('the limit works while a test replaces the functions of fs', () => {
+  const script = `
+    const fs = require('node:fs');
+    fs.readlinkSync = fs.realpathSync = fs.existsSync = () => { throw new Error('mocked'); };
+    attempt(loop);`;
+  expect(run(script)).toEqual([TIMEOUT]);
+});
+
 test('slow handlers do not add up', () => {
   const script = `attempt(() => { for (let i = 0; i < 100; i++, noteProgress()) compute(15); });`;
   expect(run(script)).toEqual(['ended']);

@@ -14,9 +14,9 @@ import { ReactorError } from '../../simulation/execution-context';
 import { isGuarded } from '../../simulation/leak-guard';
 import { noteProgress, TimeLimitError } from '../../simulation/time-limit';
 import { formatThrown, printWarnings, UserCodeError } from '../process/user-code-error';
-import { endTurn, takeTurn } from './turns';
+import { handleSignals, takeTurn } from './turns';
 
-/** A turn can end only between two batches. Its first ones are smaller, because events may be slow. */
+/** A turn can end only between two batches. */
 const BATCH_EVENTS = 200;
 /** Built-in code has no time limit in larger clusters, where a single event can take seconds. */
 const WATCHED_NODES_MAX = 10_000;
@@ -42,24 +42,20 @@ export async function advance(
   const handled = application.trackHandlers();
   let left = maxEvents;
   let isDone = false;
-  const turn = () => {
-    let batch = 1;
-    return takeTurn(() => {
+  const turn = () =>
+    takeTurn(() => {
       noteProgress();
-      batch = Math.min(2 * batch, BATCH_EVENTS, left);
-      isDone = application.advance(batch, endTick);
-      left -= batch;
+      isDone = application.advance(Math.min(left, BATCH_EVENTS), endTick);
+      left -= BATCH_EVENTS;
       return isDone || left <= 0;
     });
-  };
   for (let isOver = false; !isOver;) {
+    await handleSignals();
     try {
       isOver = userCode === undefined ? turn() : forbidPromises(handled, turn);
       if (userCode !== undefined) printWarnings(userCode.origin, application.takeWarnings());
     } catch (error) {
       throw withCulprit(error, application);
-    } finally {
-      await endTurn();
     }
   }
   return isDone;
@@ -70,7 +66,8 @@ export async function advance(
  * @throws HangError if a handler exceeds the time limit
  */
 export async function repeat(slice: () => boolean): Promise<void> {
-  while (!takeTurn(slice)) await endTurn();
+  do await handleSignals();
+  while (!takeTurn(slice));
 }
 
 /** Returns an error that names the plug-in or the program, and its handler. */

@@ -44,9 +44,9 @@ export function chooseThreadCount(taskCount: number, threads = availableParallel
 }
 
 /**
- * Yields the result of each task in order, starting at task 0. The caller may stop iterating early.
+ * Yields each task's number and result in order, from task 0. The caller may stop iterating early.
  * @param threads number of tasks to run concurrently
- * @param signals each stops the iteration, and the tasks that are running
+ * @param signals each stops the running tasks. Results of later tasks may then follow a gap.
  * @param triesFirst whether the first result may be the only one needed. A thread can take longer to
  * start than that task, so the main thread tries it.
  */
@@ -57,12 +57,12 @@ export async function* runTasks<Data, Result>(
   threads: number,
   signals: readonly AbortSignal[] = [],
   triesFirst = false,
-): AsyncGenerator<Result> {
+): AsyncGenerator<[number, Result]> {
   if (threads > 1 || (IS_BUNDLE && (work.handlesInterrupts === true || taskCount >= MANY_TASKS))) {
     const trial = threads > 1 ? [...signals, AbortSignal.timeout(TRIAL_MS)] : signals;
     const runFirst = async () => (await work.begin(data))(0);
     const result = triesFirst ? await unlessAborted(trial, runFirst) : undefined;
-    if (result !== undefined) yield result;
+    if (result !== undefined) yield [0, result];
     const first = result === undefined ? 0 : 1;
     const job = { name: work.name, data };
     const needed = Math.min(threads, taskCount - first);
@@ -71,7 +71,7 @@ export async function* runTasks<Data, Result>(
   }
   const runTask = await work.begin(data);
   for (let task = 0; task < taskCount && !signals.some(({ aborted }) => aborted); task++) {
-    yield await runTask(task);
+    yield [task, await runTask(task)];
     await yieldToEventLoop();
   }
 }
@@ -111,7 +111,7 @@ class WorkerPool<Result> {
     for (const worker of this.workers) this.assignTasks(worker);
   }
 
-  async *runTasks(): AsyncGenerator<Result> {
+  async *runTasks(): AsyncGenerator<[number, Result]> {
     try {
       for (let task = this.first; task < this.taskCount; task++) {
         while (!this.done.has(task) && !this.isStopped()) {
@@ -120,10 +120,11 @@ class WorkerPool<Result> {
           });
         }
         if (this.thrown !== undefined) throw this.thrown.error;
-        if (this.isStopped()) return;
-        yield this.done.get(task)!;
+        if (this.isStopped()) break;
+        yield [task, this.done.get(task)!];
         this.done.delete(task);
       }
+      yield* [...this.done].sort(([a], [b]) => a - b);
     } finally {
       await Promise.all(this.workers.map((worker) => worker.terminate()));
     }

@@ -1,7 +1,7 @@
 /** Timers and immediates, on the monotonic clock of the process's machine. */
 
 import { active, newScope } from './context';
-import { host } from './current-realm';
+import { host, realm } from './current-realm';
 import { callHost, execution, stopRunaway } from './execution';
 import { requireCallback } from './jobs';
 import { TimerHeap } from './timer-heap';
@@ -113,6 +113,7 @@ class Timeout {
   }
 
   fire(): void {
+    realm.noteProgress();
     this.#unschedule();
     execution.site = this.#site;
     active.scope = this.#scope;

@@ -11,3 +11,11 @@ test('the library stops a runaway regular expression, and restores the built-in 
   expect(JSON).not.toHaveProperty('a');
   expect(() => Date.now()).not.toThrow();
 });
+
+test('the timers of one tick do not add up', () => {
+  limitHandlerTime(1000);
+  const source = `import { pbkdf2Sync } from 'node:crypto';
+    for (let i = 0; i < 70; i++) setTimeout(() => pbkdf2Sync('a', 'b', 20_000, 32, 'sha256'), 10);`;
+  const program = app(source, { at: '0s' });
+  expect(() => runApps([program])).not.toThrow();
+});

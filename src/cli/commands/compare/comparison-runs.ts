@@ -101,7 +101,7 @@ export async function executeComparison(
   const progress = new Progress(count, 'runs', true);
   const runs: ComparedRun[] = [];
   try {
-    for await (const answer of runTasks(compareJob, comparison, count, threads)) {
+    for await (const [, answer] of runTasks(compareJob, comparison, count, threads)) {
       if ('problem' in answer) throw new InputErrors(answer.problem.split('\n'));
       runs.push(answer.run);
       await progress.update(runs.length);

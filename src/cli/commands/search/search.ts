@@ -370,7 +370,7 @@ async function searchSeeds(
   const signals = timeout ? [signal, timeout] : [signal];
   const batch = { left, threads, signals, triesFirst, stopAfter };
   const findings = await collectFindings(searched, begun.found, batch);
-  const { found } = findings;
+  const found = findings.resumable ?? findings.found;
   kept?.write(`${formatJson(searchFile({ search: saved, part, found }))}\n`);
   lcov?.write(formatLcov(found.code?.counts ?? []));
   const seedsLeft = countOf(part) - found.runs;
@@ -395,27 +395,48 @@ interface Batch {
   readonly stopAfter: (result: SeedResult) => string | undefined;
 }
 
+interface Findings extends Pick<PrintableSearch, 'found' | 'firstFailed'> {
+  /** The reason that `stopAfter` gave. */
+  readonly cause?: string;
+  /** The results before the first unfinished seed, if `found` has a later one too. */
+  readonly resumable?: SearchResults;
+}
+
 async function collectFindings(
   searched: Search & SearchJobData,
   before: SearchResults,
   { left, threads, signals, triesFirst, stopAfter }: Batch,
-): Promise<Pick<PrintableSearch, 'found' | 'firstFailed'> & { readonly cause?: string }> {
+): Promise<Findings> {
   const finding = new ResultAccumulator(before);
   const progress = new Progress(left, 'runs', true);
   let done = 0;
   let firstFailed: PrintableSearch['firstFailed'];
   try {
-    for await (const answer of runTasks(searchJob, searched, left, threads, signals, triesFirst)) {
-      const seed = searched.firstSeed + done++;
+    for await (const [task, answer] of runTasks(
+      searchJob,
+      searched,
+      left,
+      threads,
+      signals,
+      triesFirst,
+    )) {
+      const seed = searched.firstSeed + task;
       if ('problem' in answer) {
         const where = answer.faults ? describeStop(searched, seed, answer.faults) : [];
         throw new InputErrors([...answer.problem.split('\n'), ...where]);
+      }
+      if (task > done) {
+        if (answer.failure === undefined) continue;
+        // A seed that never ends must not hide this failure, although a saved search has no gaps.
+        const resumable = structuredClone(finding.results());
+        finding.add(seed, answer);
+        return { found: finding.results(), resumable, firstFailed };
       }
       finding.add(seed, answer);
       firstFailed ??= answer.failedRun && { seed, scenario: answer.failedRun };
       const cause = stopAfter(answer);
       if (cause !== undefined) return { found: finding.results(), cause, firstFailed };
-      await progress.update(done);
+      await progress.update(++done);
     }
   } finally {
     progress.stop();

@@ -23,7 +23,7 @@ import { DEFAULT_SEED } from '../../../io/default-seed';
 import { parseSeed } from '../../flags/seeds';
 import { ShrinkDirectory } from './shrink-directory';
 import { print, printLine, printProse, Progress } from '../../terminal/terminal';
-import { endTurn } from '../../workers/turns';
+import { handleSignals } from '../../workers/turns';
 import { withPluginFlags } from '../../flags/plugin-flags';
 import { loadPlugins } from '../../files/plugin-modules';
 import { describePlugins, type Plugins } from '../../../scenario/builder/plugins';
@@ -175,7 +175,7 @@ export async function findSmallest(
       smallest = { ...next.value, seed, isMinimal: false };
       const percent = Math.min(100, Math.floor(100 * next.value.effortShare));
       await progress.update(isLimited ? percent : Math.max(0, size - sizeOf(smallest.scenario)));
-      await endTurn();
+      await handleSignals();
       if (signal.aborted) return { ...smallest, isUrgent: makesSystemCalls(scenario) };
     }
   } finally {

@@ -50,3 +50,25 @@ test.each([
   expect(result.json()).toMatchObject({ runs: 0, unfinishedSeed: 3, seedsLeft: 18 });
   expect(result.code).toBe(3);
 });
+
+test('a seed that never ends does not hide the failure of a later one', () => {
+  // Seed 1 blocks its thread, so the other thread starts seed 3 only after seed 2 has failed.
+  const plugin = (body: string) =>
+    a.here.write(
+      'p.js',
+      `module.exports = { name: 'p', ownsNode: true, messages: {}, create(host) {
+        const draw = host.random.below(1e9);
+        ${body}
+        throw new Error('drew ' + draw);
+      } };`,
+    );
+  a.here.write('s.yaml', '{ protocol: ./p.js, duration: 1s, cluster: { nodes: 1 } }');
+  plugin('');
+  const [first, third] = ['1', '3'].map(
+    (seed) => /drew (\d+)/.exec(a.here.run('run', 's.yaml', '--seed', seed).stderr)![1]!,
+  );
+  plugin(`if (draw === ${third!}) process.kill(process.pid, 'SIGINT');
+    if (draw === ${first!}) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);`);
+  const result = a.here.run('search', 's.yaml', '--seeds', '3', '--jobs', '2', '--json');
+  expect(result.json()).toMatchObject({ failures: [{ seed: 2 }], seedsLeft: 3 });
+});
