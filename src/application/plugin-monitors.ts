@@ -49,7 +49,10 @@ export class PluginMonitors {
     kernel.subscribe({
       kinds: ['crashed', 'stopped'],
       on: ({ node }) => {
-        for (const monitor of this.all) monitor.discardView(node);
+        for (const monitor of this.all) {
+          monitor.discardView(node);
+          this.scheduleRecheck(monitor);
+        }
       },
     });
     if (propertiesOf(cluster, 'eventually').length === 0) return;
@@ -89,7 +92,7 @@ export class PluginMonitors {
 
   afterUpdate(monitor: PropertyMonitor, node: Address, state: unknown): void {
     const { detectors } = this;
-    if (monitor.needsRecheck && !this.rechecked.has(monitor)) this.scheduleRecheck(monitor);
+    this.scheduleRecheck(monitor);
     if (!this.isDue(monitor)) {
       detectors.delete(monitor);
       return;
@@ -118,16 +121,18 @@ export class PluginMonitors {
     }
   }
 
-  /** Time alone can violate an invariant, as when a step of the clock revives a lease. */
+  /** A crash or time alone can violate an invariant, as when a step of the clock revives a lease. */
   private scheduleRecheck(monitor: PropertyMonitor): void {
+    if (!monitor.needsRecheck || this.rechecked.has(monitor)) return;
     const ticks = Math.max(RECHECK.minTicks, Math.ceil(this.now * RECHECK.shareOfAge));
     this.rechecked.add(monitor);
     this.kernel.at(this.now + ticks, 'application', () => {
       this.rechecked.delete(monitor);
       if (!monitor.needsRecheck) return;
       const before = monitor.timedStates();
+      const { lostNode } = monitor;
       for (const event of this.evaluate('a property', () => monitor.recheck())) {
-        const node = changedNode(before, monitor.timedStates());
+        const node = lostNode ?? changedNode(before, monitor.timedStates());
         this.kernel.log.emit(customStoreEvents.numberOf(event.kind), node, 0, 0, 0, event, 0, 0);
       }
       this.scheduleRecheck(monitor);

@@ -74,6 +74,9 @@ function untilDone(call: (done: () => void) => void): Promise<void> {
 
 export const linearizable: typeof Check.linearizable = (model) => {
   const site = link.site();
+  link.callHost(() => {
+    link.services.beginHistory(site);
+  });
   return createRecorder(
     model,
     () => Date.now() - APPS_EPOCH_MS,

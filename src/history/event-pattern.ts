@@ -53,6 +53,8 @@ export function resolvePattern(pattern: Pattern, context: PatternContext): Patte
       throw new InputError(PLACE, problem);
     }
     if (value === undefined || isAsymmetric(value)) return [name, value];
+    if (Object.prototype.toString.call(value) === '[object RegExp]')
+      throw new InputError(PLACE, `${name}: to match a string, use expect.stringMatching`);
     if (name === 'time') return [name, resolveTime(value, context.scenario)];
     const isNode = isNodeField(name, value);
     const problems = types.map((type) => problemOf(value, type, isNode));

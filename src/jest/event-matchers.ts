@@ -4,7 +4,7 @@ import { type MatcherContext, type MatcherResult, subsetTesters } from './matche
 import type { SimulationEvent } from '../history/event';
 import type { EventList } from '../history/event-list';
 import { isAsymmetric, type Pattern } from '../history/event-pattern';
-import { requireRun, resolveContained } from './observation';
+import { isRecord, requireRun, resolveContained } from './observation';
 import { buildResult } from './result';
 
 const COMMON_FIELDS = ['id', 'time', 'kind', 'cause'];
@@ -84,5 +84,5 @@ function resolveEvent(expected: ExpectedEvent, events: EventList): ExpectedEvent
  */
 function isListOfEvents(expected: unknown): boolean {
   if (!Array.isArray(expected) || expected.length === 0) return false;
-  return expected.every((event) => typeof event === 'object' && event !== null);
+  return expected.every(isRecord);
 }

@@ -183,7 +183,7 @@ export function toHaveFalseRemovals(this: MatcherContext, received: unknown): Ma
   const expectation = { check: 'noFalseRemovals' } as const;
   const { verdict, reason } = evaluateCheck(expectation, run);
   const { falseRemovals, falseRemovalCount } = run.events.replayInto(
-    new ViewTracker(settleTicksOf(run.scenario)),
+    new ViewTracker(settleTicksOf(run.scenario), asRecorded(run) !== undefined),
   );
   const shown = falseRemovals
     .slice(0, 5)

@@ -1,6 +1,6 @@
 /** `test.search` and `searchScenario`: run a scenario with many seeds and shrink the first failure. */
 
-import { stripVTControlCharacters } from 'node:util';
+import { stripVTControlCharacters, types } from 'node:util';
 import { hasStory } from '../analysis/explain/story/story';
 import { wrapLine } from '../analysis/wrap-line';
 import { escapeControlCharacters, InputError } from '../common/input-error';
@@ -131,6 +131,8 @@ export function prepareSearch(
   const hasAssertion = assertion !== undefined;
   if (hasAssertion && (typeof assertion !== 'function' || assertion.length > 1))
     throw new InputError('assertion', 'must be a function of the run, with no other parameter');
+  if (types.isGeneratorFunction(assertion))
+    throw new InputError('assertion', 'must not be a generator, whose code would never run');
   const watched = assertion && watchAssertion(assertion, running);
   const maxMs = parseMaxTime('maxTime', options.maxTime);
   const list = seedsOf(options.seeds);

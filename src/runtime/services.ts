@@ -20,6 +20,8 @@ export interface Services {
   /** The name of the `test.simulate` that the process runs, if its program is a test file. */
   readonly test: string | undefined;
   assert(assertion: Assertion, site: SourceSite | undefined): void;
+  /** Announces a history that `linearizable` will judge when the process exits. */
+  beginHistory(site: SourceSite | undefined): void;
   /** Enters or leaves `withFaults`, and calls `done` once the faults have begun or ended. */
   faults(phase: 'entered' | 'left', site: SourceSite | undefined, done: () => void): void;
   /** Runs a fault step, given as JSON in the syntax of a scenario file, and then calls `done`. */

@@ -31,3 +31,9 @@ export type Definitions = { readonly [Check in CheckName]?: Definition<Check> };
 export function eventsOf<K extends EventName>({ events }: Log, ...kinds: K[]): EventView<K>[] {
   return events.filter((event) => hasKind(event, kinds)) as EventView<K>[];
 }
+
+/** The ticks of the run at which `network.loss` starts or ends. */
+export function lossChanges({ scenario: { network, durationTicks } }: Log): number[] {
+  const { probability = 0, firstTick = 0, lastTick = 0 } = network.loss ?? {};
+  return [firstTick, lastTick + 1].filter((tick) => probability > 0 && tick < durationTicks);
+}

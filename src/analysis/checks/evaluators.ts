@@ -82,17 +82,17 @@ export function createEvaluator(
 
 const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = {
   viewsAgree: (sinks, scenario, { withinTicks }) => {
-    const views = sinks.of(ViewTracker, settleTicksOf(scenario));
+    const views = viewsOf(sinks, scenario);
     const deadlineIn = writtenDeadline(sinks, withinTicks);
     return (run, now) =>
       viewsAgree(views, now, settleTicksOf(scenario), mergeTicksOf(scenario), deadlineIn(run));
   },
   failedRemoved: (sinks, scenario, { withinTicks = settleTicksOf(scenario) }) => {
-    const views = sinks.of(ViewTracker, settleTicksOf(scenario));
+    const views = viewsOf(sinks, scenario);
     return (_run, now) => failedRemoved(views, now, withinTicks, scenario.tickMicros);
   },
   noFalseRemovals: (sinks, scenario, options) => {
-    const views = sinks.of(ViewTracker, settleTicksOf(scenario));
+    const views = viewsOf(sinks, scenario);
     return () => noFalseRemovals(views, options, scenario.tickMicros);
   },
   newerIncarnations: (sinks) => verdictOf(sinks.add(new NewerIncarnations())),
@@ -236,6 +236,10 @@ function replicasConverge(
       });
     };
   };
+}
+
+function viewsOf(sinks: SinkRegistry, scenario: Scenario): ViewTracker {
+  return sinks.of(ViewTracker, settleTicksOf(scenario), scenario.cluster.recorded !== undefined);
 }
 
 function writtenDeadline(

@@ -15,9 +15,16 @@ export class LastFault implements EventSink {
     if (!isClient(node)) this.time = time;
   }
 
-  /** A request for a ring change counts too. It has no event if it reached no node. */
-  timeIn({ plan }: RunRecord): number {
-    return Math.max(this.time, plan.faults.findLast((step) => hasEffect(step, 'ring'))?.at ?? 0);
+  /** The window of `network.loss` has no events, nor has a ring request that reached no node. */
+  timeIn({ plan, scenario: { network, durationTicks } }: RunRecord): number {
+    const window = network.loss?.probability
+      ? [network.loss.firstTick, network.loss.lastTick + 1]
+      : [];
+    return Math.max(
+      this.time,
+      plan.faults.findLast((step) => hasEffect(step, 'ring'))?.at ?? 0,
+      ...window.filter((tick) => tick < durationTicks),
+    );
   }
 }
 

@@ -37,6 +37,8 @@ export function hasObservers({ removed }: MeasuredFailure): boolean {
 class TrackedFailure {
   readonly suspicion: DetectionProgress;
   readonly removal: DetectionProgress;
+  /** The nodes that added the failed node back after removing it, and when one last removed it again. */
+  readonly relapses = { nodes: new Set<Address>(), removedAt: 0 };
   private readonly observers: number;
   private ended: MeasuredFailure | undefined;
 
@@ -117,6 +119,8 @@ export class DetectionTracker implements EventSink {
     else if (kind === 'crashed' || kind === 'stopped') this.onEnd(node, time, kind === 'crashed');
     else if (kind === 'suspected' || kind === 'removed' || kind === 'left')
       this.onDetection(kind, node, data.member, time);
+    else if (kind === 'joined' && this.standing.hasDetected(node, data.member, 'removal'))
+      this.latest.get(data.member)?.relapses.nodes.add(node);
     this.standing.on(event);
   }
 
@@ -156,7 +160,10 @@ export class DetectionTracker implements EventSink {
     const failure = this.latest.get(member);
     if (failure !== undefined) {
       failure.suspicion.recordDetection(observer, time);
-      if (kind !== 'suspected') failure.removal.recordDetection(observer, time);
+      if (kind !== 'suspected') {
+        failure.removal.recordDetection(observer, time);
+        if (failure.relapses.nodes.has(observer)) failure.relapses.removedAt = time;
+      }
       this.closeIfComplete(failure);
     } else if (this.up.has(member)) {
       if (this.standing.hasMissedRestart(observer, member, time - this.lateTicks))

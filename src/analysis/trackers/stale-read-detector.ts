@@ -248,17 +248,26 @@ export class StaleReadDetector implements EventSink {
     const isCurrent = (write: Write) => this.endOf(write) >= lastStart(newest);
     const sources = writesOf(key, value).filter(isCurrent);
     if (sources.some(({ endedAt }) => endedAt !== undefined)) return;
-    const expiresFrom = value === undefined ? firstExpiry(key, isCurrent) : Infinity;
-    if (expiresFrom <= event.time) return;
+    const current =
+      value === undefined ? [...key.writes, ...key.unknown.values()].filter(isCurrent) : [];
+    const evictedFrom = value === undefined ? key.evicted.expiresFrom : Infinity;
+    if (evictedFrom <= event.time) return;
+    const expired = current.filter((write) => write.expiresFrom <= event.time);
+    const expiresFrom = Math.min(evictedFrom, ...current.map((write) => write.expiresFrom));
     const isNearExpiry =
       expiresFrom < Infinity && expiresFrom - event.time <= this.earlyExpiryTicks;
     const mayBeExpired = isNearExpiry && this.hasClockFaults;
-    if (sources.length === 1 && !mayBeExpired && key.evicted.endedAt < Infinity)
+    if (
+      sources.length === 1 &&
+      expired.length === 0 &&
+      !mayBeExpired &&
+      key.evicted.endedAt < Infinity
+    )
       sources[0]!.observedAt = Math.min(sources[0]!.observedAt, this.positionOf(event));
     const outdated = writesOf(key, value).filter((write) => !isCurrent(write));
     const ends = outdated.concat(key.superseded.get(value) ?? []).map((write) => this.endOf(write));
     const read = { event: event.id, time: event.time, key: payload.key, value };
-    this.provisional.ifAllFail(sources, () => {
+    this.provisional.ifAllFail([...sources, ...expired], () => {
       if (mayBeExpired) this.undecidedByClockFaults++;
       else this.reportStale(read, Math.max(...ends), newest);
     });
@@ -367,11 +376,4 @@ function writesOf({ writes, unknown }: KeyHistory, value: string | undefined): W
 
 function lastStart({ byWrite, byDelete }: NewestWrites): number {
   return Math.max(byWrite.begunAt, byDelete.begunAt);
-}
-
-/** Returns the first tick at which any value that the key may hold may have expired. */
-function firstExpiry(key: KeyHistory, isCurrent: (write: Write) => boolean): number {
-  return [...key.writes, ...key.unknown.values()]
-    .filter(isCurrent)
-    .reduce((first, { expiresFrom }) => Math.min(first, expiresFrom), key.evicted.expiresFrom);
 }

@@ -346,6 +346,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     return {
       test: this.app.test,
       assert: this.assert.bind(this),
+      beginHistory: this.beginHistory.bind(this),
       faults: this.changeFaults.bind(this),
       inject: this.inject.bind(this),
       waits: (limitMs) => this.context.observer?.onEventually(limitMs),
@@ -365,6 +366,15 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
     };
   }
 
+  private beginHistory(site: SourceSite | undefined): void {
+    // A client that does not exit fails the run anyway.
+    if (this.app.client === true) return;
+    const detail = 'its process did not exit; call it in a client';
+    this.context.assertions.unjudged.set(this, () => {
+      this.assert({ assertion: 'linearizable', name: '', holds: true, detail }, site);
+    });
+  }
+
   private assert(asserted: Assertion, site: SourceSite | undefined): void {
     const { kernel, assertions } = this.context;
     const { assertion, name } = asserted;
@@ -372,6 +382,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       if (this.assertLines.has(formatSite(site))) return;
       this.assertLines.add(formatSite(site));
     }
+    if (assertion === 'linearizable') assertions.unjudged.delete(this);
     const outcome = assertions.evaluate(asserted, this.address, kernel.log.count + 1);
     this.record({ kind: 'appAsserted', assertion, name, ...outcome, ...sourceFields(site) });
   }

@@ -103,6 +103,7 @@ export class Apps {
     else this.when(this.isClusterReady.bind(this), this.startAll.bind(this));
     kernel.at(scenario.durationTicks - 1, 'application', () => {
       for (const process of this.processes.values()) process.recordWaits();
+      this.context.assertions.onRunEnded();
     });
   }
 
@@ -258,7 +259,10 @@ export class Apps {
     // A known failure must not cut the run short, however often it recurs.
     if (process.ending === 'failed' && this.scenario.knownFailures === undefined) this.failures++;
     if (this.unfinished.size === 0 || this.failures >= FAILURES_MAX * this.machines.length)
-      this.halfOpen.whenDecided(process.ending === 'failed', () => (kernel.isOver = true));
+      this.halfOpen.whenDecided(process.ending === 'failed', () => {
+        this.context.assertions.onRunEnded();
+        kernel.isOver = true;
+      });
   }
 
   /** Starts the boot that follows `previous`, unless a fault step has done so by then. */

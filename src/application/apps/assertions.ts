@@ -18,6 +18,8 @@ const SHARED_KEYS_HINT =
   '; a recorder sees only its own calls, so if the clients share keys, run them in one process';
 
 export class Assertions {
+  /** Records that a history was never judged, for each process that has one. */
+  readonly unjudged = new Map<object, () => void>();
   private readonly highest = new Map<string, Earlier & { readonly value: number | bigint }>();
   /** The calls of `exclusively` that are in progress. */
   private sections: (Earlier & { readonly name: string })[] = [];
@@ -63,6 +65,10 @@ export class Assertions {
         return HOLDS;
       }
     }
+  }
+
+  onRunEnded(): void {
+    for (const record of [...this.unjudged.values()]) record();
   }
 
   /** Releases the sections of a process that has ended. */

@@ -33,6 +33,8 @@ export class PropertyMonitor implements ViewStore {
   hasReadClock = false;
   /** Whether the passing of time alone could change the results of the latest `sample`. */
   dependsOnTime = false;
+  /** A node that has gone down since the invariants were last evaluated. */
+  lostNode: Address | undefined;
   /** The `sometimes` properties that have not held yet. */
   readonly unreached: Map<string, Property>;
   onReached: ((name: string) => void) | undefined;
@@ -56,6 +58,11 @@ export class PropertyMonitor implements ViewStore {
   private readonly eventually: ReadonlyMap<string, Property>;
   private readonly assumptions: ReadonlyMap<string, Assumption>;
   private memory: unknown;
+  private watched: RunContext | undefined;
+  /** Whether the latest evaluation of the invariants read `run.now`. */
+  private hasTimedInvariant = false;
+  /** A property with a memory may count on being evaluated once for each handler. */
+  private hasReadMemory = false;
 
   constructor(
     readonly plugin: AdaptedPlugin,
@@ -80,7 +87,7 @@ export class PropertyMonitor implements ViewStore {
   }
 
   discardView(node: Address): void {
-    this.states.delete(nodeName(node));
+    if (this.states.delete(nodeName(node))) this.lostNode = node;
     this.byAddress.delete(node);
     this.actions?.ready.delete(node);
     this.timed.delete(node);
@@ -97,12 +104,14 @@ export class PropertyMonitor implements ViewStore {
     return violations;
   }
 
-  /** Whether time alone could violate an invariant, or reach a `sometimes` property. */
+  /** Whether time or a crash could violate an invariant, or reach a `sometimes` property. */
   get needsRecheck(): boolean {
-    return this.timed.size > 0 && this.holding.size + this.unreached.size > 0;
+    const isOutdated = this.hasTimedInvariant || this.lostNode !== undefined;
+    const mayChange = this.timed.size > 0 || (isOutdated && !this.hasReadMemory);
+    return mayChange && this.states.size > 0 && this.holding.size + this.unreached.size > 0;
   }
 
-  /** Returns the invariants that the passing of time has violated. */
+  /** Returns the invariants that time or a crash has violated. */
   recheck(): RecordedViolation[] {
     this.refresh();
     return this.check();
@@ -113,8 +122,9 @@ export class PropertyMonitor implements ViewStore {
     return (this.timed.has(address) ? undefined : this.byAddress.get(address)) ?? node.inspect?.();
   }
 
-  /** Returns the states that depend on a clock, as of their latest `inspect`. */
-  timedStates(): Map<Address, unknown> {
+  /** Returns the states that depend on a clock, as of their latest `inspect`, or else all. */
+  timedStates(): ReadonlyMap<Address, unknown> {
+    if (this.timed.size === 0) return this.byAddress;
     return new Map(Array.from(this.timed.keys(), (node) => [node, this.byAddress.get(node)]));
   }
 
@@ -154,12 +164,15 @@ export class PropertyMonitor implements ViewStore {
 
   private check(): RecordedViolation[] {
     const violations: RecordedViolation[] = [];
+    this.lostNode = undefined;
+    this.hasReadClock = false;
     for (const [name, invariant] of this.holding) {
-      const detail = this.evaluate('invariant', name, invariant);
+      const detail = this.evaluate('invariant', name, invariant, this.watchedContext());
       if (detail === true) continue;
       this.holding.delete(name);
       violations.push({ kind: 'invariantViolated', name, detail });
     }
+    this.hasTimedInvariant = this.hasReadClock;
     if (this.unreached.size > 0) this.reportReached();
     this.onUpdate?.(this.states, this.context());
     return violations;
@@ -207,12 +220,21 @@ export class PropertyMonitor implements ViewStore {
     return { now: run.now, faults: run.faults, options, byAddress, memory: this.memory };
   }
 
-  /** Returns a context in which reading `now` counts as reading a clock. */
+  /** Returns a context that notices reads of `memory`, and of `now`, which counts as a clock. */
   private watchedContext(): RunContext {
+    if (this.watched !== undefined) return this.watched;
     const get = () => {
       this.hasReadClock = true;
       return this.run.now;
     };
-    return Object.defineProperty(this.context(), 'now', { get });
+    const getMemory = () => {
+      this.hasReadMemory = true;
+      return this.memory;
+    };
+    this.watched = Object.defineProperties(this.context(), {
+      now: { get },
+      memory: { get: getMemory },
+    });
+    return this.watched;
   }
 }

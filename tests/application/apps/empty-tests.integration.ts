@@ -48,6 +48,13 @@ test.each([
   expect(verdictOf(runPrograms([server(), tester]))).toMatch(verdict);
 });
 
+test('a history whose process never exits is undecided', () => {
+  const source = `${STORE}; require('ringsim/check').linearizable()({}, () => 'never written');`;
+  expect(verdictOf(runPrograms([server(source), client(TOLERANT)]))).toMatch(
+    /^unknown: linearizable .*its process did not exit/,
+  );
+});
+
 test('an undecided history does not pass in a scenario without a client', () => {
   const source = `import { linearizable } from 'ringsim/check';
 await linearizable()({}, () => Promise.reject(new Error('down')));`;

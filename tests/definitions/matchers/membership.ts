@@ -75,7 +75,10 @@ export function toHaveJoined(
           ({ id, kind }) => (id > start.id && id < restart.id) || (kind === 'knewAll' && isInitial),
         );
       const since = Math.max(start.time, other.time);
-      return { peer: other.node, since, doneAt: (added ?? NEVER).time, peerDownAt: down.time };
+      const wasListed =
+        start === ownStarts[0] && other.id < start.id && isInView(log, other.node, node, start.id);
+      const doneAt = wasListed ? since : (added ?? NEVER).time;
+      return { peer: other.node, since, doneAt, peerDownAt: down.time };
     });
     return { until: failure.time, duties };
   });

@@ -2,7 +2,7 @@
 
 import type { EventView } from '../../../src/host/base/events';
 import { startingNodes } from '../../../src/scenario/model/scenario';
-import { type Answer, eventsOf, type Log } from '../definition';
+import { type Answer, eventsOf, type Log, lossChanges } from '../definition';
 
 /** Computes a function once for each log, because finding a threshold asks many times. */
 export function perLog<T>(compute: (log: Log) => T): (log: Log) => T {
@@ -59,7 +59,12 @@ export function ringRequests({ run }: Log) {
 
 export const lastFault = perLog((log) => {
   const faults = eventsOf(log, 'started', 'crashed', 'stopped', 'paused', 'resumed', 'changed');
-  return Math.max(0, ...faults.map(({ time }) => time), ...ringRequests(log).map(({ at }) => at));
+  return Math.max(
+    0,
+    ...faults.map(({ time }) => time),
+    ...lossChanges(log),
+    ...ringRequests(log).map(({ at }) => at),
+  );
 });
 
 /** Returns the tick since which a condition has held, or Infinity if it is false at the end. */

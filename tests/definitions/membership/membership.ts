@@ -31,7 +31,7 @@ export const MEMBERSHIP_DEFINITIONS = {
     const { settle, merge } = allowances(log);
     const isSplit = live.some((a) => live.some((b) => !isInView(log, a, b, Infinity)));
     const faults = eventsOf(log, 'started', 'crashed', 'stopped', 'paused', 'resumed', 'changed');
-    const removals = falseAlarms(log).filter(({ kind }) => kind === 'removed');
+    const removals = falseAlarms(log).filter(({ kind }) => REMOVALS.includes(kind));
     const since = Math.max(...[...faults, ...removals].map(({ time }) => time));
     return byDeadline(log, Infinity, since + settle + (isSplit ? merge : 0));
   },
@@ -45,7 +45,7 @@ export const MEMBERSHIP_DEFINITIONS = {
     );
     if (!hasMet || lifecycles(log).every(({ node }) => except.includes(node))) return 'unknown';
     const removals = falseAlarms(log).filter(
-      ({ kind, data }) => kind === 'removed' && !except.includes(data.member),
+      ({ kind, data }) => REMOVALS.includes(kind) && !except.includes(data.member),
     );
     return passIf(removals.length <= atMost);
   },
@@ -84,9 +84,10 @@ export const MEMBERSHIP_DEFINITIONS = {
 
   disseminationTime: (log, { atMostTicks }) =>
     allOf(
-      detections(log).removal.flatMap(({ first, all }) =>
-        judge({ ...all, ticks: all.ticks - first.ticks }, atMostTicks),
-      ),
+      detections(log).removal.flatMap(({ first, all }, i) => {
+        const last = Math.max(all.ticks, ...(all.end === 'done' ? repeatedRemovals(log)[i]! : []));
+        return judge({ ...all, ticks: last - first.ticks }, atMostTicks);
+      }),
     ),
 } satisfies Definitions;
 
@@ -119,14 +120,20 @@ const agreedSince = perLog((log) =>
 
 /** The suspicions and removals of live nodes, except those soon after an unnoticed restart. */
 const falseAlarms = perLog((log) =>
-  eventsOf(log, 'suspected', 'removed').filter(({ node, id, time, data: { member } }) => {
-    const start = bootOf(log, member, id);
-    if (start === undefined) return false;
-    const knowsBoot = opinions(log, node, member, id).some(
-      (each) => each.id > start.id && ADDITIONS.includes(each.kind),
-    );
-    return start.boot === 1 || knowsBoot || time - start.time > allowances(log).settle;
-  }),
+  eventsOf(log, 'suspected', 'removed', 'left').filter(
+    ({ kind, node, id, time, data: { member } }) => {
+      const start = bootOf(log, member, id);
+      if (start === undefined) return false;
+      const knowsBoot = opinions(log, node, member, id).some(
+        (each) => each.id > start.id && ADDITIONS.includes(each.kind),
+      );
+      return (
+        start.boot === 1 ||
+        (knowsBoot && kind !== 'left') ||
+        time - start.time > allowances(log).settle
+      );
+    },
+  ),
 );
 
 /** For each failure, each stay of the failed node in a view, and each earlier removal. */
@@ -163,6 +170,27 @@ function removalWaitsOf(log: Log, failure: EventView, node: number): Wait[] {
     waits.push({ ticks: 0, end: 'done' });
   return waits;
 }
+
+/** For each crash, the delays of the removals by nodes that had added the crashed node back. */
+const repeatedRemovals = perLog((log) =>
+  eventsOf(log, 'crashed').map((crash) => {
+    const restart = nextLifecycle(log, crash.id, crash.node);
+    const changes = eventsOf(log, 'joined', 'removed', 'left').filter(
+      ({ id, data }) => data.member === crash.node && id > crash.id && id < restart.id,
+    );
+    const relapses = changes.filter(
+      ({ kind, node, id }) =>
+        kind === 'joined' &&
+        REMOVALS.includes(opinions(log, node, crash.node, id - 1).at(-1)?.kind ?? ''),
+    );
+    return changes
+      .filter(
+        ({ kind, node, id }) =>
+          kind !== 'joined' && relapses.some((each) => each.node === node && each.id < id),
+      )
+      .map(({ time }) => time - crash.time);
+  }),
+);
 
 const detections = perLog((log) => {
   const crashes = eventsOf(log, 'crashed');

@@ -2,7 +2,7 @@
 
 import { covers, NO_VERSION } from '../../../src/hash-table/data/record';
 import { isClient } from '../../../src/host/base/address';
-import { type Answer, type Definition, eventsOf, type Log } from '../definition';
+import { type Answer, type Definition, eventsOf, type Log, lossChanges } from '../definition';
 import {
   type Copy,
   holds,
@@ -25,6 +25,7 @@ export const lastFaultOf = memoized((log: Log): number => {
   return Math.max(
     ...faults.filter(({ node }) => !isClient(node)).map(({ time }) => time),
     ...requests.map(({ at }) => at),
+    ...lossChanges(log),
   );
 });
 

@@ -99,7 +99,9 @@ function disseminationDeadlines(detection: DetectionTracker, atMost: number): De
     const { first } = failure.removed;
     const since = first === undefined ? undefined : failure.at + first;
     const what = 'dissemination of the removal';
-    const took = disseminationTicks(failure);
+    const spread = disseminationTicks(failure);
+    const took =
+      spread === undefined ? undefined : Math.max(spread, crash.relapses.removedAt - since!);
     const abandoned = crash.removal.abandoned.all - crash.removal.abandoned.first;
     return { failure, code: 'all', what, atMost, since, took, abandoned };
   });

@@ -75,8 +75,11 @@ export class MemberHistory implements EventSink {
     this.hasPeers ||= node !== this.subject;
     if (node === this.subject) beginEpisode(this.starts, this.failures, time);
     if (!this.live.has(this.subject)) return;
-    for (const observer of node === this.subject ? this.live.values() : [boot])
+    for (const observer of node === this.subject ? this.live.values() : [boot]) {
       observer.join = addWatch(this.starts.at(-1)!.watches, observer, time);
+      // A protocol may list the subject before it has ever run.
+      if (this.starts.length === 1 && hasInView(observer)) observer.join.seenAt = time;
+    }
   }
 
   private onStop(node: Address, time: number): void {
@@ -97,7 +100,7 @@ export class MemberHistory implements EventSink {
   }
 
   private putInView(boot: Boot, time: number): void {
-    const wasInView = boot.removal !== undefined && boot.removedAt === undefined;
+    const wasInView = hasInView(boot);
     boot.removal ??= addWatch(this.removals, boot, time);
     boot.removedAt = undefined;
     // Stale gossip can add a failed node, which must then be removed again.
@@ -118,6 +121,10 @@ export class MemberHistory implements EventSink {
     const { watches, startedAt } = this.failures.at(-1)!;
     boot.detection = addWatch(watches, boot, startedAt, boot.removedAt);
   }
+}
+
+function hasInView({ removal, removedAt }: Boot): boolean {
+  return removal !== undefined && removedAt === undefined;
 }
 
 function beginEpisode(episodes: Episode[], opposite: readonly Episode[], time: number): void {

@@ -9,6 +9,7 @@ import { InitialViews } from './initial-views';
 /** The state of a node since its most recent start. */
 export interface NodeBoot {
   readonly startedAt: number;
+  readonly isRestart: boolean;
   /** The tick at which the node went down; undefined while it is up. */
   failedAt: number | undefined;
   /** The node's pauses, oldest first. One that still lasts ends at Infinity. */
@@ -85,8 +86,14 @@ export class ViewTracker implements EventSink {
   private readonly talliesByMember = new Map<number, FalseRemovalTally>();
   private readonly first = new InitialViews();
 
-  /** @param lateTicks how long after a restart a removal may still concern the earlier boot */
-  constructor(private readonly lateTicks = Infinity) {}
+  /**
+   * @param lateTicks how long after a restart a removal may still concern the earlier boot
+   * @param isRecorded a real node is still up when it announces its leave, but a simulated one is not
+   */
+  constructor(
+    private readonly lateTicks = Infinity,
+    private readonly isRecorded = false,
+  ) {}
 
   on(event: ViewFor<ViewTracker>): void {
     const { kind, node, time, id } = event;
@@ -100,6 +107,7 @@ export class ViewTracker implements EventSink {
       const view = new Map<number, number>();
       this.boots.set(node, {
         startedAt: time,
+        isRestart: event.boot > 1 || this.boots.has(node),
         failedAt: undefined,
         pauses: [],
         removed: new Set(),
@@ -198,9 +206,9 @@ export class ViewTracker implements EventSink {
     const boot = this.boots.get(member);
     const addedAt = view.get(member);
     if (boot === undefined || boot.failedAt !== undefined || addedAt === undefined) return;
-    if (addedAt < boot.startedAt && event.time - boot.startedAt <= this.lateTicks)
-      this.excusedRemovals.afterRestart++;
-    else if (event.kind === 'left') this.excusedRemovals.onLeave++;
+    const isSoon = boot.isRestart && event.time - boot.startedAt <= this.lateTicks;
+    if (isSoon && addedAt < boot.startedAt) this.excusedRemovals.afterRestart++;
+    else if (event.kind === 'left' && (isSoon || this.isRecorded)) this.excusedRemovals.onLeave++;
     else this.addFalseRemoval(event, member);
   }
 

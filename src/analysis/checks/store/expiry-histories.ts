@@ -34,7 +34,6 @@ export function plainHistory(
   const keys = new Set(
     operations.flatMap(({ key, ttlTicks }) => (ttlTicks === undefined ? [] : key)),
   );
-  const nameOf = (key: string | undefined, value: string) => JSON.stringify([key, value]);
   const deadlines = new Map<string, number>();
   const expiries: RecordedOperation[] = [];
   for (const write of operations) {
@@ -60,10 +59,24 @@ export function plainHistory(
   return [...marked, ...expiries];
 }
 
+/** Returns the keys that got one value twice. `plainHistory` cannot tell which write's TTL applies. */
+export function rewrittenKeys(operations: readonly RecordedOperation[]): Set<string | undefined> {
+  const written = new Set<string>();
+  const keys = new Set<string | undefined>();
+  for (const { key, input, output } of operations) {
+    if (output !== true || input.type === 'delete' || !('value' in input)) continue;
+    const name = nameOf(key, input.value);
+    if (written.has(name)) keys.add(key);
+    written.add(name);
+  }
+  return keys;
+}
+
 /** Returns the input for `expiringModel`. */
 export function expiringHistory(
   operations: readonly RecordedOperation[],
   { clocks, lastTick, earlyTicks, lateTicks }: ExpiryRules,
+  hasConsensus: boolean,
 ): ExpiringOperation[] {
   const needed = new Set(operations.map((each) => watchName(each, each.command?.watch)));
   return operations.flatMap((source): ExpiringOperation[] => {
@@ -74,10 +87,12 @@ export function expiringHistory(
     const change = command?.change ?? changeOfRecorded(source);
     const [from, to] = ticksOf(source, lastTick);
     const now = clocks.lowest(from, to);
-    const [earliest, latest] = change.expiry === 'after' ? [now, clocks.highest(from, to)] : [0, 0];
+    const [earliest, latest] =
+      change.expiry === 'after' ? [now, clocks.highest(hasConsensus ? from : 0, to)] : [0, 0];
     const range: TimeRange = [earliest + change.time, latest + change.time];
     const expiry = { keep: undefined, never: NEVER, after: range, at: range }[change.expiry];
-    const roundKey = command !== undefined || isAtomicOperation(operation) ? key : undefined;
+    const roundKey =
+      hasConsensus && (command !== undefined || isAtomicOperation(operation)) ? key : undefined;
     const mayBePast = change.expiry === 'at' && change.time <= clocks.highest(from, to);
     const begun = watchName(source, command?.name === 'WATCH' ? source.result?.number : undefined);
     const input = {
@@ -98,6 +113,10 @@ export function expiringHistory(
     const expired = expiryOf(source, change.operand, endsFrom);
     return [own, { key, input: { type: 'expire', expiry }, invokedAt: endsFrom, source: expired }];
   });
+}
+
+function nameOf(key: string | undefined, value: string): string {
+  return JSON.stringify([key, value]);
 }
 
 function watchName({ client }: RecordedOperation, watch: string | undefined): string | undefined {
@@ -128,6 +147,7 @@ function changeOfRecorded({ input, ttlTicks }: RecordedOperation): Change {
     expiry: ttlTicks === undefined ? 'never' : 'after',
     time: ttlTicks ?? 0,
     ...EFFECTS[input.type as OperationName],
+    ...('isBlind' in input && input.isBlind && { condition: 'always' }),
   });
 }
 

@@ -29,7 +29,7 @@ import { FORGOTTEN_RETRY, withForgottenRequests } from '../../trackers/forgotten
 import { Proposals } from '../../trackers/proposals';
 import { mergeUnobservedWrites } from '../../trackers/unobserved-writes';
 import { describeRecorded } from './describe-recorded';
-import { expiringHistory, type ExpiryRules, plainHistory } from './expiry-histories';
+import { expiringHistory, type ExpiryRules, plainHistory, rewrittenKeys } from './expiry-histories';
 
 const CHECK = 'linearizable';
 const CAUSES = {
@@ -141,7 +141,7 @@ export class LinearizableCheck {
     return this.options.conditions === true || (store?.atomic === true && recorded === undefined);
   }
 
-  /** Checks each key with the faster `storeModel`, unless it needs `expiringModel`. */
+  /** Checks each key with the faster `storeModel`, and with `expiringModel` where that is not enough. */
   private check(
     operations: readonly RecordedOperation[],
     rules = this.rules,
@@ -150,17 +150,20 @@ export class LinearizableCheck {
     const { store, recorded, customStore } = this.scenario.cluster;
     const isAtomic = store?.atomic === true && recorded === undefined && customStore === undefined;
     const expiring = new Set<string | undefined>();
-    for (const { key, command, ttlTicks } of isAtomic ? operations : [])
+    for (const { key, command, ttlTicks } of recorded === undefined ? operations : [])
       if ((command ?? ttlTicks) !== undefined) expiring.add(key);
-    const ofPlainKeys = operations.filter(({ key }) => !expiring.has(key));
+    const ofExpiringKeys = operations.filter(({ key }) => expiring.has(key));
+    const exact = isAtomic ? expiring : rewrittenKeys(ofExpiringKeys);
+    const ofPlainKeys = operations.filter(({ key }) => !isAtomic || !expiring.has(key));
     const history = mergeUnobservedWrites(plainHistory(ofPlainKeys, rules));
     const plain = checkLinearizability(storeModel, history, { budget });
     if (plain.verdict === 'fail') return plain;
     const result = checkLinearizability(
       withWatches(expiringModel((key, before, after) => this.proposals.has(key, before, after))),
       expiringHistory(
-        operations.filter(({ key }) => expiring.has(key)),
+        ofExpiringKeys.filter(({ key }) => exact.has(key)),
         rules,
+        isAtomic,
       ),
       { budget },
     );

@@ -32,7 +32,7 @@ type Explained = Passes<Explanation | undefined>;
  * @param about the node to explain; by default, the first affected node
  */
 export function* explainViews(scenario: Scenario, verdict: Verdict, about?: Address): Explained {
-  const views = new ViewTracker(settleTicksOf(scenario));
+  const views = new ViewTracker(settleTicksOf(scenario), scenario.cluster.recorded !== undefined);
   const { counts } = yield { sinks: [views], isEnough: () => false };
   const up = views.up();
   const viewOf = (node: Address) => views.boots.get(node)!.view;

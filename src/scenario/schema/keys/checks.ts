@@ -189,7 +189,7 @@ export const CHECKS = {
     'Once a read has returned a version of a key, no later read returns an older version.',
   ),
   linearizable: check(
-    "The operations on each key appear to take effect one at a time, each between its call and its response. A key expires neither earlier nor later than the nodes' clocks allow.",
+    "The operations on each key appear to take effect one at a time, each between its call and its response. A key expires neither earlier nor later than the nodes' clocks allow, but a custom store may keep it longer.",
     {},
     {
       conditions: flag(
