@@ -258,7 +258,7 @@ const BENDS: readonly Bend[] = [
             deleted ? 0 : undefined,
       );
     },
-    also: ['quorumsKeepAcknowledged'],
+    also: ['quorumsKeepAcknowledged', 'readsAreMonotone'],
   },
   {
     breaks: 'versionsNeverFall',
