@@ -12,8 +12,33 @@ const ORDER: Case[] = [
   ['afterEach(reset); afterEach(check)'],
   ['afterEach(check); afterEach(reset)'],
 ];
+/** Each hook stops before an assertion. */
+const SKIPPING = [
+  'afterEach(() => { outside(); noLeaks(); })',
+  'const two = () => { expect(1).toBe(1);\nexpect(2).toBe(2); }; afterEach(() => { two(); outside(); expect(s.leaks).toBe(0); })',
+  'const both = () => { outside(); noLeaks(); }; afterEach(both)',
+  'afterEach(() => { outside(); helpers.balanced(s); })',
+  'afterEach(() => { outside(); renamed(s); })',
+  'afterEach(() => { outside(); [s].forEach(noLeaks); })',
+  'const { ok } = nodeAssert; afterEach(() => { outside(); ok(s.leaks === 0); })',
+  "afterEach(() => { outside(); require('node:assert').ok(s.leaks === 0); })",
+  'const list = [noLeaks]; afterEach(() => { outside(); for (const each of list) each(); })',
+  'const guard = (f) => afterEach(() => { outside(); [s].map(f); }); guard(noLeaks)',
+  'afterEach(() => { for (const n of [1, 0]) { expect(s.leaks).toBe(n); outside(); } })',
+  "afterEach(() => { outside(); if (s.leaks) return Promise.reject('leak'); })",
+];
+/** Each hook stops, but skips only cleanup. */
+const CLEANING = [
+  "afterEach(() => expect(process.env.NODE_ENV).toBe('test'))",
+  'afterEach(() => { outside(); reset(); mock.mockClear(); })',
+  'afterEach(async () => { await helpers.tidy(); helpers.pool.close(); })',
+  'afterEach(async () => { reset(); await noLeaks(); outside(); reset(); })',
+  "afterEach(() => new Promise((resolve, reject) => require('node:child_process').exec('true', (e) => e ? reject(e) : resolve())))",
+];
 const COMMON: Case[] = [
   ...ORDER,
+  ...SKIPPING.map((hooks): Case => [hooks, 'afterEach']),
+  ...CLEANING.map((hooks): Case => [hooks]),
   ["afterEach(() => { if (s.leaks) throw new RangeError('leak'); })"],
   ["afterEach(() => { if (s.leaks) throw 'leak'; })"],
   ['afterEach(() => { if (s.leaks) s.missing.close(); })'],
@@ -38,6 +63,7 @@ const COMMON: Case[] = [
   ['afterEach(reset); afterAll(check)'],
 ];
 const JEST: Case[] = [
+  ['afterEach((done) => { outside(); done(); })'],
   ['afterEach((done) => { setTimeout(done, 1); })'],
   ["afterEach((done) => { setTimeout(done, 1, s.leaks && new Error('leak')); })"],
   ['afterEach(function () { expect(this.leaks).toBeUndefined(); })'],
@@ -63,17 +89,26 @@ const VITEST: Case[] = [
 
 const JEST_HEAD = `require('ringsim/jest');
 const nodeAssert = require('node:assert');
+const helpers = require('./helpers.cjs');
+const { balanced: renamed } = helpers;
 const mock = jest.fn();`;
 const VITEST_HEAD = `import { afterAll, afterEach, aroundAll, aroundEach, assert, describe, expect, vi } from 'vitest';
 import nodeAssert from 'node:assert';
 import { test } from 'ringsim/vitest';
+import * as namespace from './helpers.mjs';
+import { balanced as renamed } from './helpers.mjs';
+const helpers = { ...namespace };
 const mock = vi.fn();`;
+const HELPERS = `function balanced({ leaks }) { same(leaks, 0); }
+const tidy = () => execSync('true');
+const pool = new (class { take() { throw new Error('empty'); } close() {} })();`;
 const RUN_VITEST = 'vitest/vitest.mjs run --reporter=json';
 
 const suiteOf = (hooks: string, name: string | number) => `
 describe('', ${hooks.startsWith('await') ? 'async ' : ''}() => {
   const s = { leaks: 0 };
   const check = () => { expect(s.leaks).toBe(0); };
+  const noLeaks = () => { expect(s.leaks).toBe(0); };
   const reset = () => { s.leaks = 0; };
   function work() { expect(++s.leaks).toBe(1); if (this) this.leaks = 1; }
   ${hooks};
@@ -88,6 +123,16 @@ for (const name of ['jest', 'vitest'])
   symlinkSync(join(ROOT, 'node_modules', name), here.at('node_modules', name));
 here.write('package.json', '{ "jest": { "transform": {} } }');
 here.write('server.js', "require('node:http').createServer((_, reply) => reply.end()).listen(80);");
+here.write(
+  'helpers.cjs',
+  `const { equal: same } = require('node:assert'), { execSync } = require('node:child_process');
+${HELPERS} module.exports = { balanced, tidy, pool };`,
+);
+here.write(
+  'helpers.mjs',
+  `import { equal as same } from 'node:assert'; import { execSync } from 'node:child_process';
+${HELPERS} export { balanced, tidy, pool };`,
+);
 afterAll(() => {
   here.remove();
 });

@@ -13,12 +13,6 @@ export interface Hook {
   readonly timeoutMs: number | undefined;
 }
 
-/** Matches an assertion, or a helper that is named like one. The compiler adds `throw $sim`. */
-const ASSERTION =
-  /(?:expect|assert|check|verify)(?:[A-Z\d]\w*)?\)?\(|[aA]ssert\d*[.(]|\bthrow\b(?! \$sim)/;
-/** Matches what follows `ASSERTION` if the subject is an environment variable. */
-const ABOUT_ENV = /^(\$at\([^,]*,|[^;,)]|\)\()*process\.env/;
-
 /** Whether code uses a value that only the test runner provides. */
 function usesRunnerState(source: string): boolean {
   if (/\bglobal(This)?\b|process\.env|\.mock\b/.test(source)) return true;
@@ -81,25 +75,20 @@ function call({ title, body, timeoutMs }: Hook, args: unknown[] | undefined): Pr
  */
 export async function runHook(hook: Hook, args: unknown[] | undefined): Promise<void> {
   const envReaders = watchEnvironment();
-  chosenTest.assertedLines.clear();
   try {
     await call(hook, args);
   } catch (error) {
     const { name, code, message, stack = '' } = Object(error) as NodeJS.ErrnoException;
-    const source = String(hook.body);
     const isOfEnv = stack.split('\n').some((frame) => envReaders.has(frame));
     // An `afterAll` also cleans up after the tests that have not run here.
-    const mayBeUnset = usesRunnerState(source) || hook.name === 'afterAll';
+    const mayBeUnset = usesRunnerState(String(hook.body)) || hook.name === 'afterAll';
     const isMissing = name === 'ReferenceError' || (name === 'TypeError' && mayBeUnset);
     if (!isOfEnv && !isMissing && code !== 'ENOENT' && code !== NOT_SIMULATED) throw error;
-    const assertions = source.split(ASSERTION).slice(1);
-    // The test runner judges the assertions about its own environment.
-    const judged = assertions.filter((rest) => ABOUT_ENV.test(rest)).length;
-    const passed = isOfEnv || isMissing ? 0 : chosenTest.assertedLines.size;
-    if (assertions.length > Math.max(judged, passed))
+    // The compiler sets this mark: see `HookCleanup`.
+    if (!Object.hasOwn(hook.body, 'onlyCleansUp'))
       reject(
         hook.title,
-        `move its assertions into their own hook, because it stops at: ${message}`,
+        `move the calls that may assert into their own hook, because it stops at: ${message}`,
       );
   }
 }

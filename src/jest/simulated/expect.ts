@@ -55,7 +55,6 @@ function watched(assertion: object, isAsync: boolean): object {
 export const expect: unknown = new Proxy(() => undefined, {
   apply(_, __, args: unknown[]) {
     const site = link.site();
-    chosenTest.assertedLines.add(site?.line);
     // The test cannot have used a mock, so only the test runner's call of a hook can judge one.
     if (chosenTest.phase === 'ended' && standIns.has(args[0] as object)) return inert('matcher');
     link.callHost(() => {

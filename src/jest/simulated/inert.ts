@@ -11,8 +11,6 @@ const CHECKS = /^(expect|chai|should|createExpect)\b|\.(waitFor|waitUntil|isolat
 
 export const chosenTest = {
   phase: 'collecting' as 'collecting' | 'running' | 'ended',
-  /** The lines on which the running hook has called `expect`. */
-  assertedLines: new Set<number | undefined>(),
   /** The `this` that Jest shares between a test and its hooks. */
   self: {},
 };

@@ -255,6 +255,7 @@ function compile(
     table,
     sources: userSources(map, entry, base, isPlugin),
     ...{ map, owners, entry, base, checking, libraries, dialects, modules, isPlugin, debugging },
+    isTest,
     tools: toolsIn(metafile, entry),
   });
   const paths = map.sources.map((source) => resolve(base, decodeURIComponent(source)));
@@ -330,6 +331,7 @@ interface Bundle {
   readonly dialects: Record<string, Origin['dialect']>;
   readonly modules: readonly string[];
   readonly isPlugin: boolean;
+  readonly isTest: boolean;
   readonly debugging: { readonly first: string } | undefined;
 }
 
@@ -344,6 +346,7 @@ function lower(bundle: Bundle) {
     isPlugin,
     debugging?.first ?? '',
     bundle.table,
+    bundle.isTest,
   );
   const { probedSites, branches, ranges, assertions, libraryBytes } = edited;
   const { script, inBundle } = removeAnchors(edited.script);

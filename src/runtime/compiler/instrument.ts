@@ -22,6 +22,7 @@ import { ExternalImports } from './external-imports';
 import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
 import { FunctionRanges } from './function-ranges';
+import { HookCleanup } from './hook-cleanup';
 import { awaits, childrenOf, isReference, ModuleScope } from './module-variables';
 import { blockProbe, rewriteBlock } from './package-blocks';
 import { SloppyModules } from './sloppy-modules';
@@ -54,8 +55,8 @@ type Locate = (line: number, column: number) => Origin | undefined;
 export const REQUIRE_MAIN = '$sim.require.main';
 
 /** The variables that inserted code refers to, which the program must not declare. */
-export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $global, $load, $loop, $main, $outer,
-  $sim, $step, Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
+export const RESERVED_NAMES = `$at, $caller, $changing, $error, $frame, $global, $hook, $load, $loop, $main,
+  $outer, $sim, $step, Buffer, Math, Object, Promise, Reflect, Symbol, TypeError`;
 
 /** The functions of `ringsim/check`. The bundler numbers names that occur more than once. */
 const ASSERTION = /^(always|sometimes|increasing|exclusively)\d*$/;
@@ -105,10 +106,12 @@ export function instrument(
   isPlugin: boolean,
   first: string,
   table: string,
+  isTest: boolean,
 ) {
   const { code, program } = parseBundle(bundle);
   const libraries = libraryStatements(program, locate);
   const rewriter = new Rewriter(code, program, locate, isPlugin, new Set(libraries));
+  if (isTest) rewriter.markHooks(program);
   rewriter.startWith(program, first);
   rewriter.visit(program);
   const { hasTopLevelAwait, assertions, branches, ranges } = rewriter;
@@ -162,6 +165,7 @@ class Rewriter implements Editor {
   private readonly sloppy: SloppyModules;
   private readonly names = new FunctionNames(this);
   private readonly closures = new Closures(this);
+  private hooks: HookCleanup | undefined;
   private isInLibrary = false;
   private readonly changed = new Set<AnyNode>();
   /** Edits at the same position apply in this order, so they nest as the nodes do. */
@@ -201,6 +205,10 @@ class Rewriter implements Editor {
 
   private copy(start: number, end: number): string {
     return anchor(Math.min(start, end), end) + this.code.slice(start, end);
+  }
+
+  markHooks({ body }: Program): void {
+    this.hooks = new HookCleanup(this, body.filter(this.sourceOf));
   }
 
   /** Inserts statements before the first line of the user's code. */
@@ -293,6 +301,7 @@ class Rewriter implements Editor {
     if (typeof value !== 'object' || value === null || !('type' in value)) return;
     const node = value as AnyNode;
     const leave = this.ranges.enter(node, parent);
+    const closeHook = this.hooks?.rewrite(node);
     const closeBranch =
       this.branches.rewrite(node, parent) ?? rewriteBlock(this, node, parent, this.placeOf);
     const close = rewriteFeatureProbe(this, node, parent, this.isInPackage);
@@ -303,6 +312,7 @@ class Rewriter implements Editor {
     closeNote?.();
     close?.();
     closeBranch?.();
+    closeHook?.();
     leave?.();
   }
 
