@@ -126,6 +126,20 @@ function changeOf(step: ReturnType<typeof ringRequests>[number]) {
     : { joins: [member], leaves: [replaced], command: { kind: 'replaceOwner', member, replaced } };
 }
 
+/** Whether a rejection gives a reason that can apply to a request. */
+function answers(
+  { member, reason }: { member: number; reason: string },
+  step: Parameters<typeof changeOf>[0],
+): boolean {
+  const { joins, leaves } = changeOf(step);
+  const isIn = (nodes: readonly number[]) => nodes.includes(member);
+  if (/is up|not named|did not agree/.test(reason)) return 'forceRemove' in step;
+  if (/is on the ring|too long/.test(reason)) return isIn(joins);
+  if (reason === 'it is not on the ring') return isIn(leaves);
+  if (reason === 'too few owners would be left') return joins.length === 0 && isIn(leaves);
+  return isIn('removeOwner' in step ? leaves : joins);
+}
+
 /** For each request, when it was accepted or rejected, and whether a node still has it. */
 const fates = perLog((log) =>
   ringRequests(log).map((step) => {
@@ -145,7 +159,7 @@ const fates = perLog((log) =>
       ({ id, data }) => id > asked.id && isDeepStrictEqual(data, command),
     );
     const rejections = eventsOf(log, 'moveRefused')
-      .filter(({ data }) => 'forceRemove' in step || [...joins, ...leaves].includes(data.member))
+      .filter(({ data }) => answers(data, step))
       .filter(({ node, id }) =>
         receipts.some(
           (each) => each.node === node && each.id < id && id < nextLifecycle(log, each.id, node).id,
@@ -158,6 +172,10 @@ const fates = perLog((log) =>
           ring.moving.includes(node) || ownersOf(log, ring).includes(node) === joins.length > 0,
       );
     const isQueued = receipts.some(({ node, id }) => {
+      const isSuperseded = commands(log).some(
+        (each) => each.node === node && each.id > id && each.data.kind === 'forceRemove',
+      );
+      if ('forceRemove' in step && isSuperseded) return false;
       const later = adoptions(log).flatMap((each) => (each.id > id ? each.data : []));
       const rings = [ringOf(log, node, id), newestRing(log, id), ...later];
       return nextLifecycle(log, id, node).id === Infinity && !rings.some(looksRedundant);

@@ -14,7 +14,7 @@ type Command = RingCommand | ForceCommand;
 interface Receipt extends Moment {
   readonly command: Command;
   readonly node: Address;
-  /** False once the node may have dropped the command, because it seemed to be redundant. */
+  /** False once the node may have dropped the command, as redundant or superseded. */
   isOpen: boolean;
   rejection?: Moment;
 }
@@ -43,6 +43,10 @@ export class RingRequests {
 
   onCommand({ id, node, time }: EventView, command: Command, own: AdoptedRing): void {
     const isOpen = ![own, this.newest.ring].some((ring) => this.seemsRedundant(ring, command));
+    for (const each of this.receipts) {
+      const areForced = each.command.kind === 'forceRemove' && command.kind === 'forceRemove';
+      if (areForced && each.node === node) each.isOpen = false;
+    }
     this.receipts.push({ command, node, time, event: id, isOpen });
   }
 
@@ -53,7 +57,7 @@ export class RingRequests {
 
   onRejected({ id, node, time, data }: EventView<'moveRefused'>): void {
     for (const each of this.receipts) {
-      if (each.node === node && mayReject(data.member, each.command))
+      if (each.node === node && mayReject(data, each.command))
         each.rejection ??= { time, event: id };
     }
   }
@@ -132,8 +136,27 @@ function isRemoval({ kind }: Command): boolean {
   return kind === 'removeOwner' || kind === 'forceRemove';
 }
 
-/** The rejection of a forced removal may name any node, such as another owner that is down. */
-function mayReject(named: Address, command: Command): boolean {
-  if (command.kind === 'forceRemove' || command.member === named) return true;
-  return command.kind === 'replaceOwner' && command.replaced === named;
+/** A rejection does not identify its command, but its reason tells what was asked of the member. */
+function mayReject(
+  { member, reason }: EventView<'moveRefused'>['data'],
+  command: Command,
+): boolean {
+  const isNamed = membersOf(command).includes(member);
+  switch (reason) {
+    case 'it is up':
+    case 'it is down and was not named':
+    case 'it did not agree in time':
+      return command.kind === 'forceRemove';
+    case 'it is on the ring':
+    case 'it was down for too long':
+      return isNamed && !isRemoval(command);
+    case 'it is not on the ring':
+      return command.kind === 'replaceOwner'
+        ? command.replaced === member
+        : isNamed && isRemoval(command);
+    case 'too few owners would be left':
+      return isNamed && isRemoval(command);
+    default:
+      return isNamed && command.kind !== 'forceRemove';
+  }
 }

@@ -59,6 +59,13 @@ expect: [{ ringChangesFinish: { within: ${within} } }]
     expect(verdictOf(fault, '6s')).toMatch(/^unknown: .*too early to decide/);
   });
 
+  test('the rejection of another command about the same node is no answer', () => {
+    const forced = '{ at: 3500ms, forceRemove: { nodes: n5, by: n1 } }';
+    expect(verdictOf(`${drop('messages: [ringAccept]')}, ${forced}`)).toBe(
+      'fail: n1 has neither started nor rejected the command to remove n5',
+    );
+  });
+
   test.each([
     ['reaches no node', '{ at: 2s, crash: { nodes: n1, restartAfter: 1100ms } }'],
     ['is lost in a crash', '{ at: 3001ms, crash: { nodes: n1, restartAfter: 100ms } }'],
