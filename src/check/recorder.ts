@@ -1,7 +1,7 @@
 /** Records the calls of one process, and judges them when it exits. */
 
 import { checkLinearizability } from '../analysis/linearizability/check';
-import { summarizeConflict } from '../analysis/linearizability/format-conflict';
+import { summarizeConflict, TOO_HARD } from '../analysis/linearizability/format-conflict';
 import type { HistoryOperation, Model } from '../analysis/linearizability/model';
 import { registerModel } from '../analysis/linearizability/models/register';
 
@@ -66,8 +66,7 @@ export function createRecorder<Input extends object, Output>(
       const cause = lastError === undefined ? '' : `; the last error was ${lastError}`;
       return { verdict: 'unknown', detail: `no recorded ${missing} completed${cause}` };
     }
-    if (result.verdict === 'unknown')
-      return { verdict: 'unknown', detail: 'the history is too hard to check; use more keys' };
+    if (result.verdict === 'unknown') return { verdict: 'unknown', detail: TOO_HARD };
     const formatTime = (index: number) => `${(times[index]! / 1000).toFixed(3)} s`;
     return { verdict: 'fail', detail: summarizeConflict(model, result.conflict, formatTime) };
   }

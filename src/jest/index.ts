@@ -74,7 +74,7 @@ function addSeeds(
   const running = () => expect.getState();
   Object.assign(add, {
     seeds: seededTest(add, running),
-    search: searchingTest(add, running),
+    search: searchingTest(add, running, isFailing),
     simulate: simulatingTest(add, running, isFailing),
   });
   for (const variant of [add.only, add.skip, add.failing]) {

@@ -80,11 +80,28 @@ export interface SearchingTest {
  * @param add the framework's `test` function
  * @param running returns the currently running test
  */
-export function searchingTest(add: AddTest, running: () => RunningTest): SearchingTest['search'] {
+export function searchingTest(
+  add: AddTest,
+  running: () => RunningTest,
+  isFailing = false,
+): SearchingTest['search'] {
   return function addSearch(...args) {
-    const { name, search } = prepareSearch(callSiteOf(addSearch), running, ...args);
-    add(`${name}: meets its expectations with every seed`, search, NO_TIMEOUT_MS);
+    const { name, search, hasFailed } = prepareSearch(callSiteOf(addSearch), running, ...args);
+    const run = () => {
+      try {
+        search();
+      } catch (error) {
+        if (!isFailing || hasFailed()) throw error;
+        logMissingFailure(name, error);
+      }
+    };
+    add(`${name}: meets its expectations with every seed`, run, NO_TIMEOUT_MS);
   };
+}
+
+/** Any error would satisfy `test.failing`, so a broken or undecided search must not throw. */
+export function logMissingFailure(name: string, error: unknown): void {
+  console.error(`${name}: found no failure: ${(error as Error).message}`);
 }
 
 /**
@@ -165,6 +182,7 @@ export function prepareSearch(
   };
   let repeatPass: (() => AssertionResult) | undefined;
   let report: Report | undefined;
+  let hasFailed = false;
   const runSeed = ({ seed }: SeedContext): SeedResult => {
     const written = scenarioFor({ seed });
     const runOf = (scenario: Scenario) => runAsWritten(scenario, { seed, events });
@@ -185,6 +203,7 @@ export function prepareSearch(
     );
     lcov?.add(run.result);
     if (run.result.failure === undefined) return run.result;
+    hasFailed = true;
     lcov?.write();
     const original = run.asserted?.failure;
     if (original === undefined) {
@@ -219,15 +238,16 @@ export function prepareSearch(
       if (process.uptime() >= deadline) break;
     }
     lcov?.write();
-    const { hasPassed, lines } = summarize(first, results.results(), list, running());
-    if (!hasPassed) throw errorOf(lines);
+    const { result, lines } = summarize(first, results.results(), list, running());
+    hasFailed = result === 'fail';
+    if (result !== 'pass') throw errorOf(lines);
     const whyVacuous = watched?.whyVacuous();
     if (whyVacuous !== undefined && !isReplay()) throw errorOf(prose(whyVacuous));
     // A pass without notes needs the title most: it may have run without its plug-in.
     const title = prose(`${name}: ${describeSubject(first)}`);
     console.info([...title, ...lines].join('\n'));
   };
-  return { name, search, hasFailed: () => report !== undefined };
+  return { name, search, hasFailed: () => hasFailed };
 }
 
 // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would load the YAML parser in every test file
@@ -277,11 +297,11 @@ function summarize(
   if (found.runs < seeds.length)
     notes.push(`Stopped at maxTime: only ${found.runs} of ${seeds.length} seeds ran.`);
   notes.push(...verdict.warnings.map((warning) => `Warning: ${warning}`));
-  if (result === 'pass') return { hasPassed: true, lines: notes.flatMap(prose) };
+  if (result === 'pass') return { result, lines: notes.flatMap(prose) };
   const undecided = verdict.undecided.flatMap(({ check, reason, seed }) => [
     ...prose(`${name}, seed ${seeds[seed]!}: ${check}: undecided: ${reason}`),
     `Replay: ${replayCommand(seeds[seed]!, running)}`,
   ]);
   const others = [...goalLines, ...notes, [...problems, ...faults].join(' ')];
-  return { hasPassed: false, lines: [...undecided, ...others.flatMap(prose)] };
+  return { result, lines: [...undecided, ...others.flatMap(prose)] };
 }

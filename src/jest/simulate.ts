@@ -7,7 +7,13 @@ import { cluster } from '../io/cluster';
 import { mapReplacements } from '../runtime/process-types';
 import type { ProgramOptions } from '../scenario/fluent/input-types';
 import type { AppSpec } from '../scenario/generated/input-types';
-import { callSiteOf, NO_TIMEOUT_MS, prepareSearch, type SearchOptions } from './search';
+import {
+  callSiteOf,
+  logMissingFailure,
+  NO_TIMEOUT_MS,
+  prepareSearch,
+  type SearchOptions,
+} from './search';
 import type { AddTest } from './seeds';
 import type { RunningTest } from './test-command';
 
@@ -70,8 +76,7 @@ export function simulatingTest(
         if (error instanceof InputError)
           error.stack = site.stack.replace(/.*/, () => String(error));
         if (!isFailing || prepared?.hasFailed() === true) throw error;
-        // Any error would satisfy `failing`, so a broken or empty test must not throw.
-        console.error(`${name}: found no failure: ${(error as Error).message}`);
+        logMissingFailure(name, error);
       }
     };
     add(name, run, NO_TIMEOUT_MS);

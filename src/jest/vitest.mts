@@ -65,7 +65,7 @@ function withSeeds<T extends AddTest>(add: T, isFailing = false): T {
   return new Proxy(add, {
     get: (target, name) => {
       if (name === 'seeds') return seededTest(addNamed, () => expect.getState());
-      if (name === 'search') return searchingTest(addNamed, () => expect.getState());
+      if (name === 'search') return searchingTest(addNamed, () => expect.getState(), isFailing);
       if (name === 'simulate') return simulatingTest(addNamed, () => expect.getState(), isFailing);
       const value: unknown = Reflect.get(target, name);
       const isVariant = name === 'only' || name === 'skip' || name === 'fails';

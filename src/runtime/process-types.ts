@@ -134,7 +134,7 @@ export interface ProjectFiles {
 /** Why a process ended. `site` is the last position that it reached in the user's files. */
 export type ProcessEnd = { readonly site: SourceSite | undefined } & (
   | /** It called `process.exit`, or its event loop became empty. */
-    { readonly kind: 'exit'; readonly code: number }
+    { readonly kind: 'exit'; readonly code: number; readonly skipped?: readonly SourceSite[] }
     /** It had no handler for a signal. */
   | { readonly kind: 'signal'; readonly signal: string }
   /** An uncaught exception or an unhandled rejection, as in `TypeError: x is not a function`. */

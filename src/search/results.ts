@@ -57,18 +57,29 @@ export function seedResultOf(
       : [...caveatsOf('waiting', waiting), ...caveatsOf('sampled', sampled), ...known];
   const undecided = unmet.filter((each) => each.isUndecided).map((each) => failureOf(each));
   if (undecided.some(({ code }) => code === HALF_OPEN)) caveats.push(...caveatsOf('halfOpen'));
-  const open = undecided.filter((each) => !isAlwaysExcused(each));
+  const open = unmet.filter((each) => each.isUndecided && !isAlwaysExcused(failureOf(each)));
   const closed = expected.filter(({ result }) => result !== 'unknown');
   return {
     ...judgeRun(unmet),
     broken: all.filter((each) => !each.isUndecided && !counts(each)).map((each) => failureOf(each)),
     decided: [
-      ...closed.map(({ verdict }) => ({ kind: verdict.check, runs: 1 })),
-      ...open.map(({ check }) => ({ kind: check, runs: 0 })),
+      ...closed.flatMap(({ expectation }) => countDecided(expectation, 1)),
+      ...open.flatMap(({ name, index }) =>
+        countDecided(expected[index]?.expectation ?? { check: name }, 0),
+      ),
     ],
     goals,
     caveats,
   };
+}
+
+/** Also counts a check under the operation that it names, for which no other can stand in. */
+export function countDecided(
+  { check, operation }: { readonly check: string; readonly operation?: string },
+  runs: number,
+): KindCount[] {
+  const kinds = operation === undefined ? [check] : [check, `${check} of ${operation}`];
+  return kinds.map((kind) => ({ kind, runs }));
 }
 
 /** Combines the results of the runs of one seed. */

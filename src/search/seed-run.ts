@@ -21,7 +21,7 @@ import { type Counts, GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
 import { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
-import { combineResults, seedResultOf } from './results';
+import { combineResults, countDecided, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
 import { hasNothingToCheck } from './verdict';
@@ -141,7 +141,7 @@ function* assertedRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun
   const own: SeedResult = {
     ...seedResultOf({ unmet: checks.flatMap(({ unmet }) => unmet ?? []) }),
     failure: asserted.failure,
-    decided: checks.map(({ expectation, unmet }) => ({ kind: expectation.check, runs: +!unmet })),
+    decided: checks.flatMap(({ expectation, unmet }) => countDecided(expectation, +!unmet)),
     caveats: caveatsOf('notAdded', isUntested ? checksOf(written).map(({ check }) => check) : []),
   };
   return { ...run, scenario, asserted, result: combineResults([run.result, own]) };

@@ -3,6 +3,7 @@ import '../../src/jest';
 import { cluster, registerModel } from '../../src/index';
 import { searchingTest } from '../../src/jest/search';
 import type { Assertion } from '../../src/search/assertion';
+import { scenarioOf } from '../support/yaml-files';
 
 const search = searchingTest(
   (_, body) => body(),
@@ -48,4 +49,31 @@ test('a list of operations may be empty with some seeds, but not with all', () =
 
 test('an assertion cannot take a callback', () => {
   expect(searchWith((_, done?: unknown) => done)).toThrow('no other parameter');
+});
+
+test('the outcome of one operation does not excuse that of a misspelled one', () => {
+  const scenario = scenarioOf(`duration: 2s
+cluster: { nodes: 1, replication: { n: 1, r: 1, w: 1 } }
+workload: { operations: [{ id: write, at: 1s, operation: put, key: k, value: v }] }`);
+  expect(() => {
+    search(scenario, { seeds: 2 }, (run) => {
+      expect(run).outcome({ operation: run.seed === '1' ? 'write' : 'wirte', is: 'ok' });
+    });
+  }).toThrow('undecided: no operation "wirte"');
+});
+
+test('only a search that fails satisfies test.failing', () => {
+  const logged = jest.spyOn(console, 'error').mockImplementation(() => undefined);
+  const failing = searchingTest(
+    (_, body) => body(),
+    () => expect.getState(),
+    true,
+  );
+  const withResult = (result: unknown) => () => {
+    failing(cluster({ nodes: 1, durationTicks: 10 }), { seeds: 1, shrink: false }, () => result);
+  };
+  expect(withResult(false)).toThrow('the assertion failed');
+  expect(withResult([])).not.toThrow();
+  expect(logged).toHaveBeenCalledWith(expect.stringContaining('found no failure'));
+  logged.mockRestore();
 });

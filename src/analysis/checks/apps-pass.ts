@@ -32,6 +32,7 @@ import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
 import { SystemActivity } from './apps/system-activity';
 import { formatTime } from '../../common/time-format';
+import { TOO_HARD } from '../linearizability/format-conflict';
 import { KnownFailures } from './apps/known-failures';
 
 const CHECK = 'appsPass';
@@ -92,11 +93,15 @@ export class AppsPass implements EventSink {
   private readonly halfOpen = new HalfOpenExcuse();
   /** Why `linearizable` is undecided, if it is. */
   private openHistory: string | undefined;
+  /** The verdict on a history that was too hard to check, which no other seed makes up for. */
+  private outOfBudget: RawVerdict | undefined;
   /** The latest error reply, and the latest line on stderr. They hint at why nothing was tested. */
   private errorReply: string | undefined;
   private errorOutput: string | undefined;
   /** Whether the run has reached each assertion in the programs' source. */
   private readonly sources = new Map<string, boolean>();
+  /** The lines of the assertions that ran, and of those before which a client got stuck. */
+  private readonly lines = { asserted: new Set<string>(), skipped: new Set<string>() };
   private readonly unfinished = new Map<Address, Unfinished>();
   /** Whether each `sometimes` assertion has held. */
   private readonly reached = new Map<string, boolean>();
@@ -170,6 +175,8 @@ export class AppsPass implements EventSink {
       const { code, isFailure, error, source, lastSentAt } = event;
       if (lastSentAt !== undefined) this.halfOpen.onExited(node, lastSentAt);
       if (isFailure || code !== SIGTERM_EXIT_CODE) this.unfinished.delete(node);
+      if (waiting !== undefined)
+        for (const line of event.skippedAssertions ?? []) this.lines.skipped.add(line);
       if (!isFailure) return;
       // One handler often prints every error and exits, so the printed error identifies the failure.
       const last = this.lastErrors.get(node);
@@ -227,7 +234,7 @@ export class AppsPass implements EventSink {
       const counted = all.filter((_, i) => excuses[i] === undefined);
       if (counted.length === 0) {
         const reason = `${all[0]!.problem.description}; this does not count, because ${excuses[0]!}`;
-        return reportProblem(CHECK, 'unknown', HALF_OPEN, reason);
+        return this.outOfBudget ?? reportProblem(CHECK, 'unknown', HALF_OPEN, reason);
       }
       const problems = counted.map(({ problem }) => problem);
       const evidence = counted.flatMap(({ event }) => event || []);
@@ -241,6 +248,7 @@ export class AppsPass implements EventSink {
       const problems = [...this.unfinished.values()].map(describeUnfinished);
       return { ...reportProblems(CHECK, 'unknown', problems, []), neededTicks: durationTicks };
     }
+    if (this.outOfBudget !== undefined) return this.outOfBudget;
     const obstacle = this.known.obstacle();
     if (obstacle !== undefined) {
       const reason = `the run did not get past the known failure ${JSON.stringify(obstacle)}`;
@@ -248,6 +256,11 @@ export class AppsPass implements EventSink {
     }
     const empty = this.system?.whyEmpty() ?? this.openHistory;
     if (empty !== undefined) return reportProblem(CHECK, 'unknown', NOTHING_TO_CHECK, empty);
+    const skipped = [...this.lines.skipped].find((line) => !this.lines.asserted.has(line));
+    if (skipped !== undefined) {
+      const reason = `the assertion at ${skipped} never ran: its process exited while awaiting a promise that can never settle`;
+      return reportProblem(CHECK, 'unknown', UNREACHED, reason);
+    }
     const untested =
       this.system === undefined && this.activity.total('assertions') === 0
         ? this.judgeWithoutAssertions()
@@ -303,9 +316,13 @@ export class AppsPass implements EventSink {
       this.sections.set(name, section);
     }
     if (assertion === 'release') return;
+    this.lines.asserted.add(source);
     if (this.sources.has(source)) this.sources.set(source, true);
-    if (assertion === 'linearizable' && holds && detail !== '')
+    if (assertion === 'linearizable' && holds && detail !== '') {
       this.openHistory = `linearizable (${source}) is undecided: ${detail}`;
+      if (detail === TOO_HARD)
+        this.outOfBudget = reportProblem(CHECK, 'unknown', 'outOfBudget', this.openHistory);
+    }
     if (assertion === 'sometimes') this.reached.set(name, holds || this.reached.get(name) === true);
     else if (!holds) {
       const message = `violated ${formatAssertion(event)}`;

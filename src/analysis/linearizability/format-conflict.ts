@@ -130,3 +130,6 @@ function describe<Input, Output>(
   const result = output === undefined ? '' : ` returned ${formatValue(output)}`;
   return model.describe?.(input, output) ?? `${formatValue(input)}${result}`;
 }
+
+/** The detail of a program's `linearizable` assertion if the checker ran out of budget. */
+export const TOO_HARD = 'the history is too hard to check; use more keys';

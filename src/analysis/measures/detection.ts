@@ -70,8 +70,10 @@ class TrackedFailure {
   measured(): MeasuredFailure {
     if (this.ended !== undefined) return this.ended;
     const { node, at, observers, suspicion, removal } = this;
-    const noticed = { suspected: suspicion.times(), removed: removal.times() };
-    return { node, at, observers, ...noticed };
+    const removed = { ...removal.times() };
+    if (removed.all !== undefined)
+      removed.all = Math.max(removed.all, this.relapses.removedAt - at);
+    return { node, at, observers, suspected: suspicion.times(), removed };
   }
 }
 
@@ -107,10 +109,14 @@ export class DetectionTracker implements EventSink {
   /** Failures that some observers have not detected yet. */
   private readonly open = new Set<TrackedFailure>();
 
-  /** @param lateTicks how long after a restart a detection may still concern the earlier boot */
+  /**
+   * @param lateTicks how long after a restart a detection may still concern the earlier boot
+   * @param isRecorded a real node is still up when it announces its leave, but a simulated one is not
+   */
   constructor(
     private readonly lateTicks = Infinity,
     private readonly trackedMax = TRACKED_MAX,
+    private readonly isRecorded = false,
   ) {}
 
   on(event: ViewFor<DetectionTracker>): void {
@@ -166,10 +172,12 @@ export class DetectionTracker implements EventSink {
       }
       this.closeIfComplete(failure);
     } else if (this.up.has(member)) {
-      if (this.standing.hasMissedRestart(observer, member, time - this.lateTicks))
+      const since = time - this.lateTicks;
+      if (kind === 'left' && (this.isRecorded || this.standing.hasRestarted(member, since))) return;
+      if (this.standing.hasMissedRestart(observer, member, since))
         this.lateSuspicions += Number(kind === 'suspected');
       else if (kind === 'suspected') this.falseSuspicions++;
-      else if (kind === 'removed') this.falseRemovals++;
+      else this.falseRemovals++;
     }
   }
 

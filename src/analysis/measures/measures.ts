@@ -52,7 +52,8 @@ export class MeasureCollector {
   private readonly cache: CacheMeasureCollector | undefined;
 
   constructor(private readonly scenario: Scenario) {
-    this.detection = new DetectionTracker(settleTicksOf(scenario));
+    const isRecorded = scenario.cluster.recorded !== undefined;
+    this.detection = new DetectionTracker(settleTicksOf(scenario), undefined, isRecorded);
     this.store =
       scenario.cluster.store === undefined
         ? undefined

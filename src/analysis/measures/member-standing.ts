@@ -63,8 +63,12 @@ export class MemberStanding implements EventSink {
 
   /** Whether the member restarted at or after a tick, and the observer has not learned of it. */
   hasMissedRestart(observer: Address, member: Address, since: number): boolean {
+    return this.hasRestarted(member, since) && !this.restarts.get(member)!.knownTo.has(observer);
+  }
+
+  hasRestarted(member: Address, since: number): boolean {
     const restart = this.restarts.get(member);
-    return restart !== undefined && restart.time >= since && !restart.knownTo.has(observer);
+    return restart !== undefined && restart.time >= since;
   }
 
   private set(observer: Address, member: Address, opinion: keyof Opinions): void {

@@ -1,6 +1,6 @@
 /**
  * Decides which hosts of a run were healthy during a period, and what the cluster must be able to do
- * with only those. It judges by the injected faults, never by how the nodes behaved.
+ * with only those. It judges by the injected faults and by which nodes were up, not by their replies.
  */
 
 import type { RunRecord } from '../../history/run';

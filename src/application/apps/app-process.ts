@@ -451,6 +451,7 @@ export class AppProcess implements Reactor, AppMachine, SocketOwner {
       this.ending = isFailure ? 'failed' : isClean && !this.isTerminating ? 'finished' : undefined;
       this.record({
         ...{ kind: 'appExited', code, isFailure, error, ...sourceFields(end.site) },
+        ...('skipped' in end && { skippedAssertions: end.skipped.map(formatSite) }),
         ...('isAssertion' in end && { isAssertion: true }),
         ...(this.machine instanceof ProgramMachine && this.machine.traffic()),
       });

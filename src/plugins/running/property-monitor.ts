@@ -61,7 +61,7 @@ export class PropertyMonitor implements ViewStore {
   private watched: RunContext | undefined;
   /** Whether the latest evaluation of the invariants read `run.now`. */
   private hasTimedInvariant = false;
-  /** A property with a memory may count on being evaluated once for each handler. */
+  /** A property with a memory may log each evaluation with its time, so it is not polled. */
   private hasReadMemory = false;
 
   constructor(
@@ -106,8 +106,8 @@ export class PropertyMonitor implements ViewStore {
 
   /** Whether time or a crash could violate an invariant, or reach a `sometimes` property. */
   get needsRecheck(): boolean {
-    const isOutdated = this.hasTimedInvariant || this.lostNode !== undefined;
-    const mayChange = this.timed.size > 0 || (isOutdated && !this.hasReadMemory);
+    const isTimed = this.timed.size > 0 || (this.hasTimedInvariant && !this.hasReadMemory);
+    const mayChange = isTimed || this.lostNode !== undefined;
     return mayChange && this.states.size > 0 && this.holding.size + this.unreached.size > 0;
   }
 

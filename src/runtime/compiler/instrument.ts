@@ -21,6 +21,7 @@ import type { Editor } from './editor';
 import { ExternalImports } from './external-imports';
 import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
+import { nextAssertion } from './next-assertion';
 import { FunctionRanges } from './function-ranges';
 import { HookCleanup } from './hook-cleanup';
 import { awaits, childrenOf, isReference, ModuleScope } from './module-variables';
@@ -394,12 +395,15 @@ class Rewriter implements Editor {
         this.ranges.noteAwait(site);
         // The caller continues while this function waits, so it gets its site back.
         const caller = this.functions.length === 0 ? site : '$caller';
+        const { callee } = nextAssertion(this.code, node, this.functions.at(-1)) ?? {};
+        const next = callee && this.siteOf('property' in callee ? callee.property : callee);
+        const mark = next === undefined ? '' : `$sim.beforeAssertion(${next}, `;
         this.insert(node.start, `$at($frame + ${site}, `);
         return this.wrap(
           node.start + 'await'.length,
           node.end,
-          ` $sim.awaiting($frame + ${site}, ${caller}, `,
-          '))',
+          ` ${mark}$sim.awaiting($frame + ${site}, ${caller}, `,
+          mark === '' ? '))' : ')))',
         );
       }
       case 'ForOfStatement':

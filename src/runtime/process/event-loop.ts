@@ -2,7 +2,7 @@
 
 import type { AssertionError } from 'node:assert';
 import { EventEmitter } from 'events';
-import { formatSite } from '../process-types';
+import { formatSite, type SourceSite } from '../process-types';
 import { captureAdvice } from './advice';
 import {
   applyBuiltInChanges,
@@ -21,6 +21,7 @@ import {
   resetSteps,
   stop,
 } from './execution';
+import { pendingAssertions } from './language/async-iteration';
 import { VirtualFunction } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
 import { reportedRejections, unhandledRejections } from './language/promise';
@@ -58,6 +59,8 @@ export function keepAlive(handle: object, isNeeded: boolean): void {
 
 /** Restores what the current turn has replaced; undefined between turns. */
 let restore: (() => void) | undefined;
+/** The assertions that functions were still waiting to reach when the event loop became empty. */
+let skipped: SourceSite[] = [];
 let isExiting = false;
 let isAwaitingMain = false;
 /** When the host will call `wake`. */
@@ -154,7 +157,12 @@ export function exit(code: unknown = processEvents.exitCode): never {
   const site = siteWithCallers(code === planned.code ? planned.site : execution.site);
   emitExit(code);
   if (Number(processEvents.exitCode ?? 0) !== 0) crashIfInjected();
-  stop({ kind: 'exit', code: Number(processEvents.exitCode ?? 0) & 0xff, site });
+  stop({
+    kind: 'exit',
+    code: Number(processEvents.exitCode ?? 0) & 0xff,
+    site,
+    ...(skipped.length > 0 && { skipped }),
+  });
 }
 
 function emitExit(code: unknown): void {
@@ -205,6 +213,7 @@ function isAlive(): boolean {
 }
 
 function exitWhenIdle(): void {
+  skipped = Array.from(new Set(pendingAssertions.values()), (site) => program.sites[site]!);
   if (!isAwaitingMain) exit();
   const message = 'a top-level await can never finish, because no timer or socket is left';
   stop({ kind: 'uncaught', message, site: siteWithCallers() });

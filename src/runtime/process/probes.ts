@@ -2,7 +2,13 @@
 
 import type { Probes } from '../realm';
 import { latest } from './advice';
-import { asyncHelpers, AsyncLoop, delegate, tagAsync } from './language/async-iteration';
+import {
+  asyncHelpers,
+  AsyncLoop,
+  beforeAssertion,
+  delegate,
+  tagAsync,
+} from './language/async-iteration';
 import { changing } from './built-in-changes';
 import { changeCase, localeCompare } from './language/collation';
 import { realm } from './current-realm';
@@ -160,5 +166,5 @@ export const probes: Probes = {
     realm.isNew = false;
     return isNew;
   },
-  ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, externals },
+  ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, beforeAssertion, externals },
 };

@@ -46,6 +46,8 @@ export interface AppExited extends CallerFields {
   readonly source: string;
   /** True if `assert` or `expect` threw the error, or one of its causes. */
   readonly isAssertion?: boolean;
+  /** The assertions, as `file:line`, that follow an `await` which can never end. */
+  readonly skippedAssertions?: readonly string[];
   /** After a step with `halfOpen`, the tick at which the process last sent data or connected. */
   readonly lastSentAt?: number;
   /** True if the process sent data, and later got some on a connection that it had accepted. */
@@ -307,6 +309,7 @@ export const appEvents = Catalog.of<RecordedAppEvent>({
       isAssertion: detail(flag),
       lastSentAt: detail(counter),
       wasCalledBack: detail(flag),
+      skippedAssertions: detail(listOf(string, 0xffff)),
     },
   },
   appCalled: {

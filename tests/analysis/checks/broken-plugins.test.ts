@@ -49,7 +49,9 @@ const CRASH = 'faults: [{ at: 1s, crash: n3 }]';
 const PUT = 'operation: put, value: a';
 
 test.each(["at(5000, 3, 'left')", "at(1500, 5, 'removed')"])('%s is a false removal', (code) => {
-  expect(runProtocol(code)).toHaveFalseRemovals();
+  const found = runProtocol(code);
+  expect(found).toHaveFalseRemovals();
+  expect(found.measures.falseRemovals).toBe(4);
 });
 
 test('a node that was listed before its first start has joined', () => {
@@ -63,6 +65,8 @@ test('dissemination lasts until a node that was added back is removed again', ()
   );
   expect(found).not.disseminationTime({ atMost: '7s' });
   expect(found).disseminationTime({ atMost: '8s' });
+  expect(found).not.detectionTime({ all: '7s' });
+  expect(found.measures.failures[0]!.removed).toMatchObject({ first: 500, all: 8001 });
 });
 
 test('a deadline counts from the end of a window of loss', () => {
@@ -76,6 +80,11 @@ test('a deadline counts from the end of a window of loss', () => {
 
 test.each([
   ['a crash', "!nodes.has('n5') || nodes.has('n3')", CRASH],
+  [
+    'a remembered crash',
+    'nodes.size >= (run.memory.most = Math.max(run.memory.most ?? 0, nodes.size))',
+    CRASH,
+  ],
   ['time', 'run.now < 5000', ''],
 ])('%s violates an invariant without any handler', (_, condition, faults) => {
   const members = `invariants: { holds: (nodes, run) => ${condition} },`;

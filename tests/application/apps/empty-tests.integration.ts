@@ -48,6 +48,17 @@ test.each([
   expect(verdictOf(runPrograms([server(), tester]))).toMatch(verdict);
 });
 
+test.each([
+  ['await never; assert.ok(0);', /^unknown: the assertion at .*:7 never ran/],
+  ["try { always(await never, 'a'); } finally {}", /^unknown: the assertion at .*:7 never ran/],
+  ['await never; assert.fail();', /^pass/],
+  ['for (;;) assert.ok(await never);', /^pass/],
+  ['try { await Promise.reject(); assert.ok(0); } catch {}', /^pass/],
+])('a client that leaves { %s } behind gives %s', (body, verdict) => {
+  const source = `${TOLERANT}\nconst never = new Promise(() => {});\n(async () => { ${body} })();`;
+  expect(verdictOf(runPrograms([server(), client(source)]))).toMatch(verdict);
+});
+
 test('a history whose process never exits is undecided', () => {
   const source = `${STORE}; require('ringsim/check').linearizable()({}, () => 'never written');`;
   expect(verdictOf(runPrograms([server(source), client(TOLERANT)]))).toMatch(

@@ -84,10 +84,9 @@ export const MEMBERSHIP_DEFINITIONS = {
 
   disseminationTime: (log, { atMostTicks }) =>
     allOf(
-      detections(log).removal.flatMap(({ first, all }, i) => {
-        const last = Math.max(all.ticks, ...(all.end === 'done' ? repeatedRemovals(log)[i]! : []));
-        return judge({ ...all, ticks: last - first.ticks }, atMostTicks);
-      }),
+      detections(log).removal.flatMap(({ first, all }) =>
+        judge({ ...all, ticks: all.ticks - first.ticks }, atMostTicks),
+      ),
     ),
 } satisfies Definitions;
 
@@ -195,7 +194,11 @@ const repeatedRemovals = perLog((log) =>
 const detections = perLog((log) => {
   const crashes = eventsOf(log, 'crashed');
   return {
-    removal: crashes.map((crash) => detectionOf(log, crash, REMOVALS)),
+    removal: crashes.map((crash, i) => {
+      const { first, all } = detectionOf(log, crash, REMOVALS);
+      const repeated = all.end === 'done' ? repeatedRemovals(log)[i]! : [];
+      return { first, all: { ...all, ticks: Math.max(all.ticks, ...repeated) } };
+    }),
     suspicion: crashes.map((crash) => detectionOf(log, crash, ['suspected', ...REMOVALS])),
   };
 });

@@ -99,9 +99,7 @@ function disseminationDeadlines(detection: DetectionTracker, atMost: number): De
     const { first } = failure.removed;
     const since = first === undefined ? undefined : failure.at + first;
     const what = 'dissemination of the removal';
-    const spread = disseminationTicks(failure);
-    const took =
-      spread === undefined ? undefined : Math.max(spread, crash.relapses.removedAt - since!);
+    const took = disseminationTicks(failure);
     const abandoned = crash.removal.abandoned.all - crash.removal.abandoned.first;
     return { failure, code: 'all', what, atMost, since, took, abandoned };
   });

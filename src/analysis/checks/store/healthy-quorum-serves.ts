@@ -22,6 +22,7 @@ import type { StoreAskedEvent } from '../../../hash-table/messages/store-events'
 import { Tally } from '../violations';
 import type { Scenario } from '../../../scenario/model/scenario';
 import type { ClusterHealth, Contention, Period } from '../../state/cluster-health';
+import type { Impairment } from '../../state/impairments';
 import { isAnswered, type OperationEnd } from '../../../history/operation-span';
 import type {
   Operation,
@@ -51,6 +52,8 @@ interface Request {
   event: number;
 }
 
+type Exit = Pick<EventView, 'node' | 'time'>;
+
 export interface FailedRequest extends Request, Period {
   readonly error: string;
   readonly contention: Contention;
@@ -65,12 +68,15 @@ export class HealthyQuorumServes implements EventSink {
     'completed',
     'scanned',
     'startup',
+    'crashed',
   ] as const;
   /** The requests in progress, oldest first. */
   private readonly pending = new Map<string, Request>();
   /** The number of requests in progress for each key, and when one last began during another. */
   private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
   private readonly errors: FailedRequest[] = [];
+  /** The crashes in a node's own handler. An injected crash has no cause. */
+  private readonly exits: Exit[] = [];
   private answered = 0;
   /** Number of requests that were rejected because of overload or a configured limit. */
   private limited = 0;
@@ -102,6 +108,8 @@ export class HealthyQuorumServes implements EventSink {
       const request = this.pending.get(nameOf(data, node));
       if (request !== undefined) request.event = id;
       if (data.client === 0) this.end(event, data, node);
+    } else if (kind === 'crashed') {
+      if (event.cause !== 0) this.exits.push({ node, time: event.time });
     } else if (kind === 'scanned') this.onScanned(event);
     else if (kind === 'startup') this.clusters += Number(data.step === 'created');
     else if (data.client > this.libraryCount) return;
@@ -113,7 +121,9 @@ export class HealthyQuorumServes implements EventSink {
     const violations = this.violations(run, now);
     const tally = new Tally();
     tally.examined = this.answered + violations.length;
-    tally.excuse('without a healthy quorum', this.errors.length - violations.length);
+    const withExits = this.exits.length === 0 ? violations : this.violations(run, now, this.exits);
+    tally.excuse('without a healthy quorum', this.errors.length - withExits.length);
+    tally.excuse('after a node exited by itself', withExits.length - violations.length);
     tally.excuse('at a limit', this.limited);
     return tally.conclude(this.report(violations, run), 'requests were answered');
   }
@@ -139,11 +149,16 @@ export class HealthyQuorumServes implements EventSink {
     return pass(CHECK, `${answered} requests were answered${failed}`);
   }
 
-  /** Returns the requests that failed although the cluster had to serve them. */
-  violations(run: RunRecord, now: number): FailedRequest[] {
+  /**
+   * Returns the requests that failed although the cluster had to serve them.
+   * @param ignored the crashes that excuse nothing
+   */
+  violations(run: RunRecord, now: number, ignored: readonly Exit[] = []): FailedRequest[] {
     const { health } = this;
     this.expire(now);
-    const all = this.errors.length === 0 ? [] : health.impairments(run);
+    const counts = ({ cause, hosts, from }: Impairment) =>
+      cause !== 'down' || !ignored.some(({ node, time }) => node === hosts[0] && time === from);
+    const all = this.errors.length === 0 ? [] : health.impairments(run).filter(counts);
     return this.errors.filter((request) => {
       // A replaced cluster has no quorum, but the history has to confirm the client's claim.
       if (request.error === 'wrong cluster' && this.clusters > 1) return false;

@@ -183,13 +183,26 @@ const BODY_PROTOTYPE = Object.getPrototypeOf(new AsyncLoop().take({ value: 0 }))
 // eslint-disable-next-line @typescript-eslint/unbound-method -- each body has another hidden class
 const { next: resume, throw: raise } = BODY_PROTOTYPE;
 
+/** For each waiting async function that has an assertion ahead, the site of that assertion. */
+export const pendingAssertions = new Map<Body, number>();
+let nextAssertion: number | undefined;
+
+/** Wraps the operand of an `await`, so `runAsync` is the next code to run. */
+export function beforeAssertion(site: number, operand: unknown): unknown {
+  nextAssertion = site;
+  return operand;
+}
+
 function runAsync(self: unknown, args: [] | null, start: () => Body): VirtualPromise {
   return new VirtualPromise((resolve, reject) => {
     start.prototype = BODY_PROTOTYPE;
     const body = start.apply(self, args ?? []);
     const step = (method: typeof raise, sent?: unknown) => {
       try {
+        pendingAssertions.delete(body);
         const { done, value } = method.call(body, sent);
+        if (nextAssertion !== undefined) pendingAssertions.set(body, nextAssertion);
+        nextAssertion = undefined;
         if (done) resolve(value);
         else VirtualPromise.resolve(value).then(step.bind(null, resume), step.bind(null, raise));
       } catch (error) {

@@ -1,6 +1,8 @@
 import { runScenario } from '../../../../src';
 import { ClusterClient } from '../../../../src/node/client/cluster-client';
 import { failure } from '../../../../src/hash-table/requests/command';
+import { Deployment } from '../../../../src/application/production/deployment';
+import { Timer } from '../../../../src/host/timer';
 import { scenarioOf } from '../../../support/yaml-files';
 
 /** The only requests are two of c1, at 15 s. Nodes count as recovered 10 s after a fault. */
@@ -56,7 +58,19 @@ describe('if the client library fails every call on one key', () => {
     expect(verdictOf(faults)).toMatch(/^pass: .* \(excused: 1 without a healthy quorum\)$/);
   });
 
-  test('so does background loss', () => {
+  test('nodes that exit by themselves are counted as another excuse', () => {
+    const create = Reflect.get(Deployment.prototype, 'createReactor');
+    jest.spyOn(Deployment.prototype, 'createReactor').mockImplementation(function (
+      this: Deployment,
+      host,
+    ) {
+      host.setTimer(14_000, new Timer('exit', () => host.abort()), 0);
+      return create.call(this, host);
+    });
+    expect(verdictOf('')).toMatch(/excused: 1 after a node exited by itself\)$/);
+  });
+
+  test('background loss excuses the error', () => {
     expect(verdictOf('', 'network: { loss: 1% }')).toMatch(/^pass: /);
   });
 });
