@@ -140,6 +140,8 @@ export class KeyQueue {
     const { context } = this;
     const ticks = context.roundTime.boundedTicks;
     if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
+    // The request covers all keys, so with a stalled disk, each new key would delay every failover.
+    if (context.roundTime.ticks > context.options.operationTimeoutTicks) return;
     const { replicas } = this;
     for (const node of this.senders)
       if (!replicas.includes(node) && context.isCurrent(node)) context.host.send(node, BUSY);
