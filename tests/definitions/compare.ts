@@ -11,6 +11,8 @@ import { verdictsOf } from './logs';
 interface Source {
   /** Number of seeds to try, unless `RINGSIM_CASES` selects them. */
   readonly seeds: number;
+  /** Further seeds, each of which once showed a disagreement. */
+  readonly pinned?: readonly number[];
   /** It may break the store with `patchMethod`, which is undone after each seed. */
   readonly log: (seed: string, choices: Choices) => Log;
   /** The checks to compare on these logs; by default, all. */
@@ -34,10 +36,14 @@ interface Comparison {
 
 const SELECTED_SEEDS = process.env['RINGSIM_CASES'];
 
-/** Returns the seeds from 1 to `count`, or those of `RINGSIM_CASES=17` or `RINGSIM_CASES=1-500`. */
-export function seedsUpTo(count: number): string[] {
+/**
+ * Returns the seeds from 1 to `count` and the pinned ones, or those of `RINGSIM_CASES=17` or
+ * `RINGSIM_CASES=1-500`.
+ */
+export function seedsUpTo(count: number, pinned: readonly number[] = []): string[] {
   const [first = 1, last = first] = (SELECTED_SEEDS ?? `1-${count}`).split('-').map(Number);
-  return Array.from({ length: last - first + 1 }, (_, i) => String(first + i));
+  const range = Array.from({ length: last - first + 1 }, (_, i) => first + i);
+  return [...range, ...(SELECTED_SEEDS === undefined ? pinned : [])].map(String);
 }
 
 /** Declares a test that the earlier tests saw all that is `required`, unless seeds are selected. */
@@ -107,7 +113,7 @@ export function compareWithDefinitions(comparison: Comparison): void {
 
   afterEach(() => jest.restoreAllMocks());
   for (const [name, source] of Object.entries(sources)) {
-    test.each(seedsUpTo(source.seeds))(`${name}, seed %s`, (seed) => {
+    test.each(seedsUpTo(source.seeds, source.pinned))(`${name}, seed %s`, (seed) => {
       const log = source.log(seed, new Choices(seed, name));
       requireNoDisagreement(disagreementsOn(log, seed, source.only ?? names), seed, log.text);
     });

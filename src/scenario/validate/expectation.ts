@@ -77,6 +77,8 @@ function problemOf(expectation: Expectation, scenario: Scenario): string | undef
     const { firstTick = 0, lastTick = Infinity } = expectation;
     return firstTick > lastTick ? 'availability: `from` is after `to`' : undefined;
   }
+  if (expectation.check === 'replicated' && (expectation.copies ?? 0) > scenario.cluster.nodes)
+    return `replicated: \`copies\` must be at most ${scenario.cluster.nodes}, the number of nodes`;
   if (expectation.check === 'noFalseRemovals') return unknownHost(expectation.except ?? []);
   if (expectation.check === 'sometimes') {
     const { kind, node, member } = expectation;

@@ -78,7 +78,10 @@ function answerOfFile({ check, verdict, evidence }: Verdict): Answer {
 
 const seen = new Set<string>();
 
-test.each(seedsUpTo(10))('seed %s', (seed) => {
+/** `replicated` asks for more copies than there are nodes. */
+const EXCESS_COPIES_SEED = 1024;
+
+test.each(seedsUpTo(10, [EXCESS_COPIES_SEED]))('seed %s', (seed) => {
   const random = new Choices(seed, 'files and matchers');
   const file = wildScenario(seed);
   const listing = (all: readonly Check[]) => ({

@@ -120,9 +120,9 @@ function churn(random: Choices): Document {
 }
 
 /** A value is acknowledged after a concurrent delete that has kept it as a sibling. */
-const LATE_SIBLING_SEED = '77';
+const LATE_SIBLING_SEED = 77;
 
-test.each([...new Set([...seedsUpTo(20), LATE_SIBLING_SEED])])('wild scenario, seed %s', (seed) => {
+test.each(seedsUpTo(20, [LATE_SIBLING_SEED]))('wild scenario, seed %s', (seed) => {
   const random = new Choices(seed, 'matchers');
   const checks = {
     expect: ['viewsAgree'],
