@@ -70,7 +70,12 @@ describe('the ring', () => {
     definitions: RING_DEFINITIONS,
     sources: {
       wild: { seeds: 10, log: (seed) => logOf(wildScenario(seed, ['quorums', 'atomic']), seed) },
-      changes: { seeds: 40, log: (seed, random) => logOf(ringChanges(random), seed) },
+      changes: {
+        seeds: 40,
+        // A spare misses two changes that cancel out, and then adopts the ring that it already has.
+        pinned: [1035],
+        log: (seed, random) => logOf(ringChanges(random), seed),
+      },
       'a different ring': {
         seeds: 10,
         only: ['oneRingPerEpoch'],

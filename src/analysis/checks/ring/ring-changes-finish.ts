@@ -53,8 +53,9 @@ export class RingChangesFinish implements EventSink {
     ...['joined', 'knewAll', 'command', 'ringChanged', 'moveRefused'],
   ] as const;
   /**
-   * The ring of each running node. A node counts as running once its membership protocol has
-   * started, because a server ignores commands until it has passed its startup checks.
+   * The ring of each running node, and when its content last changed. A node counts as running once
+   * its membership protocol has started, because a server ignores commands until it has passed its
+   * startup checks.
    */
   private readonly rings = new Map<Address, Moment & { readonly ring: AdoptedRing }>();
   private readonly requests: RingRequests;
@@ -80,7 +81,9 @@ export class RingChangesFinish implements EventSink {
       this.lastChange = time;
       requests.onCommand(event, data, rings.get(node)!.ring);
     } else if (kind === 'ringChanged') {
-      rings.set(node, { ring: data, time, event: id });
+      const own = rings.get(node);
+      const since = own && hasSameContent(own.ring, data) ? own : { time, event: id };
+      rings.set(node, { ...since, ring: data });
       requests.onRingChanged(event);
     } else if (kind === 'moveRefused') requests.onRejected(event);
     else {
