@@ -39,7 +39,8 @@ const signsOf = memoized((log: Log) =>
 export const goesQuiet: Definition<'goesQuiet'> = (log, { withinTicks = Infinity }) => {
   const { scenario, end } = log;
   const { live } = statesOf(log).at(-1)!;
-  const lastRequest = eventsOf(log, 'command', 'asked', 'answered', 'scanned').at(-1)?.time ?? 0;
+  const { id: lastRequestId = 0, time: lastRequest = 0 } =
+    eventsOf(log, 'command', 'asked', 'answered', 'scanned').at(-1) ?? {};
   const since = Math.max(lastFaultOf(log), lastRequest);
   if (live.length === 0 || end <= since + 2 * WORK_SAMPLE_TICKS) return 'unknown';
 
@@ -61,7 +62,7 @@ export const goesQuiet: Definition<'goesQuiet'> = (log, { withinTicks = Infinity
     );
     return earlier === undefined ? sign : firstOf(earlier);
   });
-  const cleanups = eventsOf(log, 'tombstoned', 'purged');
+  const cleanups = eventsOf(log, 'tombstoned', 'purged').filter(({ id }) => id > lastRequestId);
   function isLate(sign: Sign): boolean {
     if (sign.event.time <= since + withinTicks) return false;
     const first = firstOf(sign);

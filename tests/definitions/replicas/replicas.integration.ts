@@ -111,7 +111,13 @@ compareWithDefinitions({
         };
       },
     },
-    'clients that stop early': { seeds: 8, only: ['goesQuiet'], log: quieteningLog },
+    'clients that stop early': {
+      seeds: 8,
+      // Before the last request, there is a delete (1014), or a message that recurs once (1069).
+      pinned: [1014, 1069],
+      only: ['goesQuiet'],
+      log: quieteningLog,
+    },
   },
   checks: ({ end }, random) => [
     ...(end === IDLE_TICKS ? STORE : SAFETY).map((check) => ({ check }) as Expectation),

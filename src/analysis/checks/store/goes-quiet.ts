@@ -80,12 +80,15 @@ export class GoesQuiet implements EventSink {
     'tombstoned',
     'purged',
   ] as const;
-  /** The latest period of each activity, by node and text. */
-  private readonly activities = new Map<string, Activity>();
+  /** The latest period of each kind of unfinished work, by node and text. */
+  private readonly work = new Map<string, Activity>();
+  /** The latest period of each message and timer since the last request, by node and text. */
+  private readonly traffic = new Map<string, Activity>();
   /** The earlier periods that ended after the last request. */
   private ended: Activity[] = [];
   private readonly probes = new Map<Address, { readonly id: number; readonly time: number }>();
   private lastRequest = 0;
+  /** When a tombstone was last stored or purged, if that was after the last request. */
   private lastCleanup = -Infinity;
   /** When a node was last seen without free memory. */
   private fullUntil = 0;
@@ -106,7 +109,9 @@ export class GoesQuiet implements EventSink {
     else if (kind === 'tombstoned' || kind === 'purged') this.lastCleanup = time;
     else {
       this.lastRequest = time;
+      this.lastCleanup = -Infinity;
       this.ended = [];
+      this.traffic.clear();
     }
   }
 
@@ -140,7 +145,7 @@ export class GoesQuiet implements EventSink {
     const hasMemory = fullUntil + WORK_SAMPLE_TICKS < now;
     const isWhole = hasLinks && hasMemory && nodes.every((node) => isHealthy(node) || isGone(node));
     const start = isWhole ? Math.max(since, fullUntil) : since;
-    const unfinished = [...this.ended, ...this.activities.values()].filter(
+    const unfinished = [...this.ended, ...this.work.values(), ...this.traffic.values()].filter(
       (each) => this.problemOf(each, start, now) !== undefined,
     );
     const required = unfinished.filter(
@@ -182,15 +187,16 @@ export class GoesQuiet implements EventSink {
     gapTicks: number,
   ): void {
     const name = `${node} ${text}`;
-    const known = this.activities.get(name);
+    const activities = code in PERIODIC ? this.traffic : this.work;
+    const known = activities.get(name);
     if (known !== undefined && time <= known.until + gapTicks) {
-      this.activities.set(name, { ...known, until: time, event: id });
+      activities.set(name, { ...known, until: time, event: id });
       return;
     }
     if (known !== undefined) this.ended.push(known);
     const isCleanup = CLEANUP_WORK.includes(code) || time <= this.lastCleanup + gapTicks;
     const countsFrom = isCleanup ? time : 0;
-    this.activities.set(name, {
+    activities.set(name, {
       node,
       code,
       text,
