@@ -213,6 +213,8 @@ LINT := lint-eslint lint-types lint-format lint-imports lint-api
 .PHONY: $(LINT)
 lint: $(LINT) ## Checks types, ESLint rules, formatting and import rules
 $(LINT): $(GENERATED)
+# With the default heap, ESLint spends much of its time collecting garbage.
+$(LINT): export NODE_OPTIONS += --max-semi-space-size=128 --max-old-space-size=8192
 lint-eslint:
 	$(BIN)/eslint --cache --cache-strategy content --cache-location node_modules/.cache/eslint.json .
 lint-types:

@@ -29,7 +29,7 @@ export type Definition<Check extends CheckName> = (log: Log, options: OptionsOf<
 export type Definitions = { readonly [Check in CheckName]?: Definition<Check> };
 
 export function eventsOf<K extends EventName>({ events }: Log, ...kinds: K[]): EventView<K>[] {
-  return events.filter((event) => hasKind(event, kinds)) as EventView<K>[];
+  return events.filter((event) => hasKind(event, kinds));
 }
 
 /** The ticks of the run at which `network.loss` starts or ends. */

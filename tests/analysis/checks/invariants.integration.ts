@@ -88,7 +88,7 @@ type Changes = Omit<Partial<ClusterOptions>, 'store'> & { readonly store?: Parti
 function settingOf({ store = {}, ...changes }: Changes = {}) {
   const { workload = clients({}) } = changes;
   // A coordinator gives each retry a new version.
-  const hasOneStamp = 'clients' in workload && workload.clients?.stamp === 'client';
+  const hasOneStamp = 'clients' in workload && workload.clients.stamp === 'client';
   const checks = INVARIANTS.filter((check) => hasOneStamp || check !== 'oneVersionPerRequest');
   return cluster({
     nodes: 3,

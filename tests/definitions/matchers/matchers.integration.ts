@@ -59,8 +59,8 @@ class Comparison {
   }
 
   private answer(name: Name, isNot: boolean, args: readonly unknown[]) {
-    const definition: MatcherDefinition = MATCHER_DEFINITIONS[name];
-    return definition(this.log, isNot, ...(args as never[]));
+    const definitions: Record<Name, MatcherDefinition> = MATCHER_DEFINITIONS;
+    return definitions[name](this.log, isNot, ...(args as never[]));
   }
 }
 

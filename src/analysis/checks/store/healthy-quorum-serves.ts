@@ -102,8 +102,7 @@ export class HealthyQuorumServes implements EventSink {
       else if (data?.kind === 'answer' && isClient(event.to))
         this.end(event, data as OperationResponse, node);
     } else if (kind === 'command') {
-      if (data.kind === 'operation' && (data as Operation).client === 0)
-        this.begin(event, data as Operation, node);
+      if (data.kind === 'operation' && data.client === 0) this.begin(event, data, node);
     } else if (kind === 'completed') {
       const request = this.pending.get(nameOf(data, node));
       if (request !== undefined) request.event = id;
