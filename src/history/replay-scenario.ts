@@ -53,7 +53,14 @@ export function replayScenario(
 export function replayUntil(run: RunRecord, now: number): Scenario {
   const replayed = replayScenario(run);
   const hasEnded = hasPrograms(replayed) && run.counts.ticks !== undefined;
-  return hasEnded ? replayed : { ...replayed, durationTicks: now };
+  if (hasEnded) return replayed;
+  // An `addOwner` step makes its node start as a spare, even if the run never reaches the step.
+  const pending = run.scenario.faults.flatMap((step) =>
+    'addOwner' in step && !replayed.faults.some(({ id }) => id === step.id)
+      ? { id: step.id, at: now, addOwner: step.addOwner }
+      : [],
+  );
+  return { ...replayed, faults: [...replayed.faults, ...pending], durationTicks: now };
 }
 
 export function seededReplay(run: Pick<RunRecord, 'scenario' | 'plan' | 'seed'>): SeededScenario {

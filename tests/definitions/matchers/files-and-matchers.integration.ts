@@ -80,8 +80,10 @@ const seen = new Set<string>();
 
 /** `replicated` asks for more copies than there are nodes. */
 const EXCESS_COPIES_SEED = 1024;
+/** A matcher replays the run up to a tick between the start of a spare and its `addOwner`. */
+const WAITING_SPARE_SEED = 1293;
 
-test.each(seedsUpTo(10, [EXCESS_COPIES_SEED]))('seed %s', (seed) => {
+test.each(seedsUpTo(10, [EXCESS_COPIES_SEED, WAITING_SPARE_SEED]))('seed %s', (seed) => {
   const random = new Choices(seed, 'files and matchers');
   const file = wildScenario(seed);
   const listing = (all: readonly Check[]) => ({
