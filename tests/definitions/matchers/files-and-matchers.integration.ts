@@ -82,8 +82,11 @@ const seen = new Set<string>();
 const EXCESS_COPIES_SEED = 1024;
 /** A matcher replays the run up to a tick between the start of a spare and its `addOwner`. */
 const WAITING_SPARE_SEED = 1293;
+/** A matcher is called after a slow link has healed, and before its last messages arrive. */
+const DRAINING_SEED = 1349;
+const PINNED_SEEDS = [EXCESS_COPIES_SEED, WAITING_SPARE_SEED, DRAINING_SEED];
 
-test.each(seedsUpTo(10, [EXCESS_COPIES_SEED, WAITING_SPARE_SEED]))('seed %s', (seed) => {
+test.each(seedsUpTo(10, PINNED_SEEDS))('seed %s', (seed) => {
   const random = new Choices(seed, 'files and matchers');
   const file = wildScenario(seed);
   const listing = (all: readonly Check[]) => ({

@@ -124,8 +124,11 @@ export class GoesQuiet implements EventSink {
     const { health, scenario, fullUntil } = this;
     // A startup that never ends is unfinished work, and not a fault.
     const faults = health.impairments(run).filter(({ cause }) => cause !== 'starting');
-    // `network.loss` without an end lasts through the run's last tick.
-    const lasting = faults.filter(({ until }) => until >= scenario.durationTicks - 1);
+    // `network.loss` without an end lasts through the run's last tick. A slowdown that has ended
+    // is not lasting, even if its last messages or writes are still under way.
+    const lasting = faults.filter(
+      ({ until, slowdown }) => until - (slowdown?.ticks ?? 0) >= scenario.durationTicks - 1,
+    );
     const hasLinks = lasting.every(({ hosts }) => hosts !== 'all');
     const faultsOf = (node: Address) =>
       lasting.filter(({ hosts }) => hosts !== 'all' && hosts.includes(node));
@@ -145,9 +148,13 @@ export class GoesQuiet implements EventSink {
     const hasMemory = fullUntil + WORK_SAMPLE_TICKS < now;
     const isWhole = hasLinks && hasMemory && nodes.every((node) => isHealthy(node) || isGone(node));
     const start = isWhole ? Math.max(since, fullUntil) : since;
-    const unfinished = [...this.ended, ...this.work.values(), ...this.traffic.values()].filter(
-      (each) => this.problemOf(each, start, now) !== undefined,
+    const activities = [...this.ended, ...this.work.values(), ...this.traffic.values()];
+    const isProblem = (each: Activity) => this.problemOf(each, start, now) !== undefined;
+    const unfinished = activities.filter(isProblem);
+    const postponed = activities.filter(
+      (each) => !isProblem(each) && isProblem({ ...each, countsFrom: 0 }),
     );
+    tally.excuse('that followed a late tombstone or purge', postponed.length);
     const required = unfinished.filter(
       ({ node, code }) => isWhole || (isHealthy(node) && LOCAL_WORK.includes(code)),
     );
