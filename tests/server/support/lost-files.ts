@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { RespClient } from '../../../src/server/client/resp-client';
 import { ServeProcess } from '../lsm/serve-process';
 import { TAMPERING } from './tampering';
 
@@ -18,6 +19,8 @@ export function describeLostFiles(engine: 'log' | 'lsm', files: readonly string[
     let node: ServeProcess;
     let closed: Promise<unknown>;
     let acknowledged: number;
+    /** It connects before any file is changed, because the node may then stop at once. */
+    let writer: RespClient;
 
     const find = (pattern: string) =>
       readdirSync(node.directory, { recursive: true, encoding: 'utf8' }).find((name) =>
@@ -26,14 +29,12 @@ export function describeLostFiles(engine: 'log' | 'lsm', files: readonly string[
 
     /** Writes until `count` keys are acknowledged, or the node fails. */
     async function writeUpTo(count: number): Promise<void> {
-      const client = await node.connect();
       for (; acknowledged < count; acknowledged++) {
-        const reply = await client
+        const reply = await writer
           .send('SET', `k${acknowledged}`, valueOf(acknowledged))
           .catch(() => undefined);
         if (String(reply?.bytes) !== 'OK') break;
       }
-      client.close();
     }
 
     async function expectStop(problem: string): Promise<void> {
@@ -52,12 +53,16 @@ export function describeLostFiles(engine: 'log' | 'lsm', files: readonly string[
       node = new ServeProcess();
       await node.start(options);
       closed = once(node.child!, 'close');
+      writer = await node.connect();
       acknowledged = 0;
       await writeUpTo(SNAPSHOT_EVERY * 1.5);
       expect(acknowledged).toBe(SNAPSHOT_EVERY * 1.5);
       await node.until(() => files.every((file) => find(file)) && !find('log\\.old'));
     });
-    afterEach(() => node.remove());
+    afterEach(() => {
+      writer.close();
+      return node.remove();
+    });
 
     describe.each(['removed', 'shortened'] as const)(
       'that is idle stops if a file is %s',
