@@ -9,6 +9,7 @@ import { schedule } from '../../src/scenario/schema/keys/schedule';
 import { app } from '../../src/scenario/schema/keys/apps';
 import { CHECKS } from '../../src/scenario/schema/keys/checks';
 import { clusterWith } from '../../src/scenario/schema/keys/cluster';
+import { cpu } from '../../src/scenario/schema/keys/cpu';
 import { disk } from '../../src/scenario/schema/keys/disk';
 import type { FaultSyntax } from '../../src/scenario/schema/keys/fault-syntax';
 import { FAULTS } from '../../src/scenario/schema/keys/faults';
@@ -117,6 +118,7 @@ function validatorsSource(): string {
     },
   );
   const text = [
+    fieldValidators('cpu', 'CpuOptions', cpu),
     fieldValidators('disk', 'DiskOptions', disk),
     fieldValidators('network', 'NetworkOptions', network),
     fieldValidators('store', 'StoreOptions', replication),
@@ -152,6 +154,7 @@ function validatorsSource(): string {
     "import type { Address } from '../../host/base/address';",
     "import type { LogOptions } from '../../hash-table/storage/storage-options';",
     "import type { StoreOptions } from '../../hash-table/store/store-options';",
+    "import type { CpuOptions } from '../../simulation/cpu';",
     "import type { DiskOptions } from '../../simulation/disk';",
     "import type { Delay } from '../../simulation/network/delay';",
     "import type { NetworkOptions } from '../../simulation/network/emulnet';",

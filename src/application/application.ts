@@ -7,6 +7,7 @@
 import type { SentCount } from '../analysis/measures/message-load';
 import type { IdleStep } from './faults/idle-steps';
 import { FaultInjector, type FaultLane } from './faults/injector';
+import type { Scalable } from './faults/load-factors';
 import type { FaultStep } from '../scenario/model/fault-plan';
 import type { Host } from '../host/host';
 import type { ViewStore } from '../membership/core/membership-protocol';
@@ -61,7 +62,7 @@ export interface RunExtensions {
   monitorPlugins(): PluginMonitors | undefined;
   startApps(): Apps | undefined;
   interrupts(): Interrupts;
-  startClients(clients: CourseTimeline['clients']): void;
+  startClients(clients: CourseTimeline['clients']): Scalable | undefined;
   runSchedule(): ScheduleRunner | undefined;
   connectPlugins(): void;
 }
@@ -135,7 +136,7 @@ export class Application {
       coordinator: coordinator === 'node' ? undefined : COORDINATOR,
       sendsSeenTime: hasHybridTime(store),
     });
-    extensions?.startClients(this.timeline.clients);
+    this.faults.clients = extensions?.startClients(this.timeline.clients);
     this.schedule = extensions?.runSchedule();
     extensions?.connectPlugins();
     for (const { tracer } of sinks as readonly PluginSink[])

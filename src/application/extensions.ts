@@ -4,7 +4,8 @@ import { type Address, allNodes, isClient } from '../host/base/address';
 import type { Host } from '../host/host';
 import type { ViewStore } from '../membership/core/membership-protocol';
 import { clusterNodeMessages } from '../node/cluster/catalogs';
-import { Node, type NodeOptions } from '../node/node';
+import { customProtocolOf } from '../membership/protocols';
+import { membershipMessages, Node, type NodeOptions } from '../node/node';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import { describePlugins } from '../scenario/builder/plugins';
 import { linksOf, pluginsIn, serves, usesTcp } from '../scenario/model/cluster-plugins';
@@ -91,6 +92,7 @@ export class Extensions implements RunExtensions {
               (node) => startTick(scenario, node),
             )
           : undefined,
+      cpu: cluster.cpu && { ...cluster.cpu, urgentKinds: this.urgentKinds() },
       socketReader: this.socketReader.bind(this),
       // The built-in code never mutates a message.
       checkMessages: describePlugins(scenario) !== undefined,
@@ -98,6 +100,13 @@ export class Extensions implements RunExtensions {
         clients: (clients?.count ?? 0) + appMachines(scenario).length,
       }),
     };
+  }
+
+  private urgentKinds(): Set<string> | undefined {
+    const { cpu, membership } = this.cluster;
+    if (cpu?.membershipFirst !== true) return undefined;
+    const messages = customProtocolOf(membership)?.messages ?? membershipMessages;
+    return new Set(messages.kinds().map(({ name }) => name));
   }
 
   private socketReader(to: Address, message: Message): 'kernel' | 'process' | undefined {
@@ -133,18 +142,19 @@ export class Extensions implements RunExtensions {
     return scenario.apps && new Apps(kernel, deployment, scenario, this.interrupts());
   }
 
-  startClients(clients: ClientsOptions | undefined): void {
+  startClients(clients: ClientsOptions | undefined): ClientRunner | undefined {
     const {
       application: { kernel },
       cluster,
     } = this;
-    if (clients !== undefined) new ClientRunner(kernel, clients, serves(cluster, 'create'));
+    const runner = clients && new ClientRunner(kernel, clients, serves(cluster, 'create'));
     for (const client of clientsOf(cluster.coordinator ?? 'node', clients)) {
       kernel.at(0, 'application', () => {
         // Skip a client that a fault step has already started.
         if (!kernel.isUp(client)) kernel.start(client);
       });
     }
+    return runner;
   }
 
   runSchedule(): ScheduleRunner | undefined {

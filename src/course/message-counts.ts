@@ -6,7 +6,7 @@ import { type DropReason, type EventSink, type ViewFor } from '../host/base/even
 const PER_LINE = 10;
 const LINE_BREAK = `\n${' '.repeat(9)}`;
 /** The reasons for which a message is dropped at the receiver rather than at the sender. */
-const AT_ARRIVAL: DropReason[] = ['nobody there', 'unknown kind', 'mailbox full'];
+const AT_ARRIVAL: DropReason[] = ['nobody there', 'unknown kind', 'mailbox full', 'queue full'];
 
 export class MessageCounts implements EventSink {
   readonly kinds = ['sent', 'lost', 'dropped', 'delivered'] as const;

@@ -38,7 +38,13 @@ const UNDECLARED: Readonly<Record<string, EventFields>> = {
   timer: { timer: string, number: counter },
   stored: { token: counter },
   sent: { to: address, type: string, bytes: counter, message: details },
-  delivered: { from: address, type: string },
+  delivered: {
+    from: address,
+    type: string,
+    waitTicks: counter,
+    serviceTicks: counter,
+    queued: counter,
+  },
   lost: { to: address, type: string },
   dropped: { to: address, type: string, reason: oneOf(...DROP_REASONS) },
   command: {

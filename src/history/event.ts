@@ -15,7 +15,7 @@ import type {
   OperationOptions,
   Reason,
 } from '../hash-table/messages/store-messages';
-import type { DropReason, EventView } from '../host/base/events';
+import type { DropReason, EventView, Service } from '../host/base/events';
 import type { ChangeResult } from '../hash-table/data/change';
 // Keeps the catalogs' additions to `EventData` in the published declarations.
 import '../node/cluster/catalogs';
@@ -85,7 +85,7 @@ export interface NoteEvent extends EventBase {
   readonly text: string;
 }
 
-/** A fault step changed the network, or the clock or disk of `node`. */
+/** A fault step changed the network or the load, or the clock or disk of `node`. */
 export interface ChangedEvent extends EventBase {
   readonly kind: 'changed';
   readonly node: NodeName | undefined;
@@ -120,8 +120,11 @@ export interface SentEvent extends NodeEvent {
   readonly message?: Readonly<Record<string, unknown>>;
 }
 
-/** A message arrived. `cause` is the ID of its `sent` event. */
-export interface DeliveredEvent extends NodeEvent {
+/**
+ * A message was handled. `cause` is the ID of its `sent` event. The fields of `Service` are set on
+ * nodes with `cluster.cpu`.
+ */
+export interface DeliveredEvent extends NodeEvent, Partial<Service> {
   readonly kind: 'delivered';
   readonly from: NodeName;
   readonly type: string;
@@ -870,7 +873,7 @@ function detailsOf(view: EventView): object {
       return { to: nodeName(to), type: messageTypeOf(view), bytes, ...message };
     }
     case 'delivered':
-      return { from: nodeName(view.from), type: messageTypeOf(view) };
+      return { from: nodeName(view.from), type: messageTypeOf(view), ...view.data };
     case 'lost':
       return { to: nodeName(view.to), type: messageTypeOf(view) };
     case 'dropped':

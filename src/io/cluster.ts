@@ -47,6 +47,7 @@ const TICK_OPTIONS: Readonly<Record<keyof ClusterOptions, true>> = {
   parameters: true,
   network: true,
   storage: true,
+  cpu: true,
   disk: true,
   workload: true,
   faults: true,

@@ -76,9 +76,9 @@ export interface NodeOptions extends Pick<
     { onChanged(key: string, version: Version | undefined): void; clear(): void } | undefined;
 }
 
+export const membershipMessages = Catalog.union(heartbeatMessages, swimMessages, phiMessages);
 export const nodeMessages = Catalog.union(
-  ...[heartbeatMessages, swimMessages, phiMessages, ringMessages, storeMessages, clockMessages],
-  atomicMessages,
+  ...[membershipMessages, ringMessages, storeMessages, clockMessages, atomicMessages],
 );
 export const nodeEvents = Catalog.union(
   membershipEvents,

@@ -9,6 +9,7 @@ import { Digest } from '../host/base/fields';
 import type { Reactor, TimerKind } from '../host/host';
 import type { Message, RecordedEvent } from '../host/base/message';
 import { ExecutionContext } from './execution-context';
+import { Cpu, type CpuModel } from './cpu';
 import { Delivery } from './delivery';
 import type { DiskOptions, SimulatedDisk, StorageOperation } from './disk';
 import type { Unsynced } from './file-system';
@@ -40,6 +41,8 @@ export interface KernelOptions {
   readonly network: NetworkOptions;
   readonly guarantees?: LinkGuarantees | undefined;
   readonly disk: DiskOptions;
+  /** The speed of the nodes. Default: unlimited, as that of clients always is. */
+  readonly cpu?: CpuModel | undefined;
   readonly reactor: ReactorEntry;
   /** Number of nodes. Addresses start at 1, and no node runs until it is started. */
   readonly nodes: number;
@@ -91,6 +94,8 @@ export class Kernel {
   private readonly scheduler: Scheduler;
   /** The host of each node and client, indexed by `World.slotOf`. Created on first use. */
   private readonly hosts: (SimulatedHost | undefined)[];
+  /** By address, and created on first use. Undefined if nodes have unlimited speed. */
+  private readonly cpus: (Cpu | undefined)[] | undefined;
   private readonly world: World;
   private readonly context: ExecutionContext;
   private readonly delivery: Delivery;
@@ -146,6 +151,7 @@ export class Kernel {
     };
     this.delivery = new Delivery(this.world, this.context, sent);
     this.hosts = new Array<SimulatedHost | undefined>(slots).fill(undefined);
+    this.cpus = options.cpu && new Array<Cpu | undefined>(nodes + 1).fill(undefined);
     this.prefetcher = new Prefetcher(this.scheduler, this.world, this.hosts);
   }
 
@@ -251,6 +257,7 @@ export class Kernel {
     if (host.reactor === undefined) throw new Error(`node ${node} is down`);
     if (host.deferred !== undefined) throw new Error(`node ${node} is paused already`);
     host.pause();
+    this.cpuOf(node)?.pause();
     this.log.emit(KERNEL_EVENTS.paused, node, host.boot, 0, 0, undefined, 0, 0);
   }
 
@@ -263,6 +270,7 @@ export class Kernel {
     if (host.deferred === undefined) throw new Error(`node ${node} is not paused`);
     this.log.emit(KERNEL_EVENTS.resumed, node, host.boot, 0, 0, undefined, 0, 0);
     host.resume();
+    this.cpuOf(node)?.resume();
   }
 
   /** Runs events that `intercept` kept in the current tick, each in its usual execution phase. */
@@ -277,7 +285,7 @@ export class Kernel {
 
   /** Whether a paused node has deferred events. */
   hasDeferredEvents(node: Address): boolean {
-    return (this.host(node).deferred?.length ?? 0) > 0;
+    return (this.host(node).deferred?.length ?? 0) + (this.cpuOf(node)?.length ?? 0) > 0;
   }
 
   isPaused(node: Address): boolean {
@@ -291,6 +299,12 @@ export class Kernel {
   machineOf(node: Address): { readonly clock: NodeClock; readonly disk: SimulatedDisk } {
     const { clock, storage } = this.host(node).machine;
     return { clock, disk: storage };
+  }
+
+  /** Returns undefined for a host with unlimited speed. */
+  cpuOf(node: Address): Cpu | undefined {
+    if (this.cpus === undefined || isClient(node)) return undefined;
+    return (this.cpus[node] ??= new Cpu(node, this.options.cpu!, this.world, this.delivery));
   }
 
   /** Returns the tick at which the last operation that a machine has submitted to its disk completes. */
@@ -475,6 +489,14 @@ export class Kernel {
     const cause = scheduler.cause(entry);
     const ref = scheduler.takeRef(entry);
     const tag = scheduler.tag(entry);
+    if (
+      this.cpus !== undefined &&
+      tag === ENTRY.delivery &&
+      this.needsCpu(node, boot, ref as Message)
+    ) {
+      this.cpuOf(node)!.receive(x, data, cause, ref as Message);
+      return;
+    }
     if (this.world.paused.size > 0 && tag !== ENTRY.action && this.world.paused.has(node)) {
       const reader = tag === ENTRY.delivery && this.options.socketReader?.(node, ref as Message);
       if (reader !== 'kernel') {
@@ -503,6 +525,11 @@ export class Kernel {
         this.log.cause = 0;
         (ref as () => void)();
     }
+  }
+
+  private needsCpu(to: Address, boot: number, message: Message): boolean {
+    if (isClient(to) || !this.delivery.isRunning(to, boot)) return false;
+    return this.options.socketReader?.(to, message) !== 'kernel';
   }
 
   /** Queues an event until a paused node resumes. Messages are dropped if the queue is full. */
@@ -534,6 +561,7 @@ export class Kernel {
     const { self, boot } = host;
     const deferred = host.stopReactor();
     if (kind !== undefined) this.log.emit(kind, self, boot, 0, 0, undefined, 0, 0);
+    this.cpuOf(self)?.clear();
     for (const { tag, x, data, cause } of deferred) {
       if (tag === ENTRY.delivery) this.net.purge(x, self, data, cause);
     }

@@ -444,7 +444,9 @@ test.each<[string, () => unknown, string[]]>([
   [
     'a heal of an unknown step',
     () => cut()['at']!('11s')['heal']!('cut'),
-    ['faults[1].heal: no partition or link has the id "cut", expected one of partition at 10s'],
+    [
+      'faults[1].heal: no partition, link, slow or surge has the id "cut", expected one of partition at 10s',
+    ],
   ],
   [
     'a heal that is not after the fault',

@@ -16,7 +16,7 @@ import {
   ownerOf,
   propertiesOf,
 } from '../../scenario/model/cluster-plugins';
-import { hasEffect } from '../../scenario/model/fault-traits';
+import { isHealable } from '../../scenario/model/fault-traits';
 import type { Scenario } from '../../scenario/model/scenario';
 import { Deadlines } from '../state/deadlines';
 import { faultTimeline } from '../state/fault-timeline';
@@ -89,7 +89,7 @@ export class Eventually implements EventSink {
       scheduleEnd >= now ||
       this.up.size === 0 ||
       [...this.up.values()].includes(true) ||
-      faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && hasEffect(step, 'links'));
+      faultTimeline(plan.faults).some(({ step, endedBy }) => !endedBy && isHealable(step));
     const since = isFaulty ? now : Math.max(deadlines.lastFault, scheduleEnd, this.drainedAt(plan));
     const time = (tick: number) => formatTime(tick, this.scenario.tickMicros);
     const lastOf = (tick: number) => {

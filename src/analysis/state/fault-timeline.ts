@@ -4,7 +4,7 @@
  */
 
 import type { ResolvedFault } from '../../scenario/model/fault-plan';
-import { hasEffect, kindOf } from '../../scenario/model/fault-traits';
+import { hasEffect, isHealable, kindOf } from '../../scenario/model/fault-traits';
 import { machinesOf } from './fault-steps';
 import { healableIds } from '../../scenario/model/step-ids';
 
@@ -28,8 +28,7 @@ export function faultTimeline(steps: readonly ResolvedFault[]): FaultPeriod[] {
   return steps.flatMap((step, i) => {
     const next: FindLater = (test) => findAfter(steps, i, test);
     if (hasEffect(step, 'device')) return splitBySetting(step, next);
-    if (!hasEffect(step, 'links'))
-      return machinesOf(step).length === 0 ? [] : { step, endedBy: step };
+    if (!isHealable(step)) return machinesOf(step).length === 0 ? [] : { step, endedBy: step };
     const names = healableIds(step.id);
     return { step, endedBy: next((later) => 'heal' in later && names.includes(later.heal)) };
   });

@@ -68,6 +68,8 @@ function impairment(
 /** Returns the hosts that a link fault or a disk setting impairs while it lasts. */
 function impairedBy(step: ResolvedFault, cluster: Scenario['cluster']): Impairment['hosts'] {
   if ('partition' in step) return outsideLargest(step.partition);
+  if ('slow' in step) return nodesIn(step.slow);
+  if ('surge' in step) return cluster.cpu === undefined ? [] : 'all';
   if ('disk' in step) return step.rot === undefined ? nodesIn(step.disk) : [];
   if (hasEffect(step, 'down', 'up', 'pause', 'resume', 'heal', 'ring')) return [];
   if (!('link' in step)) {

@@ -78,6 +78,7 @@ const DROP_LABELS: Readonly<Record<DropReason, string>> = {
   cut: 'link down',
   'link full': 'link full',
   'mailbox full': 'mailbox full',
+  'queue full': 'queue full',
 };
 
 function describeMessages({ counts }: RunRecord): string {

@@ -32,7 +32,7 @@ export function idleReasonOf(action: Action | undefined): IdleReason | undefined
   if (action === undefined) return 'nothing to heal';
   if (!hasTargets(action)) return 'no node to act on';
   if (hasEffect(action, 'links')) return 'no message was sent over its links';
-  if (hasEffect(action, 'pause')) return 'nothing was due meanwhile';
+  if (hasEffect(action, 'pause', 'load')) return 'nothing was due meanwhile';
   if (hasEffect(action, 'down', 'up', 'resume', 'heal', 'ring', 'admin')) return undefined;
   if ('lose' in action) return 'no such message';
   if ('interrupt' in action) return 'no such call';

@@ -17,6 +17,7 @@ import { BurstRunner } from '../workload/burst-runner';
 import { applyIncident } from './incidents';
 import { countedFrom, endingOf } from './window-steps';
 import { LinkChanges } from './link-changes';
+import { LoadFactors, type Scalable } from './load-factors';
 import { endOf, Pauses } from './pauses';
 import { SHUTDOWN_TICKS } from '../../scenario/model/app-events';
 import {
@@ -103,11 +104,14 @@ interface Restarts {
 
 export class FaultInjector {
   readonly resolved: ResolvedFault[] = [];
+  /** The clients of the workload, if it has any. They are created after the injector. */
+  clients: Scalable | undefined;
   private readonly streams = new Map<string, Stream>();
   private readonly coordinators = new Map<string, Address>();
   /** For each event kind that a `nodeOf` target names, the node of its latest occurrence. */
   private readonly eventNodes = new Map<string, Address>();
   private readonly changes = new LinkChanges();
+  private readonly loads = new LoadFactors();
   private readonly pauses = new Pauses();
   private readonly restarts = new Map<Address, Restarts>();
   private readonly ring: ObservedRing;
@@ -547,17 +551,44 @@ export class FaultInjector {
     occurrence: Occurrence,
     text: string,
   ): void {
-    const { id, at } = occurrence;
-    const names = rules.map((_, i) => `${id} / ${i + 1}`);
+    const names = rules.map((_, i) => `${occurrence.id} / ${i + 1}`);
     const { net } = this.kernel;
     for (const [i, rule] of rules.entries()) {
       const name = names[i]!;
       net.addRule(name, rule);
       this.watchChange(name, occurrence, () => net.hasMatched(name));
     }
+    this.beginHealable(names, step.for, occurrence, text);
+  }
+
+  private slow(step: StepOf<'slow'>, occurrence: Occurrence): Action {
+    const { factor } = step;
+    const nodes = this.nodesOf(step.slow, step.id).filter((node) => !isClient(node));
+    const cpus = nodes.map((node) => this.kernel.cpuOf(node)!);
+    this.watchChange(occurrence.id, occurrence, this.loads.add(occurrence.id, factor, cpus));
+    const text = `slow ${nodes.map(nodeName).join(' ')} by ${factor}`;
+    this.beginHealable([occurrence.id], step.for, occurrence, text);
+    return { slow: { nodes }, factor };
+  }
+
+  private surge(step: StepOf<'surge'>, occurrence: Occurrence): Action {
+    const { id } = occurrence;
+    const { surge } = step;
+    this.watchChange(id, occurrence, this.loads.add(id, surge, [this.clients!]));
+    this.beginHealable([id], step.for, occurrence, `surge by ${surge}`);
+    return { surge };
+  }
+
+  /** Records a fault that lasts for `ticks`, or until a `heal` step removes its named rules. */
+  private beginHealable(
+    names: string[],
+    ticks: number | undefined,
+    { id, at }: Occurrence,
+    text: string,
+  ): void {
     this.changes.add(id, names);
     this.kernel.changed(0, id, text);
-    if (step.for !== undefined) this.queue({ id: `${id} heal`, at: at + step.for, heal: id });
+    if (ticks !== undefined) this.queue({ id: `${id} heal`, at: at + ticks, heal: id });
   }
 
   private heal({ heal }: StepOf<'heal'>, { id }: Occurrence): Action | undefined {
@@ -566,7 +597,7 @@ export class FaultInjector {
     for (const rule of rules) {
       this.pollChange(rule);
       this.unencountered.delete(rule);
-      this.kernel.net.removeRule(rule);
+      if (!this.loads.remove(rule)) this.kernel.net.removeRule(rule);
     }
     this.kernel.changed(0, id, `heal ${heal}`);
     return { heal };

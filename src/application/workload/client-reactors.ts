@@ -63,6 +63,7 @@ export function clientReactor(
     first: (clientNumber(host.self) - 1) % contacts[coordinator].length,
     timeoutTicks,
     retries,
+    retryBudget: clients.retryBudget,
     backoffTicks,
     stamps: !isGrpc && stampsWrites(clients, standalone.store),
     sendsSeenTime: hasHybridTime(standalone.store),

@@ -45,11 +45,10 @@ class Client {
   watched: { readonly key: string; readonly watch: string } | undefined;
   /** The next request number. */
   request = 1;
-  /**
-   * Counts the client's starts. A scheduled request is skipped if this number has changed since it
-   * was scheduled.
-   */
+  /** Counts the client's starts. */
   boot = 0;
+  /** The client's next request, if it is scheduled. Replacing this object cancels that request. */
+  due: { readonly tick: number } | undefined;
 
   constructor(readonly number: number) {}
 
@@ -59,6 +58,9 @@ class Client {
 }
 
 export class ClientRunner {
+  /** The number of requests so far. */
+  begun = 0;
+  private surge = 1;
   private readonly clients: Client[] = [];
   private readonly draws: Readonly<Record<'operation' | 'key' | 'gap' | 'command', KeyedRandom>>;
   private readonly chooseKey: KeyChooser;
@@ -99,25 +101,40 @@ export class ClientRunner {
     });
   }
 
+  /** Multiplies the clients' request rate, or divides their think time, from now on. */
+  scale(factor: number): void {
+    const { now } = this.kernel;
+    if (factor === this.surge) return;
+    this.surge = factor;
+    if (now < this.options.firstTick) return;
+    // Gaps are memoryless, so drawing the current ones again gives exactly the new rate.
+    for (const client of this.clients)
+      if (client.due !== undefined && client.due.tick > now) this.next(client, client.request, now);
+  }
+
   private beginAt(client: Client, tick: number): void {
+    const due = { tick };
+    client.due = due;
     if (tick > this.options.lastTick) return;
-    const { boot } = client;
     this.kernel.at(tick, 'application', () => {
-      // Skip the request if the client has crashed since it was scheduled.
-      if (client.boot === boot && this.kernel.isUp(client.address)) this.begin(client);
+      if (client.due === due && this.kernel.isUp(client.address)) this.begin(client);
     });
   }
 
   private begin(client: Client): void {
+    this.begun++;
     const request = client.request++;
     this.kernel.command(client.address, this.operationOf(client, request));
     if (this.options.loop === 'open') this.next(client, request);
   }
 
-  private next(client: Client, request: number): void {
-    const { intervalTicks } = this.options;
-    const gap = { distribution: 'exponential', floorTicks: 1, meanTicks: intervalTicks } as const;
-    const ticks = delayOf(gap, drawOf(this.draws.gap, client, request));
+  private next(client: Client, request: number, draw = 0): void {
+    const { intervalTicks, loop } = this.options;
+    const meanTicks = Math.max(intervalTicks / this.surge, loop === 'open' ? 0 : 1);
+    // A surge can make an open loop send several requests in one tick.
+    const floorTicks = meanTicks < 1 ? 0 : 1;
+    const gap = { distribution: 'exponential', floorTicks, meanTicks } as const;
+    const ticks = delayOf(gap, drawOf(this.draws.gap, client, request, draw));
     this.beginAt(client, this.kernel.now + ticks);
   }
 

@@ -51,16 +51,29 @@ export const DROP_REASONS = [
   'cut',
   'link full',
   'mailbox full',
+  'queue full',
 ] as const;
 /** Why a message was dropped. */
 export type DropReason = (typeof DROP_REASONS)[number];
 
+/** How a node with `cluster.cpu` served a message. Times may be fractions of a tick. */
+export interface Service {
+  /** The time that the message waited at the node, including any pause. */
+  readonly waitTicks: number;
+  /** The CPU time that the message took. */
+  readonly serviceTicks: number;
+  /** The number of messages that were waiting when it was handled. */
+  readonly queued: number;
+}
+
 /** The `data` of each kind of event. Higher layers add their kinds by declaration merging. */
-export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Fate, undefined> {
+export interface EventData extends Record<Exclude<LifecycleKind, 'crashed'> | Loss, undefined> {
   crashed: { readonly ending: 'exited' | 'unrecorded' } | undefined;
 
   /** Undefined if the message's content was not kept. */
   sent: Message | undefined;
+  /** Undefined if the receiver has unlimited speed. */
+  delivered: Service | undefined;
   /** The timer's name. */
   timer: string;
   /** The kind of disk operation; undefined in recordings. */
@@ -75,7 +88,7 @@ export type ByKind<E extends Kinded> = { [Each in E as Each['kind']]: Each };
 
 type LifecycleKind =
   'started' | 'crashed' | 'stopped' | 'paused' | 'resumed' | `client${'Started' | 'Crashed'}`;
-type Fate = 'delivered' | 'lost' | 'dropped';
+type Loss = 'lost' | 'dropped';
 
 /** The named fields that each kind of kernel event has. */
 interface KernelFields extends Record<Exclude<LifecycleKind, 'started'>, 'boot'> {

@@ -21,6 +21,7 @@ import {
   type OperationEnd,
   withoutCondition,
 } from './client-events';
+import { RetryBudget } from './retry-budget';
 import { RetryLoop } from './retry-loop';
 import { StandaloneCoordinator, type StandaloneCoordinatorOptions } from './standalone-coordinator';
 import { withUncertainty } from '../../hash-table/requests/command';
@@ -38,6 +39,8 @@ export interface ClientOptions {
   readonly timeoutTicks: number;
   /** The maximum number of retries per operation; may be 0. */
   readonly retries: number;
+  /** The retries that each operation earns, from 0 to 1. Default: no limit. */
+  readonly retryBudget?: number | undefined;
   /** The delay before the first retry; may be 0. Doubles with each retry. */
   readonly backoffTicks: number;
   /**
@@ -76,6 +79,7 @@ const CLIENT_ACTOR_OFFSET = 0x100_0000_0000;
 export class StoreClient implements Reactor {
   private readonly coordinator: StandaloneCoordinator | undefined;
   private readonly retries: RetryLoop<ClientOperation, Address>;
+  private readonly budget: RetryBudget | undefined;
   /** The newest timestamp that this client has received in any response. */
   private seen: HybridTime = NO_VERSION;
 
@@ -83,7 +87,8 @@ export class StoreClient implements Reactor {
     private readonly host: Host,
     private readonly options: ClientOptions,
   ) {
-    const { contacts, first, timeoutTicks, retries, backoffTicks } = options;
+    const { contacts, first, timeoutTicks, retries, retryBudget, backoffTicks } = options;
+    if (retryBudget !== undefined) this.budget = new RetryBudget(retryBudget);
     const ordered = [...contacts.slice(first), ...contacts.slice(0, first)];
     this.retries = new RetryLoop(host, {
       skipTicks: SKIP_FOR_TIMEOUTS * timeoutTicks,
@@ -96,7 +101,8 @@ export class StoreClient implements Reactor {
       },
       onFailure: ({ call, number }, reason) => {
         const mayRetry = call.operation === 'read' || options.retriesOnlyReads !== true;
-        if (mayRetry && number <= retries) return backoffTicks * (1 << (number - 1));
+        if (mayRetry && number <= retries && this.budget?.spend() !== false)
+          return backoffTicks * (1 << (number - 1));
         this.end(call, { outcome: 'unknown', value: call.value, reason });
         return undefined;
       },
@@ -123,6 +129,7 @@ export class StoreClient implements Reactor {
       this.options.sendsOnlyPuts === true ? withoutCondition(asked) : asked,
     );
     this.host.record(askedEvent(operation));
+    this.budget?.onOperation();
     this.retries.begin(operation.request, operation);
   }
 

@@ -7,6 +7,7 @@ import type { FaultStep } from '../model/fault-plan';
 import type { Address } from '../../host/base/address';
 import { type MembershipInput, protocolOf } from '../../membership/protocols';
 import type { StoreOptions } from '../../hash-table/store/store-options';
+import type { CpuOptions } from '../../simulation/cpu';
 import type { DiskOptions } from '../../simulation/disk';
 import { minDelayTicks } from '../../simulation/network/delay';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
@@ -26,6 +27,7 @@ import { NEEDS_STORE, requireOneOf, requireFields, requireNodes } from '../valid
 import { requireInteger } from '../../common/validators';
 import { requireApps } from '../validate/apps';
 import { requireClients } from '../validate/clients';
+import { requireCpu } from '../validate/cpu';
 import { requireFaults, requireStepReferences } from '../validate/faults';
 import { requireNetwork } from '../validate/network';
 import { requireOperations } from '../validate/operations';
@@ -35,7 +37,7 @@ import { requireSchedule } from '../validate/schedule';
 import { requireRing } from '../validate/ring';
 import { requireZones } from '../validate/zones';
 import { resolveZones, ZONE_COUNT_MAX } from '../parts/zones';
-import { appMachines, clientMachines, hasPrograms } from '../model/machines';
+import { appMachines, clientMachines, hasPrograms, workloadClientsOf } from '../model/machines';
 import type { Scenario } from '../model/scenario';
 import { isProgram } from '../parts/apps';
 import { COURSE_STORE, NODES_MAX } from '../parts/cluster-limits';
@@ -97,6 +99,8 @@ export interface ClusterOptions {
   readonly network?: Partial<NetworkOptions>;
   /** Storage engine: memory (default) or a write-ahead log on a simulated disk. */
   readonly storage?: StorageInput;
+  /** Limits the speed of each node. Default: a node handles any number of messages in no time. */
+  readonly cpu?: CpuOptions;
   /** Simulated disk settings. Default: no latency and a capacity of 10 million records. */
   readonly disk?: Partial<DiskOptions>;
   /** The client operations to run, or one of the tests of the course assignment. Default: none. */
@@ -186,6 +190,7 @@ export function cluster(
       ring,
       ...(options.coordinator === undefined ? {} : { coordinator: options.coordinator }),
       ...(options.redis === undefined ? {} : { redis: options.redis }),
+      ...(options.cpu === undefined ? {} : { cpu: options.cpu }),
     },
     network: {
       delay: { distribution: 'constant', ticks: 1 },
@@ -294,9 +299,12 @@ export function validateScenario(scenario: Scenario): void {
   requireZones(scenario);
   requireApps(scenario);
   requireKnownFailures(scenario);
+  requireCpu(scenario);
   requireSchedule(scenario);
   requireFaults(faults, {
     preset: built.preset,
+    hasCpu: built.cpu !== undefined,
+    hasLoad: workloadClientsOf(scenario) !== undefined,
     nodes: built.nodes,
     clients: clientMachines(scenario),
     apps: appMachines(scenario).map(({ address }) => address),

@@ -34,10 +34,10 @@ export interface Steps {
  */
 export interface FluentScenario extends Scenario, Steps {}
 
-/** A scenario whose last step is a partition or link change that can be healed. */
+/** A scenario whose last step is a fault that can be healed. */
 export interface HealableScenario extends FluentScenario {
   /**
-   * Heals the preceding partition or link change at the given time, as an alternative to `for`.
+   * Heals the preceding fault at the given time, as an alternative to `for`.
    * @throws InputError if the time is not between the step and the end of the run, or the step has
    * `for`
    */
@@ -62,12 +62,16 @@ export interface Step extends Omit<FaultMethods, 'partition'> {
   partition(groups: ActionSpec['partition'] | readonly TargetSpec[]): FluentScenario;
 }
 
-/** A step with a fixed time, whose partition or link change can be healed at a later time. */
+/** A step with a fixed time, whose fault can be healed at a later time. */
 export interface HealableStep extends Step {
   /** Partitions the network. Chain `.heal('25s')` to end the partition. */
   partition(groups: ActionSpec['partition'] | readonly TargetSpec[]): HealableScenario;
   /** Changes network links. Chain `.heal('25s')` to undo the change. */
   link(link: ActionSpec['link']): HealableScenario;
+  /** Slows down the CPUs of nodes. Chain `.heal('25s')` to restore their speed. */
+  slow(slow: ActionSpec['slow']): HealableScenario;
+  /** Makes clients send more often. Chain `.heal('25s')` to end the surge. */
+  surge(surge: ActionSpec['surge']): HealableScenario;
 }
 
 /** Adds non-enumerable methods to an object. */

@@ -130,7 +130,12 @@ function plainStep(state: BuilderState, trigger: object): Step {
 }
 
 /** The methods that `HealableStep` overrides. */
-const HEALABLE: Record<KindOf<ActionWith<'links'>>, true> = { partition: true, link: true };
+const HEALABLE: Record<KindOf<ActionWith<'links' | 'load'>>, true> = {
+  partition: true,
+  link: true,
+  slow: true,
+  surge: true,
+};
 
 function healableStep(state: BuilderState, trigger: object): HealableStep {
   return methodsOf((name, what) => {
@@ -162,7 +167,7 @@ function stepsOf({ document }: BuilderState): readonly Tree[] {
 const HEAL_TIME = duration('Time when the step is undone.').schema;
 
 /**
- * Implements `heal`: returns the state with its last partition or link change ending at the
+ * Implements `heal`: returns the state with its last fault ending at the
  * given time.
  */
 function withHeal(state: BuilderState, name: string, time: unknown): BuilderState {

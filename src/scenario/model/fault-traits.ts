@@ -25,11 +25,11 @@ type Risk = FaultClass | 'dataLoss' | 'none';
 
 interface FaultTraits {
   /**
-   * A host that is `down` stays so until `restartAfter` or an `up` step, and `links` stay changed
-   * until `for` or a `heal` step. A `device` is a disk or a clock, and `admin` is an operator's
-   * action on a server.
+   * A host that is `down` stays so until `restartAfter` or an `up` step, and `links` and `load` stay
+   * changed until `for` or a `heal` step. A `device` is a disk or a clock, and `admin` is an
+   * operator's action on a server.
    */
-  readonly effect: HostEffect | 'links' | 'heal' | 'ring' | 'traffic';
+  readonly effect: HostEffect | 'links' | 'load' | 'heal' | 'ring' | 'traffic';
   /** The event that each targeted host records when the step runs. */
   readonly event: 'crashed' | 'started' | 'stopped' | 'paused' | 'resumed' | 'changed' | 'none';
   /** The valid targets: only `nodes`, also `apps`, or all `hosts`, which includes clients. */
@@ -51,6 +51,8 @@ const TRAITS = {
   resume: { effect: 'resume', event: 'resumed', on: 'hosts', preset: false, risk: 'none' },
   partition: { effect: 'links', event: 'none', on: 'hosts', preset: false, risk: 'outages' },
   link: { effect: 'links', event: 'none', on: 'hosts', preset: false, risk: 'none' },
+  slow: { effect: 'load', event: 'none', on: 'nodes', preset: false, risk: 'delays' },
+  surge: { effect: 'load', event: 'none', on: 'nodes', preset: false, risk: 'delays' },
   heal: { effect: 'heal', event: 'none', on: 'hosts', preset: false, risk: 'none' },
   lose: { effect: 'traffic', event: 'none', on: 'hosts', preset: false, risk: 'outages' },
   clock: { effect: 'device', event: 'changed', on: 'hosts', preset: false, risk: 'clocks' },
@@ -92,6 +94,10 @@ export function traitsOf(step: Action): FaultTraits {
 
 export function hasEffect<E extends Effect>(step: Action, ...any: E[]): step is ActionWith<E> {
   return any.includes(traitsOf(step).effect as E);
+}
+
+export function isHealable(step: Action): step is ActionWith<'links' | 'load'> {
+  return hasEffect(step, 'links', 'load');
 }
 
 /** Returns the target of a step that acts on hosts. */

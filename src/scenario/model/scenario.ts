@@ -5,6 +5,7 @@ import type { RingPlan } from '../../hash-table/ring/observed-ring';
 import { createTokenSpace } from '../../hash-table/ring/placement/token-space';
 import type { StorageOptions } from '../../hash-table/storage/storage-options';
 import type { StoreOptions } from '../../hash-table/store/store-options';
+import type { CpuOptions } from '../../simulation/cpu';
 import type { DiskOptions } from '../../simulation/disk';
 import type { NetworkOptions } from '../../simulation/network/emulnet';
 import type { AppOptions } from '../parts/apps';
@@ -78,6 +79,8 @@ export interface Scenario {
     /** Where operations are coordinated. Default: `node`, the node that the client contacts. */
     readonly coordinator?: CoordinatorRole;
     readonly redis?: RedisSettings;
+    /** The speed of each node. Default: unlimited. */
+    readonly cpu?: CpuOptions;
     /** Set if the scenario only describes a real cluster, whose events come from recordings. */
     readonly recorded?: RecordedNodes;
   };

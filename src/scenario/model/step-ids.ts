@@ -15,7 +15,7 @@ export function isGenerated(id: string): boolean {
 }
 
 /**
- * Returns the ids by which a `heal` step can refer to a partition or link change. For `cut #2`,
+ * Returns the ids by which a `heal` step can refer to a fault. For `cut #2`,
  * these are `cut #2` and `cut`.
  */
 export function healableIds(id: string): string[] {

@@ -80,6 +80,11 @@ export interface ClientsOptions {
   readonly timeoutTicks: number;
   /** Maximum number of retries. Each goes to another node, with the same request number. */
   readonly retries: number;
+  /**
+   * Limits each client's retries to this share of its operations, from 0 to 1. A client can save up
+   * at most 10 retries. Default: no limit.
+   */
+  readonly retryBudget?: number;
   /** Delay before the first retry. It doubles with each further retry. */
   readonly backoffTicks: number;
   /** The first tick at which clients may start an operation. `lastTick` is the last such tick. */

@@ -10,7 +10,7 @@ export interface FieldRange {
   readonly high: number;
 }
 
-const FRACTIONS = ['loss', 'duplicate', 'reorder', 'meanTicks'];
+const FRACTIONS = ['loss', 'duplicate', 'reorder', 'meanTicks', 'factor', 'surge'];
 
 export function isFraction({ field }: FieldRange): boolean {
   return FRACTIONS.includes(field.at(-1)!);

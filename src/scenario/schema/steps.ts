@@ -1,7 +1,7 @@
 /** Builds the fault plan from the parsed steps of a scenario file. */
 
 import type { EventPattern, FaultStep, Trigger } from '../model/fault-plan';
-import { FAULT_NAMES, hasEffect } from '../model/fault-traits';
+import { FAULT_NAMES, isHealable } from '../model/fault-traits';
 import { healableIds } from '../model/step-ids';
 import { suggestName } from '../../common/nearest-word';
 import { eventKindsOf } from '../model/event-pattern';
@@ -40,24 +40,24 @@ export function buildFaults(
 }
 
 /**
- * Matches the default id of a partition or link step, such as `partition at 5s`. If `heal` names
+ * Matches the default id of a step that can be healed, such as `partition at 5s`. If `heal` names
  * such an id and no step has it, the step may have failed to parse.
  */
-const GENERATED_ID = /^(partition|link) (at|every|when) /;
+const GENERATED_ID = /^(partition|link|slow|surge) (at|every|when) /;
 
 function requireHealed(
   documents: readonly StepDocument[],
   steps: readonly FaultStep[],
   values: ValueResolver,
 ): void {
-  const ids = steps.filter((step) => hasEffect(step, 'links')).map(({ id }) => id);
+  const ids = steps.filter((step) => isHealable(step)).map(({ id }) => id);
   // If a step's id failed to parse, it is '', and a `heal` step may be referring to that step.
   const isUnsure = ids.includes('');
   const known = new Set(ids);
   for (const { heal } of documents) {
     // `heal` may name either a step (`cut`) or one of its repetitions (`cut #2`).
     if (heal === undefined || healableIds(heal.value).some((name) => known.has(name))) continue;
-    const problem = `no partition or link has the id ${quoteInput(heal.value)}${values.hintOf(heal.value, ids)}`;
+    const problem = `no partition, link, slow or surge has the id ${quoteInput(heal.value)}${values.hintOf(heal.value, ids)}`;
     values.report(
       heal.path,
       problem,

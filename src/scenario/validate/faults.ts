@@ -9,7 +9,7 @@ import {
 } from '../parts/field-ranges';
 import { type Action, type FaultStep, type Target, targetsOf } from '../model/fault-plan';
 import { isServer } from '../parts/apps';
-import { hasEffect, kindOf, traitsOf } from '../model/fault-traits';
+import { hasEffect, isHealable, kindOf, traitsOf } from '../model/fault-traits';
 import { healableIds, parentStepOf } from '../model/step-ids';
 import { type Address, isClient, nodeName } from '../../host/base/address';
 import { isMessageName } from '../../host/base/segment';
@@ -36,6 +36,9 @@ interface Limits extends Hosts {
   readonly preset?: 'production' | undefined;
   /** The clients that run `apps`. */
   readonly apps?: readonly Address[];
+  readonly hasCpu?: boolean;
+  /** Whether the workload has clients. */
+  readonly hasLoad?: boolean;
   readonly durationTicks: number;
   readonly membership: MembershipOptions;
   readonly customStore?: StoreReference | undefined;
@@ -94,11 +97,11 @@ function extremesOf(step: FaultStep): FaultStep[] {
 
 /**
  * Validates the references between fault steps.
- * @throws InputError if a `heal` step refers to no partition or link, or a step's id collides with
+ * @throws InputError if a `heal` step refers to no healable step, or a step's id collides with
  * an id derived from another step
  */
 export function requireStepReferences(steps: readonly FaultStep[]): void {
-  const changes = steps.filter((step) => hasEffect(step, 'links'));
+  const changes = steps.filter((step) => isHealable(step));
   const ids = new Set(changes.map(({ id }) => id));
   // Collect the ids that a `heal` step may name. A saved run lists each repetition as its own step,
   // such as `cut #2`, and `heal: cut` must still match it.
@@ -106,7 +109,7 @@ export function requireStepReferences(steps: readonly FaultStep[]): void {
   for (const step of steps) {
     if (!('heal' in step) || healable.has(step.heal)) continue;
     if (healableIds(step.heal).some((name) => ids.has(name))) continue;
-    const problem = `no partition or link has the id ${quoteInput(step.heal)}`;
+    const problem = `no partition, link, slow or surge has the id ${quoteInput(step.heal)}`;
     throw new InputError(itemAt('faults', step.id), problem);
   }
   const byId = new Map(steps.map((step) => [step.id, step]));
@@ -159,6 +162,13 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   const { preset, on } = traitsOf(step);
   if (preset && limits.preset === undefined)
     throw new InputError(place, 'this fault needs `preset: production` under `cluster`');
+  if ('slow' in step && limits.hasCpu !== true)
+    throw new InputError(
+      place,
+      '`slow` needs nodes with a limited speed; add `cpu: { perMessage: 1ms }` under `cluster`',
+    );
+  if ('surge' in step && limits.hasLoad !== true)
+    throw new InputError(place, '`surge` needs `clients` under `workload`');
   const clients = { nodes: [], apps: limits.apps ?? [], hosts: limits.clients }[on];
   for (const target of targetsOf(step)) requireTarget(place, target, { ...limits, clients });
   if ('link' in step && step.link.delay !== undefined) {
@@ -187,7 +197,7 @@ function requireAction(place: ErrorLocation, step: FaultStep, limits: Limits): v
   } else if ('partition' in step) requireGroups(place, step.partition);
   else if ('link' in step)
     requireMessages(withDetail(place, 'messages'), step.messages ?? [], limits);
-  else if (!hasEffect(step, 'up', 'pause', 'resume', 'heal', 'admin'))
+  else if (!hasEffect(step, 'up', 'pause', 'resume', 'load', 'heal', 'admin'))
     kindOf(step) satisfies 'leave' | 'stop' | 'clock' | 'burst' | 'interrupt';
 }
 

@@ -22,6 +22,7 @@ const REJECTED: readonly (readonly [path: string, reason: string, value?: string
     'cluster.coordinator',
     'this setting applies only to simulations; a real cluster chooses the coordinator of each request, so remove it',
   ],
+  ['cluster.cpu', 'this setting applies only to simulations; remove it'],
   ['cluster.order', 'this setting applies only to simulations; remove it'],
   [
     'cluster.membership.introducers',

@@ -14,6 +14,7 @@ import {
   type DropReason,
   type EventLog,
   KERNEL_EVENTS,
+  type Service,
 } from '../../host/base/events';
 import { isClient } from '../../host/base/address';
 import { isSegmentKind } from '../../host/base/segment';
@@ -158,6 +159,7 @@ export class EmulNet {
       cut: 0,
       'link full': 0,
       'mailbox full': 0,
+      'queue full': 0,
     },
   };
   private inFlight = 0;
@@ -304,12 +306,17 @@ export class EmulNet {
     this.enter(from, to);
   }
 
-  /** Records a delivery, and returns its event id. */
-  arrive(from: number, to: number, type: number, sentId: number): number {
-    this.leave(from, to);
+  /** Records the delivery of a message that has left the network, and returns its event id. */
+  recordDelivery(
+    from: number,
+    to: number,
+    type: number,
+    sentId: number,
+    service?: Service,
+  ): number {
     this.counts.delivered++;
     this.log.cause = sentId;
-    return this.log.emit(KERNEL_EVENTS.delivered, to, from, sentId, type, undefined, 0, 0);
+    return this.log.emit(KERNEL_EVENTS.delivered, to, from, sentId, type, service, 0, 0);
   }
 
   /** Drops a message on arrival, for example because the receiver is down. */
@@ -332,11 +339,6 @@ export class EmulNet {
     this.held = this.held.filter((message) => !isDropped(message));
     for (const { from, to, parcel, sentId } of dropped)
       this.purge(from, to, parcel.type, sentId, 'cut');
-  }
-
-  /** Records a delivered message whose kind the receiver did not recognize. */
-  dropUnknown(from: number, to: number, type: number, sentId: number): void {
-    this.drop('unknown kind', from, to, type, sentId);
   }
 
   sentByClients(type: number): { readonly sent: number; readonly bytes: number } {
@@ -464,7 +466,8 @@ export class EmulNet {
     this.load?.add(from, to);
   }
 
-  private leave(from: number, to: number): void {
+  /** Frees the capacity that a message in flight has used. */
+  leave(from: number, to: number): void {
     this.inFlight--;
     this.load?.remove(from, to);
   }
@@ -484,7 +487,8 @@ export class EmulNet {
     this.emitCausedBy(sentId, KERNEL_EVENTS.lost, from, to, sentId, type);
   }
 
-  private drop(reason: DropReason, from: number, to: number, type: number, sentId: number): void {
+  /** Records the drop of a message that is not in flight. */
+  drop(reason: DropReason, from: number, to: number, type: number, sentId: number): void {
     this.counts.dropped[reason]++;
     const number = DROP_REASONS.indexOf(reason);
     this.emitCausedBy(sentId, KERNEL_EVENTS.dropped, from, to, number, type);

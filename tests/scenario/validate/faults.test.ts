@@ -122,7 +122,7 @@ test.each<[FaultStep, string]>([
   [{ ...AT, lose: { from: 1, to: 4, order: 0 } }, 'faults, f: there is no n4'],
   [{ ...AT, partition: [{ nodes: [1, 2] }, { random: 1 }, { nodes: [2] }] }, 'n2 is in two groups'],
   [{ ...AT, lose: { from: 1, to: 2, order: -1 } }, 'faults, f: lose.order: cannot be -1'],
-  [{ ...AT, heal: 'p' }, 'faults, f: no partition or link has the id "p"'],
+  [{ ...AT, heal: 'p' }, 'faults, f: no partition, link, slow or surge has the id "p"'],
 ])('%j is rejected', (step, problem) => {
   // Validation rejects fields that are present but undefined.
   const fields = Object.entries(step).filter(([, value]) => value !== undefined);
@@ -149,7 +149,7 @@ test('`heal` accepts the id of a step or an occurrence, in any order', () => {
   expect(build({ id: 'h', at: 60, heal: 'p' }, cut)).not.toThrow();
   expect(build(cut, { id: 'h', at: 60, heal: 'p #3' })).not.toThrow();
   expect(build(cut, { id: 'h', at: 60, heal: 'p#3' })).toThrow(
-    'faults, h: no partition or link has the id "p#3"',
+    'faults, h: no partition, link, slow or surge has the id "p#3"',
   );
 });
 

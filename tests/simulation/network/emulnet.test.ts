@@ -23,7 +23,7 @@ test('a delivery is caused by its send event', () => {
   const { net, events, log } = network();
   net.send(1, 2, parcel());
   log.cause = 55;
-  expect(net.arrive(1, 2, TYPE, 1)).toBe(2);
+  expect(net.recordDelivery(1, 2, TYPE, 1)).toBe(2);
   expect(events[1]).toMatchObject({ kind: 'delivered', node: 2, a: 1, b: 1, c: TYPE, cause: 1 });
 });
 
@@ -58,7 +58,7 @@ describe('limits', () => {
     for (let i = 0; i < 5; i++) net.send(1, 2, parcel());
     expect(carried.length).toBe(3);
     expect(net.counts.dropped).toEqual(dropped({ 'network full': 2 }));
-    net.arrive(1, 2, TYPE, carried[0]!.sentId);
+    net.leave(1, 2);
     net.purge(1, 2, TYPE, carried[1]!.sentId);
     for (let i = 0; i < 3; i++) net.send(1, 2, parcel());
     expect(carried.length).toBe(5);
@@ -98,8 +98,8 @@ test('purged and unknown messages are dropped with a reason, caused by their sen
   net.send(1, 3, parcel());
   log.cause = 9;
   net.purge(1, 2, TYPE, 1);
-  net.arrive(1, 3, TYPE, 2);
-  net.dropUnknown(1, 3, TYPE, 2);
+  net.recordDelivery(1, 3, TYPE, 2);
+  net.drop('unknown kind', 1, 3, TYPE, 2);
   expect(net.counts).toMatchObject({
     sent: 2,
     delivered: 1,

@@ -47,7 +47,8 @@ export function network(changes: Partial<NetworkOptions> = {}, nodes = NODES) {
   /** Delivers the oldest `count` in-flight parcels. */
   const arrive = (count = carried.length) => {
     for (const { from, to, type, sentId } of carried.splice(0, count)) {
-      net.arrive(from, to, type, sentId);
+      net.leave(from, to);
+      net.recordDelivery(from, to, type, sentId);
     }
   };
   return { net, log, carried, events, boots, arrive };

@@ -21,6 +21,10 @@ export function describeFault(step: ResolvedFault, tickMicros?: number): string 
     const { link, from, to } = step;
     return `${describeLinkSettings(link, duration)} from ${describeTarget(from)} to ${describeTarget(to)}${describeFilter(step, joinWithAnd)}`;
   }
+  if ('slow' in step)
+    return `${describeTarget(step.slow)} slowed down by a factor of ${Number(step.factor.toPrecision(3))}`;
+  if ('surge' in step)
+    return `surge of requests by a factor of ${Number(step.surge.toPrecision(3))}`;
   if ('heal' in step) return `step ${JSON.stringify(step.heal)} healed`;
   if ('clock' in step)
     return `clock on ${describeTarget(step.clock)} ${describeClockFault(step, duration)}`;

@@ -112,6 +112,8 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
       return `larger than the limit of ${scenario.network.maxMessageBytes} bytes`;
     case 'mailbox full':
       return `${message.to} was paused and its mailbox was full`;
+    case 'queue full':
+      return `the queue of ${message.to} was full`;
     case 'nobody there': {
       const before = lifecycleOf(message.to, context).filter(({ time }) => time <= message.fateAt);
       const end = before.at(-1);

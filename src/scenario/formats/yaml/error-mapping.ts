@@ -32,6 +32,7 @@ const CLUSTER_FIELDS = [
   'coordinator',
   'storage',
   'redis',
+  'cpu',
 ];
 
 /**

@@ -194,7 +194,7 @@ export function interval(
 
 export function decimal(description: string, about: Limits = {}) {
   const { min = 0, max = TICKS_MAX } = about;
-  const pattern = '[0-9]{1,15}(?:\\.[0-9]{1,15})?';
+  const pattern = '[0-9]{1,15}(?:\\.[0-9]{1,17})?';
   const read = (text: string) => {
     return new RegExp(`^${pattern}$`).test(text) ? within(Number(text), { min, max }) : undefined;
   };
@@ -204,10 +204,10 @@ export function decimal(description: string, about: Limits = {}) {
     json: { type: ['number', 'string'], minimum: min, maximum: max, pattern: orRange(pattern) },
     read: (found) => parseRange(found, { min, max }, read),
     unknown: placeholderNumber,
-    build: (range, { values }) => values.share(range),
+    build: (range, { values }) => values.decimal(range),
     write: (number) => number,
     type: 'Count',
-    shape: 'number',
+    shape: `between(${min}, ${max})`,
   });
 }
 

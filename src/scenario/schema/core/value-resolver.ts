@@ -209,9 +209,13 @@ export class ValueResolver {
    * Samples a real number from a range and checks its limits. It is usually a fraction from 0 to 1.
    */
   share(range: Ranged<number>): number {
+    return this.decimal(range, (share) => `${rounded(100 * share)}%`);
+  }
+
+  decimal(range: Ranged<number>, format = (value: number) => `${rounded(value)}`): number {
     const { low, high } = range;
     if (!this.isWithin(range, low, high, range.max)) return NaN;
-    return this.sampleReal(range, low, high, (share) => `${rounded(100 * share)}%`);
+    return this.sampleReal(range, low, high, format);
   }
 
   /**

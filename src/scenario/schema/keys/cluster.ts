@@ -4,6 +4,7 @@ import type { Protocols } from '../../../membership/protocols';
 import { NODES_MAX } from '../../parts/cluster-limits';
 import { count, duration, node, word } from '../core/scalar-kinds';
 import { list, map } from '../core/container-kinds';
+import { cpu } from './cpu';
 import { membership } from './membership';
 import { redis } from './redis';
 import { replication } from './replication';
@@ -24,6 +25,7 @@ const commonKeys = {
   replication,
   storage,
   redis,
+  cpu,
   start: word(
     'Whether the initial nodes join through an introducer, or already know each other (`converged`; swim and lifeguard only).',
     ['joining', 'converged'],

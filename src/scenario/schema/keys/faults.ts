@@ -13,6 +13,7 @@ import {
 } from './fault-syntax';
 import {
   count,
+  decimal,
   duration,
   flag,
   host,
@@ -28,6 +29,7 @@ import {
 import { latency } from './latency';
 import { list, map, pair } from '../core/container-kinds';
 import { fixedNodes, groups, nodeTarget, target } from './target';
+import { LOAD_FACTOR_MAX } from '../../parts/cluster-limits';
 import { INTERRUPTS } from '../../model/app-events';
 import { CALL_NAMES } from '../../../runtime/machine/system-calls';
 
@@ -116,7 +118,28 @@ export const FAULTS = {
       for: faultDuration,
     },
   ),
-  heal: simpleFault(locatedText('Undoes the `partition` or `link` step with this id.')),
+  slow: nodeFault(
+    nodeTarget('Slows down the CPUs of nodes, even across restarts. Needs `cluster.cpu`.'),
+    {
+      by: decimal(
+        'Factor by which each message takes longer. If steps overlap, the largest applies.',
+        { min: 1, max: LOAD_FACTOR_MAX, default: 2, field: 'factor' },
+      ),
+      for: faultDuration,
+    },
+  ),
+  surge: keyedFault(
+    "Multiplies the workload's `ratePerClient`, or divides its `thinkTime`.",
+    'by',
+    decimal('Factor by which clients send more often. If steps overlap, the largest applies.', {
+      min: 1,
+      max: LOAD_FACTOR_MAX,
+    }),
+    { for: faultDuration },
+  ),
+  heal: simpleFault(
+    locatedText('Undoes the `partition`, `link`, `slow` or `surge` step with this id.'),
+  ),
   lose: simpleFault(
     map(
       'Drops one message, which must be sent exactly at the time `at`.',

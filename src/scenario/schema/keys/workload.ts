@@ -97,7 +97,7 @@ const mix: typeof shares = {
 
 const clientKeys = {
   libraryClients: count(
-    'How many of the `clients`, counting from c1, run the real client library (`ringsim/client`). They ignore `stamp`, `timeout`, `retries` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
+    'How many of the `clients`, counting from c1, run the real client library (`ringsim/client`). They ignore `stamp`, `timeout`, `retries`, `retryBudget` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
   ),
   grpcClients: count(
@@ -130,6 +130,10 @@ const clientKeys = {
     max: RETRIES_MAX,
     default: 3,
   }),
+  retryBudget: share(
+    "Limits each client's retries to this share of its operations. A client starts with no retries, and can save up at most 10.",
+    { implicitDefault: 'unlimited' },
+  ),
   backoff: duration('Delay before the first retry; doubles with each retry.', {
     min: 0,
     default: '100ms',
