@@ -38,6 +38,8 @@ import type { ProposedFault } from '../plugins/running/plugin-api';
 import type { PluginSink } from '../plugins/running/property-monitor';
 import type { Interrupts } from './faults/interrupts';
 import type { Lan } from '../runtime/machine/lan';
+import { zonesWithClients } from '../scenario/parts/zones';
+import { workloadClientsOf } from '../scenario/model/machines';
 
 /** The tick at which node 1 writes the `@@time` line that the course's dbg.log contains. */
 const TIME_NOTE_TICK = 500;
@@ -296,7 +298,8 @@ export class Application {
   private separateZones(): void {
     const { cluster, network } = this.scenario;
     if (network.zoneDelay === undefined) return;
-    const zones = Object.values(cluster.zones!);
+    const clients = workloadClientsOf(this.scenario);
+    const zones = Object.values(zonesWithClients(cluster.zones, cluster.coordinator, clients));
     for (const [i, from] of zones.entries()) {
       const to = zones.filter((other) => other !== from).flat();
       this.kernel.net.addRule(`zone ${i}`, { from, to, delay: network.zoneDelay });

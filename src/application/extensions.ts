@@ -36,6 +36,7 @@ import { isAutomatic, isSegment, SEGMENT_KIND } from '../host/base/segment';
 import { withSocketMessages } from './apps/app-network';
 import { Interrupts } from './faults/interrupts';
 import type { Message } from '../host/base/message';
+import { Preloader } from './workload/preloader';
 
 export class Extensions implements RunExtensions {
   private readonly plugins;
@@ -67,6 +68,7 @@ export class Extensions implements RunExtensions {
       coordinator,
       standalone: { store, ring: options.ring },
       nodes: starting.length === 0 ? allNodes(cluster.nodes) : starting,
+      zones: cluster.zones,
       clients,
     };
     const create = (host: Host) => {
@@ -147,7 +149,12 @@ export class Extensions implements RunExtensions {
       application: { kernel },
       cluster,
     } = this;
-    const runner = clients && new ClientRunner(kernel, clients, serves(cluster, 'create'));
+    const preloader =
+      clients?.keys.preload === true
+        ? new Preloader(this.application, clients.keys.count)
+        : undefined;
+    const runner =
+      clients && new ClientRunner(kernel, clients, serves(cluster, 'create'), preloader);
     for (const client of clientsOf(cluster.coordinator ?? 'node', clients)) {
       kernel.at(0, 'application', () => {
         // Skip a client that a fault step has already started.

@@ -9,6 +9,7 @@ import type {
 import { escapeControlCharacters } from '../common/input-error';
 import type { Scenario } from '../scenario/model/scenario';
 import type { EventSink, ViewFor } from '../host/base/events';
+import { isPreload } from '../hash-table/messages/request-numbers';
 
 /** The header line of dbg.log. Each entry is appended after it as `\n ADDRESS [t] TEXT`. */
 export const DBG_LOG_HEAD = '131\n';
@@ -70,6 +71,7 @@ export class DbgLog implements EventSink {
 
   on(event: ViewFor<DbgLog>): void {
     if (event.node === 0) return;
+    if ((event.kind === 'invoked' || event.kind === 'completed') && isPreload(event.data)) return;
     const { time } = event;
     const text = this.textOf(event);
     this.onEntry({ address: this.nameOf(event.node), time, text });

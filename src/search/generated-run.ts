@@ -35,6 +35,7 @@ import {
   eventualTimesOf,
   serves,
 } from '../scenario/model/cluster-plugins';
+import { isPreload } from '../hash-table/messages/request-numbers';
 
 /**
  * Number of re-replication retry intervals to wait, in addition to the tombstone grace period, for
@@ -98,7 +99,7 @@ export class GeneratedRun {
     this.evaluator = new RunEvaluator(this.scenario);
     this.events = new EventCoverage(written);
     const on = ({ data }: EventView<'invoked'>) => {
-      if (this.keys.size < FINAL_READS_MAX) this.keys.add(data.key);
+      if (this.keys.size < FINAL_READS_MAX && !isPreload(data)) this.keys.add(data.key);
     };
     const isAvailable = this.scenario.expect.some(({ check }) => check === 'healthyQuorumServes');
     this.health = isAvailable ? new ClusterHealth(this.scenario) : undefined;
@@ -266,7 +267,7 @@ export class GeneratedRun {
   private onResponse({ kind, data }: EventView<'completed' | 'answered' | 'scanned'>): void {
     if (
       kind === 'scanned' ||
-      (kind === 'completed' ? data.client === 0 : isBurstRequest(data.request))
+      (kind === 'completed' ? data.client === 0 && !isPreload(data) : isBurstRequest(data.request))
     )
       this.responses++;
   }

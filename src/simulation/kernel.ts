@@ -170,6 +170,12 @@ export class Kernel {
     return this.reactorOf(node) !== undefined;
   }
 
+  /** The running reactor of a host; undefined while it is down. */
+  reactorOf(node: Address): Reactor | undefined {
+    this.requireNode(node);
+    return this.world.reactors[this.world.slotOf(node)];
+  }
+
   bootOf(node: Address): number {
     return this.host(node).boot;
   }
@@ -649,11 +655,6 @@ export class Kernel {
     const host = new SimulatedHost(node, this.world);
     this.hosts[slot] = host;
     return host;
-  }
-
-  private reactorOf(node: Address): Reactor | undefined {
-    this.requireNode(node);
-    return this.world.reactors[this.world.slotOf(node)];
   }
 
   private requireNode(node: Address): void {

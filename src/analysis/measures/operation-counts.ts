@@ -10,6 +10,7 @@ import type { Reason } from '../../hash-table/messages/store-messages';
 import type { EventSink, ViewFor } from '../../host/base/events';
 import { isAnswered, type OperationEnd } from '../../history/operation-span';
 import type { OverdueTest, PendingOperation } from './overdue';
+import { isPreload } from '../../hash-table/messages/request-numbers';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {
@@ -75,7 +76,7 @@ export class OperationCounter implements EventSink {
     const isClientEvent = kind === 'asked' || kind === 'answered';
     // Count a client's operation once, from the client's own events, and ignore the coordinator's
     // events for each attempt.
-    if (isClientEvent !== data.client > 0) return;
+    if (isClientEvent !== data.client > 0 || isPreload(data)) return;
     const id = `${data.client} ${data.request}`;
     if (kind === 'asked' || kind === 'invoked') {
       const coordinator = isClientEvent ? undefined : node;

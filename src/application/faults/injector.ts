@@ -38,6 +38,7 @@ import type { ProposedFault } from '../../plugins/running/plugin-api';
 import { type NodeFault, nodeFault } from '../../plugins/running/property-monitor';
 import type { Interrupts } from './interrupts';
 import type { RollingUpgrade } from './rolling-upgrade';
+import { isPreload } from '../../hash-table/messages/request-numbers';
 
 /** What fault steps need of the code that starts and restarts `apps`. */
 interface Supervisor {
@@ -137,7 +138,9 @@ export class FaultInjector {
   ) {
     kernel.subscribe({
       kinds: ['invoked'],
-      on: ({ node, data }) => this.coordinators.set(data.key, node),
+      on: ({ node, data }) => {
+        if (!isPreload(data)) this.coordinators.set(data.key, node);
+      },
     });
     this.ring = new ObservedRing(cluster.ring);
     kernel.subscribe({

@@ -21,12 +21,14 @@ import {
 } from '../../scenario/parts/clients';
 import type { Deployment } from '../production/deployment';
 import { LibraryClient } from '../production/library-client';
+import { zoneOfClient, type Zones } from '../../scenario/parts/zones';
 
 export interface ClientSetting {
   readonly coordinator: CoordinatorRole;
   readonly standalone: StandaloneCoordinatorOptions;
   /** The nodes that clients may contact. */
   readonly nodes: readonly Address[];
+  readonly zones: Zones | undefined;
   /** The options of the generated client workload; undefined if all operations are scripted. */
   readonly clients: ClientsOptions | undefined;
 }
@@ -58,9 +60,7 @@ export function clientReactor(
   const isGrpc = isGrpcClient(clients, clientNumber(host.self));
   return new StoreClient(host, {
     contacts: contacts[coordinator],
-    // Spread the clients over the nodes round-robin: client 1 starts with the first node, and so
-    // on.
-    first: (clientNumber(host.self) - 1) % contacts[coordinator].length,
+    first: coordinator === 'node' ? firstContact(host.self, setting) : 0,
     timeoutTicks,
     retries,
     retryBudget: clients.retryBudget,
@@ -73,4 +73,13 @@ export function clientReactor(
     marksRetries: standalone.store.clock === 'vector',
     coordinator: coordinator === 'client' ? standalone : undefined,
   });
+}
+
+/** Spreads the clients round-robin over the nodes of their zone, or else over all nodes. */
+function firstContact(client: Address, { nodes, zones, clients }: ClientSetting): number {
+  const turn = clientNumber(client) - 1;
+  const zone = zoneOfClient(client, clients!.zones);
+  const near = zone === undefined ? [] : nodes.filter((node) => zones![zone]!.includes(node));
+  if (near.length === 0) return turn % nodes.length;
+  return nodes.indexOf(near[Math.floor(turn / clients!.zones!.length) % near.length]!);
 }

@@ -1,7 +1,7 @@
 /**
  * Generates the client workload. Each random choice (operation, key, delay) depends only on the
- * seed, the client and the request number, not on earlier outcomes. The first client to pick a key
- * creates it, and a client whose update fails creates that key again.
+ * seed, the client and the request number, not on earlier outcomes. Unless the keys are preloaded,
+ * the first client to pick a key creates it. A client whose update fails creates that key again.
  */
 
 import { type Address, clientAddress, clientNumber } from '../../host/base/address';
@@ -24,6 +24,7 @@ import type { ClientOperation } from '../../node/client/client-events';
 import type { Change } from '../../hash-table/data/change';
 import { generateCommand, LOCK_KEY } from './commands';
 import { type KeyChooser, keyChooser } from './key-chooser';
+import type { Preloader } from './preloader';
 import { WATCH_COMMAND } from '../production/procedures';
 
 const RANDOM_RANGE = 0x1_0000_0000;
@@ -71,6 +72,7 @@ export class ClientRunner {
     private readonly kernel: Kernel,
     private readonly options: ClientsOptions,
     private readonly mayCreate = true,
+    private readonly preloader?: Preloader,
   ) {
     const { random } = kernel;
     this.draws = {
@@ -96,7 +98,12 @@ export class ClientRunner {
         client.boot++;
         client.watched = undefined;
         client.request = firstRequestOf(client.boot);
-        this.beginAt(client, Math.max(kernel.now, options.firstTick));
+        const { boot } = client;
+        const start = () => {
+          if (client.boot === boot) this.beginAt(client, Math.max(kernel.now, options.firstTick));
+        };
+        if (preloader) preloader.whenDone(start);
+        else start();
       },
     });
   }
@@ -201,7 +208,10 @@ export class ClientRunner {
     const key = `k${number + 1}`;
     this.keyNames[number] = key;
     // This is the first use of the key, so create it. Keep a put, which also creates the key.
-    return { operation: drawn === 'put' || !this.mayCreate ? drawn : 'create', key };
+    return {
+      operation: drawn === 'put' || !this.mayCreate || this.preloader ? drawn : 'create',
+      key,
+    };
   }
 
   private drawOperation(client: Client, request: number): Kind {

@@ -302,6 +302,12 @@ export class Replica {
     this.write(key, record, { kind: 'accept', from, done });
   }
 
+  /** Stores a record that no node waits for, and reports whether there was room for it. */
+  preload(key: string, record: StoredRecord, done: (stored: boolean) => void): void {
+    if (!this.memory.admitsWrite(this.growth(key, record))) done(false);
+    else this.accept(this.host.self, key, record, done);
+  }
+
   /** Like `get`, for callers that do not need the record's values. */
   peek(key: string): StoredRecord | undefined {
     return this.table === undefined || this.removing.has(key)

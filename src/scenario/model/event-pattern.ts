@@ -12,6 +12,7 @@ import type { Message } from '../../host/base/message';
 import { isMessageName, messageName } from '../../host/base/segment';
 import { clusterNodeEvents } from '../../node/cluster/catalogs';
 import { APP_EVENT_KINDS } from './app-events';
+import { isPreload } from '../../hash-table/messages/request-numbers';
 
 const EVENT_KINDS = [
   ...Object.keys(KERNEL_EVENTS),
@@ -48,6 +49,7 @@ export function kindsOfPattern({ kind }: EventPattern): EventName[] {
 /** True if an event of one of `kindsOfPattern` matches the pattern. */
 export function matchesPattern({ kind, node, data }: EventView, pattern: EventPattern): boolean {
   const { member, key } = (data ?? {}) as { readonly member?: Address; readonly key?: string };
+  if ((kind === 'invoked' || kind === 'completed') && isPreload(data)) return false;
   if (pattern.node !== undefined && pattern.node !== node) return false;
   if (pattern.key !== undefined && pattern.key !== key) return false;
   if (pattern.messages && !isMessageName(messageName(data as Message), pattern.messages))

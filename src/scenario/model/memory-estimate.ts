@@ -62,7 +62,8 @@ const HALVINGS = 10;
 function expectedDistinctKeys({ workload }: Scenario): number {
   const clients = 'clients' in workload ? workload.clients : undefined;
   if (clients === undefined) return 0;
-  const { count } = clients.keys;
+  const { count, preload } = clients.keys;
+  if (preload === true) return count;
   // The probability that no operation uses a given key is exp(-operations / count). Approximate it
   // by repeated squaring, because the result of Math.exp differs between JavaScript engines.
   let missed = Math.max(0, 1 - expectedOperationCount(clients) / count / (1 << HALVINGS));

@@ -37,6 +37,8 @@ export interface ClientsOptions {
   readonly grpcCount?: number;
   /** The read cache of each client that runs the client library. Default: no cache. */
   readonly cache?: ClientCacheOptions;
+  /** The names of the clients' zones, which are assigned in turn. Default: none. */
+  readonly zones?: readonly string[];
   /**
    * In an `open` loop, operations start regardless of responses. In a `closed` loop, a client waits
    * for each operation to end before it schedules the next.
@@ -51,6 +53,8 @@ export interface ClientsOptions {
   readonly keys: {
     readonly count: number;
     readonly distribution: 'uniform' | 'zipf' | 'sequential' | 'shuffled';
+    /** Whether every key is on its replicas before the clients start. Default: false. */
+    readonly preload?: boolean;
   };
   /** Share of each operation type. The shares must add up to 1. */
   readonly mix: {

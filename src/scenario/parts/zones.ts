@@ -1,7 +1,8 @@
-/** The zones of a scenario's nodes. */
+/** The zones of a scenario's nodes and clients. */
 
 import type { NodeZone } from '../../hash-table/ring/placement/zones';
-import { type Address, allNodes } from '../../host/base/address';
+import { type Address, allNodes, clientNumber } from '../../host/base/address';
+import { clientsOf, type ClientsOptions, type CoordinatorRole } from './clients';
 
 /** The nodes of each zone, by the zone's name. */
 export type Zones = Readonly<Record<string, readonly Address[]>>;
@@ -29,6 +30,25 @@ export function resolveZones(
         ...[...new Set(later)].filter((_, i) => i % given === zone),
       ],
     ]),
+  );
+}
+
+/** The shared coordinator, c0, is in the zone of the first client. */
+export function zoneOfClient(client: Address, zones: readonly string[] = []): string | undefined {
+  return zones[Math.max(0, clientNumber(client) - 1) % zones.length];
+}
+
+/** Adds the workload's clients to the nodes of each zone. */
+export function zonesWithClients(
+  zones: Zones | undefined,
+  coordinator: CoordinatorRole | undefined,
+  clients: ClientsOptions | undefined,
+): Zones {
+  const all = clientsOf(coordinator ?? 'node', clients);
+  const inZone = (name: string) =>
+    all.filter((each) => zoneOfClient(each, clients?.zones) === name);
+  return Object.fromEntries(
+    Object.entries(zones ?? {}).map(([name, nodes]) => [name, [...nodes, ...inZone(name)]]),
   );
 }
 

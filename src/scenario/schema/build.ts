@@ -10,7 +10,7 @@ import { withPrograms } from '../builder/programs';
 import { InputError } from '../../common/input-error';
 import { findRejectedOwnerChanges } from '../validate/owner-changes';
 import { type AppOptions, isProgram, placeApps } from '../parts/apps';
-import { resolveZones } from '../parts/zones';
+import { resolveZones, zonesWithClients } from '../parts/zones';
 import { apps as appKeys } from './keys/apps';
 import { cluster as clusterKeys } from './keys/cluster';
 import { disk as diskKeys } from './keys/disk';
@@ -86,9 +86,11 @@ export function buildScenario(
   const apps = appKeys.build(document.apps ?? [], nodesOnly, ['apps']) as readonly AppOptions[];
   const placed = placeApps(apps, clientOptions?.count ?? 0);
   const machines = placed.map(({ address }) => address);
+  const zones = resolveZones(options.zones, nodes, options.later);
   const setting: BuildContext = {
     ...nodesOnly,
-    zones: resolveZones(options.zones, nodes, options.later),
+    zones,
+    hostZones: zonesWithClients(zones, options.coordinator, clientOptions),
     clients: [...clientsOf(options.coordinator ?? 'node', clientOptions), ...machines],
     apps: machines,
     programs: placed.filter(({ app }) => isProgram(app)),

@@ -1,6 +1,6 @@
 import { type ClientsOptions, COMMAND_KINDS } from '../parts/clients';
 import { fieldAt } from '../../common/field-location';
-import { InputError } from '../../common/input-error';
+import { InputError, quoteInput } from '../../common/input-error';
 import { requireBetween, NEEDS_STORE, requireFields } from './assertions';
 import { requireInteger } from '../../common/validators';
 import { ATOMIC_OPERATIONS } from '../../hash-table/messages/store-messages';
@@ -28,6 +28,12 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
     throw new InputError(cache, 'needs `libraryClients`: only they have a cache');
   if (clients.cache !== undefined && scenario.cluster.store.clock === 'vector')
     throw new InputError(cache, 'cannot be combined with `clock: vector`');
+  if (clients.keys.preload === true && scenario.cluster.customStore !== undefined)
+    throw new InputError(
+      fieldAt(fieldAt('workload', 'keys'), 'preload'),
+      'cannot fill a custom store; remove it, and use few `keys` so that they all exist soon',
+    );
+  if (clients.zones) requireClientZones(clients.zones, Object.keys(scenario.cluster.zones ?? {}));
   const { mix } = clients;
   for (const name of ATOMIC_OPERATIONS)
     if ((mix[name] ?? 0) > 0) requireAtomicStore(fieldAt(place, 'mix'), name, scenario.cluster);
@@ -35,6 +41,15 @@ export function requireClients(clients: ClientsOptions, scenario: Scenario): voi
   const sum = Object.values(mix).reduce((all, share) => all + share, 0);
   if (Math.abs(sum - 1) < TOLERANCE) return;
   throw new InputError(fieldAt(place, 'mix'), `the shares must add up to 1, not ${sum}`);
+}
+
+function requireClientZones(zones: readonly string[], known: readonly string[]): void {
+  const place = fieldAt('workload', 'zones');
+  if (known.length === 0) throw new InputError(place, 'needs `zones` under `cluster`');
+  const unknown = zones.find((zone) => !known.includes(zone));
+  if (zones.length > 0 && unknown === undefined) return;
+  const problem = unknown === undefined ? 'is empty' : `there is no zone ${quoteInput(unknown)}`;
+  throw new InputError(place, `${problem}; the zones are ${known.join(', ')}`);
 }
 
 /** Checks the settings for requests that only a simulated `serve` process understands. */

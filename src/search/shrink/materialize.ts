@@ -11,6 +11,7 @@ import { actionOf, type FaultStep, type ResolvedFault } from '../../scenario/mod
 import type { Scenario } from '../../scenario/model/scenario';
 import type { OperationStep } from '../../scenario/parts/workload';
 import { withoutRepetition } from '../../scenario/model/step-ids';
+import { isPreload } from '../../hash-table/messages/request-numbers';
 
 /**
  * The fields of a fault step that say when and how the fault ends. A recorded run omits them and
@@ -49,10 +50,16 @@ function withEnd({ rule, ...step }: ResolvedFault): FaultStep {
 export class ClientRequestRecorder implements EventSink {
   readonly kinds = ['invoked'] as const;
   readonly operations: OperationStep[] = [];
+  /** The put of each preloaded key, until a client uses the key. */
+  private readonly preloads = new Map<string, OperationStep>();
 
   on({ node, time, data }: ViewFor<ClientRequestRecorder>): void {
     const { client, operation, key, value, options } = data;
+    if (isPreload(data))
+      this.preloads.set(key, { id: `preload ${key}`, at: time, operation, key, value });
     if (client === 0) return;
+    const preload = this.preloads.get(key);
+    if (this.preloads.delete(key)) this.operations.unshift(preload!);
     const { quorum, ttlTicks, expected = '' } = options ?? {};
     this.operations.push({
       id: `asked ${this.operations.length + 1}`,

@@ -31,8 +31,10 @@ import { SendOrder } from './send-order';
 export interface NetworkOptions {
   /** Message latency. A variable latency reorders messages on a link. */
   readonly delay: Delay;
-  /** Message latency between nodes in different zones. Default: `delay`. */
+  /** Message latency between hosts in different zones. Default: `delay`. */
   readonly zoneDelay?: Delay;
+  /** With `local`, a host's messages to itself have no delay, loss or limit. Default: `network`. */
+  readonly selfMessages?: 'network' | 'local';
   /**
    * Random message loss: the probability from 0 to 1, and the first and last tick in which it
    * applies.
@@ -289,7 +291,11 @@ export class EmulNet {
     // Assign a sequence number even to a message that is dropped, so that an overloaded network
     // does not change the random decisions for other messages.
     if (exists) this.order.add(from, to, this.log.time);
-    if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true) {
+    if (from === to && this.options.selfMessages === 'local') {
+      this.enter(from, to);
+      const boot = this.transport.bootOf(to);
+      this.transport.scheduleDelivery(from, to, boot, type, content, sentId, 0);
+    } else if (this.partsOf(parcel) > 1 && parcel.isDivisible !== true) {
       const { kind, encodedBytes = bytes } = parcel;
       if (encodedBytes > (this.oversized.get(kind)?.bytes ?? 0))
         this.oversized.set(kind, { kind, bytes: encodedBytes });

@@ -34,7 +34,7 @@ export interface LinkSettings {
 
 /**
  * Overrides the settings of some links. Later rules take precedence, field by field. Rules also
- * apply to a node's messages to itself.
+ * apply to a node's messages to itself, unless those are local.
  */
 export interface LinkRule extends Partial<LinkSettings>, MessageFilter {
   readonly from: readonly number[] | 'all';

@@ -8,6 +8,7 @@ import type { History } from '../../history/history';
 import { classifyOutcome, OUTCOMES } from './outcomes';
 import { endEventKind, startEventKind } from '../../history/operation-span';
 import { binarySearch } from '../../common/binary-search';
+import { isPreload } from '../../hash-table/messages/request-numbers';
 
 /**
  * A run's events in columnar form. An event has the same index in every array, and its id is that
@@ -114,7 +115,7 @@ export function buildColumns(
     } else if (event.kind === 'storeEvent') {
       const { name } = event.data;
       columns.subtype[i] = storeEvents.indexOf(name) + 1 || storeEvents.push(name);
-    } else if (hasKind(event, OPERATIONS)) {
+    } else if (hasKind(event, OPERATIONS) && !isPreload(event.data)) {
       const { kind, data } = event;
       const id = `${data.client} ${data.request}`;
       if (kind === startEventKind(data)) begun.set(id, i);

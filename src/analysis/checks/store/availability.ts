@@ -21,6 +21,7 @@ import { formatTime } from '../../../common/time-format';
 import type { OverdueTest, PendingOperation } from '../../measures/overdue';
 import type { ResolvedOperation } from '../../../scenario/parts/workload';
 import { Tally } from '../violations';
+import { isPreload } from '../../../hash-table/messages/request-numbers';
 
 const CHECK = 'availability';
 /**
@@ -78,7 +79,7 @@ export class AvailabilityCheck implements EventSink {
     const isClientEvent = kind === 'asked' || kind === 'answered';
     // Count a client's operation once, from the client's own events, and ignore the coordinator's
     // events for each attempt.
-    if (isClientEvent !== data.client > 0) return;
+    if (isClientEvent !== data.client > 0 || isPreload(data)) return;
     const id = requestKey(data);
     if (kind === 'asked' || kind === 'invoked') {
       const coordinator = isClientEvent ? CLIENT : node;

@@ -14,7 +14,7 @@ import type {
 import type { EventSink, ViewFor } from '../../../host/base/events';
 import { Violations } from '../violations';
 import type { OperationStart } from '../../../history/operation-span';
-import { FIRST_ROUTER_ID } from '../../../hash-table/messages/request-numbers';
+import { FIRST_ROUTER_ID, isPreload } from '../../../hash-table/messages/request-numbers';
 import { requestKey, type RequestKey } from '../../../history/request-key';
 import type { RawVerdict } from '../../../history/verdict';
 import { formatTime } from '../../../common/time-format';
@@ -42,7 +42,7 @@ export class WritesReachQuorum implements EventSink {
   ) {}
 
   on({ kind, id, node, time, data }: ViewFor<WritesReachQuorum>): void {
-    if (data.operation === 'read') return;
+    if (data.operation === 'read' || isPreload(data)) return;
     const name = requestKey(data);
     const isAsked = data.client > 0 && data.client < FIRST_ROUTER_ID;
     if (kind === 'asked' || (kind === 'invoked' && !isAsked && !this.writes.has(name)))

@@ -5,6 +5,7 @@ import type {
   StoreCompletedEvent,
   StoreServedEvent,
 } from '../../../hash-table/messages/store-events';
+import { isSameVersion, NO_VERSION } from '../../../hash-table/data/record';
 
 /** An event in which a coordinator or a replica reports the result of an operation. */
 export type OperationResultEvent = StoreCompletedEvent | StoreServedEvent;
@@ -22,7 +23,7 @@ export class WriteVersions {
   private readonly writes = new Map<string, RecordedWrite>();
 
   on(id: number, result: OperationResultEvent): void {
-    if (result.operation === 'read' || result.version.timestamp === 0) return;
+    if (result.operation === 'read' || isSameVersion(result.version, NO_VERSION)) return;
     const version = nameOf(result.version);
     const known = this.writes.get(version);
     // Prefer the coordinator's event: a replica may report a newer version that it already held.

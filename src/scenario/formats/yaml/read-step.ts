@@ -3,7 +3,7 @@
 import { InputError } from '../../../common/input-error';
 import { validateScenario } from '../../builder/cluster';
 import type { Action } from '../../model/fault-plan';
-import { appMachines, clientMachines } from '../../model/machines';
+import { appMachines, clientMachines, workloadClientsOf } from '../../model/machines';
 import type { Scenario } from '../../model/scenario';
 import { isProgram } from '../../parts/apps';
 import { buildAction } from '../../schema/actions';
@@ -14,6 +14,7 @@ import { stepSchema } from '../../schema/step-schema';
 import { toFileProblem } from './error-mapping';
 import { treeOf } from './plain-tree';
 import { withHostNames } from './programs';
+import { zonesWithClients } from '../../parts/zones';
 
 const TIMING_KEYS = ['at', 'every', 'when', 'during', 'from', 'to', 'after', 'times'];
 
@@ -41,6 +42,7 @@ export function readStep(
     ...{ values, durationTicks, nodes: cluster.nodes, ringPreset: undefined },
     hasStore: cluster.store !== undefined,
     zones: cluster.zones,
+    hostZones: zonesWithClients(cluster.zones, cluster.coordinator, workloadClientsOf(scenario)),
     clients: clientMachines(scenario),
     apps: machines.map(({ address }) => address),
     programs: machines.filter(({ app }) => isProgram(app)),

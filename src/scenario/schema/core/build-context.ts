@@ -14,6 +14,8 @@ export interface BuildContext extends Hosts {
   readonly durationTicks: number;
   readonly ringPreset: RingPreset | undefined;
   readonly zones?: Zones | undefined;
+  /** The nodes and the clients of each zone. */
+  readonly hostZones?: Zones;
   /** The clients that run `apps`. */
   readonly apps?: readonly Address[];
   readonly hasStore: boolean;

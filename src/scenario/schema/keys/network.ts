@@ -28,12 +28,14 @@ export const network = map(
         { implicitDefault: '0%' },
       ),
     ),
-    zoneLatency: latency(
-      'Message delay between nodes in different zones, in the format of `latency`.',
-      {
-        implicitDefault: 'that of `latency`',
-        field: 'zoneDelay',
-      },
+    zoneLatency: latency('Message delay between zones, in the format of `latency`.', {
+      implicitDefault: 'that of `latency`',
+      field: 'zoneDelay',
+    }),
+    selfMessages: word(
+      "How a node's messages to itself travel. With `local`, they have no delay or loss, as on a real node, and no link fault or limit affects them. With `network`, they are like all others, as in the course's EmulNet.",
+      ['network', 'local'],
+      { implicitDefault: '`network`' },
     ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
     reorder: share('Probability that a message is delayed enough to be overtaken.', {

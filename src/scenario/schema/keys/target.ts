@@ -133,7 +133,9 @@ export function groups(description: string): ValueKind<readonly ParsedTarget[], 
       list(schema).min(2, { error: 'needs at least two groups' }),
       description,
     ),
-    build: (found, setting, path) => {
+    build: (found, context, path) => {
+      // A zone is cut off together with its clients.
+      const setting = { ...context, zones: context.hostZones };
       rejectOverlap(
         found.map((each, i) => [
           ...listedNodes(each),

@@ -7,8 +7,19 @@ import { omitUndefined, mapDefined } from '../../../common/omit-undefined';
 import { type BuildContext, STORE_HINT, STORE_PATH } from '../core/build-context';
 import type { Path } from '../core/tree';
 import type { ValueKind } from '../core/value-kind';
-import { count, duration, end, interval, mean, moment, share, word } from '../core/scalar-kinds';
-import { withShorthand, map } from '../core/container-kinds';
+import {
+  count,
+  duration,
+  end,
+  flag,
+  interval,
+  mean,
+  moment,
+  share,
+  text,
+  word,
+} from '../core/scalar-kinds';
+import { list, map, withShorthand } from '../core/container-kinds';
 import { cache } from './cache';
 import { announcements, operations } from './operations';
 import { CLIENTS_MAX } from '../../../host/base/address';
@@ -34,6 +45,10 @@ const keys = withShorthand(
         {
           default: 'uniform',
         },
+      ),
+      preload: flag(
+        'Whether every key is on its replicas before the clients start, with the value `0` and no TTL. Otherwise the first operation on a key creates it, whatever `mix` says.',
+        { implicitDefault: false },
       ),
     },
     { builderDefault: KEYS },
@@ -105,6 +120,11 @@ const clientKeys = {
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'grpcCount' },
   ),
   cache,
+  zones: list(
+    'The zones of the clients, assigned in turn. A client first contacts a node of its zone. `network.zoneLatency` and partitions between zones apply to it.',
+    text('A zone of `cluster.zones`.'),
+    { implicitDefault: 'none' },
+  ),
   ratePerClient: interval('Request rate, regardless of responses (open loop).', {
     field: false,
   }),

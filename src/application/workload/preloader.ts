@@ -1,0 +1,172 @@
+/**
+ * Stores the workload's keys on their replicas as soon as the cluster has formed. The records go
+ * through each replica's storage engine, but not through the network. The history shows one put for
+ * each key, so the checks treat its value like that of any other write.
+ */
+
+import { recordFrom } from '../../hash-table/conflicts/vector-clocks';
+import { NO_VERSION, versionAt } from '../../hash-table/data/record';
+import type { StoreEvent } from '../../hash-table/messages/store-events';
+import type { RingVersion } from '../../hash-table/ring/ring-version';
+import { FIRST_PRELOAD_REQUEST } from '../../hash-table/messages/request-numbers';
+import type { Address } from '../../host/base/address';
+import type { EventView } from '../../host/base/events';
+import type { StoredRecord } from '../../host/stored-record';
+import type { Node } from '../../node/node';
+import { startingNodes, startTick } from '../../scenario/model/scenario';
+import { COORDINATOR } from '../../scenario/parts/clients';
+import type { Application } from '../application';
+
+/** No client writes this value, and it is valid for increments. */
+const VALUE = '0';
+/** Limits the writes in flight on a fast disk. Batches do not wait for each other. */
+const BATCH_KEYS = 1000;
+
+interface Put {
+  readonly request: number;
+  readonly key: string;
+  readonly record: StoredRecord;
+  copies: number;
+}
+
+/** One replica's part of a batch. */
+interface Share {
+  readonly address: Address;
+  readonly node: Node;
+  readonly puts: Put[];
+  readonly stored: Put[];
+  ended: number;
+}
+
+export class Preloader {
+  /** The actions that wait for the last batch to end; undefined once it has. */
+  private waiting: (() => void)[] | undefined = [];
+  private batchesLeft: number;
+  /** The keys that another writer reached first. They keep its value. */
+  private readonly taken = new Set<string>();
+
+  constructor(
+    private readonly application: Application,
+    private readonly count: number,
+  ) {
+    const { kernel, scenario } = application;
+    this.batchesLeft = Math.ceil(count / BATCH_KEYS);
+    const on = ({ kind, data }: EventView<'served' | 'promised' | 'hinted'>) => {
+      const isWrite = kind !== 'served' || (data.operation !== 'read' && data.outcome === 'ok');
+      if (isWrite && this.waiting) this.taken.add(data.key);
+    };
+    kernel.subscribe({ kinds: ['served', 'promised', 'hinted'], on });
+    const lastStart = startTick(scenario, startingNodes(scenario.cluster).at(-1) ?? 1);
+    kernel.at(lastStart, 'application', this.loadFrom.bind(this, 1));
+  }
+
+  whenDone(action: () => void): void {
+    if (this.waiting) this.waiting.push(action);
+    else action();
+  }
+
+  /** Begins the batch that starts with the key of this number. */
+  private loadFrom(first: number): void {
+    const { kernel, scenario } = this.application;
+    const ring = this.agreedRing();
+    if (ring === undefined) {
+      kernel.at(kernel.now + 1, 'application', this.loadFrom.bind(this, first));
+      return;
+    }
+    const { replicas, writeQuorum, startsSmall, clock } = scenario.cluster.store!;
+    const shares = new Map<Address, Share>();
+    for (const address of kernel.upNodes())
+      shares.set(address, { address, node: this.nodeAt(address)!, puts: [], stored: [], ended: 0 });
+    const puts: Put[] = [];
+    const next = Math.min(first + BATCH_KEYS, this.count + 1);
+    for (let number = first; number < next; number++) {
+      const [key, request] = [`k${number}`, FIRST_PRELOAD_REQUEST + number];
+      if (this.taken.has(key)) continue;
+      const put = { request, key, record: recordOf(number, clock === 'vector'), copies: 0 };
+      puts.push(put);
+      this.record({ kind: 'invoked', client: 0, request, operation: 'put', key, value: VALUE });
+      for (const { address } of ring.preferenceList(key, replicas))
+        shares.get(address)?.puts.push(put);
+    }
+    for (const share of shares.values()) submit(share);
+    const quorum = startsSmall === true ? Math.min(writeQuorum, ring.owners.length) : writeQuorum;
+    kernel.at(kernel.now, 'application', this.finish.bind(this, puts, shares, quorum));
+    if (next <= this.count) kernel.at(kernel.now, 'application', this.loadFrom.bind(this, next));
+  }
+
+  /** Acknowledges a batch once each replica has ended its writes or has gone down. */
+  private finish(puts: readonly Put[], shares: Map<Address, Share>, quorum: number): void {
+    const { kernel } = this.application;
+    const running = [...shares.values()].filter((each) => this.nodeAt(each.address) === each.node);
+    if (running.some((share) => share.ended < share.puts.length)) {
+      kernel.at(kernel.now + 1, 'application', this.finish.bind(this, puts, shares, quorum));
+      return;
+    }
+    for (const { stored } of running) for (const put of stored) put.copies++;
+    for (const { request, key, record, copies } of puts)
+      this.record({
+        kind: 'completed',
+        client: 0,
+        request,
+        operation: 'put',
+        key,
+        value: VALUE,
+        outcome: copies < quorum ? 'unknown' : 'ok',
+        reason: copies < quorum ? 'no quorum' : '',
+        version: record.version,
+      });
+    if (--this.batchesLeft > 0) return;
+    for (const action of this.waiting!) action();
+    this.waiting = undefined;
+  }
+
+  /** Returns the ring if every running node is ready for writes and uses it, and no range moves. */
+  private agreedRing(): RingVersion | undefined {
+    const { kernel } = this.application;
+    let agreed: RingVersion | undefined;
+    for (const address of kernel.upNodes()) {
+      const node = this.nodeAt(address);
+      if (node?.store!.store.recovery.acceptsCopies !== true || kernel.isPaused(address)) return;
+      const ring = node.ringVersion();
+      agreed ??= ring;
+      if (ring.owners.length === 0 || ring.next || ring.checksum !== agreed.checksum) return;
+    }
+    return agreed;
+  }
+
+  private nodeAt(address: Address): Node | undefined {
+    const { kernel, deployment } = this.application;
+    const reactor = kernel.reactorOf(address);
+    if (deployment === undefined) return reactor as Node | undefined;
+    return reactor && deployment.server(address).reactor!.active?.node;
+  }
+
+  private record(event: StoreEvent): void {
+    this.application.kernel.record(COORDINATOR, event);
+  }
+}
+
+/** Writes from a timer of the node, because storage may abort the handler that calls it. */
+function submit(share: Share): void {
+  const { context, replica } = share.node.store!;
+  context.after(0, () => {
+    for (const put of share.puts)
+      replica.preload(put.key, put.record, (isStored) => {
+        share.ended++;
+        if (isStored) share.stored.push(put);
+      });
+  });
+}
+
+/** Its version is older than that of any other write, whatever the clocks do. */
+function recordOf(number: number, hasSiblings: boolean): StoredRecord {
+  const stamp = versionAt(NO_VERSION, NO_VERSION.storageId, number);
+  if (!hasSiblings) return { version: stamp, deleted: false, value: VALUE, expiresAt: undefined };
+  const dot = { actor: 0, counter: 1 };
+  return recordFrom({
+    stamp,
+    vector: [{ ...dot, usedAt: 0, hasSibling: true }],
+    siblings: [{ ...dot, stamp, isRetry: false, value: VALUE, expiresAt: undefined }],
+    receipts: [],
+  });
+}
