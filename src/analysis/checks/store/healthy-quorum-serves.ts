@@ -74,7 +74,9 @@ export class HealthyQuorumServes implements EventSink {
   private readonly pending = new Map<string, Request>();
   /** The number of requests in progress for each key, and when one last began during another. */
   private readonly keys = new Map<string | undefined, { count: number; contendedAt: number }>();
-  private readonly errors: FailedRequest[] = [];
+  private errors = 0;
+  /** The errors that no verdict has excused. Later events never withdraw an excuse. */
+  private suspects: FailedRequest[] = [];
   /** The crashes in a node's own handler. An injected crash has no cause. */
   private readonly exits: Exit[] = [];
   private answered = 0;
@@ -120,9 +122,8 @@ export class HealthyQuorumServes implements EventSink {
     const violations = this.violations(run, now);
     const tally = new Tally();
     tally.examined = this.answered + violations.length;
-    const withExits = this.exits.length === 0 ? violations : this.violations(run, now, this.exits);
-    tally.excuse('without a healthy quorum', this.errors.length - withExits.length);
-    tally.excuse('after a node exited by itself', withExits.length - violations.length);
+    tally.excuse('without a healthy quorum', this.errors - this.suspects.length);
+    tally.excuse('after a node exited by itself', this.suspects.length - violations.length);
     tally.excuse('at a limit', this.limited);
     return tally.conclude(this.report(violations, run), 'requests were answered');
   }
@@ -137,28 +138,31 @@ export class HealthyQuorumServes implements EventSink {
         violations.map((each) => describe(each, run.scenario.tickMicros)),
         evidence,
       );
-    if (errors.length === ERRORS_MAX)
+    if (errors === ERRORS_MAX)
       return reportProblem(
         CHECK,
         'unknown',
         'truncated',
         `more than ${ERRORS_MAX} requests failed`,
       );
-    const failed = errors.length + limited === 0 ? ', and none failed' : '';
+    const failed = errors + limited === 0 ? ', and none failed' : '';
     return pass(CHECK, `${answered} requests were answered${failed}`);
   }
 
-  /**
-   * Returns the requests that failed although the cluster had to serve them.
-   * @param ignored the crashes that excuse nothing
-   */
-  violations(run: RunRecord, now: number, ignored: readonly Exit[] = []): FailedRequest[] {
-    const { health } = this;
+  /** Returns the requests that failed although the cluster had to serve them. */
+  violations(run: RunRecord, now: number): FailedRequest[] {
     this.expire(now);
+    this.suspects = this.unexcused(run, this.exits);
+    return this.unexcused(run, []);
+  }
+
+  /** @param ignored the crashes that excuse nothing */
+  private unexcused(run: RunRecord, ignored: readonly Exit[]): FailedRequest[] {
+    const { health, suspects } = this;
     const counts = ({ cause, hosts, from }: Impairment) =>
       cause !== 'down' || !ignored.some(({ node, time }) => node === hosts[0] && time === from);
-    const all = this.errors.length === 0 ? [] : health.impairments(run).filter(counts);
-    return this.errors.filter((request) => {
+    const all = suspects.length === 0 ? [] : health.impairments(run).filter(counts);
+    return suspects.filter((request) => {
       // A replaced cluster has no quorum, but the history has to confirm the client's claim.
       if (request.error === 'wrong cluster' && this.clusters > 1) return false;
       const { client, node = client, key, start, contention } = request;
@@ -241,7 +245,9 @@ export class HealthyQuorumServes implements EventSink {
   private addError(request: Request, until: number, error: string): void {
     const isContended = (this.keys.get(request.key)?.contendedAt ?? -1) >= request.from;
     const contention = isContended ? 'contended' : 'uncontended';
-    if (this.errors.length < ERRORS_MAX) this.errors.push({ ...request, until, error, contention });
+    if (this.errors === ERRORS_MAX) return;
+    this.errors++;
+    this.suspects.push({ ...request, until, error, contention });
   }
 }
 
