@@ -65,9 +65,7 @@ const PARTS: Readonly<Record<string, ValueKind>> = {
 
 /** Returns the source text of the input types. */
 function inputTypesSource(): string {
-  const needsParameters = ({ required, requiresOneOf }: (typeof CHECKS)['outcome']) =>
-    required.length + requiresOneOf.length > 0;
-  const withParameters = Object.entries(CHECKS).filter(([, check]) => needsParameters(check));
+  const withParameters = Object.entries(CHECKS).filter(([, check]) => check.needsParameters);
   const text = [
     ...Object.entries(PARTS).map(([name, kind]) =>
       declaration(kind.description, name, inputFields((kind.form as MapForm).keys)),

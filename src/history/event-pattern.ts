@@ -14,7 +14,7 @@ import type { Scenario } from '../scenario/model/scenario';
 import { ticksOf } from '../scenario/parts/ticks';
 import { describeMissingHost } from '../scenario/validate/hosts';
 import { NODE_FIELDS } from './event';
-import { eventFieldsOf } from './event-fields';
+import { eventFieldsOf } from '../scenario/model/event-fields';
 import { pluginEventsOf, pluginsIn, propertiesOf } from '../scenario/model/cluster-plugins';
 
 /** Some fields of an event. Values may be asymmetric matchers. */

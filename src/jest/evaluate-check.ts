@@ -4,19 +4,18 @@ import { RunEvaluator } from '../application/run-evaluator';
 import type { MatchedCheck } from '../search/assertion';
 import { isExplainable, type Verdict } from '../history/verdict';
 import { type CheckToExplain, replayPasses } from '../application/explain-run';
-import { type Address, nodeName, parseAddress } from '../host/base/address';
+import { type Address, parseAddress } from '../host/base/address';
 import { type Expectation, samplesWork } from '../scenario/model/expectation';
 import type { Passes } from '../analysis/explain/passes';
 import { InputError } from '../common/input-error';
 import { object } from '../common/validators';
-import { mapDefined, omitUndefined } from '../common/omit-undefined';
-import { type EventSink, mergeSinks, RENAMED_EVENTS } from '../host/base/events';
+import { type EventSink, mergeSinks } from '../host/base/events';
 import { checks } from '../scenario/generated/validators';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { asRecorded, type ObservedRun, requireOptions } from './observation';
 import { parsePercentage, parseRate } from '../common/quantities';
 import { ticksOf } from '../scenario/parts/ticks';
-import { pluginEventsOf } from '../scenario/model/cluster-plugins';
+import { isInSearch } from './watch-assertion';
 
 const FILE_KEYS: Readonly<Record<string, string>> = {
   firstTick: 'from',
@@ -50,7 +49,7 @@ export function expectationOf(
   parameters: object,
   run: ObservedRun,
 ): Expectation {
-  const { scenario, events } = run;
+  const { scenario } = run;
   const fields = Object.keys(checks[check]);
   const fieldsByKey = new Map(fields.map((field) => [field, field]));
   for (const field of fields) fieldsByKey.set(fileKeyOf(field), field);
@@ -68,17 +67,17 @@ export function expectationOf(
   }
   object(checks[check])(inTicks, check);
   const expectation = { check, ...inTicks } as Expectation;
-  requireExpectation('expect', expectation, scenario);
-  // The name of a plug-in's event is not an event kind.
-  if (
-    expectation.check === 'sometimes' &&
-    !pluginEventsOf(scenario.cluster).includes(expectation.kind)
-  ) {
-    const { kind, member, key } = expectation;
-    const pattern = omitUndefined({ member: mapDefined(member, nodeName), key });
-    events.resolvePattern(pattern, [RENAMED_EVENTS[kind] ?? kind]);
-  }
+  // Another seed of a search may have the operation.
+  const operations = check === 'outcome' && !isInSearch() ? operationIdsOf(run) : undefined;
+  const [warning] = requireExpectation('expect', expectation, scenario, operations);
+  if (warning !== undefined) throw new InputError('expect', warning);
   return expectation;
+}
+
+function operationIdsOf(run: ObservedRun): Set<string> | undefined {
+  const { workload } = run.scenario;
+  if ('course' in workload) return undefined;
+  return new Set([...workload.operations, ...run.record().plan.operations].map(({ id }) => id));
 }
 
 export function evaluateCheck(expectation: Expectation, run: ObservedRun): Verdict & MatchedCheck {

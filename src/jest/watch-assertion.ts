@@ -11,13 +11,17 @@ const NO_OPERATIONS =
 /** Set while a search calls its assertion. A list of operations, unlike a run, has no link to it. */
 let onList: ((hasResults: boolean) => void) | undefined;
 
+export function isInSearch(): boolean {
+  return onList !== undefined;
+}
+
 /**
  * Notes whether a list of operations had anything to check, which a search requires of only one
  * seed. Returns false outside a search.
  */
 export function reportListToSearch(hasResults: boolean): boolean {
   onList?.(hasResults);
-  return onList !== undefined;
+  return isInSearch();
 }
 
 /** Returns the assertion to call instead, and why all calls so far have checked nothing, if so. */

@@ -3,7 +3,7 @@
 import '../../src/jest';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventFieldsOf } from '../../src/history/event-fields';
+import { eventFieldsOf } from '../../src/scenario/model/event-fields';
 import {
   checkLinearizability,
   cluster,
@@ -104,13 +104,14 @@ describe('matchers', () => {
     ['toHaveOutcome', [put, { coordinator: 'n9' }], 'there is no n9'],
     ['toHaveOutcome', [put, expect.objectContaining({ vaule: 'v' })], 'invalid option "vaule"'],
     ['toHaveOutcome', [{ id: 'step 9' }, 'ok'], 'unknown operation "step 9"'],
+    ['outcome', [{ operation: 'step 9', is: 'ok' }], 'no operation has the id "step 9"'],
     ['availability', [{ atLeast: 1, from: 9, to: 8 }], '`from` is after `to`'],
     ['toBeLinearizable', [{ conditions: 'yes' }], 'expected true or false'],
     ['toBeLinearizable', [{}, { budget: 1 }], 'takes one argument for a run'],
     ['viewsAgree', [{ withinTicks: '5s' }], 'viewsAgree.withinTicks: cannot be "5s"'],
     ['availability', [], 'availability.atLeast: is missing'],
     ['noFalseRemovals', [{ except: [9] }], 'there is no n9'],
-    ['detectionTime', [{ of: 'suspicion' }], 'needs `firstTicks` or `allTicks`'],
+    ['detectionTime', [{ of: 'suspicion' }], 'needs `first` or `all`'],
     ['sometimes', [{ kind: 'crashed', member: 2 }], 'crashed events have no field "member"'],
     ['sometimes', [{ kind: 'remved' }], 'did you mean removed?'],
     ['sometimes', [{ kind: 'removed', member: 9 }], 'there is no n9'],

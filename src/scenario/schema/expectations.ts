@@ -3,6 +3,8 @@
 import * as z from 'zod';
 import type { Expectation } from '../model/expectation';
 import { needsStore } from '../model/check-traits';
+import { describeUnknownHost } from '../validate/assertions';
+import { parameterProblems } from '../validate/expectation';
 import { CHECKS } from './keys/checks';
 import type { TickFormatter } from './core/value-kind';
 import { word } from './core/scalar-kinds';
@@ -94,23 +96,25 @@ function buildExpectation(
   if (needsStore(check) && !hasStore) {
     values.report(path, `${check} needs a store: ${STORE_HINT}`, STORE_PATH);
   }
-  const lacking = describeMissing(check, parameters);
-  if (lacking !== '') values.report(path, `${check} needs ${lacking}`);
-  const built = CHECKS[check].build(parameters, setting, [...path, check]);
-  return { check, ...built } as Expectation;
+  const { required, build } = CHECKS[check];
+  const expectation = { check, ...build(parameters, setting, [...path, check]) } as Expectation;
+  // The schema cannot detect missing parameters when a file gives only the check's name.
+  if (required.every((key) => key in parameters)) reportParameters(path, expectation, setting);
+  else values.report(path, `${check} needs ${required.map((key) => `\`${key}\``).join(' and ')}`);
+  return expectation;
 }
 
-/**
- * Lists the required parameters that a check lacks, or returns '' if it has them all. The schema
- * cannot detect missing parameters when a file gives only the check's name.
- */
-function describeMissing(check: CheckName, parameters: object): string {
-  const { required, requiresOneOf } = CHECKS[check];
-  const isLacking = (key: string) => !(key in parameters);
-  if (required.some(isLacking)) return quoted(required).join(' and ');
-  return requiresOneOf.every(isLacking) ? quoted(requiresOneOf).join(' or ') : '';
-}
-
-function quoted(keys: readonly string[]): string[] {
-  return keys.map((key) => `\`${key}\``);
+function reportParameters(listed: Path, expectation: Expectation, setting: BuildContext): void {
+  const { values } = setting;
+  const problems = parameterProblems(expectation, {
+    ...setting,
+    describeMissingHost: (address) => describeUnknownHost(address, setting),
+    hintOf: (name, names) => values.hintOf(name, names),
+  });
+  for (const { path, text, isWarning } of problems) {
+    const place = path.length === 0 ? listed : [...listed, expectation.check, ...path];
+    if (isWarning) values.warn(place, text);
+    else
+      values.report(place, text, path[0] === 'operation' ? ['workload', 'operations'] : undefined);
+  }
 }

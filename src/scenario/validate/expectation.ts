@@ -3,12 +3,15 @@
 import type { ErrorLocation } from '../../common/field-location';
 import { InputError, quoteInput } from '../../common/input-error';
 import { suggestName } from '../../common/nearest-word';
+import type { Address } from '../../host/base/address';
+import { RENAMED_EVENTS } from '../../host/base/events';
+import { eventFieldsOf } from '../model/event-fields';
 import { assumes, CHECK_TRAITS, needsStore } from '../model/check-traits';
 import { type Expectation, PAIRS_NODES_MAX } from '../model/expectation';
 import type { Scenario } from '../model/scenario';
 import { NEEDS_STORE } from './assertions';
 import { describeMissingHost } from './hosts';
-import { eventKindsOf } from '../model/event-pattern';
+import { eventKindsOf, type EventPattern } from '../model/event-pattern';
 import { pluginEventsOf } from '../model/cluster-plugins';
 
 const CHECKS_WITHOUT_CLUSTER = ['appsPass', 'sometimes', 'assertion'];
@@ -23,19 +26,51 @@ export function requireSupportedChecks(scenario: Scenario): void {
   }
 }
 
+/** What a check's parameters can refer to. A file reader knows it before the scenario is complete. */
+export interface CheckContext {
+  readonly nodes: number;
+  readonly storeEvents?: readonly string[] | undefined;
+  /** The IDs of the scripted operations; undefined if there may be others. */
+  readonly operations?: ReadonlySet<string> | undefined;
+  describeMissingHost(address: Address): string | undefined;
+  hintOf(name: string, names: readonly string[]): string;
+}
+
+export interface ParameterProblem {
+  /** The parameter as a file names it; empty if the problem is with the whole check. */
+  readonly path: readonly (string | number)[];
+  readonly text: string;
+  /** Released scenarios can list such a check, so only a matcher rejects it. */
+  readonly isWarning?: true;
+}
+
 /**
- * Validates a check that was written in code. The file reader finds the problems with parameters
- * itself, because it reports all of them with their lines.
+ * Validates a check that was written in code, and returns the warnings about it.
  * @throws InputError if the check is ruled out, has nothing to test, or names an unknown thing
  */
 export function requireExpectation(
   place: ErrorLocation,
   expectation: Expectation,
   scenario: Scenario,
-): void {
+  operations?: CheckContext['operations'],
+): string[] {
+  const { check } = expectation;
+  const { cluster } = scenario;
   requireSupported(place, expectation, scenario);
-  const problem = problemOf(expectation, scenario);
-  if (problem !== undefined) throw new InputError(place, problem);
+  if (needsStore(check) && cluster.store === undefined)
+    throw new InputError(place, `${check} ${NEEDS_STORE}`);
+  const problems = parameterProblems(expectation, {
+    nodes: cluster.nodes,
+    storeEvents: pluginEventsOf(cluster),
+    operations,
+    describeMissingHost: (address) => describeMissingHost(address, scenario),
+    hintOf: (name, names) => `, ${suggestName(name, names)}`,
+  });
+  return Array.from(problems, ({ path, text, isWarning }) => {
+    const problem = path.length === 0 ? text : `${check}.${path[0]!}: ${text}`;
+    if (!isWarning) throw new InputError(place, problem);
+    return problem;
+  });
 }
 
 function requireSupported(
@@ -64,31 +99,59 @@ function conflictOf(
   return undefined;
 }
 
-function problemOf(expectation: Expectation, scenario: Scenario): string | undefined {
-  const unknownHost = (addresses: readonly (number | undefined)[]) =>
-    addresses
-      .map((address) =>
-        address === undefined ? undefined : describeMissingHost(address, scenario),
-      )
-      .find((problem) => problem !== undefined);
-  if (needsStore(expectation.check) && scenario.cluster.store === undefined)
-    return `${expectation.check} ${NEEDS_STORE}`;
+/** Finds the problems of parameters that have the right type. A value of NaN has been reported. */
+export function* parameterProblems(
+  expectation: Expectation,
+  context: CheckContext,
+): Generator<ParameterProblem> {
+  const { nodes, operations } = context;
   if (expectation.check === 'availability') {
     const { firstTick = 0, lastTick = Infinity } = expectation;
-    return firstTick > lastTick ? 'availability: `from` is after `to`' : undefined;
+    if (firstTick > lastTick) yield { path: ['to'], text: '`from` is after `to`' };
+  } else if (expectation.check === 'replicated') {
+    if ((expectation.copies ?? 0) > nodes)
+      yield { path: ['copies'], text: `must be at most ${nodes}, the number of nodes` };
+  } else if (expectation.check === 'noFalseRemovals') {
+    for (const [i, node] of (expectation.except ?? []).entries())
+      yield* hostProblems(['except', i], node, context);
+  } else if (expectation.check === 'detectionTime') {
+    if ((expectation.firstTicks ?? expectation.allTicks) === undefined)
+      yield { path: [], text: 'detectionTime needs `first` or `all`' };
+  } else if (expectation.check === 'outcome' && operations?.has(expectation.operation) === false) {
+    const id = expectation.operation;
+    const text = `no operation has the id ${quoteInput(id)}${context.hintOf(id, [...operations])}`;
+    yield { path: ['operation'], text };
+  } else if (expectation.check === 'sometimes') yield* patternProblems(expectation, context);
+}
+
+function* patternProblems(
+  pattern: EventPattern,
+  context: CheckContext,
+): Generator<ParameterProblem> {
+  const { kind } = pattern;
+  const known = eventKindsOf(context.storeEvents);
+  if (!known.includes(kind)) {
+    const text = `unknown event ${quoteInput(kind)}${context.hintOf(kind, known)}`;
+    yield { path: ['event'], text };
   }
-  if (expectation.check === 'replicated' && (expectation.copies ?? 0) > scenario.cluster.nodes)
-    return `replicated: \`copies\` must be at most ${scenario.cluster.nodes}, the number of nodes`;
-  if (expectation.check === 'noFalseRemovals') return unknownHost(expectation.except ?? []);
-  if (expectation.check === 'sometimes') {
-    const { kind, node, member } = expectation;
-    const known = eventKindsOf(pluginEventsOf(scenario.cluster));
-    if (known.includes(kind)) return unknownHost([node, member]);
-    return `unknown event ${quoteInput(kind)}, ${suggestName(kind, known)}`;
+  for (const name of ['node', 'member'] as const)
+    yield* hostProblems([name], pattern[name], context);
+  const fields = eventFieldsOf(RENAMED_EVENTS[kind] ?? kind);
+  // A pattern also sees the fields of a message, and those of a plug-in's event.
+  if ('type' in fields || 'fields' in fields || context.storeEvents?.includes(kind)) return;
+  for (const name of ['member', 'key'] as const) {
+    const text = `${kind} events have no field "${name}", so none can match; remove it`;
+    if (pattern[name] !== undefined && !(name in fields))
+      yield { path: [name], text, isWarning: true };
   }
-  if (expectation.check === 'detectionTime') {
-    const hasLimit = (expectation.firstTicks ?? expectation.allTicks) !== undefined;
-    return hasLimit ? undefined : 'detectionTime needs `firstTicks` or `allTicks`';
-  }
-  return undefined;
+}
+
+function hostProblems(
+  path: ParameterProblem['path'],
+  address: Address | undefined,
+  context: CheckContext,
+): ParameterProblem[] {
+  if (address === undefined || Number.isNaN(address)) return [];
+  const text = context.describeMissingHost(address);
+  return text === undefined ? [] : [{ path, text }];
 }

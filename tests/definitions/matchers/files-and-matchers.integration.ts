@@ -4,6 +4,7 @@ import { runAsWritten } from '../../../src/application/run-scenario';
 import { InputError } from '../../../src/common/input-error';
 import type { Verdict } from '../../../src/history/verdict';
 import { simulation } from '../../../src/index';
+import { readYaml } from '../../../src/scenario/formats/yaml/read';
 import { CHECK_TRAITS } from '../../../src/scenario/model/check-traits';
 import { type Document, isValid } from '../../support/random-scenarios';
 import { scenarioOf } from '../../support/yaml-files';
@@ -18,16 +19,13 @@ type Check = readonly [name: CheckName, options: Document];
 
 const NAMES = (Object.keys(CHECK_TRAITS) as CheckName[]).filter((name) => name !== 'assertion');
 
-/**
- * Returns every check with random options, in the syntax of a file. Some options are invalid, but not
- * in the three ways that the testing reference lists as differences.
- */
-function randomChecks(random: Choices, file: Document): Check[] {
+/** Returns every check with random options, in the syntax of a file. Some options are invalid. */
+function randomChecks(random: Choices): Check[] {
   const time = () => random.pick(['0s', '15ms', '200ms', '2s', '5s', '25s']);
   const deadline = () =>
     random.maybe(60, { within: time(), ...random.maybe(20, { after: 'lastFault' }) });
-  const moment = () => `${random.between(0, 4)}s`;
-  const node = () => `n${random.between(1, 6)}`;
+  const moment = () => random.pick(['0s', '1s', '2s', '4s', '1h']);
+  const node = () => random.pick(['n1', 'n2', 'n3', 'n4', 'n6', 'c1']);
   const options: Partial<Record<CheckName, Document>> = {
     viewsAgree: deadline(),
     failedRemoved: deadline(),
@@ -49,13 +47,16 @@ function randomChecks(random: Choices, file: Document): Check[] {
     sometimes: {
       event: random.pick(['crashed', 'suspected', 'lost']),
       ...random.maybe(50, { node: node() }),
+      ...random.maybe(40, random.pick([{ member: node() }, { key: 'k1' }])),
     },
   };
-  const hasOperation = JSON.stringify(file).includes('"op1"');
-  return NAMES.filter((name) => name !== 'outcome' || hasOperation).map((name) => [
-    name,
-    options[name] ?? {},
-  ]);
+  return NAMES.map((name) => [name, options[name] ?? {}]);
+}
+
+function isAccepted(file: Document): boolean {
+  if (!isValid(file)) return false;
+  const { warnings } = readYaml('x.yaml', new TextEncoder().encode(textOf(file)));
+  return !warnings.some((warning) => warning.includes('expect[0].sometimes'));
 }
 
 /** Returns the matcher's answer, or its message if that lacks the expected reason. */
@@ -93,8 +94,8 @@ test.each(seedsUpTo(10, PINNED_SEEDS))('seed %s', (seed) => {
     ...file,
     expect: all.map(([name, options]) => ({ [name]: options })),
   });
-  const checks = randomChecks(random, file);
-  const valid = checks.filter((check) => isValid(listing([check])));
+  const checks = randomChecks(random);
+  const valid = checks.filter((check) => isAccepted(listing([check])));
   const text = textOf(listing(valid));
   const scenario = scenarioOf(text, seed);
   // Without all events, a matcher has to run the scenario again, which is slower.

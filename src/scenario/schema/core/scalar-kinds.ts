@@ -249,17 +249,6 @@ export function count(description: string, about: Limits = {}) {
   });
 }
 
-/** Declares a count that cannot exceed the number of nodes. */
-export function nodeCount(
-  description: string,
-  about: Limits = {},
-): ValueKind<Ranged<number>, number> {
-  return {
-    ...count(description, about),
-    build: (range, { values, nodes }) => values.count(range, nodes),
-  };
-}
-
 /** Declares a signed integer in parts per million (`ppm`). */
 export function partsPerMillion(
   description: string,

@@ -1,54 +1,33 @@
 /** The checks available under `expect` and `expectFailure`, with their parameters. */
 
-import { quoteInput } from '../../../common/input-error';
-import { eventKindsOf } from '../../model/event-pattern';
 import { REPLICAS_MAX } from '../../parts/cluster-limits';
-import {
-  count,
-  duration,
-  flag,
-  moment,
-  node,
-  nodeCount,
-  rate,
-  share,
-  text,
-  word,
-} from '../core/scalar-kinds';
+import { count, duration, flag, host, rate, share, text, word } from '../core/scalar-kinds';
 import type { ValueKind } from '../core/value-kind';
 import { type KeyKinds, list, map } from '../core/container-kinds';
 
 interface CheckKind extends ValueKind<object, object> {
   /** Parameters that must all be given. */
   readonly required: readonly string[];
-  /** Parameters of which at least one must be given. */
-  readonly requiresOneOf: readonly string[];
+  readonly needsParameters: boolean;
 }
 
 function check(
   description: string,
   required: KeyKinds = {},
   optional: KeyKinds = {},
-  requiresOneOf: readonly string[] = [],
+  needsParameters = Object.keys(required).length > 0,
 ): CheckKind {
   const parameters = map(description, required, optional);
-  return { ...parameters, required: Object.keys(required), requiresOneOf };
+  return { ...parameters, required: Object.keys(required), needsParameters };
 }
 
-/** Extends a check that has a time window to reject `from` after `to`. */
-function withTimeWindow(whole: CheckKind): CheckKind {
+/** Declares a host whose existence `parameterProblems` checks, as it does for a check in code. */
+function node(description: string): ReturnType<typeof host> {
+  const kind = host(description);
   return {
-    ...whole,
-    build: (found, setting, path) => {
-      const built: { readonly firstTick?: number; readonly lastTick?: number } = whole.build(
-        found,
-        setting,
-        path,
-      );
-      const { firstTick = 0, lastTick = Infinity } = built;
-      if (firstTick > lastTick) setting.values.report([...path, 'to'], '`from` is after `to`');
-      return built;
-    },
+    ...kind,
+    build: (found, ...rest) =>
+      found.hostName === undefined ? found.value : kind.build(found, ...rest),
   };
 }
 
@@ -79,29 +58,10 @@ const deadlineKeys = {
   ...exemptKeys,
 };
 
-const operation: ValueKind<string, string> = {
-  ...text('Id of the scripted operation to check.'),
-  build: (id, { values, operations }, path) => {
-    if (operations?.has(id) === false) {
-      const problem = `no operation has the id ${quoteInput(id)}${values.hintOf(id, [...operations])}`;
-      values.report(path, problem, ['workload', 'operations']);
-    }
-    return id;
-  },
-};
-
-const event: ValueKind<string, string> = {
-  ...text('Event kind, such as `removed`, `crashed` or an event of a custom store.', {
-    field: 'kind',
-  }),
-  build: (kind, { values, storeEvents }, path) => {
-    const known = eventKindsOf(storeEvents);
-    if (!known.includes(kind)) {
-      values.report(path, `unknown event ${quoteInput(kind)}${values.hintOf(kind, known)}`);
-    }
-    return kind;
-  },
-};
+const operation = text('Id of the scripted operation to check.');
+const event = text('Event kind, such as `removed`, `crashed` or an event of a custom store.', {
+  field: 'kind',
+});
 
 export const CHECKS = {
   viewsAgree: check(
@@ -151,7 +111,7 @@ export const CHECKS = {
     'At the end of the run, every acknowledged value is on all of its live replicas, and on at least one. Stop clients early with `workload.to`.',
     {},
     {
-      copies: nodeCount(
+      copies: count(
         'Number of live nodes that must store each value, whether or not they are its replicas.',
         {
           min: 1,
@@ -231,22 +191,22 @@ export const CHECKS = {
   damageIsNotHidden: check(
     'No read reports a key as absent while its acknowledged write is in damaged files, however many disks fail. Holds with the production preset.',
   ),
-  availability: withTimeWindow(
-    check(
-      'Enough of the completed or stuck operations succeed. "Not found" and "already exists" count as successes.',
-      { atLeast: share('Minimum success rate.') },
-      {
-        from: moment('Ignore operations that start before this time.', {
-          implicitDefault: 'the start',
-          field: 'firstTick',
-        }),
-        to: moment('Ignore operations that start after this time.', {
-          implicitDefault: 'the end',
-          field: 'lastTick',
-        }),
-        ...exemptKeys,
-      },
-    ),
+  availability: check(
+    'Enough of the completed or stuck operations succeed. "Not found" and "already exists" count as successes.',
+    { atLeast: share('Minimum success rate.') },
+    {
+      from: duration('Ignore operations that start before this time.', {
+        min: 0,
+        implicitDefault: 'the start',
+        field: 'firstTick',
+      }),
+      to: duration('Ignore operations that start after this time.', {
+        min: 0,
+        implicitDefault: 'the end',
+        field: 'lastTick',
+      }),
+      ...exemptKeys,
+    },
   ),
   messageLoad: check(
     'Limits the messages that the nodes send, per node and unit of uptime. Those of clients do not count.',
@@ -273,7 +233,7 @@ export const CHECKS = {
       }),
       ...exemptKeys,
     },
-    ['first', 'all'],
+    true,
   ),
   disseminationTime: check(
     'Limits how long the removal of a failed node takes to spread.',

@@ -598,7 +598,7 @@ const WRONG: readonly (readonly [string, string])[] = [
   ['expect: [{ quorumsMeet: ^5s }]', 'expect[0].quorumsMeet: takes no parameters'],
   ['expect: [^availability]', 'expect[0]: availability needs `atLeast`'],
   ['expect: [{ availability: { atLeast: 1%, from: 9s, to: ^8s } }]', '`from` is after `to`'],
-  ['expect: [{ availability: { atLeast: 1%, to: ^1h } }]', 'cannot be "1h"'],
+  ['expect: [{ replicated: { copies: ^6 } }]', 'must be at most 5, the number of nodes'],
   ['expectFailure: [^availability]', 'expectFailure[0]: availability needs `atLeast`'],
   ['expect: [{ viewsAgree: { after: ^lastfalt } }]', 'did you mean lastFault?'],
   [

@@ -1,9 +1,9 @@
 /** The fields of each kind of public event, at run time. */
 
-import { DROP_REASONS } from '../host/base/events';
-import { address, counter, type Field, listOf, maybe, oneOf, text } from '../host/base/fields';
-import { clusterNodeEvents } from '../node/cluster/catalogs';
-import { appEvents } from '../scenario/model/app-events';
+import { DROP_REASONS } from '../../host/base/events';
+import { address, counter, type Field, listOf, maybe, oneOf, text } from '../../host/base/fields';
+import { clusterNodeEvents } from '../../node/cluster/catalogs';
+import { appEvents } from './app-events';
 
 /** Fields by name. Nodes have the type of their address, not of their name. */
 export type EventFields = Readonly<Record<string, Field<unknown>>>;
