@@ -30,8 +30,8 @@ export interface RunEvaluation {
    */
   readonly expected?: readonly ExpectationResult[];
   /**
-   * The overall result: `short` if anything failed or lost points, otherwise `unknown` if any check
-   * is undecided, and otherwise `good`.
+   * The overall result: `fail` if anything failed or lost points, otherwise `unknown` if any check
+   * is undecided, and otherwise `pass`.
    */
   readonly result: 'pass' | 'fail' | 'unknown';
   /** A phrase such as `earned all 3 points` or `met all 3 expectations`. */
@@ -46,10 +46,4 @@ export interface RunEvaluation {
 export function pickCheckToExplain({ unmet }: RunEvaluation): UnmetExpectation | undefined {
   const explained = unmet.filter(({ isExplainable: isExplained }) => isExplained);
   return explained.find(({ isUndecided }) => !isUndecided) ?? explained[0];
-}
-
-/** Returns 1 if any run failed, otherwise 3 if any run is undecided, otherwise 0. */
-export function exitCodeOf(results: readonly RunEvaluation['result'][]): number {
-  if (results.includes('fail')) return 1;
-  return results.includes('unknown') ? 3 : 0;
 }

@@ -2,16 +2,17 @@
 
 import type { RunRecord } from '../history/run';
 import { type EvaluatedCheck, Expectations } from '../analysis/checks/expectations';
-import { type ExpectationResult, isExplainable, type Verdict } from '../history/verdict';
+import { type ExpectationResult, isExplainable, type Verdict, UNREACHED } from '../history/verdict';
 import { DbgLog, type LogEntry } from '../course/dbg-log';
 import { escapeControlCharacters } from '../common/input-error';
 import { type Scenario, isCourseScenario } from '../scenario/model/scenario';
 import type { EventSink } from '../host/base/events';
 import { CourseEvaluator } from './course-evaluator';
 import type { RunEvaluation, UnmetExpectation } from './run-evaluation';
-import { UNREACHED } from '../analysis/checks/apps-pass';
+import { worstResult } from './verdict';
 
 export * from './run-evaluation';
+export { exitCodeOf } from './verdict';
 
 /** The code of a check that passed although it is listed under `expectFailure`. */
 export const UNEXPECTED_PASS = 'unexpectedPass';
@@ -93,7 +94,7 @@ function evaluateExpectations(checks: readonly EvaluatedCheck[]): RunEvaluation 
   const open = unmet.length - failed;
   return {
     expected,
-    result: failed > 0 ? 'fail' : open > 0 ? 'unknown' : 'pass',
+    result: worstResult(expected.map(({ result }) => result)),
     summary: describeCounts(expected.length, failed, open) + describeExpectedFailures(expected),
     unmet,
   };

@@ -76,6 +76,10 @@ export interface ExpectationResult {
 }
 
 export const NOTHING_TO_CHECK = 'nothingToCheck';
+/** The code of a run that is undecided because it missed something that another run may reach. */
+export const UNREACHED = 'unreached';
+/** The code of a run in which a half-open connection explains a client's failure. */
+export const HALF_OPEN = 'halfOpen';
 export const EVIDENCE_MAX = 10;
 /** Maximum number of problems that a verdict describes. It reports any others as "and N more". */
 export const PROBLEMS_MAX = 3;

@@ -7,6 +7,7 @@ import { escapeControlCharacters, InputError } from '../common/input-error';
 import { UNEXPECTED_PASS } from '../application/run-evaluator';
 import { runAsWritten } from '../application/run-scenario';
 import type { SimulationOptions } from '../application/simulation';
+import type { EmptyAssertion } from '../application/verdict';
 import type { Scenario } from '../scenario/model/scenario';
 import { resolveSeed } from '../scenario/model/seeding';
 import type { Duration } from '../scenario/parts/value-input-types';
@@ -238,11 +239,10 @@ export function prepareSearch(
       if (process.uptime() >= deadline) break;
     }
     lcov?.write();
-    const { result, lines } = summarize(first, results.results(), list, running());
+    const empty = watched?.whyVacuous();
+    const { result, lines } = summarize(first, results.results(), list, running(), empty);
     hasFailed = result === 'fail';
     if (result !== 'pass') throw errorOf(lines);
-    const whyVacuous = watched?.whyVacuous();
-    if (whyVacuous !== undefined && !isReplay()) throw errorOf(prose(whyVacuous));
     // A pass without notes needs the title most: it may have run without its plug-in.
     const title = prose(`${name}: ${describeSubject(first)}`);
     console.info([...title, ...lines].join('\n'));
@@ -283,9 +283,10 @@ function summarize(
   found: SearchResults,
   seeds: readonly string[],
   running: RunningTest,
+  emptyAssertion: EmptyAssertion | undefined,
 ) {
   const extent = isReplay() ? 'part' : found.runs < seeds.length ? 'outOfTime' : 'all';
-  const verdict = summarizeSearch(found, extent, (index) => seeds[index]!);
+  const verdict = summarizeSearch(found, extent, (index) => seeds[index]!, emptyAssertion);
   const { result, goalLines, problems, faults } = verdict;
   const notes = [
     ...verdict.knownLines,

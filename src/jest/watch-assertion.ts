@@ -1,12 +1,8 @@
 /** Detects the assertion of a search that passes without checking anything. */
 
+import type { EmptyAssertion } from '../application/verdict';
 import type { Assertion } from '../search/assertion';
 import type { RunningTest } from './test-command';
-
-const NOTHING_ASSERTED =
-  'The search is undecided, because the assertion reached no matcher with any seed. Check its conditions, or return true if it checks the run in another way.';
-const NO_OPERATIONS =
-  'The search is undecided, because toBeLinearizable got no completed operation with any seed. Check how the assertion builds its list of operations.';
 
 /** Set while a search calls its assertion. A list of operations, unlike a run, has no link to it. */
 let onList: ((hasResults: boolean) => void) | undefined;
@@ -49,9 +45,9 @@ export function watchAssertion(given: Assertion, running: () => RunningTest) {
     isCountable ||= returned !== undefined;
     return returned;
   };
-  const whyVacuous = () => {
-    if (isCountable && !hasChecked) return NOTHING_ASSERTED;
-    return listsHadResults === false ? NO_OPERATIONS : undefined;
+  const whyVacuous = (): EmptyAssertion | undefined => {
+    if (isCountable && !hasChecked) return 'noMatcher';
+    return listsHadResults === false ? 'noOperations' : undefined;
   };
   return { assertion, takesRun: given.length > 0, whyVacuous };
 }

@@ -28,7 +28,7 @@ import {
 } from './generate/generate-scenario';
 import { Outages } from './generate/programs/outages';
 import { endingAt } from './times';
-import { isDropped } from './verdict';
+import { isDropped, requiredOf, type Requirements } from '../application/verdict';
 import {
   actionsOf,
   eventualPropertiesOfStore,
@@ -55,9 +55,6 @@ const RESPONSE_POLLS = 50;
 type Phase = Generator<number, number, void>;
 
 export type SearchEvaluation = Pick<RunEvaluation, 'unmet' | 'expected'>;
-
-/** Whether a failed or undecided check counts against the search. */
-export type Counts = (unmet: UnmetExpectation) => boolean;
 
 export class GeneratedRun {
   /**
@@ -87,7 +84,7 @@ export class GeneratedRun {
     private readonly written: Scenario,
     seed: string,
     private readonly options?: GenerateOptions,
-    private readonly counts: Counts = () => true,
+    private readonly requires?: Requirements,
   ) {
     ({
       scenario: this.scenario,
@@ -138,7 +135,10 @@ export class GeneratedRun {
       yield tick;
       const run = application.run();
       const isSettled = this.evaluator.isSettled(run, tick);
-      if (!isSettled && hasViolation(this.evaluator.finish(run, tick).unmet.filter(this.counts)))
+      if (
+        !isSettled &&
+        hasViolation(requiredOf(this.evaluator.finish(run, tick).unmet, this.requires))
+      )
         break;
       const isQuiescent: boolean = isSettled && wasSettled;
       wasSettled = isSettled;

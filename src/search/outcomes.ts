@@ -47,8 +47,6 @@ export interface SeedResult extends CodeCoverage {
   readonly bounds?: Bounds | undefined;
 }
 
-export type Outcome = Pick<SeedResult, 'failure' | 'undecided'>;
-
 /** Runs that failed the same check, or left it undecided, with the same code and site. */
 export interface FailureGroup extends Finding {
   readonly runs: number;

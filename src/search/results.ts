@@ -3,9 +3,8 @@
  * how the seeds were divided among workers or shards.
  */
 
-import { HALF_OPEN } from '../analysis/checks/apps/half-open-excuse';
-import type { RunEvaluation, UnmetExpectation } from '../application/run-evaluator';
-import type { Verdict } from '../history/verdict';
+import type { RunEvaluation } from '../application/run-evaluator';
+import { type Verdict, HALF_OPEN } from '../history/verdict';
 import { nodeName } from '../host/base/address';
 import type { EventPattern } from '../scenario/model/fault-plan';
 import { mergeBounds, NO_BOUNDS } from './bounds';
@@ -16,7 +15,13 @@ import { type Failure, failureOf, identityKey } from './failure-identity';
 import { type Explored, mergeExplored, NOTHING_EXPLORED } from './order/explored';
 import type { FailureGroup, Goal, SearchResults, SeedResult } from './outcomes';
 import { mergeReads, type PropertyReads } from './property-reads';
-import { hasPassed, isAlwaysExcused, judgeRun, worstOf } from './verdict';
+import {
+  hasPassed,
+  isAlwaysExcused,
+  requiredOf,
+  type Requirements,
+  worstOf,
+} from '../application/verdict';
 
 export const NO_RESULTS: SearchResults = {
   runs: 0,
@@ -34,9 +39,9 @@ export const NO_RESULTS: SearchResults = {
 /** Summarizes the evaluation of one run as the result that a search records for its seed. */
 export function seedResultOf(
   { expected = [], unmet: all }: Pick<RunEvaluation, 'expected' | 'unmet'>,
-  counts: (unmet: UnmetExpectation) => boolean = () => true,
+  requires?: Requirements,
 ): SeedResult {
-  const unmet = all.filter(counts);
+  const unmet = requiredOf(all, requires);
   const goals = expected.flatMap(({ expectation, verdict }): Goal[] => {
     if (expectation.check !== 'sometimes') return appGoals(verdict);
     const runs = Number(verdict.evidence.length > 0);
@@ -60,8 +65,14 @@ export function seedResultOf(
   const open = unmet.filter((each) => each.isUndecided && !isAlwaysExcused(failureOf(each)));
   const closed = expected.filter(({ result }) => result !== 'unknown');
   return {
-    ...judgeRun(unmet),
-    broken: all.filter((each) => !each.isUndecided && !counts(each)).map((each) => failureOf(each)),
+    ...worstOf(
+      unmet.map((each) =>
+        each.isUndecided ? { undecided: failureOf(each) } : { failure: failureOf(each) },
+      ),
+    ),
+    broken: all
+      .filter((each) => !each.isUndecided && !unmet.includes(each))
+      .map((each) => failureOf(each)),
     decided: [
       ...closed.flatMap(({ expectation }) => countDecided(expectation, 1)),
       ...open.flatMap(({ name, index }) =>

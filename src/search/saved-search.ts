@@ -1,6 +1,6 @@
 /** The file format of a saved search, which covers one shard or all seeds. */
 
-import { HALF_OPEN } from '../analysis/checks/apps/half-open-excuse';
+import { HALF_OPEN } from '../history/verdict';
 import { canonicalJson } from '../history/canonical-json';
 import { parseJson, requireFormat } from '../history/file-format';
 import { FAULT_KINDS, type FaultKindName } from '../common/fault-kinds';
@@ -25,7 +25,7 @@ import type { Explored } from './order/explored';
 import type { ConstantRead, PropertyReads } from './property-reads';
 import type { Crash, FailureGroup, Goal, SearchResults } from './outcomes';
 import { NO_RESULTS, ResultAccumulator } from './results';
-import { runsIn } from './verdict';
+import { runsIn } from '../application/verdict';
 
 const FORMAT = 'ringsim search';
 const VERSION = 8;

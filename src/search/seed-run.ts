@@ -17,14 +17,14 @@ import {
   withOmittedChecks,
 } from './generate/checks';
 import type { GenerateOptions } from './generate/generate-scenario';
-import { type Counts, GeneratedRun } from './generated-run';
+import { GeneratedRun } from './generated-run';
 import { searchOrders } from './order/search-orders';
 import { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
 import { combineResults, countDecided, seedResultOf } from './results';
 import type { FaultMode } from './saved-search';
 import { plainDirector, runConfirmed, type Seed, type SeedRun, type Steps } from './single-run';
-import { hasNothingToCheck } from './verdict';
+import { hasNothingToCheck, type Requirements } from '../application/verdict';
 import type { EventSink } from '../host/base/events';
 
 export interface SeedOptions {
@@ -82,10 +82,12 @@ function* mainRun(seed: SearchSeed): OptionalRun {
   if (mode === 'none') return yield* runConfirmed(seed, () => plainDirector(scenario));
   if (assert !== undefined && scenario.expect.length === 0) return undefined;
   // A test with an assertion has never had to pass the checks that the search adds.
-  const counts: Counts = ({ name }) =>
-    assert === undefined || scenario.expect.some(({ check }) => check === name);
-  const timed = yield* runWithFaults(seed, {}, counts);
-  const run = yield* searchOrders(seed, timed, counts);
+  const requires: Requirements = ({ name }) =>
+    assert === undefined || scenario.expect.some(({ check }) => check === name)
+      ? 'pass'
+      : 'nothing';
+  const timed = yield* runWithFaults(seed, {}, requires);
+  const run = yield* searchOrders(seed, timed, requires);
   const untested = mode === 'survivable' ? untestedSyncs(scenario) : [];
   return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
 }
@@ -95,11 +97,11 @@ function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRu
   if (seed.mode === 'none' || seed.checksAll !== true) return undefined;
   const scenario = withOmittedChecks(seed.scenario, main?.scenario ?? seed.scenario);
   if (scenario === undefined) return undefined;
-  const counts: Counts = ({ isUndecided, index }) => {
+  const requires: Requirements = ({ index }) => {
     const listed = scenario.expect[index];
-    return !isUndecided || listed === undefined || !isDecidedUnderFaults(listed, seed.scenario);
+    return listed && isDecidedUnderFaults(listed, seed.scenario) ? 'noFailure' : 'pass';
   };
-  const run = yield* runConfirmed(seed, () => plainDirector(scenario), counts);
+  const run = yield* runConfirmed(seed, () => plainDirector(scenario), requires);
   const [failure, undecided] = [run.result.failure, run.result.undecided].map(
     (finding) => finding && { ...finding, isAsWritten: true },
   );
@@ -119,9 +121,12 @@ function* exemptRun(seed: SearchSeed): OptionalRun {
   // Faults that the user named, with nothing else to test, can only be meant for these checks.
   const areTargeted =
     Array.isArray(mode) && !assert && checks.length === expect.length + expectFailure.length;
-  const counts: Counts = ({ index, isUndecided }) =>
-    isRequiredUnderFaults(checks[index]!) ?? (areTargeted && !isUndecided);
-  return yield* runForChecks(seed, checks, counts);
+  const requires: Requirements = ({ index }) => {
+    const isRequired = isRequiredUnderFaults(checks[index]!);
+    if (isRequired === undefined && areTargeted) return 'noFailure';
+    return isRequired ? 'pass' : 'nothing';
+  };
+  return yield* runForChecks(seed, checks, requires);
 }
 
 /** Adds only faults, because the assertion may depend on any setting, and on the workload. */
@@ -129,8 +134,8 @@ function* assertedRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRun
   const { scenario: written, mode, assert } = seed;
   if (assert === undefined) return undefined;
   // The main run decides the listed checks that have nothing to examine here.
-  const counts: Counts = (unmet) => !hasNothingToCheck(unmet);
-  const run = mode === 'none' ? main! : yield* runWithFaults(seed, { isFixed: true }, counts);
+  const requires: Requirements = () => 'passUnlessEmpty';
+  const run = mode === 'none' ? main! : yield* runWithFaults(seed, { isFixed: true }, requires);
   if (run.result.failure !== undefined) return run;
   // If all listed checks are exempt, `toMeetExpectations` can only mean those.
   const { expect } = run.scenario.expect.length === 0 ? written : run.scenario;
@@ -160,16 +165,16 @@ function needsLongerRun({ unmet }: MatchedCheck, { mode }: Seed): boolean {
 }
 
 /** Contributes only the results of its checks, because the report's coverage is of another run. */
-function* runForChecks(seed: Seed, checks: Scenario['expect'], counts?: Counts): Steps {
-  const run = yield* runWithFaults(seed, { isFixed: true, checks }, counts);
+function* runForChecks(seed: Seed, checks: Scenario['expect'], requires?: Requirements): Steps {
+  const run = yield* runWithFaults(seed, { isFixed: true, checks }, requires);
   return { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
 }
 
-function runWithFaults(seed: Seed, options: GenerateOptions, counts?: Counts): Steps {
+function runWithFaults(seed: Seed, options: GenerateOptions, requires?: Requirements): Steps {
   const { scenario, mode } = seed;
   const faults = typeof mode === 'string' ? { beyond: mode === 'beyond' } : { kinds: mode };
-  const create = () => new GeneratedRun(scenario, seed.seed, { ...faults, ...options }, counts);
-  return runConfirmed(seed, create, counts);
+  const create = () => new GeneratedRun(scenario, seed.seed, { ...faults, ...options }, requires);
+  return runConfirmed(seed, create, requires);
 }
 
 /**

@@ -16,7 +16,8 @@ import { NO_BOUNDS } from './bounds';
 import { caveatsOf, networkCaveats } from './caveats';
 import type { CodeRecorder } from './code-coverage';
 import { crashOf, NONDETERMINISM } from './failure-identity';
-import type { Counts, GeneratedRun, SearchEvaluation } from './generated-run';
+import type { Requirements } from '../application/verdict';
+import type { GeneratedRun, SearchEvaluation } from './generated-run';
 import type { PropertyCoverage } from './property-coverage';
 import type { SeedResult } from './outcomes';
 import { seedResultOf } from './results';
@@ -77,10 +78,10 @@ export function plainDirector(scenario: Scenario): Director {
 }
 
 /** A failure of apps is run twice, because their code may not be deterministic. */
-export function* runConfirmed(seed: Seed, create: () => Director, counts?: Counts): Steps {
-  const first = yield* runTraced(seed, create, counts);
+export function* runConfirmed(seed: Seed, create: () => Director, requires?: Requirements): Steps {
+  const first = yield* runTraced(seed, create, requires);
   if (first.fingerprint === undefined || first.result.failure === undefined) return first;
-  if ((yield* runOnce(seed, create(), counts)).fingerprint === first.fingerprint) return first;
+  if ((yield* runOnce(seed, create(), requires)).fingerprint === first.fingerprint) return first;
   const reason =
     'two runs of this seed differ: a program probably keeps state on a built-in object';
   const failure = { check: NONDETERMINISM, code: 'fingerprintsDiffer', reason };
@@ -88,20 +89,20 @@ export function* runConfirmed(seed: Seed, create: () => Director, counts?: Count
 }
 
 /** Tracing disturbs a property that keeps state in its module, so a failure must recur without it. */
-function* runTraced(seed: Seed, create: () => Director, counts?: Counts): Steps {
+function* runTraced(seed: Seed, create: () => Director, requires?: Requirements): Steps {
   const before = seed.properties?.traces;
-  const run = yield* runOnce(seed, create(), counts, true);
+  const run = yield* runOnce(seed, create(), requires, true);
   const { check = '', crash } = run.result.failure ?? {};
   const isSuspect = ['invariants', 'eventually'].includes(check) || crash?.isHang === false;
   const wasTraced = seed.properties?.traces !== before;
-  return isSuspect && wasTraced ? yield* runOnce(seed, create(), counts) : run;
+  return isSuspect && wasTraced ? yield* runOnce(seed, create(), requires) : run;
 }
 
 /** An exception becomes the run's failure. */
 export function* runOnce(
   { scenario, seed, mode, isHang, properties, code }: Seed,
   run: Director,
-  counts?: Counts,
+  requires?: Requirements,
   tracesReads = false,
 ): Steps {
   const hasFingerprint = scenario.apps !== undefined;
@@ -117,7 +118,7 @@ export function* runOnce(
     const ticks = run.direct(application);
     let next = ticks.next();
     for (; next.done !== true; next = ticks.next()) yield { application, tick: next.value };
-    const result = seedResultOf(next.value, counts);
+    const result = seedResultOf(next.value, requires);
     const steps = [
       ...scenario.faults.map(({ id }) => id),
       ...(scenario.schedule?.steps ?? []).map((_, i) => stepId(i)),

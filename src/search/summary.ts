@@ -6,9 +6,15 @@ import { unusedCatchLines } from './code-coverage';
 import { describeInjected, injectedKinds } from './coverage-report';
 import type { FailureGroup, Goal, SearchResults } from './outcomes';
 import { vacuityWarnings } from './property-reads';
-import { type Extent, type Gap, judgeSearch, type SearchVerdict } from './verdict';
+import {
+  type EmptyAssertion,
+  type Extent,
+  type Gap,
+  judgeSearch,
+  type SearchVerdict,
+} from '../application/verdict';
 
-export interface SearchSummary extends SearchVerdict {
+export interface SearchSummary extends SearchVerdict<FailureGroup> {
   /** One line for each `sometimes` condition and each assertion that no run reached. */
   readonly goalLines: readonly string[];
   /** One line for each entry of `knownFailures`. */
@@ -32,6 +38,10 @@ const GAP_CAUSES: Partial<Record<Gap, string>> = {
   noWithFaults:
     'the client never allowed faults; run its work inside withFaults from ringsim/check',
   noSteps: 'none of its fault steps had an effect',
+  noMatcher:
+    'the assertion reached no matcher with any seed. Check its conditions, or return true if it checks the run in another way',
+  noOperations:
+    'toBeLinearizable got no completed operation with any seed. Check how the assertion builds its list of operations',
   missingShards: 'some seeds did not run',
 };
 
@@ -39,9 +49,11 @@ export function summarizeSearch(
   found: SearchResults,
   extent: Extent,
   seedOf: (number: number) => string = String,
+  emptyAssertion?: EmptyAssertion,
 ): SearchSummary {
   const { runs, failures, broken, goals, caveats, coverage } = found;
-  const verdict = judgeSearch(found, extent);
+  const injected = injectedKinds(coverage)?.length;
+  const verdict = judgeSearch({ ...found, lacksFaults: injected === 0, emptyAssertion }, extent);
   const { result, failed, unknown, excuses, gaps } = verdict;
   const unreached = goals.filter((goal) => goal.runs === 0 && !goal.isCondition);
   const unfired = caveats.filter((each) => each.kind === 'unfiredLine' && each.runs === runs);
@@ -78,10 +90,7 @@ export function summarizeSearch(
     warnings:
       failed > 0 ? [] : [...connectionWarnings(caveats), ...vacuityWarnings(found.reads ?? [])],
     problems: problems.filter((problem) => problem !== false),
-    faults:
-      lacksFaults || (injectedKinds(coverage)?.length && !coverage.calls)
-        ? [describeInjected(coverage)]
-        : [],
+    faults: lacksFaults || (injected && !coverage.calls) ? [describeInjected(coverage)] : [],
   };
 }
 

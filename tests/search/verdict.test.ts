@@ -6,7 +6,12 @@ import type { ExpectationResult } from '../../src/history/verdict';
 import { combineResults, ResultAccumulator, seedResultOf } from '../../src/search/results';
 import { readSearch, searchFile } from '../../src/search/saved-search';
 import { summarizeSearch } from '../../src/search/summary';
-import { type Extent, judgeSearch } from '../../src/search/verdict';
+import {
+  type Extent,
+  judgeSearch,
+  type Requirement,
+  worstResult,
+} from '../../src/application/verdict';
 import { trialSeeds } from '../support/trials';
 
 const CHECKS = ['appsPass', 'lemmasHold'] as const;
@@ -17,7 +22,7 @@ const EXTENTS: Extent[] = ['all', 'outOfTime', 'missingShards', 'part'];
 /** For each run of a seed and each of `CHECKS`: `pass`, `fail`, or why it is undecided. */
 type Seed = string[][];
 
-function resultOf(codes: string[], reason: string) {
+function resultOf(codes: string[], reason: string, requirement: Requirement = 'pass') {
   const expected = codes.map((code, i): ExpectationResult => {
     const [check, result] = [
       CHECKS[i]!,
@@ -30,7 +35,10 @@ function resultOf(codes: string[], reason: string) {
     ...{ name: CHECKS[index]!, verb: reason, reason, line: reason, problems: [{ code }] },
     ...{ isUndecided: code !== 'fail', isExplainable: false, index },
   }));
-  return seedResultOf({ expected, unmet: unmet.filter((_, i) => codes[i] !== 'pass') });
+  return seedResultOf(
+    { expected, unmet: unmet.filter((_, i) => codes[i] !== 'pass') },
+    () => requirement,
+  );
 }
 
 function resultsOf(seeds: Seed[], reason = '', first = 1) {
@@ -116,6 +124,39 @@ test('neither messages nor the order of runs affect the verdict', () => {
     const { result, passed, failed, unknown, excused } = verdict;
     const other = resultsOf(seeds.map((runs) => runs.toReversed()).reverse(), CODES.join(' '));
     expect(judgeSearch(other, extent)).toMatchObject({ result, passed, failed, unknown, excused });
+  }
+});
+
+test('outside a search, a run has the result that a search of only that run would have', () => {
+  for (const codes of SEARCHES.flatMap(({ seeds }) => seeds.flat())) {
+    const results = codes.map((code) => (code === 'pass' || code === 'fail' ? code : 'unknown'));
+    expect(worstResult(results)).toBe(judgeSearch(resultsOf([[codes]]), 'all').result);
+  }
+});
+
+test.each([
+  ['passUnlessEmpty', ['nothingToCheck']],
+  ['noFailure', ['outOfBudget', ...EXCUSABLE]],
+  ['nothing', CODES],
+] as const)(
+  'a run that requires %s ignores only %j, and reports every failure',
+  (requirement, ignored: readonly string[]) => {
+    for (const codes of SEARCHES.flatMap(({ seeds }) => seeds.flat())) {
+      const { failure, undecided, broken } = resultOf(codes, '', requirement);
+      const strict = resultOf(
+        codes.map((code) => (ignored.includes(code) ? 'pass' : code)),
+        '',
+      );
+      expect([failure, undecided]).toEqual([strict.failure, strict.undecided]);
+      expect((failure ?? broken![0]) !== undefined).toBe(codes.includes('fail'));
+    }
+  },
+);
+
+test('an assertion that checked nothing keeps all but a part of a search from passing', () => {
+  for (const { seeds, extent } of where((all) => all.every(isClean))) {
+    const { result } = judgeSearch({ ...resultsOf(seeds), emptyAssertion: 'noMatcher' }, extent);
+    expect(result).toBe(extent === 'part' ? 'pass' : 'unknown');
   }
 });
 

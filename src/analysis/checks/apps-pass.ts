@@ -10,6 +10,8 @@ import {
   reportProblems,
   type Problem,
   reportProblem,
+  UNREACHED,
+  HALF_OPEN,
 } from '../../history/verdict';
 import type { Address } from '../../host/base/address';
 import type { EventSink, ViewFor } from '../../host/base/events';
@@ -27,7 +29,7 @@ import {
 import { appMachines, hasPrograms, hostNamesOf } from '../../scenario/model/machines';
 import type { Scenario } from '../../scenario/model/scenario';
 import { mustFinish, restartDelayOf } from '../../scenario/parts/apps';
-import { type ClientFailure, HALF_OPEN, HalfOpenExcuse } from './apps/half-open-excuse';
+import { type ClientFailure, HalfOpenExcuse } from './apps/half-open-excuse';
 import { ProgramActivity } from './apps/program-activity';
 import { RedisDifferences } from './apps/redis-differences';
 import { SystemActivity } from './apps/system-activity';
@@ -38,8 +40,6 @@ import { KnownFailures } from './apps/known-failures';
 const CHECK = 'appsPass';
 /** The number of calls that the verdict names for a program that did not finish. */
 const LAST_CALLS = 3;
-/** The code of a run that is undecided because it missed something that another run may reach. */
-export const UNREACHED = 'unreached';
 
 /** A program with `mustFinish` that has not exited. */
 interface Unfinished {

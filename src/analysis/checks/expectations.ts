@@ -11,11 +11,11 @@ import {
   type ExpectationResult,
   type Problem,
   reportProblems,
+  UNREACHED,
 } from '../../history/verdict';
 import { pluginsIn } from '../../scenario/model/cluster-plugins';
 import { withoutRepetition } from '../../scenario/model/step-ids';
 import { describeUnfiredLines } from '../../scenario/builder/step-lines';
-import { UNREACHED } from './apps-pass';
 
 export type EvaluatedCheck = readonly [ExpectationResult, readonly Problem[]];
 

@@ -7,7 +7,7 @@ import { silenceConsole } from '../../simulation/leak-guard';
 import { mergeBounds, NO_BOUNDS } from '../bounds';
 import { caveatsOf } from '../caveats';
 import { CRASH } from '../failure-identity';
-import type { Counts } from '../generated-run';
+import type { Requirements } from '../../application/verdict';
 import { endingAt } from '../times';
 import {
   type Director,
@@ -46,7 +46,7 @@ const EXPLORED_CHECKS = ['invariants', 'linearizable', CRASH];
  * If a schedule and the timed run fail the same check, returns the schedule's run, which shrinks to
  * a short list of steps.
  */
-export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Steps {
+export function* searchOrders(seed: Seed, timed: SeedRun, requires?: Requirements): Steps {
   const { result, events } = timed;
   const source = scheduleSourceOf(seed, seed.mode);
   if (source === undefined) {
@@ -56,7 +56,7 @@ export function* searchOrders(seed: Seed, timed: SeedRun, counts?: Counts): Step
   }
   if (events === undefined) return timed;
   const known = result.failure?.check;
-  const search = new OrderSearch(seed, source, known, counts);
+  const search = new OrderSearch(seed, source, known, requires);
   const budget = events * (known === undefined ? 1 : KNOWN_FAILURE_FACTOR);
   // With sockets or files, a schedule in the simulator is no cheaper to shrink than the timed run.
   const sampled = known !== undefined && makesSystemCalls(seed.scenario) ? 0 : budget;
@@ -86,7 +86,7 @@ class OrderSearch {
     private readonly seed: Seed,
     private readonly source: ScheduleSource,
     private readonly known: string | undefined,
-    private readonly counts: Counts | undefined,
+    private readonly requires: Requirements | undefined,
   ) {}
 
   /** Returns the simulator's run of the schedule that the explorer proposes, if that fails too. */
@@ -151,7 +151,7 @@ class OrderSearch {
   }
 
   private *run(director: Director): Steps {
-    const run = yield* runOnce(this.seed, director, this.counts);
+    const run = yield* runOnce(this.seed, director, this.requires);
     this.bounds = mergeBounds(this.bounds, run.result.bounds);
     return run;
   }

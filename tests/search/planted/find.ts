@@ -46,7 +46,9 @@ const { scenarioFor } = readYaml(file, readFileSync(file), [], createPlugins({ s
 function failureWith(seed: string): Failure | undefined {
   try {
     const run = runGenerated(scenarioFor(seed), seed);
-    return seedResultOf(run, ({ name }) => onlyCheck === '' || name === onlyCheck).failure;
+    return seedResultOf(run, ({ name }) =>
+      onlyCheck === '' || name === onlyCheck ? 'pass' : 'nothing',
+    ).failure;
   } catch (error) {
     // Patches are not type-checked. One that uses a name that has gone must not count as found.
     if (/is not (defined|a function)/.test(String(error))) throw error;

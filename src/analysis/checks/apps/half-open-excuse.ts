@@ -6,8 +6,6 @@
 import type { Address } from '../../../host/base/address';
 import { type AppHalfOpen, HALF_OPEN_TICKS } from '../../../scenario/model/app-events';
 
-/** The code of a run that is undecided for this reason. */
-export const HALF_OPEN = 'halfOpen';
 /** The time that a server gets to reconnect, once it has noticed. */
 const RECOVERY_TICKS = 5000;
 

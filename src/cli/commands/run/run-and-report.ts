@@ -21,11 +21,8 @@ import type { EventSink } from '../../../host/base/events';
 import type { SeededScenario } from '../../workers/drive-run';
 import { RunProgress, SLICE_EVENTS } from '../../workers/run-progress';
 import { formatJson } from '../../terminal/json';
-import {
-  exitCodeOf,
-  type RunEvaluation,
-  pickCheckToExplain,
-} from '../../../application/run-evaluation';
+import { type RunEvaluation, pickCheckToExplain } from '../../../application/run-evaluation';
+import { exitCodeOf } from '../../../application/verdict';
 import type { RunEvaluator } from '../../../application/run-evaluator';
 import type { OutputFiles } from '../../files/output-files';
 import { formatOutputFlag, openRunDirectory, type RunDirectory } from '../../files/run-directory';

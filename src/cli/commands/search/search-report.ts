@@ -8,7 +8,7 @@ import { boundsLines } from '../../../search/bounds';
 import { unusedCatches } from '../../../search/code-coverage';
 import type { FailureGroup } from '../../../search/outcomes';
 import { formatShare, summarizeSearch } from '../../../search/summary';
-import type { Extent } from '../../../search/verdict';
+import type { Extent } from '../../../application/verdict';
 import { NONDETERMINISM } from '../../../search/failure-identity';
 import {
   countOf,
