@@ -21,7 +21,7 @@ import type { Editor } from './editor';
 import { ExternalImports } from './external-imports';
 import { rewriteFeatureProbe } from './feature-probes';
 import { FunctionNames, NAME_HELPER, namingOf } from './function-names';
-import { nextAssertion } from './next-assertion';
+import { assertionOfCallback, nextAssertion } from './next-assertion';
 import { FunctionRanges } from './function-ranges';
 import { HookCleanup } from './hook-cleanup';
 import { awaits, childrenOf, isReference, ModuleScope } from './module-variables';
@@ -302,6 +302,7 @@ class Rewriter implements Editor {
     if (typeof value !== 'object' || value === null || !('type' in value)) return;
     const node = value as AnyNode;
     const leave = this.ranges.enter(node, parent);
+    const closeCallback = this.markCallback(node, parent);
     const closeHook = this.hooks?.rewrite(node);
     const closeBranch =
       this.branches.rewrite(node, parent) ?? rewriteBlock(this, node, parent, this.placeOf);
@@ -314,7 +315,18 @@ class Rewriter implements Editor {
     close?.();
     closeBranch?.();
     closeHook?.();
+    closeCallback?.();
     leave?.();
+  }
+
+  private markCallback(node: AnyNode, parent: AnyNode): (() => void) | undefined {
+    const site = this.siteOfAssertion(assertionOfCallback(this.code, node, parent));
+    if (site === undefined) return undefined;
+    return this.wrap(node.start, node.end, `$sim.withAssertion(${site}, `, ')');
+  }
+
+  private siteOfAssertion(call: { readonly callee: AnyNode } | undefined): number | undefined {
+    return call && this.siteOf('property' in call.callee ? call.callee.property : call.callee);
   }
 
   private markStatement(node: AnyNode, { type }: AnyNode): void {
@@ -395,8 +407,7 @@ class Rewriter implements Editor {
         this.ranges.noteAwait(site);
         // The caller continues while this function waits, so it gets its site back.
         const caller = this.functions.length === 0 ? site : '$caller';
-        const { callee } = nextAssertion(this.code, node, this.functions.at(-1)) ?? {};
-        const next = callee && this.siteOf('property' in callee ? callee.property : callee);
+        const next = this.siteOfAssertion(nextAssertion(this.code, node, this.functions.at(-1)));
         const mark = next === undefined ? '' : `$sim.beforeAssertion(${next}, `;
         this.insert(node.start, `$at($frame + ${site}, `);
         return this.wrap(

@@ -21,10 +21,9 @@ import {
   resetSteps,
   stop,
 } from './execution';
-import { pendingAssertions } from './language/async-iteration';
 import { VirtualFunction } from './language/function';
 import { inputs, lastJobs, microtasks, runLastJob, ticks } from './jobs';
-import { reportedRejections, unhandledRejections } from './language/promise';
+import { pendingAssertions, reportedRejections, unhandledRejections } from './language/promise';
 import { useSort } from './language/sort';
 import { reportStuckPromises } from './language/stuck-promises';
 import { ENGINE_FRAMES_MAX, formatStack, releaseStackHook, packageSiteOf } from './stack';

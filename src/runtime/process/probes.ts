@@ -9,6 +9,7 @@ import {
   delegate,
   tagAsync,
 } from './language/async-iteration';
+import { withAssertion } from './language/promise';
 import { changing } from './built-in-changes';
 import { changeCase, localeCompare } from './language/collation';
 import { realm } from './current-realm';
@@ -166,5 +167,6 @@ export const probes: Probes = {
     realm.isNew = false;
     return isNew;
   },
-  ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, beforeAssertion, externals },
+  ...{ latest, loading, tagAsync, AsyncLoop, delegate, asyncHelpers, externals },
+  ...{ beforeAssertion, withAssertion },
 };

@@ -51,6 +51,13 @@ test.each([
 test.each([
   ['await never; assert.ok(0);', /^unknown: the assertion at .*:7 never ran/],
   ["try { always(await never, 'a'); } finally {}", /^unknown: the assertion at .*:7 never ran/],
+  ['never.then(() => 1).then(() => assert.ok(0));', /^unknown: the assertion at .*:7 never ran/],
+  [
+    'never.then(async function () { assert.ok(await 0); }, () => {});',
+    /^unknown: the assertion at/,
+  ],
+  ['Promise.reject().then(() => assert.ok(0)).catch(() => {});', /^pass/],
+  ['({ then() {} }).then(() => assert.ok(0)); never.then(() => 1);', /^pass/],
   ['await never; assert.fail();', /^pass/],
   ['for (;;) assert.ok(await never);', /^pass/],
   ['try { await Promise.reject(); assert.ok(0); } catch {}', /^pass/],

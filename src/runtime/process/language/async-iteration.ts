@@ -4,7 +4,7 @@
  */
 
 import { isObject } from '../execution';
-import { VirtualPromise } from './promise';
+import { pendingAssertions, VirtualPromise } from './promise';
 import { unsupportedApi } from '../unsupported';
 
 type Method = 'next' | 'return' | 'throw';
@@ -183,8 +183,6 @@ const BODY_PROTOTYPE = Object.getPrototypeOf(new AsyncLoop().take({ value: 0 }))
 // eslint-disable-next-line @typescript-eslint/unbound-method -- each body has another hidden class
 const { next: resume, throw: raise } = BODY_PROTOTYPE;
 
-/** For each waiting async function that has an assertion ahead, the site of that assertion. */
-export const pendingAssertions = new Map<Body, number>();
 let nextAssertion: number | undefined;
 
 /** Wraps the operand of an `await`, so `runAsync` is the next code to run. */

@@ -26,6 +26,16 @@ export const unhandledRejections = new Map<object, { reason: unknown; site: numb
 /** Rejections that the program has been told of, each with what to do if it gets a handler. */
 export const reportedRejections = new WeakMap<object, () => void>();
 
+/** For each waiting async function or callback that has an assertion ahead, the site of that assertion. */
+export const pendingAssertions = new Map<unknown, number>();
+let marked: { readonly callback: unknown; readonly site: number } | undefined;
+
+/** Wraps the first argument of a method named `then`, which need not be that of a promise. */
+export function withAssertion(site: number, callback: unknown): unknown {
+  marked = { callback, site };
+  return callback;
+}
+
 function onHandled(promise: object): void {
   if (unhandledRejections.delete(promise)) return;
   reportedRejections.get(promise)?.();
@@ -59,7 +69,10 @@ export class VirtualPromise {
     const Species = (this.constructor as typeof VirtualPromise)[Symbol.species];
     const derived = Species === VirtualPromise ? undefined : Species.withResolvers();
     const next = derived?.promise ?? new VirtualPromise(INTERNAL);
+    const site = marked?.callback === onFulfilled ? marked?.site : undefined;
+    if (site !== undefined) pendingAssertions.set(next, site);
     const run = () => {
+      if (site !== undefined) pendingAssertions.delete(next);
       let isRejected = this.#state === 'rejected';
       let value = this.#value;
       const handler = isRejected ? onRejected : onFulfilled;
