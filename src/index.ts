@@ -365,6 +365,10 @@ export type {
 } from './analysis/measures/storage-damage';
 export type { MeasuredFailure } from './analysis/measures/detection';
 export type { CacheMeasures } from './analysis/measures/cache-measures';
+export type { KeyValueMeasures } from './analysis/measures/key-value-measures';
+export type { Latency, OperationLatency } from './analysis/measures/operation-counts';
+export type { StaleReadMeasures } from './analysis/measures/stale-reads';
+export { type FailureRisk, failureRisks } from './analysis/summary/failure-risks';
 export type { HintCounts } from './analysis/measures/hint-counts';
 export type { Measures } from './analysis/measures/measures';
 export type { KindCount, MessageLoad, PerNodeSecond } from './analysis/measures/message-load';

@@ -223,6 +223,11 @@ export class Application {
     }));
   }
 
+  /** Returns the number of messages that each node has sent, starting with n1. */
+  sentByNode(): number[] {
+    return [...this.kernel.net.sentByNode];
+  }
+
   /** Returns the run so far as plain data, without its events. */
   run(): RunRecord {
     const { commandsDropped, log, net } = this.kernel;

@@ -4,6 +4,7 @@ import type { RunRecord } from '../history/run';
 import { RunChecks } from '../analysis/checks/run-checks';
 import type { IdleStep } from './faults/idle-steps';
 import { Grader } from '../course/grade/grade';
+import { withKeyValueMeasures } from '../analysis/measures/replayed-measures';
 import { MeasureCollector } from '../analysis/measures/measures';
 import { type Address, nodeName, type NodeName, parseAddress } from '../host/base/address';
 import type { OperationName } from '../hash-table/messages/store-messages';
@@ -280,7 +281,12 @@ export class Simulation implements Observation {
     this.runUntil(this.scenario.durationTicks);
     const record = this.application.run();
     const { verdicts, expected } = this.checks.finish(record);
-    const measures = this.measuring.finish(this.application.sentByKind());
+    const measures = withKeyValueMeasures(
+      this.measuring.finish(this.application.sentByKind()),
+      record,
+      this.events,
+      this.application.sentByNode(),
+    );
     const grade = this.grader?.grade();
     return new Run(record, this.events, verdicts, expected, grade, measures, this.idleSteps);
   }

@@ -4,7 +4,7 @@ import { type RawVerdict, reportProblem } from '../../history/verdict';
 import type { Expectation } from '../../scenario/model/expectation';
 import { assumes, CHECK_TRAITS, needsStore } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
-import { ATOMIC_OPERATIONS, isAtomicOperation } from '../../hash-table/messages/store-messages';
+import { hasAtomicOperations } from '../../scenario/parts/workload';
 
 /** Returns an undecided verdict if a check needs internals that the scenario's store lacks. */
 export function notApplicable(
@@ -26,12 +26,4 @@ export function notApplicable(
   return assumes(check, 'plainWrites') && hasAtomicOperations(workload)
     ? undecided('does not apply to atomic operations; use linearizable, which is stricter')
     : undefined;
-}
-
-function hasAtomicOperations(workload: Scenario['workload']): boolean {
-  if ('course' in workload) return false;
-  return (
-    workload.operations.some(({ operation }) => isAtomicOperation(operation)) ||
-    ATOMIC_OPERATIONS.some((name) => (workload.clients?.mix[name] ?? 0) > 0)
-  );
 }

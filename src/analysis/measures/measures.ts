@@ -7,6 +7,7 @@ import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
 import { type SentCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
+import type { KeyValueMeasures } from './key-value-measures';
 import { ownerOf } from '../../scenario/model/cluster-plugins';
 import { CustomMeasureCollector, type Measurement } from './custom-measures';
 
@@ -34,6 +35,11 @@ export interface Measures {
   readonly load: MessageLoad;
   /** Measurements of the key-value store; undefined if the scenario has no store. */
   readonly store?: StoreMeasures;
+  /**
+   * The store's latency, stale reads, stabilization and balance. Undefined without a store, and in
+   * the library if `events.leftOut` is not zero.
+   */
+  readonly keyValue?: KeyValueMeasures | undefined;
   /** Measurements of the clients' read caches; undefined unless `workload.cache` is set. */
   readonly cache?: CacheMeasures;
   /** What plug-ins passed to `host.measure`, by name; undefined if they measured nothing. */

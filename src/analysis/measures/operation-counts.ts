@@ -1,16 +1,12 @@
-/**
- * Counts operations by outcome and measures their latency. A client's operation is measured once,
- * at the client, including any retries. An operation that the scenario submits directly to a node
- * is measured at the coordinator.
- */
+/** Counts operations by outcome and measures their latency. */
 
-import type { Address } from '../../host/base/address';
 import type { Outcome } from '../../hash-table/messages/store-events';
 import type { Reason } from '../../hash-table/messages/store-messages';
 import type { EventSink, ViewFor } from '../../host/base/events';
-import { isAnswered, type OperationEnd } from '../../history/operation-span';
-import type { OverdueTest, PendingOperation } from './overdue';
-import { isPreload } from '../../hash-table/messages/request-numbers';
+import { isAnswered } from '../../history/operation-span';
+import type { RunRecord } from '../../history/run';
+import { OperationTracker, type TrackedOperation } from './operation-tracker';
+import { overdueAtEndOf } from './overdue';
 
 /** Latency percentiles in ticks, by the nearest-rank method. */
 export interface Latency {
@@ -47,93 +43,90 @@ export interface OperationCounts {
   readonly availability: { readonly answered: number; readonly ended: number };
 }
 
-interface InFlightOperation extends PendingOperation {
-  /**
-   * The operation's coordinator; if it crashes, the outcome is unknown. Undefined for a client's
-   * operation, because the client retries after a crash.
-   */
-  readonly coordinator: Address | undefined;
+/** The latency of operations with any outcome. An unanswered one counts with the time that it took. */
+export interface OperationLatency extends Latency {
+  /** The number of operations that ended, or had outlasted their timeout when the run did. */
+  readonly count: number;
 }
 
-export class OperationCounter implements EventSink {
-  readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'crashed', 'stopped'] as const;
-  /** In-flight operations, keyed by client and request number. */
-  private readonly inFlight = new Map<string, InFlightOperation>();
-  /** Number of operations whose coordinator went down before it reported an outcome. */
-  private abandoned = 0;
-  private answered = 0;
-  /**
-   * A latency histogram for each outcome, mapping latency to operation count. The maps stay small,
-   * because even a long run has few distinct latencies.
-   */
-  private readonly histograms = new Map<Outcome | FailureKind, Map<number, number>>();
+type Group = Outcome | FailureKind | 'answered' | 'withoutResult' | 'read' | 'write';
 
-  on({ kind, node, time, data }: ViewFor<OperationCounter>): void {
-    if (kind === 'crashed' || kind === 'stopped') {
-      this.abandon(node);
-      return;
-    }
-    const isClientEvent = kind === 'asked' || kind === 'answered';
-    // Count a client's operation once, from the client's own events, and ignore the coordinator's
-    // events for each attempt.
-    if (isClientEvent !== data.client > 0 || isPreload(data)) return;
-    const id = `${data.client} ${data.request}`;
-    if (kind === 'asked' || kind === 'invoked') {
-      const coordinator = isClientEvent ? undefined : node;
-      this.inFlight.set(id, { client: data.client, since: time, coordinator });
-    } else this.end(id, data, time);
+/** Counts operations by group and latency. Even a long run has few distinct latencies. */
+class Histograms {
+  constructor(private readonly groups = new Map<Group, Map<number, number>>()) {}
+
+  copy(): Histograms {
+    return new Histograms(new Map(Array.from(this.groups, ([name, all]) => [name, new Map(all)])));
   }
 
-  finish(isOverdue: OverdueTest = () => false): OperationCounts {
-    const byReason = {
-      notFound: this.summarize('notFound'),
-      alreadyExists: this.summarize('alreadyExists'),
-      mismatch: this.summarize('mismatch'),
-      other: this.summarize('other'),
-    };
-    const [ok, fail, unknown] = [
-      this.summarize('ok'),
-      this.summarize('fail'),
-      this.summarize('unknown'),
-    ];
-    const overdue = [...this.inFlight.values()].filter(isOverdue).length;
-    const ended = ok.count + fail.count + unknown.count + this.abandoned + overdue;
-    return {
-      ok,
-      fail: { ...fail, byReason },
-      unknown: { ...unknown, count: unknown.count + this.abandoned + this.inFlight.size },
-      availability: { answered: this.answered, ended },
-    };
+  add({ since, isRead, result }: TrackedOperation, until: number): void {
+    const ticks = until - since;
+    this.record(isRead ? 'read' : 'write', ticks);
+    this.record(result?.outcome ?? 'withoutResult', ticks);
+    if (result !== undefined && isAnswered(result)) this.record('answered', ticks);
+    if (result?.outcome === 'fail') this.record(classifyFailure(result.reason), ticks);
   }
 
-  private summarize(group: Outcome | FailureKind): OutcomeCounts {
-    const histogram = [...(this.histograms.get(group) ?? [])].sort(([a], [b]) => a - b);
+  record(group: Group, ticks: number): void {
+    const histogram = this.groups.get(group) ?? new Map<number, number>();
+    this.groups.set(group, histogram.set(ticks, (histogram.get(ticks) ?? 0) + 1));
+  }
+
+  of(group: Group): OutcomeCounts {
+    const histogram = [...(this.groups.get(group) ?? [])].sort(([a], [b]) => a - b);
     const count = histogram.reduce((sum, [, times]) => sum + times, 0);
     return { count, latencyTicks: percentiles(histogram, count) };
   }
+}
 
-  private end(id: string, { outcome, reason }: OperationEnd, time: number): void {
-    const operation = this.inFlight.get(id);
-    if (operation === undefined) return;
-    this.inFlight.delete(id);
-    const ticks = time - operation.since;
-    this.record(outcome, ticks);
-    if (isAnswered({ outcome, reason })) this.answered++;
-    if (outcome === 'fail') this.record(classifyFailure(reason), ticks);
+export class OperationCounter implements EventSink {
+  private readonly ofClients = new Histograms();
+  private readonly operations = new OperationTracker((operation, _, { time }) => {
+    if (operation.client > 0) this.ofClients.add(operation, time);
+  });
+  readonly kinds: OperationTracker['kinds'] = this.operations.kinds;
+
+  on(event: ViewFor<OperationTracker>): void {
+    this.operations.on(event);
   }
 
-  private record(group: Outcome | FailureKind, ticks: number): void {
-    const histogram = this.histograms.get(group) ?? new Map<number, number>();
-    histogram.set(ticks, (histogram.get(ticks) ?? 0) + 1);
-    this.histograms.set(group, histogram);
+  /** @param run shows which operations are overdue, and which never reached a node */
+  finish(run?: RunRecord): OperationCounts {
+    const all = this.histogramsOf(run);
+    const byReason = {
+      notFound: all.of('notFound'),
+      alreadyExists: all.of('alreadyExists'),
+      mismatch: all.of('mismatch'),
+      other: all.of('other'),
+    };
+    const unknown = all.of('unknown');
+    const ended = all.of('read').count + all.of('write').count;
+    return {
+      ok: all.of('ok'),
+      fail: { ...all.of('fail'), byReason },
+      unknown: { ...unknown, count: unknown.count + all.of('withoutResult').count },
+      availability: { answered: all.of('answered').count, ended },
+    };
   }
 
-  private abandon(node: Address): void {
-    for (const [id, { coordinator }] of this.inFlight) {
-      if (coordinator !== node) continue;
-      this.inFlight.delete(id);
-      this.abandoned++;
+  latencies(run: RunRecord): Record<'readLatency' | 'writeLatency', OperationLatency | undefined> {
+    const all = this.histogramsOf(run);
+    const [readLatency, writeLatency] = [all.of('read'), all.of('write')].map(
+      ({ count, latencyTicks }) => latencyTicks && { count, ...latencyTicks },
+    );
+    return { readLatency, writeLatency };
+  }
+
+  private histogramsOf(run: RunRecord | undefined): Histograms {
+    const all = this.ofClients.copy();
+    const now = run?.counts.ticks ?? run?.scenario.durationTicks ?? 0;
+    const isOverdue = run === undefined ? () => false : overdueAtEndOf(run);
+    for (const operation of this.operations.remaining(run?.plan.operations ?? [])) {
+      const { since, endedAt } = operation;
+      if (endedAt !== undefined || isOverdue(operation)) all.add(operation, endedAt ?? now);
+      else all.record('withoutResult', now - since);
     }
+    return all;
   }
 }
 

@@ -2,6 +2,8 @@
 
 import type { Measures } from './measures';
 import { hasObservers, type MeasuredFailure } from './detection';
+import { type KeyValueMeasures, ranked } from './key-value-measures';
+import { readsWithin } from './stale-reads';
 import { medianOf } from './confidence-intervals';
 
 export type MetricUnit =
@@ -11,6 +13,10 @@ export type MetricUnit =
   | 'mean'
   | 'a node and second'
   | '% of operations'
+  | 'keys'
+  | 'bytes'
+  | '% of keys'
+  | '% of messages'
   | '% of reads'
   | '% of prefetches';
 
@@ -57,8 +63,15 @@ export const RUN_METRICS = [
   {
     name: 'stale reads',
     unit: '% of reads',
-    of: ({ cache }) => percent(cache?.staleReads, cache?.reads),
+    of: ({ cache, keyValue }) =>
+      cache
+        ? percent(cache.staleReads, cache.reads)
+        : percent(keyValue?.staleReads?.stale, keyValue?.staleReads?.reads),
   },
+  staleMetric('stale reads within 1 ms', 1),
+  staleMetric('stale reads within 10 ms', 10),
+  staleMetric('stale reads within 100 ms', 100),
+  staleMetric('stale reads within 1 s', 1000),
   { name: 'mean staleness', unit: 'ticks', of: ({ cache }) => cache?.staleTicks?.mean },
   { name: 'maximum staleness', unit: 'ticks', of: ({ cache }) => cache?.staleTicks?.max },
   {
@@ -66,9 +79,49 @@ export const RUN_METRICS = [
     unit: '% of prefetches',
     of: ({ cache }) => percent(cache?.wastedPrefetches, cache?.prefetches),
   },
+  ...latencyMetrics('read'),
+  ...latencyMetrics('write'),
+  replicationMetric('under-replicated time', 'ticks', 'underReplicatedTicks'),
+  replicationMetric('under-replicated keys', 'keys', 'peakKeys'),
+  replicationMetric('ring change time', 'ticks', 'ringChangeTicks'),
+  replicationMetric('keys moved', 'keys', 'keysMoved'),
+  replicationMetric('bytes moved', 'bytes', 'bytesMoved'),
+  shareMetric('key'),
+  shareMetric('message'),
 ] as const satisfies readonly RunMetric[];
 
 export type RunMetricName = (typeof RUN_METRICS)[number]['name'];
+
+function staleMetric<const Name extends string>(name: Name, withinMs: number) {
+  const of = ({ keyValue }: Measures) => {
+    const { stale, reads } = readsWithin(keyValue?.staleReads?.byAge ?? [], withinMs);
+    return percent(stale, reads);
+  };
+  return { name, unit: '% of reads', of } as const;
+}
+
+function latencyMetrics(kind: 'read' | 'write') {
+  return (['p50', 'p95', 'p99'] as const).map((rank) => {
+    const of = ({ keyValue }: Measures) => keyValue?.[`${kind}Latency`]?.[rank];
+    return { name: `${kind} latency ${rank}`, unit: 'ticks', of } as const;
+  });
+}
+
+function replicationMetric<const Name extends string>(
+  name: Name,
+  unit: MetricUnit,
+  field: keyof NonNullable<KeyValueMeasures['replication']>,
+) {
+  return { name, unit, of: ({ keyValue }: Measures) => keyValue?.replication?.[field] };
+}
+
+function shareMetric(kind: 'key' | 'message') {
+  const of = ({ keyValue }: Measures) => {
+    const [largest] = ranked(keyValue?.balance?.[`${kind}Shares`]);
+    return largest && 100 * largest[1];
+  };
+  return { name: `largest ${kind} share`, unit: `% of ${kind}s`, of } as const;
+}
 
 function percent(part = 0, whole = 0): number | undefined {
   return whole === 0 ? undefined : (100 * part) / whole;

@@ -3,7 +3,13 @@
  * owns V of the N * V token ranges, and its share of the ring follows Beta(V, V * (N - 1)).
  */
 
+import { RandomRoot } from '../../simulation/random';
 import { power } from './portable-math';
+
+/** With more nodes, their shares are almost independent. */
+const SAMPLED_NODES_MAX = 200;
+const SAMPLED_RINGS = 10_000;
+const QUANTILES = 1000;
 
 /** The coefficient of variation (standard deviation over mean) of the nodes' shares. */
 export function shareDeviation(nodes: number, tokens: number): number {
@@ -38,15 +44,31 @@ export function shareQuantile(nodes: number, tokens: number, probability: number
 }
 
 /**
- * Returns an interval that contains the peak-to-mean ratio of ring ownership with at least 90%
- * probability. The lower end treats the nodes' shares as independent, which is conservative because
- * they are negatively associated. The upper end uses the union bound. Each end is crossed with a
- * probability of at most 5%.
+ * Estimates the 5th and 95th percentiles of the peak-to-mean ratio of ring ownership. The upper end
+ * uses the union bound, which is tight because two nodes rarely both exceed it.
  */
 export function peakBand(nodes: number, tokens: number): readonly [low: number, high: number] {
-  const low = findRoot((share) => power(shareCdf(nodes, tokens, share), nodes) - 0.05);
+  const low =
+    nodes <= SAMPLED_NODES_MAX
+      ? samplePeaks(nodes, tokens)[SAMPLED_RINGS / 20]!
+      : findRoot((share) => power(shareCdf(nodes, tokens, share), nodes) - 0.05);
   const high = findRoot((share) => 0.05 - nodes * (1 - shareCdf(nodes, tokens, share)));
-  return [Math.max(1, nodes * low), nodes * high];
+  return [nodes * low, nodes * high];
+}
+
+/**
+ * Returns the largest shares of random rings, in ascending order. A few nodes of a huge ring have
+ * independent shares, whose proportions are those of a ring of only these nodes.
+ */
+function samplePeaks(nodes: number, tokens: number): Float64Array {
+  const random = new RandomRoot('1').stream('ring shares');
+  const quantiles = Array.from({ length: QUANTILES }, (_, i) =>
+    shareQuantile(1000, tokens, (i + 0.5) / QUANTILES),
+  );
+  return Float64Array.from({ length: SAMPLED_RINGS }, () => {
+    const shares = Array.from({ length: nodes }, () => quantiles[random.below(QUANTILES)]!);
+    return Math.max(...shares) / shares.reduce((sum, share) => sum + share);
+  }).sort();
 }
 
 /** Finds the root of an increasing function on [0, 1] by bisection. */

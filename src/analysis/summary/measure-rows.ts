@@ -5,6 +5,7 @@ import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import { hasObservers } from '../measures/detection';
 import type { Measures } from '../measures/measures';
 import type { Scenario } from '../../scenario/model/scenario';
+import { keyValueRows } from './key-value-rows';
 import { storeRows } from './store-rows';
 import { formatDuration } from '../../common/time-format';
 import type { CacheMeasures } from '../measures/cache-measures';
@@ -22,6 +23,7 @@ export function measureRows(
   faults: RunRecord['plan']['faults'] = [],
 ): Row[] {
   return [
+    ...keyValueRows(measures, tickMicros),
     ...crashRows(measures, tickMicros),
     ...falseAlarmRows(measures),
     ...(measures.store === undefined ? [] : storeRows(measures.store, tickMicros, faults)),

@@ -41,10 +41,7 @@ export interface LoadTheory {
   readonly deviation: number;
   /** The 5th and 95th percentiles of a node's share. */
   readonly ofNode: readonly [low: number, high: number];
-  /**
-   * Bounds on the largest node's share: it exceeds `high` with 5% probability, and falls below
-   * `low` with at most 5%.
-   */
+  /** The 5th and 95th percentiles of the largest node's share. */
   readonly ofLargest: readonly [low: number, high: number];
   /**
    * The expected share of the most loaded node. Computed only for one token per node, and null

@@ -1,3 +1,8 @@
+import type { RequestKey } from '../../history/request-key';
+
+/** Observes an answered read. It returns a function that is called for each flaw of that read. */
+export type ReadObserver = (id: RequestKey, time: number) => () => void;
+
 /** Holds reads that only writes in flight explain. Such a read is wrong if all of them fail. */
 export class ProvisionalReads<Write> {
   private readonly waiting = new Map<Write, (() => void)[]>();

@@ -73,7 +73,7 @@ export class ReplicaTracker implements EventSink {
   hasDiverged = false;
   /** True once a fault has changed the clock of any node. */
   hasClockFaults = false;
-  private readonly up = new Set<Address>();
+  readonly up = new Set<Address>();
   private readonly writes = new AcknowledgedWrites();
   /** The storage ID that each node last started with. */
   private readonly storages = new Map<Address, number>();

@@ -20,7 +20,7 @@ import { requestKey, type RequestKey } from '../../history/request-key';
 import type { EventSink, EventView, ViewFor } from '../../host/base/events';
 import type { Version } from '../../host/stored-record';
 import { decodeChange } from '../../history/change';
-import { ProvisionalReads } from './provisional-reads';
+import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
 
 /** A read that lacked a value (`lost`), or returned one that had been `replaced` or `deleted`. */
@@ -79,6 +79,7 @@ interface Read {
   /** ID of the event that began the read. */
   readonly event: number;
   readonly newest: KeyHistory['newest'];
+  onWrong?: (() => void) | undefined;
 }
 
 /** Limits on what is remembered per key, and on the stored violations of each kind. */
@@ -87,6 +88,7 @@ const WRONG_READS_MAX = 1000;
 
 export class SiblingTracker implements EventSink {
   readonly kinds = ['invoked', 'completed', 'asked', 'answered', 'changed'] as const;
+  onRead: ReadObserver | undefined;
   readonly wrongReads: WrongRead[] = [];
   readonly counts = { lost: 0, replaced: 0, deleted: 0 };
   /** Number of reads that began after an acknowledged write, or delete, of their key. */
@@ -187,6 +189,7 @@ export class SiblingTracker implements EventSink {
     this.reads.delete(requestKey(payload));
     const { key, outcome, siblings = outcome === 'ok' ? [payload.value] : [] } = payload;
     if (read === undefined || !isAnswered(payload)) return;
+    read.onWrong = this.onRead?.(requestKey(payload), time);
     const { values, unknownOverwrites } = this.historyOf(key);
     const returned = [...values].filter(({ value }) => siblings.includes(value));
     const version =
@@ -208,7 +211,7 @@ export class SiblingTracker implements EventSink {
       else
         this.provisional.ifAllFail(empty, () => {
           if (unknownOverwrites.size === VALUES_MAX) this.undecidedCounts.lost++;
-          else this.report({ kind: 'lost', ...where, value, write: acknowledgment, winner });
+          else this.report(read, { kind: 'lost', ...where, value, write: acknowledgment, winner });
         });
     }
     if (isExcused) this.excusedByClockFaults++;
@@ -239,11 +242,12 @@ export class SiblingTracker implements EventSink {
       if (by === undefined || Math.max(by.acknowledgment!, writtenAt) > read.event) continue;
       const missed = effectOf(by) === kind ? by : newest;
       if (missed === by || missed.start > writtenAt)
-        this.report({ kind, ...found, write: missed.acknowledgment! });
+        this.report(read, { kind, ...found, write: missed.acknowledgment! });
     }
   }
 
-  private report(read: WrongRead): void {
+  private report({ onWrong }: Read, read: WrongRead): void {
+    onWrong?.();
     if (++this.counts[read.kind] <= WRONG_READS_MAX) this.wrongReads.push(read);
   }
 

@@ -18,7 +18,7 @@ import { isAnswered, type OperationStart, type OperationEnd } from '../../histor
 import { decodeChange } from '../../history/change';
 import type { Scenario } from '../../scenario/model/scenario';
 import { earlyExpiryTicks } from './early-expiry';
-import { ProvisionalReads } from './provisional-reads';
+import { ProvisionalReads, type ReadObserver } from './provisional-reads';
 import { isForgottenRetry } from './forgotten-requests';
 
 /**
@@ -106,6 +106,7 @@ export class StaleReadDetector implements EventSink {
     'stopped',
     'changed',
   ] as const;
+  onRead: ReadObserver | undefined;
   readonly staleReads: StaleRead[] = [];
   /**
    * Number of stale reads that missed a write (`byWrite`) and that missed a delete (`byDelete`).
@@ -243,6 +244,7 @@ export class StaleReadDetector implements EventSink {
     { newest }: TrackedOperation,
     key: KeyHistory,
   ): void {
+    const onStale = this.onRead?.(requestKey(payload), event.time);
     for (const kind of KINDS) if (newest[kind] !== NOTHING) this.examined[kind]++;
     const value = payload.outcome === 'ok' ? payload.value : undefined;
     const isCurrent = (write: Write) => this.endOf(write) >= lastStart(newest);
@@ -269,7 +271,7 @@ export class StaleReadDetector implements EventSink {
     const read = { event: event.id, time: event.time, key: payload.key, value };
     this.provisional.ifAllFail([...sources, ...expired], () => {
       if (mayBeExpired) this.undecidedByClockFaults++;
-      else this.reportStale(read, Math.max(...ends), newest);
+      else this.reportStale(read, Math.max(...ends), newest, onStale);
     });
   }
 
@@ -281,6 +283,7 @@ export class StaleReadDetector implements EventSink {
     found: Pick<StaleRead, 'event' | 'time' | 'key' | 'value'>,
     endedAt: number,
     newest: NewestWrites,
+    onStale: (() => void) | undefined,
   ): void {
     const evictedAt = found.value === undefined ? -Infinity : this.keyOf(found.key).evicted.endedAt;
     const failedWrite = endedAt > -Infinity ? undefined : this.failed.get(nameOf(found));
@@ -295,7 +298,10 @@ export class StaleReadDetector implements EventSink {
       const supersededBy = isNeverWritten || failedWrite !== undefined ? 0 : acknowledgment;
       const read = { ...found, supersededBy, failedWrite, byDelete };
       if (evictedAt >= begunAt) this.undecidedCounts[kind]++;
-      else if (++this.staleCounts[kind] <= STALE_READS_MAX) this.staleReads.push(read);
+      else {
+        onStale?.();
+        if (++this.staleCounts[kind] <= STALE_READS_MAX) this.staleReads.push(read);
+      }
     }
   }
 

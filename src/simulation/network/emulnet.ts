@@ -164,6 +164,8 @@ export class EmulNet {
       'queue full': 0,
     },
   };
+  /** The number of messages that each node has sent, starting with n1. */
+  readonly sentByNode: Float64Array;
   private inFlight = 0;
   /** The number of messages sent, by message type: first by all hosts, then by clients alone. */
   private readonly sentOfType = new Float64Array(2 * TYPES);
@@ -207,6 +209,7 @@ export class EmulNet {
     private readonly hasLinks: (address: number) => boolean = () => false,
     private readonly guarantees?: LinkGuarantees,
   ) {
+    this.sentByNode = new Float64Array(nodes);
     this.draws = new MessageRandomness(random);
     const { delay, loss, duplicate = 0, reorder = 0, linkCapacity: capacity = Infinity } = options;
     this.lossless = {
@@ -283,7 +286,8 @@ export class EmulNet {
     this.counts.bytes += bytes;
     this.sentOfType[type]!++;
     this.bytesOfType[type]! += bytes;
-    if (isClient(from)) {
+    if (from <= this.nodes) this.sentByNode[from - 1]!++;
+    else if (isClient(from)) {
       this.sentOfType[TYPES + type]!++;
       this.bytesOfType[TYPES + type]! += bytes;
     }

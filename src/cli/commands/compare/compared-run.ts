@@ -1,7 +1,7 @@
 /** Executes one run of a comparison and collects its metrics and check results. */
 
 import { type Latency, OperationCounter } from '../../../analysis/measures/operation-counts';
-import { overdueAtEndOf } from '../../../analysis/measures/overdue';
+import { KeyValueCollector } from '../../../analysis/measures/key-value-measures';
 import { type MetricUnit, RUN_METRICS } from '../../../analysis/measures/run-metrics';
 import { MeasureCollector, type Measures } from '../../../analysis/measures/measures';
 import type { PerNodeSecond } from '../../../analysis/measures/message-load';
@@ -36,13 +36,18 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
   const measuring = new MeasureCollector(scenario);
   const evaluator = new RunEvaluator(scenario);
   const operations = new OperationCounter();
-  const sinks = [...measuring.sinks, ...evaluator.sinks, operations];
+  const keyValue = KeyValueCollector.of(scenario);
+  const sinks = [...measuring.sinks, ...(keyValue?.sinks ?? []), ...evaluator.sinks, operations];
   const application = await startRun(scenario, seed, sinks);
   await advance(application);
-  const measures = measuring.finish(application.sentByKind());
   const run = application.run();
+  const sent = application.sentByKind();
+  const measures = {
+    ...measuring.finish(sent),
+    keyValue: keyValue?.finish(run, sent, application.sentByNode()),
+  };
   const { expected = [], result, unmet } = evaluator.finish(run);
-  const { ok, availability } = operations.finish(overdueAtEndOf(run));
+  const { ok, availability } = operations.finish(run);
   const hasDetector = ownerOf(scenario.cluster) === undefined;
   return {
     figures: RUN_METRICS.map(({ of, unit }) =>

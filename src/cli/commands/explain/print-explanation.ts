@@ -28,7 +28,6 @@ import { printLine, printProse } from '../../terminal/terminal';
 import { formatVerdictLine } from '../../terminal/verdict-line';
 import { withoutConsoleAsync } from '../../workers/without-console';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
-import { overdueAtEndOf } from '../../../analysis/measures/overdue';
 import { formatExplanation } from '../../../analysis/explain/format-explanation';
 
 export interface ExplainRequest {
@@ -185,7 +184,7 @@ function* evaluate(
   const evaluator = new RunEvaluator(scenario);
   const operations = new OperationCounter();
   const run = yield { sinks: [...evaluator.sinks, ...sinks, operations], isEnough: () => false };
-  const { answered, ended } = operations.finish(overdueAtEndOf(run)).availability;
+  const { answered, ended } = operations.finish(run).availability;
   return { ...evaluator.finish(run), hasUnanswered: answered < ended };
 }
 

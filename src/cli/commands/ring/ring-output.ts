@@ -8,6 +8,7 @@ import {
   type RingLoad,
   type RingMove,
 } from '../../../analysis/summary/ring-load';
+import type { FailureRisk } from '../../../analysis/summary/failure-risks';
 import type { TokenRing } from '../../../hash-table/ring/placement/token-ring';
 import { escapeControlCharacters } from '../../../common/input-error';
 import { formatTable } from '../../terminal/table';
@@ -30,6 +31,7 @@ export interface ScenarioRing {
   /** The ring cannot shrink below this number of owners. */
   readonly minOwners: number;
   readonly zones: readonly NamedZoneLoad[];
+  readonly risks: readonly FailureRisk[] | undefined;
 }
 
 /**
@@ -147,7 +149,18 @@ export function theoryLines(load: RingLoad, found: ScenarioRing): string[] {
     `  largest share       ${times(peakToMean)} x mean; ${expected}90% within ${band(theory.ofLargest)}`,
     `  standard deviation  ${times(deviation)} x mean; expected ${times(theory.deviation)}`,
     `  largest load        ${times(copiesPeakToMean)} x mean, over ${pluralize(held, 'replica')}`,
+    ...riskLines(found),
   ];
+}
+
+function riskLines({ risks }: ScenarioRing): string[] {
+  if (risks === undefined) return ['', 'The ring is too large to compute the risks of failures.'];
+  const chance = (share: number) => `${Number((100 * share).toPrecision(3))}%`;
+  const lines = risks.map(
+    ({ failures, quorumLost, allCopiesLost }) =>
+      `  ${failures} nodes  ${chance(quorumLost)} that some key loses its quorum, ${chance(allCopiesLost)} all its copies`,
+  );
+  return lines.length === 0 ? [] : ['', 'Chances if random nodes fail at once:', ...lines];
 }
 
 /** Formats a heading such as `When n3 joins`. */

@@ -11,6 +11,7 @@ import {
   ringLoad,
   ringMove,
 } from '../../../analysis/summary/ring-load';
+import { failureRisks } from '../../../analysis/summary/failure-risks';
 import { InputError, escapeControlCharacters } from '../../../common/input-error';
 import { defaultReplicas } from '../../../scenario/parts/ring-options';
 import { ringPlan } from '../../../scenario/model/scenario';
@@ -91,7 +92,8 @@ function ringFlags(flags: Argv) {
 }
 
 function loadRing(file: string): ScenarioRing {
-  const { cluster, name } = readRingScenario(file);
+  const scenario = readRingScenario(file);
+  const { cluster, name } = scenario;
   const { space, owners = allNodes(cluster.nodes) } = ringPlan(cluster);
   const { hash, tokens } = cluster.ring;
   const replicas = cluster.store?.replicas ?? defaultReplicas(cluster.ring.preset);
@@ -103,10 +105,27 @@ function loadRing(file: string): ScenarioRing {
     ...load,
     nodes: load.nodes.map(nodeName),
   }));
-  return { name, ring: of, hash, tokens, replicas, minOwners, zones };
+  return {
+    name,
+    ring: of,
+    hash,
+    tokens,
+    replicas,
+    minOwners,
+    zones,
+    risks: failureRisks(scenario),
+  };
 }
 
-function summarizeRing({ name, ring: of, hash, tokens, replicas, zones }: ScenarioRing): object {
+function summarizeRing({
+  name,
+  ring: of,
+  hash,
+  tokens,
+  replicas,
+  zones,
+  risks,
+}: ScenarioRing): object {
   const summary = {
     name,
     nodes: of.owners.length,
@@ -114,6 +133,7 @@ function summarizeRing({ name, ring: of, hash, tokens, replicas, zones }: Scenar
     hash,
     positions: of.space.size,
     replicas,
+    failureRisks: risks,
   };
   return zones.length === 0 ? summary : { ...summary, zones };
 }

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { OperationCounter } from '../../../analysis/measures/operation-counts';
-import { overdueAtEndOf } from '../../../analysis/measures/overdue';
+import { KeyValueCollector } from '../../../analysis/measures/key-value-measures';
 import { MeasureCollector } from '../../../analysis/measures/measures';
 import { CourseOutput } from '../../../course/course-output';
 import { DBG_LOG_HEAD, dbgLogLine, isStatistic, type LogEntry } from '../../../course/dbg-log';
@@ -169,7 +169,7 @@ async function runOne(
     saver = runner.createSaver?.({ scenario, seed }, files);
     if (isShown) printLine(escapeControlCharacters(`${formatTitle(scenario)}, seed ${seed}`));
 
-    const recorded = await record(runner, scenario, seed, files, saver, isShown).catch(
+    const recorded = await record(runner, scenario, seed, files, saver, flags).catch(
       async (error: unknown) => {
         // An exception of a plug-in is the cause of the error that reports it.
         const isTold = isShown && error instanceof InputError && error.cause !== undefined;
@@ -210,12 +210,15 @@ async function record(
   seed: string,
   files: OutputFiles,
   saver: RunSaver | undefined,
-  isShown: boolean,
+  { quiet, json }: ReportFlags,
 ): Promise<RunResults> {
+  const isShown = !quiet && !json;
   // The `performance` global would take a millisecond to load.
   const startedAt = process.uptime();
   const operations = new OperationCounter();
   const measuring = new MeasureCollector(scenario);
+  const showsKeyValue = json || (isShown && scenario.rubric === undefined);
+  const keyValue = showsKeyValue ? KeyValueCollector.of(scenario) : undefined;
   const counts = scenario.rubric === undefined ? undefined : new MessageCounts(scenario);
   let written = DBG_LOG_HEAD;
   let statistics = '';
@@ -231,7 +234,7 @@ async function record(
 `),
   );
   const counted = counts === undefined ? [] : [counts];
-  const collectors = [operations, ...measuring.sinks, ...counted];
+  const collectors = [operations, ...measuring.sinks, ...(keyValue?.sinks ?? []), ...counted];
   const sinks = [...evaluator.sinks, ...collectors, output, ...(saver?.sinks ?? [])];
   if (isShown && scenario.apps)
     sinks.push(consoleSink(scenario, (line) => (printed += `${line}\n`)));
@@ -256,10 +259,14 @@ async function record(
   for (const text of counts?.text() ?? []) files.write('msgcount.log', text);
   const run = application.run();
   await saver?.finish(run);
+  const sent = application.sentByKind();
   return {
     run,
-    operations: operations.finish(overdueAtEndOf(run)),
-    measures: measuring.finish(application.sentByKind()),
+    operations: operations.finish(run),
+    measures: {
+      ...measuring.finish(sent),
+      keyValue: keyValue?.finish(run, sent, application.sentByNode()),
+    },
     idleSteps: application.idleSteps(),
     evaluation: evaluator.finish(run),
     wallSeconds: process.uptime() - startedAt,

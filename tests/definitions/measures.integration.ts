@@ -1,0 +1,172 @@
+/** Compares the measures of the store with plain calculations over the logs of wild scenarios. */
+
+import { runAsWritten } from '../../src/application/run-scenario';
+import { isPreload } from '../../src/hash-table/messages/request-numbers';
+import { isClient } from '../../src/host/base/address';
+import { ATTEMPT_TICKS } from '../../src/node/client/cluster-client';
+import type { Document } from '../support/random-scenarios';
+import { scaledTrials } from '../support/trials';
+import { clientsOf, isDelete, operationsOf, type Read } from './clients/operations';
+import { mayHaveExpired } from './clients/registers';
+import { Siblings } from './clients/siblings';
+import { requireSeen, seedsUpTo } from './compare';
+import { eventsOf, type Log } from './definition';
+import { logOf } from './logs';
+import { holds, latestValues, liveReplicas, type State, tickStatesOf } from './replicas/states';
+import { wildScenario } from './wild-scenarios';
+
+function latencyOf(log: Log, ofReads: boolean) {
+  const all = operationsOf(log);
+  const { libraryCount = 0, timeoutTicks } = clientsOf(log)!;
+  const ofClients = all
+    .filter(({ start }) => start.client > 0)
+    .map(({ start, end }) => {
+      const timeout = start.client <= libraryCount ? ATTEMPT_TICKS : timeoutTicks;
+      return { operation: start.operation, at: start.time, end: end?.time, timeout };
+    });
+  const scripted = log.run.plan.operations.map(({ operation, request, at, coordinator }) => {
+    const own = all.find(({ start }) => start.client === 0 && start.request === request);
+    const crash = eventsOf(log, 'crashed', 'stopped').find(
+      ({ id, node }) => own?.start.node === `n${node}` && id > own.start.id,
+    );
+    const end = coordinator === undefined ? at : (own?.end ?? crash)?.time;
+    return { operation, at, end, timeout: log.scenario.cluster.store!.operationTimeoutTicks };
+  });
+  const times = [...ofClients, ...scripted]
+    .filter(({ operation }) => (operation === 'read') === ofReads)
+    .filter(({ at, end, timeout }) => end !== undefined || at + timeout < log.end)
+    .map(({ at, end = log.end }) => end - at)
+    .sort((a, b) => a - b);
+  const [p50, p95, p99] = [50, 95, 99].map((p) => times[Math.ceil((p * times.length) / 100) - 1]);
+  return times.length === 0 ? undefined : { count: times.length, p50, p95, p99 };
+}
+
+function staleReadsOf(log: Log) {
+  const all = new Siblings(log);
+  function isStale(read: Read): boolean {
+    if (log.scenario.cluster.store!.clock === 'vector')
+      return (
+        [true, false].some((byDelete) => all.returnsReplaced(read, byDelete)) ||
+        all.lostIn(read).some((write) => !all.isExcused(write, read))
+      );
+    const before = all.acknowledgedBefore(read);
+    const current = all.notSuperseded(all.begunBy(read), before, read);
+    const mayBeEarly =
+      all.mayBeSkewed(read.end.id) && current.some((write) => mayHaveExpired(write, Infinity));
+    if (read.values.length === 0 && (before.every(isDelete) || mayBeEarly)) return false;
+    return !all.explaining(read).some((write) => current.includes(write));
+  }
+  const writes = operationsOf(log).flatMap(({ end }) =>
+    end?.outcome === 'ok' && end.operation !== 'read' && !isPreload(end) ? end : [],
+  );
+  const bounds = [0.1, 1, 10, 100, 1000, 10_000].flatMap((ms) => [ms, 2 * ms, 5 * ms]);
+  const bucketed = all.reads.map((read) => {
+    const { key, id, time } = read.start;
+    const times = writes.filter((end) => end.key === key && end.id < id).map((end) => end.time);
+    const ms = ((time - Math.max(...times)) * log.scenario.tickMicros!) / 1000;
+    return { bound: bounds.find((bound) => ms < bound), isStale: isStale(read) };
+  });
+  const count = (some: typeof bucketed) => ({
+    reads: some.length,
+    stale: some.filter((read) => read.isStale).length,
+  });
+  const byAge = bounds.map((belowMs) => ({
+    belowMs,
+    ...count(bucketed.filter(({ bound }) => bound === belowMs)),
+  }));
+  return { ...count(bucketed), byAge: byAge.filter(({ reads }) => reads > 0) };
+}
+
+function replicationOf(log: Log) {
+  const { store, nodes } = log.scenario.cluster;
+  const shortIn = (state: State) =>
+    latestValues(state).filter((value) => {
+      const holders = liveReplicas(state, value.key).filter((node) => holds(state, node, value));
+      return holders.length < Math.min(store!.replicas, nodes);
+    });
+  const changes = new Map(tickStatesOf(log).map((state) => [state.time, shortIn(state)]));
+  let short: ReturnType<typeof shortIn> = [];
+  const keysAt = Array.from({ length: log.end }, (_, tick) => {
+    short = changes.get(tick) ?? short;
+    return short.filter(({ expiresAt }) => tick < expiresAt).map(({ key }) => key);
+  });
+  const disturbances = eventsOf(log, 'started', 'crashed', 'stopped', 'recovered', 'ringChanged');
+  const counts = keysAt.map(() => 0);
+  for (const key of new Set(keysAt.flat())) {
+    const marks = keysAt.map((keys) => (keys.includes(key) ? 'x' : ' ')).join('');
+    for (const { index: since, 0: shortage } of marks.matchAll(/x+/g)) {
+      const disturbedAt = disturbances.find(({ time }) => time >= since)?.time ?? Infinity;
+      const from = shortage.length > store!.operationTimeoutTicks ? since : disturbedAt;
+      for (let tick = from; tick < since + shortage.length; tick++) counts[tick]!++;
+    }
+  }
+  const rings = eventsOf(log, 'ringChanged').sort((a, b) => b.data.epoch - a.data.epoch);
+  const isChanging = (tick: number) =>
+    (rings.find(({ time }) => time <= tick)?.data.moving.length ?? 0) > 0;
+  const copies = eventsOf(log, 'sent').filter(({ data }) => data?.kind === 'copy');
+  return {
+    underReplicatedTicks: counts.filter((count) => count > 0).length,
+    peakKeys: Math.max(...new Set(counts)),
+    keysAtEnd: counts.at(-1)!,
+    ringChangeTicks: [...counts.keys()].filter(isChanging).length,
+    keysMoved: copies.length,
+    bytesMoved: copies.reduce((sum, { bytes }) => sum + bytes, 0),
+  };
+}
+
+function balanceOf(log: Log) {
+  const last = tickStatesOf(log).at(-1)!;
+  const keys = new Set(
+    latestValues(last).flatMap(({ key, expiresAt }) => (log.end < expiresAt ? key : [])),
+  );
+  const sent = eventsOf(log, 'sent').filter(({ node }) => !isClient(node));
+  const shares = (nodes: readonly number[], items: readonly { node: number }[], all: number) =>
+    Object.fromEntries(
+      nodes.map((node) => [`n${node}`, items.filter((item) => item.node === node).length / all]),
+    );
+  const nodes = Array.from({ length: log.scenario.cluster.nodes }, (_, i) => i + 1);
+  const copies = last.copies.filter(({ key }) => keys.has(key));
+  return {
+    keys: keys.size,
+    keyShares: keys.size === 0 ? {} : shares(last.live, copies, keys.size),
+    messageShares: shares(nodes, sent, sent.length),
+  };
+}
+
+/** Every third scenario gets one-replica quorums and more requests, or stale reads would be rare. */
+function scenarioOf(seed: string): Document {
+  if (Number(seed) % 3 !== 0)
+    return wildScenario(seed, ['production', 'quorums', 'vectors', 'quorums', 'atomic']);
+  const wild = wildScenario(seed, ['quorums', 'vectors']) as Record<
+    'cluster' | 'workload',
+    Document
+  >;
+  const replication = { ...(wild.cluster['replication'] as Document), n: 3, r: 1, w: 1 };
+  return {
+    ...wild,
+    cluster: { ...wild.cluster, replication },
+    network: { latency: { distribution: 'uniform', min: '10ms', max: '200ms' }, loss: '10%' },
+    workload: { ...wild.workload, clients: 4, keys: { count: 3, preload: Number(seed) % 4 < 2 } },
+  };
+}
+
+const seen = new Set<string>();
+
+test.each(seedsUpTo(scaledTrials(96)))('seed %s', (seed) => {
+  const log = logOf(scenarioOf(seed), seed);
+  const { staleReads, ...others } = runAsWritten(log.scenario, { seed }).measures.keyValue!;
+  const replication = replicationOf(log);
+  expect(others).toEqual({
+    readLatency: latencyOf(log, true),
+    writeLatency: latencyOf(log, false),
+    replication,
+    balance: balanceOf(log),
+  });
+  if (/increment|transaction|lock: \d/.test(log.text)) expect(staleReads).toBeUndefined();
+  else expect(staleReads).toMatchObject(staleReadsOf(log));
+  const stale = log.scenario.cluster.store!.clock === 'vector' ? 'stale siblings' : 'stale values';
+  for (const [name, value] of Object.entries({ ...replication, [stale]: staleReads?.stale ?? 0 }))
+    if (value > 0) seen.add(name);
+});
+
+requireSeen(seen, ['stale values', 'stale siblings', 'keysAtEnd', 'ringChangeTicks', 'keysMoved']);
