@@ -65,7 +65,9 @@ export function requiredOf(
 export function isDropped(unmet: UnmetExpectation, listed: Scenario['expect']): boolean {
   const { name, isUndecided, isExplainable, problems } = unmet;
   if (problems[0]?.code === 'outOfBudget') return false;
-  const isListed = name === 'appsPass' || listed.some(({ check }) => check === name);
+  // A scenario asks for these two by having `apps` or `cpu`.
+  const isImplied = name === 'appsPass' || name === 'recovers';
+  const isListed = isImplied || listed.some(({ check }) => check === name);
   return isUndecided && !isListed && !(isExplainable && isConvergenceCheck(name));
 }
 

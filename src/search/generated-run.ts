@@ -72,6 +72,7 @@ export class GeneratedRun {
   private readonly deferred: GeneratedScenario['deferred'];
   private readonly evaluator: RunEvaluator;
   private readonly events: EventCoverage;
+  private readonly workTicks: number;
   private readonly shape: GeneratedScenario['shape'];
   /** Undefined unless the run checks availability. */
   private readonly health: ClusterHealth | undefined;
@@ -92,6 +93,7 @@ export class GeneratedRun {
       programs: this.programs,
       deferred: this.deferred,
       shape: this.shape,
+      workTicks: this.workTicks = written.durationTicks,
     } = generate(written, seed, options));
     this.evaluator = new RunEvaluator(this.scenario);
     this.events = new EventCoverage(written);
@@ -129,8 +131,7 @@ export class GeneratedRun {
       eventualPropertiesOfStore(cluster).length + actionsOf(cluster).length > 0
         ? eventualTimesOf(this.scenario).settleTicks
         : 0;
-    const workTicks = this.written.durationTicks + (this.programs?.extraTicks ?? 0);
-    let tick = workTicks + quietTicks + pollTicks;
+    let tick = this.workTicks + quietTicks + pollTicks;
     while (tick < durationTicks) {
       yield tick;
       const run = application.run();

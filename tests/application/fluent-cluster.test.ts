@@ -198,6 +198,13 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
       '{ at: 1s, disk: { draw: one, slow: 2ms, full: true } }',
     ],
   ],
+  slow: [
+    [
+      (to) => to.at('1s').slow({ nodes: 'n3', by: 4 }).heal('3s'),
+      '{ at: 1s, slow: { nodes: n3, by: 4, for: 2s } }',
+    ],
+  ],
+  surge: [[(to) => to.at('1s').surge({ by: 1.5 }), '{ at: 1s, surge: { by: 1.5 } }']],
   stop: [[(to) => to.at('1s').stop('n3'), '{ at: 1s, stop: n3 }']],
   burst: [[(to) => to.at('1s').burst({ clients: [] }), '{ at: 1s, burst: { clients: [] } }']],
   backup: [[(to) => to.at('1s').backup('n3'), '{ at: 1s, backup: n3 }']],
@@ -205,7 +212,8 @@ const STEPS: Readonly<Record<keyof typeof FAULTS, readonly (readonly [Add, strin
   clone: [[(to) => to.at('1s').clone('n3'), '{ at: 1s, clone: n3 }']],
   changeAddress: [[(to) => to.at('1s').changeAddress('n3'), '{ at: 1s, changeAddress: n3 }']],
 };
-const { stop, burst, backup, restore, clone, changeAddress, ...ORDINARY_STEPS } = STEPS;
+const { stop, burst, backup, restore, clone, changeAddress, slow, surge, ...ORDINARY_STEPS } =
+  STEPS;
 type Add = (to: FluentScenario) => FluentScenario;
 
 test.each([stop, burst, backup, restore, clone, changeAddress].flat())(
@@ -216,6 +224,13 @@ test.each([stop, burst, backup, restore, clone, changeAddress].flat())(
     expect(() => add(cluster({ nodes: 5 }))).toThrow('needs `preset: production`');
   },
 );
+
+test.each([slow, surge].flat())('%s equals the YAML step %s under load', (add, step) => {
+  const file = `${BASE.replace('5', '5, replication: {}, cpu: { perMessage: 200us }')}workload: { clients: 1, thinkTime: 1s }\nfaults: [${step}]`;
+  const workload = { clients: 1, thinkTime: '1s' } as const;
+  const loaded = cluster({ nodes: 5, replication: {}, cpu: { perMessage: '200us' }, workload });
+  expect(add(loaded)).toStrictEqual(scenarioOf(file));
+});
 
 test.each(Object.values(ORDINARY_STEPS).flat())('%s equals the YAML step %s', (add, step) => {
   const built = add(cluster({ nodes: 5 }));

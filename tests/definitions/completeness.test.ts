@@ -6,6 +6,7 @@ import { DEFINITIONS as CLIENT_DEFINITIONS } from './clients/definitions';
 import { MATCHER_DEFINITIONS } from './matchers/definitions';
 import { MEMBERSHIP_DEFINITIONS } from './membership/membership';
 import { RING_DEFINITIONS } from './membership/ring';
+import { recovers } from './overload/recovers';
 import { DEFINITIONS as REPLICA_DEFINITIONS } from './replicas/definitions';
 
 /** These checks are compared with models of their own. */
@@ -22,6 +23,7 @@ test('every check and every matcher has a definition', () => {
     ...REPLICA_DEFINITIONS,
     ...CLIENT_DEFINITIONS,
     ...MATCHER_DEFINITIONS,
+    recovers,
   });
   const covered = [...defined, ...MODELED, ...ASSERTED_BY_USER, COVERAGE];
   const names = Object.keys({ ...CHECK_TRAITS, ...matchers });

@@ -17,6 +17,7 @@ import { LinearizableCheck } from './store/linearizable';
 import { LockChecks } from './store/locks';
 import { OneVersionPerRequest } from './store/one-version-per-request';
 import { ScriptedOutcomes } from './store/outcome';
+import { Recovers } from './store/recovers';
 import { QuorumsMeet } from './store/quorums-meet';
 import { ReadsAreMonotone } from './store/reads-are-monotone';
 import { ReadsWereWritten } from './store/reads-were-written';
@@ -175,6 +176,10 @@ const FACTORIES: { readonly [Check in Expectation['check']]: Factory<Check> } = 
   damageIsNotHidden: (sinks, { cluster, tickMicros }) => {
     const copies = sinks.replicaTracker(cluster.store?.replicas ?? 0);
     return verdictOf(sinks.add(new DamageIsNotHidden(copies, tickMicros)));
+  },
+  recovers: (sinks, scenario, { withinTicks }) => {
+    const check = sinks.add(new Recovers(scenario));
+    return (run, now) => check.verdict(run, now, withinTicks);
   },
   availability: (sinks, { tickMicros }, options) => {
     const check = sinks.add(new AvailabilityCheck(options, tickMicros));

@@ -166,6 +166,12 @@ function* explainByCheck(
       return yield* explainEvidence(scenario, yield* findFalseSuspicion(scenario));
     case 'availability':
       return yield* explainAvailability(scenario, expectation);
+    case 'recovers': {
+      const [asked] = verdict.evidence;
+      if (asked === undefined) return undefined;
+      const { event } = yield* firstPass(scenario, asked, []);
+      return yield* explainAvailability(scenario, { atLeast: 1, firstTick: event!.time });
+    }
     case 'replicasAgree':
       return yield* explainReplicas(scenario, events);
     case 'messageLoad': {

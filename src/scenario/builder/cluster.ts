@@ -297,9 +297,9 @@ export function validateScenario(scenario: Scenario): void {
   }
   requireNodes('later', built.later, built.nodes);
   requireZones(scenario);
+  requireCpu(scenario);
   requireApps(scenario);
   requireKnownFailures(scenario);
-  requireCpu(scenario);
   requireSchedule(scenario);
   requireFaults(faults, {
     preset: built.preset,

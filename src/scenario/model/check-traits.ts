@@ -73,6 +73,7 @@ export const CHECK_TRAITS = {
   ]),
   storageKeepsAcknowledged: row('replicas', 'safety', 'effect', []),
   damageIsNotHidden: row('replicas', 'safety', 'effect', []),
+  recovers: row('clients', 'performance', 'effect', []),
   availability: row('clients', 'performance', 'effect', []),
   messageLoad: row('counts', 'performance', 'effect', []),
   detectionTime: row('counts', 'performance', 'effect', []),

@@ -5,6 +5,7 @@ import { canonicalJson } from '../../history/canonical-json';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
 import type { Scenario } from '../../scenario/model/scenario';
+import { triggersOf } from './cluster/overload';
 import { promisesAvailability, type RunShape } from './cluster/run-shape';
 import { isGuarantee, isSafe, losesData } from '../fault-tolerance';
 import { guaranteedChecks, selectChecks } from '../guaranteed-checks';
@@ -53,6 +54,7 @@ export function skippedChecks(scenario: Scenario): string[] {
         scenario.apps !== undefined ||
         promisesAvailability(scenario),
     );
+  if (triggersOf(scenario).length > 0) checked.push('recovers');
   const names = new Set([...expect, ...expectFailure].map(({ check }) => check));
   return [...names].filter((check) => !checked.includes(check));
 }

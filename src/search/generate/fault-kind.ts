@@ -71,6 +71,9 @@ export interface FaultTargets {
   readonly hasWal: boolean;
   /** Whether the nodes use `lsm` storage. */
   readonly hasTable: boolean;
+  readonly hasCpu: boolean;
+  /** Whether the workload has clients. */
+  readonly hasLoad: boolean;
   readonly isProduction: boolean;
   /** Whether the nodes have no memory limit yet, and keep only one value per key. */
   readonly mayLimitMemory: boolean;

@@ -12,6 +12,7 @@ import type { FaultStep } from '../../scenario/model/fault-plan';
 import { isConvergenceCheck } from '../../scenario/model/check-traits';
 import { hasPrograms } from '../../scenario/model/machines';
 import { type Scenario, startTick } from '../../scenario/model/scenario';
+import { QUEUE_DEFAULT } from '../../simulation/cpu';
 import { RandomRoot } from '../../simulation/random';
 import { generateActions } from './plugins/actions';
 import { auditTickOf, generateAppFaults } from './programs/redis-faults';
@@ -27,6 +28,7 @@ import { maxClockSkew } from './cluster/clock-skew';
 import { fillsMemory, withMemoryLimit, withoutRetention } from './cluster/memory-pressure';
 import { oneOf } from './random-choice';
 import { withFastBackgroundWork, withOverlapKeys } from './cluster/overlap';
+import { triggersOf, withoutCpu, withTrigger } from './cluster/overload';
 import { withSmallLimits } from './cluster/small-limits';
 import { withoutRepair } from './cluster/disable-repair';
 import {
@@ -34,6 +36,7 @@ import {
   FAULT_CLASSES,
   type FaultTolerance,
   faultToleranceOf,
+  isTolerated,
   maxLostNodes,
 } from '../fault-tolerance';
 import { lastingFaultsOf } from '../lasting-faults';
@@ -58,10 +61,14 @@ export interface GeneratedScenario {
   readonly programs?: ProgramFaults;
   readonly deferred: GeneratedFaults['deferred'];
   readonly shape: RunShape;
+  /** The time until the clients stop, if it is not the scenario's own duration. */
+  readonly workTicks?: number;
 }
 
 const BOOTSTRAP_TICKS = 2000;
 const TIMEOUTS = 20;
+/** A request waits at its coordinator and at its replicas, and their replies wait again. */
+const QUEUES_PER_REQUEST = 3;
 /** The kinds that test only the store, so that a scenario with `apps` never gets them. */
 const STORE_TESTS: readonly FaultKindName[] = ['membership', 'load'];
 /**
@@ -100,6 +107,7 @@ export function generate(
       scenario: generated,
       kinds: programs.kinds,
       programs,
+      workTicks: durationTicks,
       deferred: [],
       shape: 'recovery',
     };
@@ -107,6 +115,17 @@ export function generate(
   if (scenario.apps !== undefined) return generateForApps(scenario, random, beyond, named, checks);
   if (isFixed) return generateFaultsOnly(scenario, random, beyond, named, checks);
   const tolerance = beyond ? unlimitedTolerance(scenario) : faultToleranceOf(scenario, named);
+  if (scenario.cluster.cpu !== undefined) {
+    // Seeds take turns, so that even a short search has each kind of run.
+    const turn = /^\d+$/.test(seed)
+      ? Number(seed.slice(-2))
+      : random.stream('search: turn').below(4);
+    if (turn % 2 === 1 && triggersOf(scenario, named).length > 0)
+      return generateOverload(scenario, random, tolerance, named);
+    // Only nodes with unlimited speed can have varied settings, and must always be available.
+    if (turn % 4 === 0 || (scenario.cluster.store && !named && !toleratesOverload(tolerance)))
+      return generate(withoutCpu(written), seed, { beyond, kinds: named });
+  }
   const drawn = runShapeOf(scenario, random);
   const shape = beyond || mainFaultsOf(drawn, tolerance).length === 0 ? 'recovery' : drawn;
   const limited = exceedsTolerance(scenario)
@@ -143,6 +162,35 @@ export function generate(
     rubric: undefined,
   };
   return { scenario: generated, kinds, deferred, shape };
+}
+
+/** A busy node answers so late that its peers can take it for dead. */
+function toleratesOverload(tolerance: FaultTolerance): boolean {
+  return isTolerated({ needs: ['delay', 'partition'] }, tolerance);
+}
+
+/** Tests whether an outage outlasts its trigger. Other checks stay if overload cannot excuse them. */
+function generateOverload(
+  scenario: Scenario,
+  random: RandomRoot,
+  tolerance: FaultTolerance,
+  named: GenerateOptions['kinds'],
+): GeneratedScenario {
+  const shape = 'recovery';
+  const kind = oneOf(random.stream('search: trigger'), triggersOf(scenario, named));
+  const id = `${prefixFor(scenario.faults)}${kind} 1`;
+  const loaded = withTrigger(scenario, random, kind, id);
+  const others =
+    named || toleratesOverload(tolerance) ? checksOf({ ...loaded, expect: scenario.expect }) : [];
+  const expect = [
+    ...loaded.expect,
+    ...others.filter(({ check }) => check !== 'healthyQuorumServes'),
+  ];
+  // The report must not say that the scenario rules out the kinds that other runs have.
+  const possible = faultsFor(scenario, scenario, random, { beyond: false, shape, tolerance }).kinds;
+  const kinds = new Map([...possible.keys()].map((name) => [name, [] as string[]])).set(kind, [id]);
+  const workTicks = loaded.durationTicks;
+  return { scenario: withFaults(loaded, [], expect), kinds, deferred: [], shape, workTicks };
 }
 
 /** Node.js runs concurrent `fs` calls on several threads, so no code may rely on their order. */
@@ -259,6 +307,8 @@ function withVariedSettings(scenario: Scenario, random: RandomRoot, shape: RunSh
   const loaded = withGeneratedWorkload(withGeneratedCache(scenario, random), random);
   // Only the plug-in knows which of its timeouts and limits are safe to lower.
   if (ownerOf(scenario.cluster) !== undefined) return loaded;
+  // Shorter intervals would add background work for which the CPUs have no time.
+  if (scenario.cluster.cpu !== undefined) return loaded;
   const served =
     shape === 'liveness' || shape === 'single fault' ? withLibraryClient(loaded) : loaded;
   const limited = withSmallLimits(served, random, roundTripTicksOf(scenario), shape);
@@ -392,7 +442,9 @@ function convergenceTicksOf(scenario: Scenario): number {
   // A ring change can wait for the views to converge, and its own deadline restarts at each epoch.
   const hasConsensus = scenario.cluster.ring.policy === 'operator';
   const ringTicks = hasConsensus ? viewTicks + ringBackoffTicks(scenario) : 0;
-  return viewTicks + ringTicks + antiEntropyCycleTicks(scenario);
+  const { perMessageTicks = 0, queue = QUEUE_DEFAULT } = scenario.cluster.cpu ?? {};
+  const drainTicks = Math.ceil(QUEUES_PER_REQUEST * queue * perMessageTicks);
+  return drainTicks + viewTicks + ringTicks + antiEntropyCycleTicks(scenario);
 }
 
 /**

@@ -11,6 +11,7 @@ import type { Schedule, ScheduleStep } from '../../scenario/parts/schedule';
 import { RandomRoot, type Stream } from '../../simulation/random';
 import { faultToleranceOf } from '../fault-tolerance';
 import { checksOf } from '../generate/checks';
+import { withoutCpu } from '../generate/cluster/overload';
 import { generateScenario } from '../generate/generate-scenario';
 import { logUniform, oneOf } from '../generate/random-choice';
 import type { FaultMode } from '../saved-search';
@@ -27,9 +28,10 @@ const STEPS_PER_NODE = { fresh: [12, 60], continued: [3, 20] } as const;
 
 /** Returns undefined if the order of events cannot be searched. */
 export function scheduleSourceOf(
-  { scenario, seed }: SeededScenario,
+  { scenario: written, seed }: SeededScenario,
   mode: FaultMode,
 ): ScheduleSource | undefined {
+  const scenario = withoutCpu(written);
   const random = new RandomRoot(seed);
   const named = mode === 'beyond' ? FAULT_KINDS : typeof mode === 'string' ? undefined : mode;
   const limits = orderLimitsOf(scenario, random, faultToleranceOf(scenario, named));

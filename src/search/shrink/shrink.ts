@@ -127,6 +127,11 @@ function* runPasses(trials: Trials): ShrinkStep<void> {
     yield* withSpareTime(trials);
     return;
   }
+  if (trials.smallest.expect.some(({ check }) => check === 'recovers')) {
+    // Other nodes, clients or settings would change the capacity, and show a different outage.
+    yield* repeat([shorter, fewerSteps, rounderTimes], trials);
+    return;
+  }
   yield* withoutAudits(trials);
   yield* oneEpisode(trials);
   yield* shorter(trials, isCostly ? COARSE_PARTS : Infinity);

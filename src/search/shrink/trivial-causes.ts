@@ -43,7 +43,8 @@ type Plan = RunRecord['plan'];
  */
 export function trivialCauses(check: string, { faults, operations }: Plan): number {
   // A user's assertion may be about convergence too.
-  if (isConvergenceCheck(check) || check === ASSERTION) return countActiveFaults(faults);
+  if (isConvergenceCheck(check) || check === ASSERTION || check === 'recovers')
+    return countActiveFaults(faults);
   // An operation on a key that was never written always fails.
   return check === 'outcome' ? onUnwrittenKeys(operations) : 0;
 }

@@ -83,6 +83,12 @@ const CASES: Readonly<Record<Check, readonly [string, string, string, string?]>>
     'healthy node',
     SERVERS.replace('keys', 'from: 1s, to: 2s, keys'),
   ],
+  recovers: [
+    WRITTEN,
+    'fault',
+    WRITTEN.replace('2/s', '10/s') + GONE.replace('1s', '9s'),
+    '{ within: 1s }',
+  ],
   availability: [IDLE, 'operation', WRITTEN, '{ atLeast: 50% }'],
 };
 

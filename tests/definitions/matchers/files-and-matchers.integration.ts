@@ -33,6 +33,7 @@ function randomChecks(random: Choices): Check[] {
     replicated: { ...deadline(), ...random.maybe(50, { copies: random.between(0, 4) }) },
     replicasAgree: deadline(),
     goesQuiet: deadline(),
+    recovers: random.maybe(60, { within: time() }),
     noFalseRemovals: random.maybe(50, { except: [node()], atMost: random.between(0, 2) }),
     linearizable: { conditions: random.chance(50) },
     availability: {

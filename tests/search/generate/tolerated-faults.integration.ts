@@ -37,7 +37,11 @@ test.each([
 });
 
 test('every kind of step is generated, unless there is a reason not to', () => {
-  const generated = new Set(generatedSteps(production('')).map(kindOf));
+  const generated = new Set(
+    ['', 'cpu: { perMessage: 1ms }']
+      .flatMap((settings) => generatedSteps(production(settings)))
+      .map(kindOf),
+  );
   // `for` and `loss` replace the first three. A forced removal loses writes, and the last three need users' code.
   const exempt = ['resume', 'heal', 'lose', 'forceRemove', 'interrupt', 'upgrade', 'act'];
   expect(FAULT_NAMES.filter((kind) => !generated.has(kind))).toEqual(exempt);

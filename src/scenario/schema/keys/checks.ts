@@ -191,6 +191,17 @@ export const CHECKS = {
   damageIsNotHidden: check(
     'No read reports a key as absent while its acknowledged write is in damaged files, however many disks fail. Holds with the production preset.',
   ),
+  recovers: check(
+    'If the cluster carried the load of its clients before the first fault, it does so again after the last one.',
+    {},
+    {
+      within: duration('Time that the cluster has to recover, from the end of the last fault.', {
+        min: 0,
+        implicitDefault: '30s, or 30 times `workload.timeout` if that is longer',
+        field: 'withinTicks',
+      }),
+    },
+  ),
   availability: check(
     'Enough of the completed or stuck operations succeed. "Not found" and "already exists" count as successes.',
     { atLeast: share('Minimum success rate.') },

@@ -21,6 +21,7 @@ import { MEMBERSHIP_KINDS } from './membership-kinds';
 import { OVERLAP_WAVE_ROUND_TRIPS } from './overlap';
 import { OVERLAP_KINDS, STALL_KINDS } from './overlap-kinds';
 import { logUniform, oneOf } from '../random-choice';
+import { OVERLOAD_KINDS } from './overload';
 import { RING_KINDS } from './ring-kinds';
 import { ZONE_KINDS } from './zone-kinds';
 import { withinBounds } from '../plugins/stated-bounds';
@@ -39,6 +40,7 @@ const KINDS: FaultKinds = {
   ...STORE_EVENT_KINDS,
   ...AIMED_KINDS,
   ...CALL_KINDS,
+  ...OVERLOAD_KINDS,
 };
 /** Every kind of generated fault, by name. */
 export const GENERATED_KINDS: FaultKinds = {

@@ -134,6 +134,8 @@ export function faultTargetsOf(
     hasLog: hasWal(cluster.storage) || hasPluginDisk(cluster),
     hasWal: hasWal(cluster.storage),
     hasTable: cluster.storage?.kind === 'lsm',
+    hasCpu: cluster.cpu !== undefined,
+    hasLoad: 'clients' in scenario.workload,
     isProduction,
     mayLimitMemory: store?.maxMemoryBytes === undefined && store?.clock !== 'vector',
     hasOperatorRing,

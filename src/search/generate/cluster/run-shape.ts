@@ -33,7 +33,9 @@ const RUNS_PER_OVERLAP_RUN = 3;
 
 /** Whether the settings guarantee that a healthy quorum serves every request. */
 export function promisesAvailability(scenario: Scenario): boolean {
-  const { preset, store } = scenario.cluster;
+  const { preset, store, cpu } = scenario.cluster;
+  // A fault can leave the healthy nodes with more work than they can do.
+  if (cpu !== undefined) return false;
   if (preset === undefined || store?.atomic !== true) return false;
   const maxSkew = store.clockGuard === true ? Infinity : (store.maxClockOffsetTicks ?? Infinity);
   if (maxClockSkew(scenario.faults, scenario.durationTicks) > maxSkew) return false;

@@ -1,0 +1,91 @@
+import { validateScenario } from '../../src/scenario/builder/cluster';
+import { generateScenario } from '../../src/search/generate/generate-scenario';
+import { runSeedSync } from '../../src/search/seed-run';
+import { shrink } from '../../src/search/shrink/shrink';
+import { ROOT, tempDirectoryPerTest } from '../support/cli-program';
+import { runCli } from '../support/run-cli';
+import { trialSeeds } from '../support/trials';
+import { scenarioOf } from '../support/yaml-files';
+
+const a = tempDirectoryPerTest();
+const STORM = `duration: 20s
+cluster: { nodes: 3, membership: swim, replication: {}, cpu: { perMessage: 12ms } }
+workload: { clients: 3, ratePerClient: 7/s, keys: 100, mix: { read: 50%, put: 50% }, retries: 3 }
+`;
+const STORM_SEED = '11';
+
+const runSeed = (text: string, seed: string) =>
+  runSeedSync({ scenario: scenarioOf(text), seed }, 'survivable');
+const search = (text: string, ...flags: string[]) =>
+  runCli(a.here, 'search', a.here.write('s.yaml', text), '--faults', '--jobs', '1', ...flags);
+
+test('a search finds a retry storm, and shrinking keeps its cluster and a trigger that ends', () => {
+  const { result, scenario } = runSeed(
+    `${STORM}expect: [{ recovers: { within: 15s } }]`,
+    STORM_SEED,
+  );
+  expect(result.failure).toMatchObject({ check: 'recovers' });
+  const shrunk = [...shrink(scenario, STORM_SEED, result.failure!)].at(-1)!.scenario;
+  expect(shrunk.cluster).toEqual(scenario.cluster);
+  expect(shrunk.faults).toHaveLength(1);
+  expect(shrunk.faults[0]).toHaveProperty('for');
+});
+
+test('the search adds the check, which a short queue or a retry budget passes', () => {
+  const verdicts = [
+    STORM,
+    STORM.replace('12ms', '12ms, queue: 15'),
+    STORM.replace('retries: 3', 'retryBudget: 10%'),
+  ].map((text) => runSeed(text, STORM_SEED).evaluation!.expected![0]!.verdict);
+  expect(verdicts.map(({ check, verdict }) => `${check} ${verdict}`)).toEqual([
+    'recovers fail',
+    'recovers pass',
+    'recovers pass',
+  ]);
+});
+
+test.each(trialSeeds(16))('a short queue passes seed %s', (seed) => {
+  const { result } = runSeed(STORM.replace('12ms', '12ms, queue: 15'), seed);
+  expect(result).toMatchObject({ failure: undefined, undecided: undefined });
+});
+
+test('a search is undecided if the cluster never carries its load', async () => {
+  const { code, stdout } = await search(STORM.replace('12ms', '50ms, queue: 5'), '--seeds', '2');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('did not carry its load');
+  expect(code).toBe(3);
+});
+
+test('a plug-in gets overload runs, and keeps its order runs', async () => {
+  const file = STORM.replace('12ms', '1ms') + 'expect: [{ recovers: { within: 5s } }]';
+  const { code, stdout } = await search(
+    file,
+    '--seeds',
+    '1',
+    '--store',
+    `${ROOT}/examples/quorum-store.ts`,
+  );
+  expect(stdout).toContain('schedules');
+  expect(code).toBe(0);
+});
+
+test('every fourth seed is the run that the scenario has without `cpu`', () => {
+  const production = STORM.replace('membership: swim', 'preset: production');
+  const slowed = scenarioOf(
+    `${production}faults: [{ id: s, at: 6s, slow: n1 }, { at: 7s, heal: s }]`,
+  );
+  const unlimited = scenarioOf(production.replace(/, cpu: .*?\}/, ''));
+  for (const seed of ['4', '8', '112'])
+    expect(generateScenario(slowed, seed)).toEqual(generateScenario(unlimited, seed));
+  for (const seed of ['1', '2', '3', '110']) {
+    const generated = generateScenario(slowed, seed);
+    validateScenario(generated);
+    expect(generated.cluster.cpu).toEqual(slowed.cluster.cpu);
+    expect(generated.expect).toContainEqual({ check: 'linearizable' });
+  }
+});
+
+test('settings that do not tolerate delays are checked only for recovery under overload', () => {
+  const scenario = scenarioOf(`${STORM}expect: [acknowledgedWritesSurvive]`);
+  expect(generateScenario(scenario, '1').expect).toEqual([{ check: 'recovers' }]);
+  expect(generateScenario(scenario, '2').cluster.cpu).toBeUndefined();
+});
