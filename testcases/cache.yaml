@@ -15,5 +15,4 @@ workload:
   ratePerClient: 12/s
   keys: { count: 12, distribution: zipf }
   mix: { read: 85%, put: 13%, delete: 2% }
-  retries: 0
 expect: [cacheCoherent]

@@ -3,6 +3,7 @@
 import type { Parameter } from '../../src/membership/core/parameters';
 import { type AnyProtocol, PROTOCOLS } from '../../src/membership/protocols';
 import { fileKeyOf } from '../../src/membership/core/parameter-values';
+import { withConditions } from '../../src/scenario/schema/conditions';
 
 /**
  * Matches a generated table, between `<!-- parameters of phi -->` and `<!-- end -->`. Protocols with
@@ -28,7 +29,7 @@ function tableOf(names: readonly string[]): string {
   const { parameters } = PROTOCOLS.get(names[0]!)!;
   const rows = Object.entries<Parameter>(parameters).map(([parameter, declared]) => [
     `\`${fileKeyOf(parameter)}\``,
-    declared.what,
+    withConditions(declared.what, `cluster.membership.${fileKeyOf(parameter)}`),
     rangeOf(declared),
     ...columns.map(({ format }) => format(parameter)),
   ]);

@@ -73,6 +73,16 @@ expect: # the run fails if a check does
 For more examples, see \`testcases/\`. Each file in \`testcases/twins/\` is a copy of one of them, with one setting changed
 so that a check fails.
 
+## Warnings
+
+Some keys apply only together with other settings, as their descriptions say. If you set one that does not apply, the
+scenario still runs, and \`run\`, \`validate\`, \`search\` and \`compare\` print a warning to stderr, also with \`--json\`.
+\`loadScenario\` and \`cluster\` pass it to \`process.emitWarning\`. A key that only waits for a fault or an operation, such
+as \`hints\` in a run without failures, gets no warning, because a search or a test may add one.
+
+A few warnings name a surprising default, such as \`epochCheck: off\` when clients coordinate during a ring change. To keep
+that value without the warning, write it in the scenario.
+
 ## Notation
 
 - \`crash.wipe\` means the key \`wipe\` inside \`crash\`, and \`[]\` marks a list.

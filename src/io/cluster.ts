@@ -17,6 +17,8 @@ import { programLoader } from './app-programs';
 import { importedPlugins } from './imported-plugins';
 import { omitUndefined } from '../common/omit-undefined';
 import { requireKnownOptions } from '../common/options';
+import { fileKeysOf } from '../scenario/formats/yaml/error-mapping';
+import { findKeyWarnings } from '../scenario/schema/pitfalls';
 import { requireExpectation } from '../scenario/validate/expectation';
 import { scenarioValidatorWith } from '../scenario/validate/saved-scenario';
 
@@ -140,6 +142,9 @@ function tickScenario(options: ClusterOptions, plugins: Plugins): Scenario {
   scenarioValidatorWith(plugins.protocols)(JSON.parse(json), 'scenario');
   for (const list of ['expect', 'expectFailure'] as const)
     for (const each of scenario[list]) requireExpectation(list, each, scenario);
+  const keys = fileKeysOf(options);
+  for (const { path, text } of findKeyWarnings(scenario, (key) => keys.includes(key)))
+    warnOnce(`${path.join('.').replace(/^cluster\./, '')}: ${text}`);
   return scenario;
 }
 
@@ -152,7 +157,15 @@ function timedScenario(
   const timed =
     // eslint-disable-next-line @typescript-eslint/no-require-imports -- a static import would always load yaml and zod
     require('../scenario/fluent/timed-scenario') as typeof import('../scenario/fluent/timed-scenario');
-  return timed.timedScenario(options, seed, plugins);
+  return timed.timedScenario(options, seed, plugins, warnOnce);
+}
+
+const warned = new Set<string>();
+
+/** A test may build the same scenario for every seed. */
+function warnOnce(line: string): void {
+  if (!warned.has(line)) process.emitWarning(line, 'RingsimWarning');
+  warned.add(line);
 }
 
 /**

@@ -9,7 +9,7 @@ network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 workload:
   clients: 1
   libraryClients: 1
-  cache: { policy: validate, ttl: 5s }
+  cache: { policy: validate }
   keys: 1
   mix: { read: 100% }
   thinkTime: 100ms

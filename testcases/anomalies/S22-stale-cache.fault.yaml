@@ -8,7 +8,7 @@ network: { latency: { distribution: uniform, min: 1ms, max: 5ms } }
 workload:
   clients: 1
   libraryClients: 1
-  cache: { policy: ttl, ttl: 5s }
+  cache: { policy: ttl }
   keys: 1
   mix: { read: 100% }
   thinkTime: 100ms

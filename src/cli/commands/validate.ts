@@ -4,7 +4,12 @@ import type { Argv } from 'yargs';
 import { formatTitle } from '../../analysis/summary/run-summary';
 import { InputError, escapeControlCharacters } from '../../common/input-error';
 import { command, requireScenarioFiles } from '../flags/command';
-import { formatCommand, readScenarios, formatPluginFlags } from '../files/scenario-file';
+import {
+  formatCommand,
+  readScenarios,
+  formatPluginFlags,
+  printWarnings,
+} from '../files/scenario-file';
 import { loadColors, printLine, warn } from '../terminal/terminal';
 import { settingsWarnings, summarizeSettings } from '../../server/config/describe-settings';
 import { loadSettingsIfConfig } from '../flags/config-file';
@@ -46,7 +51,7 @@ async function validateFiles(
   const scenarios: string[] = [];
   for (const file of files) {
     try {
-      const settings = await loadSettingsIfConfig(file);
+      const settings = await loadSettingsIfConfig(file, printWarnings);
       if (settings === undefined) scenarios.push(file);
       const summary =
         settings === undefined

@@ -92,7 +92,7 @@ export function readCourseScenarios(
   });
 }
 
-function printWarnings(warnings: readonly string[]): void {
+export function printWarnings(warnings: readonly string[]): void {
   for (const line of warnings) warn(`warning: ${line}`);
 }
 

@@ -39,8 +39,8 @@ import { recordEvent } from '../../host/base/events';
 /** Hinted handoff settings. */
 export interface HintOptions {
   /**
-   * Coordinators stop storing hints for a replica that has been down for more than this many ticks.
-   * At least 1.
+   * Coordinators stop storing hints for a replica that they have suspected for more than this many
+   * ticks. At least 1.
    */
   readonly windowTicks: number;
   /**

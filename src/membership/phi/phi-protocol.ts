@@ -49,13 +49,13 @@ export const phi: MembershipProtocol<PhiOptions> = {
       default: 1000,
     },
     minDeviationTicks: {
-      what: 'Minimum standard deviation of the `normal` distribution.',
+      what: 'Minimum standard deviation of the heartbeat intervals.',
       kind: 'time',
       min: 1,
       default: '100ms',
     },
     pauseTicks: {
-      what: 'Extra heartbeat delay that the `normal` distribution tolerates.',
+      what: 'Extra heartbeat delay to tolerate.',
       kind: 'time',
       min: 0,
       default: '3s',

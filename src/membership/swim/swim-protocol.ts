@@ -108,7 +108,7 @@ const PARAMETER_SPECS: Readonly<Record<keyof SwimParameters, ParameterSpec>> = {
     max: MULT_MAX,
   },
   suspicionMaxTimeoutMult: {
-    what: 'A suspicion starts with this multiple of the `suspicionMult` timeout, which shrinks back as other members confirm the suspicion (Lifeguard); 1 disables this.',
+    what: 'A suspicion starts with this multiple of the `suspicionMult` timeout, which shrinks back as other members confirm the suspicion (Lifeguard); 1 disables this. Confirmations need a `suspicionMult` above 2, and at least that many members.',
     kind: 'count',
     min: 1,
     max: MULT_MAX,
@@ -169,7 +169,7 @@ const PARAMETER_SPECS: Readonly<Record<keyof SwimParameters, ParameterSpec>> = {
     min: 1,
   },
   healLimitTicks: {
-    what: 'How long to keep pinging dead members. The period restarts whenever another member is declared dead.',
+    what: 'How long to keep pinging dead members. The period restarts whenever another member is declared dead. Introducers are pinged without limit. For a real node, or with the production preset, those are all the peers that it knew when it started.',
     kind: 'time',
     min: 1,
     before: 0x7fff_ffff,

@@ -39,6 +39,7 @@ interface BuilderState {
   readonly document: Fields;
   readonly seed: string;
   readonly plugins: Plugins;
+  readonly warn: ((line: string) => void) | undefined;
   /** Whether the caller chose `seed`. If not, the seed of a run replaces it. */
   readonly isSeedGiven: boolean;
   /** Repeats the calls so far with another seed. Set after `heal`, which samples times at once. */
@@ -56,12 +57,14 @@ const TOP_LEVEL_KEYS = Object.keys(scenarioSchema.shape).filter(
  * Builds a scenario from options in scenario file syntax, and adds the fluent methods to it.
  * @param options the keys of a scenario file, with those of `cluster` moved to the top level
  * @param seed the seed that samples ranges
+ * @param warn receives the scenario's warnings, and again whenever a step is added
  * @throws InputErrors with one `path: problem` line for each problem
  */
 export function timedScenario(
   options: object,
   seed: string | undefined,
   plugins: Plugins = NO_PLUGINS,
+  warn?: (line: string) => void,
 ): FluentScenario {
   const problems: Problem[] = [];
   const cluster: Record<string, Tree> = {};
@@ -76,7 +79,7 @@ export function timedScenario(
   if (!('apps' in options && Array.isArray(options.apps) && hasClient(options as Scenario)))
     document['duration'] ??= treeOf(DURATION, ['duration']);
   return fluent(
-    { document, seed: seed ?? '1', plugins, isSeedGiven: seed !== undefined },
+    { document, seed: seed ?? '1', plugins, warn, isSeedGiven: seed !== undefined },
     problems,
   );
 }
@@ -89,7 +92,8 @@ function unknownOption(key: string): string {
 
 function fluent(state: BuilderState, problems: readonly Problem[] = []): FluentScenario {
   const { seed, isSeedGiven, redo } = state;
-  const { scenarioFor, drawnFor } = read(state, problems);
+  const { scenarioFor, drawnFor, warnings } = read(state, problems);
+  for (const line of linesOf(warnings)) state.warn?.(line);
   const sample = redo ? (other: string) => read(redo(other)).scenarioFor(other) : scenarioFor;
   const mayVary = redo !== undefined || drawnFor(seed).length > 0;
   const seeding = isSeedGiven ? { seed } : mayVary ? { sample } : {};

@@ -1,5 +1,7 @@
 /** The JSON Schema that ringsim emits, and the sharing of its repeated parts. */
 
+import { withConditions } from './conditions';
+
 /**
  * The subset of JSON Schema that ringsim emits. The custom `x-` keywords are used to generate the
  * reference documentation.
@@ -19,6 +21,19 @@ export interface JsonSchema {
   readonly 'x-unit'?: string;
   readonly 'x-range'?: string;
   readonly 'x-default'?: string;
+}
+
+/** Adds to the description of each key when it applies. */
+export function withKeyConditions(schema: JsonSchema, path = ''): JsonSchema {
+  // The alternatives of a key and the items of a list get the empty name.
+  return mapChildren(schema, '', (child, name) => {
+    const key = [path, name].filter((part) => part !== '').join('.');
+    const inner = withKeyConditions(child, key);
+    const { description, 'x-is': short } = child;
+    if (name === '' || short === undefined) return inner;
+    const full = withConditions(short, key);
+    return { ...inner, description: full + description!.slice(short.length), 'x-is': full };
+  });
 }
 
 /** A shorter part is not worth a reference. */

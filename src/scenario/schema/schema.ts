@@ -10,7 +10,7 @@ import { network } from './keys/network';
 import { schedule } from './keys/schedule';
 import { workload } from './keys/workload';
 import { expectationSchema } from './expectations';
-import { type JsonSchema, withSharedDefinitions } from './json-schema';
+import { type JsonSchema, withKeyConditions, withSharedDefinitions } from './json-schema';
 import { stepSchema } from './step-schema';
 import { withDescription, list, LITERAL_DEFAULT, map } from './core/zod-containers';
 import type { AdaptedStore } from '../../plugins/running/attached-store';
@@ -98,7 +98,7 @@ export function jsonSchema(): JsonSchema {
       Reflect.deleteProperty(each, LITERAL_DEFAULT);
     },
   });
-  return { ...(schema as JsonSchema), title: 'ringsim scenario' } as JsonSchema;
+  return { ...withKeyConditions(schema as JsonSchema), title: 'ringsim scenario' } as JsonSchema;
 }
 
 /** Returns the schema for editors, in which each repeated part appears once, under `$defs`. */

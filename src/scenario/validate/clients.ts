@@ -65,5 +65,7 @@ function requireServerClients(clients: ClientsOptions, cluster: Scenario['cluste
   const place = fieldAt(fieldAt('workload', 'clients'), 'mix');
   if (cluster.preset === undefined) throw new InputError(place, `${kind} ${needsPreset}`);
   if (cache !== undefined) throw new InputError(place, `${kind} cannot be combined with \`cache\``);
+  if ((mix.script ?? 0) > 0 && cluster.redis?.scripting === false)
+    throw new InputError(place, 'script cannot be combined with `redis.scripting: false`');
   requireAtomicStore(place, kind, cluster);
 }

@@ -15,6 +15,7 @@ import { requireAtomicStore } from './atomic';
 import type { Scenario } from '../model/scenario';
 import { TICKS_MAX } from '../../common/quantities';
 
+const STRICT_SOURCE = '; see `replication.quorum`, which is strict in the production preset';
 const OPERATIONS = fieldAt('workload', 'operations');
 
 /**
@@ -68,7 +69,7 @@ export function requireQuorumIntersection(
   if (read.quorum + write.quorum > replicas) return;
   const sum = `${read.quorum} + ${write.quorum} <= ${replicas}`;
   const both = `${truncateInput(read.id)} and ${truncateInput(write.id)}`;
-  const why = `strict quorums need R + W > N, but ${sum}`;
+  const why = `strict quorums need R + W > N, but ${sum}${STRICT_SOURCE}`;
   throw new InputError(OPERATIONS, `quorums of ${both}: ${why}`);
 }
 
@@ -110,12 +111,16 @@ function requireOperationQuorum(
   own: number,
   { replicas, readQuorum, writeQuorum, quorum, atomic }: StoreOptions,
 ): void {
-  if (atomic === true) throw new InputError(place, 'cannot be combined with `replication.atomic`');
+  if (atomic === true)
+    throw new InputError(
+      place,
+      'cannot be combined with `replication.atomic`, which the production preset turns on',
+    );
   requireInteger(place, own, 1, replicas);
   const other = operation === 'read' ? writeQuorum : readQuorum;
   if (quorum !== 'strict' || own + other > replicas) return;
   const sum = `${own} + ${other} <= ${replicas}`;
-  throw new InputError(place, `strict quorums need R + W > N, but ${sum}`);
+  throw new InputError(place, `strict quorums need R + W > N, but ${sum}${STRICT_SOURCE}`);
 }
 
 export function requireKeyAndValue(place: ErrorLocation, key: string, value: string): void {

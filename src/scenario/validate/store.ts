@@ -14,7 +14,8 @@ export function requireStore(store: StoreOptions): void {
   if (quorum === 'strict' && readQuorum + writeQuorum <= replicas) {
     const sum = `${readQuorum} + ${writeQuorum} <= ${replicas}`;
     const rule = `R + W > N so that read and write quorums intersect, but ${sum}`;
-    throw new InputError(fieldAt('store', 'quorum'), `strict needs ${rule}`);
+    const fix = 'raise `r` or `w`, or set `quorum: sloppy`';
+    throw new InputError(fieldAt('store', 'quorum'), `strict needs ${rule}; ${fix}`);
   }
   if (quorum === 'sloppy' && hints === undefined) {
     const why = 'sloppy needs `hints`, because a fallback node stores writes as hints';

@@ -7,6 +7,9 @@ import { treeOf } from '../../scenario/formats/yaml/plain-tree';
 import { readTree } from '../../scenario/formats/yaml/read-tree';
 import { stringifyFileObject, toFileObject } from '../../scenario/formats/yaml/write';
 import type { Problem } from '../../scenario/schema/core/tree';
+import { isSetIn } from '../../scenario/formats/yaml/preset';
+import { findIgnoredSettings } from '../../scenario/schema/conditions';
+import { surprisingDefaults } from '../../scenario/schema/pitfalls';
 import { pluginsOf } from '../../scenario/builder/plugins';
 import { canonicalJson } from '../../history/canonical-json';
 import { minimize } from '../../common/delta-debugging';
@@ -29,7 +32,17 @@ const ASSUMPTIONS = ['fileSystem', 'localhost', 'splitReads'];
  * @param runKeys the seed and the plug-ins, which follow the name
  */
 export function minimalYaml(scenario: Scenario, runKeys: object = {}): string {
-  return stringifyFileObject({ name: scenario.name, ...runKeys, ...minimalInput(scenario) });
+  const shortest = minimalInput(scenario);
+  // Avoid warnings about settings that a search has varied, or whose defaults the user had stated.
+  const isSet = isSetIn(treeOf(shortest, []));
+  const stated = surprisingDefaults(scenario, isSet);
+  const ignored = findIgnoredSettings(scenario.cluster, isSet).map(({ path }) => path as Path);
+  const input = withoutPaths(
+    stated.length > 0 ? minimalInput(scenario, stated) : shortest,
+    ignored,
+    [],
+  );
+  return stringifyFileObject({ name: scenario.name, ...runKeys, ...input });
 }
 
 /**
@@ -71,12 +84,13 @@ function mayBeDefault(path: Path): boolean {
   return !['name', 'duration', 'cluster', 'addEventually'].includes(part);
 }
 
-function minimalInput(scenario: Scenario): object {
+/** @param stated keys to keep even if they have their default values */
+function minimalInput(scenario: Scenario, stated: readonly string[] = []): object {
   const input = toFileObject(scenario);
   const wanted = canonicalJson(read(input, scenario));
-  const paths = pathsIn(input).filter(
-    (path) => mayBeDefault(path) || (path[0] === 'duration' && hasClient(scenario)),
-  );
+  const paths = pathsIn(input)
+    .filter((path) => mayBeDefault(path) || (path[0] === 'duration' && hasClient(scenario)))
+    .filter((path) => !stated.some((key) => `${key}.`.startsWith(`${path.join('.')}.`)));
   const search = minimize(paths);
   let asked = search.next();
   while (asked.done !== true) {

@@ -3,13 +3,14 @@
 import { InputErrors } from '../../common/input-error';
 import { decodeText } from '../../common/text-encoding';
 import { YamlDocument } from '../../scenario/formats/yaml/document';
-import { isMap } from '../../scenario/formats/yaml/preset';
+import { isMap, isSetIn } from '../../scenario/formats/yaml/preset';
 import { YAML_BYTES_MAX } from '../../scenario/formats/yaml/read';
 import {
   type ClusterSettings,
   readClusterSettings,
 } from '../../scenario/formats/yaml/read-settings';
 import { toInputErrors } from '../../scenario/formats/yaml/read-tree';
+import { findIgnoredSettings } from '../../scenario/schema/conditions';
 import type { Problem } from '../../scenario/schema/core/tree';
 import { formatKeyPath } from '../../scenario/schema/core/value-resolver';
 import { defaultMaxMemory } from './memory-limit';
@@ -41,9 +42,14 @@ export function isConfigFile(file: string, bytes: Uint8Array): boolean {
 
 /**
  * Parses and validates the contents of a config file.
+ * @param warn receives one line for each key that the other settings make the node ignore
  * @throws InputErrors with one `file:line:column: path: message` line per problem
  */
-export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
+export function readSettings(
+  file: string,
+  bytes: Uint8Array,
+  warn?: (lines: readonly string[]) => void,
+): ClusterSettings {
   if (bytes.length > YAML_BYTES_MAX) {
     throw new InputErrors([
       `${file}:1:1: the config file exceeds the size limit of ${YAML_BYTES_MAX} bytes`,
@@ -60,6 +66,7 @@ export function readSettings(file: string, bytes: Uint8Array): ClusterSettings {
   const result = problems.length > 0 ? { problems } : readClusterSettings(yaml.tree);
   if ('problems' in result) throw toInputErrors({ place: file, linesOf }, result.problems);
   const { settings } = result;
+  warn?.(linesOf(findIgnoredSettings(settings, isSetIn(yaml.tree))));
   return { ...settings, store: { maxMemoryBytes: defaultMaxMemory(), ...settings.store! } };
 }
 

@@ -1,7 +1,7 @@
 /** Rejects scenario keys and values that are not allowed in the config file of a real node. */
 
-import { isLeaf, type Path, type Problem, type Tree } from '../../scenario/formats/yaml/document';
-import { isMap } from '../../scenario/formats/yaml/preset';
+import { isLeaf, type Problem, type Tree } from '../../scenario/formats/yaml/document';
+import { isMap, valueAt } from '../../scenario/formats/yaml/preset';
 import { parseBoolean } from '../../common/quantities';
 
 const FIXED_NODE_LIST =
@@ -88,8 +88,4 @@ export function findSimulationOnlySettings(tree: Tree): readonly Problem[] {
 
 function hasValue(found: Tree, value: string | boolean): boolean {
   return isLeaf(found) && (parseBoolean(found()) ?? found()) === value;
-}
-
-function valueAt(tree: Tree, path: Path): Tree {
-  return path.reduce<Tree>((found, key) => (isMap(found) ? found[key] : undefined), tree);
 }

@@ -121,7 +121,7 @@ test.each<[Omit<ClusterOptions, 'nodes'> & { nodes?: number }, string]>([
   ],
   [
     { store: { readQuorum: 1, quorum: 'strict' } },
-    'store.quorum: strict needs R + W > N so that read and write quorums intersect, but 1 + 2 <= 3',
+    'store.quorum: strict needs R + W > N so that read and write quorums intersect, but 1 + 2 <= 3; raise `r` or `w`, or set `quorum: sloppy`',
   ],
   [
     { store: { quorum: 'sloppy' } },

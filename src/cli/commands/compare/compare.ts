@@ -285,7 +285,12 @@ function readAll(
   }
   if (problems.size > 0) throw new InputErrors([...problems]);
   const warnings = new Set(readings.flatMap((reading) => reading.warnings));
-  for (const line of warnings) warn(`warning: ${line}`);
+  for (const line of warnings) {
+    // A key of the file is useful if any combination uses it.
+    const { length } = readings.filter(({ ignored }) => ignored?.includes(line));
+    const isUsed = length > 0 && length < readings.length && !line.startsWith('--vary');
+    if (!isUsed) warn(`warning: ${line}`);
+  }
   return readings;
 }
 

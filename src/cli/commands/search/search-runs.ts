@@ -3,6 +3,7 @@
 import { stringify } from 'yaml';
 import { digestOf } from '../../../history/canonical-json';
 import { makesSystemCalls } from '../../../scenario/model/cluster-plugins';
+import type { ParsedScenarioFile } from '../../../scenario/formats/yaml/read';
 import type { Scenario } from '../../../scenario/model/scenario';
 import { InputError } from '../../../common/input-error';
 import type { SeedResult } from '../../../search/outcomes';
@@ -39,7 +40,7 @@ export const searchJob: WorkerJob<SearchJobData, SeedResponse> = {
   name: 'search',
   handlesInterrupts: true,
   begin: async (searched) => {
-    const scenarioFor = await createScenarioFactory(searched);
+    const { scenarioFor } = await parseSearchedFile(searched);
     return async (piece) => {
       const seed = String(searched.firstSeed + piece);
       try {
@@ -76,14 +77,14 @@ function faultLines({ scenario, plan }: RunRecord): string[] {
 }
 
 /**
- * Returns a function that builds the scenario for a seed, without generated faults.
+ * Parses the scenario as written, without generated faults.
  * @throws InputError if the file is not a valid scenario
  */
-export async function createScenarioFactory({
+export async function parseSearchedFile({
   file,
   bytes,
   ...paths
-}: Omit<SearchJobData, 'firstSeed'>): Promise<(seed: string) => Scenario> {
+}: Omit<SearchJobData, 'firstSeed'>): Promise<ParsedScenarioFile> {
   const plugins = await loadPlugins(paths);
-  return parseYamlFile(file, bytes, [], plugins).scenarioFor;
+  return parseYamlFile(file, bytes, [], plugins);
 }

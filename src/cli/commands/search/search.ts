@@ -33,7 +33,7 @@ import { formatJson } from '../../terminal/json';
 import { readLimited, isYaml, readYamlBytes } from '../../../io/load-scenario';
 import { SingleOutputFile } from '../../files/single-output-file';
 import { CLI_NAME, VERSION } from '../../terminal/cli-name';
-import { formatCommand, formatFlag } from '../../files/scenario-file';
+import { formatCommand, formatFlag, printWarnings } from '../../files/scenario-file';
 import {
   digestOfFile,
   readSearchFile,
@@ -47,7 +47,7 @@ import {
   formatSeedRange,
   formatSearchCommand,
 } from './search-report';
-import { createScenarioFactory, type SearchJobData, searchJob } from './search-runs';
+import { parseSearchedFile, type SearchJobData, searchJob } from './search-runs';
 import { parseSeeds } from '../../flags/seeds';
 import { printLine, Progress } from '../../terminal/terminal';
 import { runTasks, chooseThreadCount } from '../../workers/worker-pool';
@@ -287,7 +287,7 @@ async function mergeCommand(
   const whole = mergeShards(new Map(given.map((file) => [file, readSearchFile(file)])));
   const { seeds } = whole.search;
   const bytes = readUnchangedScenario(whole.search);
-  const scenarioFor = await createScenarioFactory({ ...whole.search, bytes });
+  const { scenarioFor } = await parseSearchedFile({ ...whole.search, bytes });
   const scenario = scenarioFor(String(seeds.first));
   if (lcov !== undefined) requireMeasured(lcov, scenario, whole.found);
   lcov?.write(formatLcov(whole.found.code?.counts ?? []));
@@ -343,7 +343,8 @@ async function searchSeeds(
   const firstSeed = part.first + begun.found.runs;
   const measuresCode = lcov !== undefined || begun.found.code !== undefined;
   const searched = { ...search, bytes: readUnchangedScenario(search), firstSeed, measuresCode };
-  const scenarioFor = await createScenarioFactory(searched);
+  const { scenarioFor, warnings } = await parseSearchedFile(searched);
+  printWarnings(warnings);
   const scenario = scenarioFor(String(firstSeed));
   if (lcov !== undefined) requireMeasured(lcov, scenario, begun.found);
   const saved =

@@ -75,15 +75,17 @@ export function readConfWith(
   const chosen = part ?? (isMembership ? 'membership' : 'store');
   const name = escapeControlCharacters(file.replace(/^.*[\\/]/, '').replace(/\.conf$/i, ''));
   const warnings: string[] = [];
-  const crud = settings.get('CRUD_TEST');
-  if (isMembership && chosen === 'membership' && crud !== undefined) {
-    const place = `${file}:${crud.line}:${crud.keyColumn}`;
-    warnings.push(`${place}: CRUD_TEST is ignored in a membership run (--part store runs it)`);
-  }
-  const loss = settings.get('MSG_DROP_PROB');
-  if (chosen === 'membership' && Number(loss?.value) > 0 && !settings.has('DROP_MSG')) {
-    const place = `${file}:${loss!.line}:${loss!.keyColumn}`;
-    warnings.push(`${place}: MSG_DROP_PROB is ignored; add "DROP_MSG: 1" to drop messages`);
+  const ignore = (key: ConfKey, why: string) => {
+    const entry = settings.get(key);
+    if (entry) warnings.push(`${file}:${entry.line}:${entry.keyColumn}: ${key} is ignored${why}`);
+  };
+  if (chosen === 'store')
+    for (const key of MEMBERSHIP_KEYS) ignore(key, ' in a store run (--part membership uses it)');
+  else {
+    ignore('CRUD_TEST', ' in a membership run (--part store runs it)');
+    // The course's own files combine a probability with "DROP_MSG: 0".
+    if (Number(settings.get('MSG_DROP_PROB')?.value) > 0 && !settings.has('DROP_MSG'))
+      ignore('MSG_DROP_PROB', '; add "DROP_MSG: 1" to drop messages');
   }
   // Read both the membership and the store settings, so that invalid values are reported even if
   // this run does not use them.

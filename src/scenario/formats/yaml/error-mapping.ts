@@ -54,14 +54,29 @@ const FILE_KEYS: Readonly<Record<string, string>> = {
 
 /** Maps an error about a field of a `Scenario` to the corresponding key of a scenario file. */
 export function toFileProblem({ location, problem, message }: InputError): Problem {
-  const [root, ...inner] = location.path;
+  const path = toFilePath(location.path);
+  if (path === undefined) return { path: [], text: message };
+  const { detail } = location;
+  return { path, text: detail === '' ? problem : `${detail}: ${problem}` };
+}
+
+/** Lists the keys of a scenario file that stand for the given options in ticks. */
+export function fileKeysOf(options: unknown, path: Path = []): string[] {
+  if (typeof options !== 'object' || options === null || Array.isArray(options)) return [];
+  return Object.entries(options).flatMap(([field, value]) => {
+    // A file has the clients' options directly under `workload`.
+    const inner = field === 'clients' ? path : [...path, field];
+    const key = value === undefined ? undefined : toFilePath(inner)?.join('.');
+    return key === undefined ? [] : [key, ...fileKeysOf(value, inner)];
+  });
+}
+
+function toFilePath([root, ...inner]: Path): Path | undefined {
   const section = String(root);
   const path =
     SECTION_PATHS[section] ?? (CLUSTER_FIELDS.includes(section) ? ['cluster', section] : undefined);
-  if (path === undefined) return { path: [], text: message };
   const keys = inner.map((key) =>
     typeof key === 'number' ? key : (FILE_KEYS[key] ?? fileKeyOf(key)),
   );
-  const { detail } = location;
-  return { path: [...path, ...keys], text: detail === '' ? problem : `${detail}: ${problem}` };
+  return path && [...path, ...keys];
 }

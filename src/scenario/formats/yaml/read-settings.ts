@@ -25,7 +25,7 @@ import type { Scenario } from '../../model/scenario';
 import { requireStorage, storageOptions } from '../../builder/storage';
 import { findRemainingProblems } from './error-recovery';
 import { treeOf } from './plain-tree';
-import { merged } from './preset';
+import { merged, withPresetNamed } from './preset';
 import { toFileProblem } from './error-mapping';
 import { problemsOf } from '../../schema/core/zod-problems';
 import type { Problem, Tree } from '../../schema/core/tree';
@@ -87,16 +87,16 @@ export function readClusterSettings(
   file: Tree,
 ): { readonly settings: ClusterSettings } | { readonly problems: readonly Problem[] } {
   const tree = merged(treeOf({ cluster: PRODUCTION }, []), file);
+  const named = (problem: Problem) => withPresetNamed(problem, file, 'production');
   const parsed = configFile.schema.safeParse(tree);
   if (!parsed.success) {
     const problems = problemsOf(parsed.error.issues);
     const build = (document: ConfigDocument) => buildConfig(document).values.problems;
-    return {
-      problems: [...problems, ...findRemainingProblems(tree, problems, configFile.schema, build)],
-    };
+    const remaining = findRemainingProblems(tree, problems, configFile.schema, build);
+    return { problems: [...problems, ...remaining.map(named)] };
   }
   const { config, values } = buildConfig(parsed.data);
-  if (values.problems.length > 0) return { problems: values.problems };
+  if (values.problems.length > 0) return { problems: values.problems.map(named) };
   try {
     const settings = resolveSettings(config);
     const text = 'must be a single value; ranges apply only to simulations';
@@ -104,7 +104,7 @@ export function readClusterSettings(
     return ranges.length > 0 ? { problems: ranges } : { settings };
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    return { problems: [toFileProblem(error)] };
+    return { problems: [named(toFileProblem(error))] };
   }
 }
 

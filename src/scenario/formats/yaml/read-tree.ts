@@ -9,7 +9,8 @@ import type { Scenario } from '../../model/scenario';
 import { buildScenario } from '../../schema/build';
 import type { Problem, Tree } from '../../schema/core/tree';
 import { findRemainingProblems } from './error-recovery';
-import { withPreset } from './preset';
+import { findKeyWarnings } from '../../schema/pitfalls';
+import { isSetIn, withPreset, withPresetNamed } from './preset';
 import { listsPrograms, withHostNames } from './programs';
 import { toFileProblem } from './error-mapping';
 import { problemsOf } from '../../schema/core/zod-problems';
@@ -64,7 +65,11 @@ export interface ScenarioTemplate {
 export function readTree(written: TreeSource): ScenarioTemplate {
   const tree = withPreset(written.tree);
   const hasPrograms = listsPrograms(tree);
-  const source = { ...written, tree: hasPrograms ? withHostNames(tree) : tree };
+  const source: TreeSource = {
+    ...written,
+    tree: hasPrograms ? withHostNames(tree) : tree,
+    linesOf: (found) => written.linesOf(found.map((each) => withPresetNamed(each, written.tree))),
+  };
   const schema = scenarioSchemaWith(source.plugins, hasPrograms);
   const read = schema.safeParse(source.tree);
   const issues = read.error?.issues ?? [];
@@ -73,7 +78,8 @@ export function readTree(written: TreeSource): ScenarioTemplate {
     const remaining = findRemainingProblems(source.tree, problems, schema, (document) =>
       valueProblemsOf(document, source.plugins),
     );
-    throw toInputErrors(source, [...problems, ...remaining]);
+    const named = remaining.map((each) => withPresetNamed(each, written.tree));
+    throw toInputErrors(written, [...problems, ...named]);
   }
   const document = read.data;
   // Validate the scenario twice: with every `low..high` range at its lower end, and then at its
@@ -99,7 +105,12 @@ export function readTree(written: TreeSource): ScenarioTemplate {
       return !isOfStep || ONCE_PER_RUN_KEYS.includes(key);
     });
   };
-  return { scenarioFor: (seed) => build(seed).scenario, drawnFor, warnings: least.warnings };
+  // A key that applies at either end of a range is not ignored.
+  const isSet = isSetIn(written.tree);
+  const atMost = findKeyWarnings(most.scenario, isSet).map(({ text }) => text);
+  const ofKeys = findKeyWarnings(least.scenario, isSet).filter(({ text }) => atMost.includes(text));
+  const warnings = [...least.warnings, ...(source.plugins.isRingOnly ? [] : ofKeys)];
+  return { scenarioFor: (seed) => build(seed).scenario, drawnFor, warnings };
 }
 
 /**

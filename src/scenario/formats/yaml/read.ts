@@ -29,6 +29,8 @@ export interface ParsedScenarioFile {
   readonly drawnFor: (seed: string) => Readonly<Record<string, string>>;
   /** One warning for each setting that is valid but probably unintended. */
   readonly warnings: readonly string[];
+  /** Those of the warnings that say that a key does not apply. */
+  readonly ignored?: readonly string[];
 }
 
 /**
@@ -76,6 +78,12 @@ export function readYaml(
     drawnFor: (seed) =>
       Object.fromEntries(drawnFor(seed).map(({ path, value }) => [formatKeyPath(path), value])),
     warnings: linesOf(file, yaml, warnings, settings),
+    ignored: linesOf(
+      file,
+      yaml,
+      warnings.filter(({ isIgnored }) => isIgnored),
+      settings,
+    ),
   };
 }
 

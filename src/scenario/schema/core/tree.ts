@@ -36,6 +36,8 @@ export interface Problem {
   readonly offset?: number;
   /** True if the key is invalid, rather than its value. */
   readonly isOfKey?: boolean;
+  /** True for a warning that the key does not apply. */
+  readonly isIgnored?: boolean;
   /** A required key that is missing from the map at `path`. Error recovery adds it. */
   readonly lacks?: string;
   /** A key that conflicts with another, which error recovery should remove. */

@@ -10,7 +10,13 @@ import { formatDuration } from '../../../common/time-format';
 import { type Hosts, describeUnknownHost } from '../../validate/assertions';
 import type { Path, Problem } from './tree';
 import { omitUndefined } from '../../../common/omit-undefined';
-import { type Rate, type Time, parseTime, formatDurationLiteral } from '../../../common/quantities';
+import {
+  type Rate,
+  type Time,
+  parseTime,
+  formatDurationLiteral,
+  TICKS_MAX,
+} from '../../../common/quantities';
 
 /** A range to sample from. For a single value, `low` equals `high`. */
 export interface Ranged<T> {
@@ -172,7 +178,8 @@ export class ValueResolver {
       );
       return NaN;
     }
-    return Math.ceil(time.micros / this.tickMicros);
+    // No run is longer than this limit, so a longer default would mean the same.
+    return Math.min(Math.ceil(time.micros / this.tickMicros), TICKS_MAX);
   }
 
   /** Resolves a time to a possibly fractional number of ticks, at least 1. */

@@ -19,7 +19,7 @@ export const cache = map(
     ),
   },
   {
-    ttl: duration('How long an entry may be used. `validate` ignores this limit.', {
+    ttl: duration('How long an entry may be used.', {
       default: `${CACHE_DEFAULTS.ttlTicks / 1000}s`,
       field: 'ttlTicks',
     }),

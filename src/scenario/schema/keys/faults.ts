@@ -93,7 +93,9 @@ export const FAULTS = {
       latency: latency('Message delay, in the format of `network.latency`.', { field: 'delay' }),
       loss: share('Probability that a message is lost.'),
       duplicate: share('Probability that a message is duplicated.'),
-      reorder: share('Probability that a message is delayed enough to be overtaken.'),
+      reorder: share(
+        'Probability that a message takes a second `latency`, so that messages that take only one can overtake it.',
+      ),
       capacity: count('Messages in flight on each link, beyond which messages are dropped.', {
         min: 1,
       }),

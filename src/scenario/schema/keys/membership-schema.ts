@@ -20,11 +20,9 @@ export function membershipSchema(protocols: Protocols) {
       {},
       {
         protocol: word('Protocol name.', names, { default: 'heartbeat' }).schema,
-        preset: word(
-          'Default parameters for `lifeguard`, from a profile of Serf or memberlist.',
-          presets,
-          { default: 'serf' },
-        ).schema,
+        preset: word('Default parameters, from a profile of Serf or memberlist.', presets, {
+          default: 'serf',
+        }).schema,
         introducers: withDescription(
           list(node('A seed node.').schema).min(1, {
             error: 'needs at least one node',

@@ -101,7 +101,7 @@ export function buildMembership(
   const problem = protocol.problem(options, nodes, 0);
   if (problem !== undefined) {
     const word = fileKeyOf(problem.parameter);
-    if (given[word] === undefined) values.report(PATH, `${word} ${problem.text}`);
+    if (given[word] === undefined) values.report(PATH, `${word} ${problem.text}`, [...PATH, word]);
     else values.report([...PATH, word], problem.text);
   }
   return withProtocol(options, protocols);

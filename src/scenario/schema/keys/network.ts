@@ -38,9 +38,12 @@ export const network = map(
       { implicitDefault: '`network`' },
     ),
     duplicate: share('Probability that a message is duplicated.', { implicitDefault: '0%' }),
-    reorder: share('Probability that a message is delayed enough to be overtaken.', {
-      implicitDefault: '0%',
-    }),
+    reorder: share(
+      'Probability that a message takes a second `latency`, so that messages that take only one can overtake it.',
+      {
+        implicitDefault: '0%',
+      },
+    ),
     linkCapacity: count('Messages in flight on each link, beyond which messages are dropped.', {
       min: 1,
       max: IN_FLIGHT_MAX,

@@ -24,7 +24,7 @@ const hints = map(
   {},
   {
     window: duration(
-      'How long a replica can be down and still get new hints. Stored hints expire after `tombstoneGrace`.',
+      'How long a replica still gets new hints, counted from when the coordinator suspects it. Stored hints expire after `tombstoneGrace`.',
       // With `tick: course`, the default is twice the time that the course allows for
       // re-replication.
       { default: '10s', inCourse: 100, field: 'windowTicks' },
@@ -45,12 +45,15 @@ const antiEntropy = map(
       ['full', 'merkle'],
       { default: 'merkle' },
     ),
-    every: duration('Interval at which a node compares its data with the next peer in turn.', {
-      default: '1s',
-      // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
-      inCourse: 20,
-      field: 'everyTicks',
-    }),
+    every: duration(
+      'Interval at which a node compares its data with the next peer in turn. It skips a peer that is down, or to which it has sent a comparison within `offerRetry`.',
+      {
+        default: '1s',
+        // With `tick: course`, the default is the time to remove a failed node (TREMOVE).
+        inCourse: 20,
+        field: 'everyTicks',
+      },
+    ),
   },
   { implicitDefault: 'none' },
 );
@@ -76,7 +79,7 @@ const settings = map(
       field: 'operationTimeoutTicks',
     }),
     offerRetry: duration(
-      'Delay before unacknowledged re-replication messages and hints are resent.',
+      'Delay before unacknowledged re-replication messages and hints are resent, and the minimum time between two anti-entropy rounds with one peer.',
       {
         default: '200ms',
         inCourse: COURSE_STORE.offerRetryTicks,
@@ -84,7 +87,7 @@ const settings = map(
       },
     ),
     quorum: word(
-      "`strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a replica that is down.",
+      "`strict` counts only the key's replicas and requires `r + w > n`. With `sloppy`, which requires `hints`, the next node on the ring substitutes for a replica that is down. A substitute counts toward `r`, but toward `w` only with `hints.countTowardW`.",
       ['strict', 'sloppy'],
       { implicitDefault: 'replicas only, any `r` and `w`' },
     ),
@@ -93,7 +96,7 @@ const settings = map(
       { implicitDefault: false },
     ),
     readRepair: word(
-      'Whether a read repairs stale replicas in the background (`async`) or before it returns (`blocking`).',
+      'Whether a read repairs stale replicas in the background (`async`) or before it returns (`blocking`). With `atomic`, both repair in the background.',
       ['none', 'async', 'blocking'],
       { implicitDefault: 'none' },
     ),

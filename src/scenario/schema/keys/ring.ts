@@ -50,9 +50,12 @@ const settings = withShorthand(
         ['any', 'replaced'],
         { builderDefault: 'any' },
       ),
-      epochCheck: onOff('Whether replicas reject requests that use a different ring epoch.', {
-        builderDefault: 'off',
-      }),
+      epochCheck: onOff(
+        'Whether replicas reject requests that use a different ring epoch. A `client` or `server` coordinator learns of ring changes only from these rejections.',
+        {
+          builderDefault: 'off',
+        },
+      ),
     },
     { builderDefault: 'operator (auto with `tick: course`)' },
   ),

@@ -112,11 +112,11 @@ const mix: typeof shares = {
 
 const clientKeys = {
   libraryClients: count(
-    'How many of the `clients`, counting from c1, run the real client library (`ringsim/client`). They ignore `stamp`, `timeout`, `retries`, `retryBudget` and `backoff`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
+    'How many of the `clients`, counting from c1, run the real client library (`ringsim/client`). They send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'libraryCount' },
   ),
   grpcClients: count(
-    'How many of the `clients`, counting back from the last, behave like gRPC clients: they retry writes through other nodes with a request ID. They ignore `stamp`, and send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
+    'How many of the `clients`, counting back from the last, behave like gRPC clients: they retry writes through other nodes with a request ID. They send creates and updates as puts unless `replication.atomic` is set. Needs `preset: production`.',
     { max: CLIENTS_MAX, implicitDefault: '0', field: 'grpcCount' },
   ),
   cache,
@@ -133,10 +133,13 @@ const clientKeys = {
   }),
   keys,
   mix,
-  ttl: duration('Time to live of written values.', {
-    implicitDefault: 'no expiry',
-    field: 'ttlTicks',
-  }),
+  ttl: duration(
+    'Time to live of the values that `clients` write. Each scripted operation has its own `ttl`.',
+    {
+      implicitDefault: 'no expiry',
+      field: 'ttlTicks',
+    },
+  ),
   stamp: word(
     'Who assigns the version of a write. With `coordinator`, each retry gets a new version, so it can overwrite a later write. With `client`, all attempts share one version. Ignored with `replication.atomic`, where only library and gRPC clients retry writes.',
     ['coordinator', 'client'],

@@ -164,7 +164,7 @@ describe('--part', () => {
     here.write('x.conf', BOTH);
     const store = await runCli(here, 'x.conf', '--part', 'store');
     expect(store.firstLine).toBe('x: 5 nodes, membership and store, seed 1');
-    expect(store.stderr).toBe('');
+    expect(store.stderr).toContain('SINGLE_FAILURE is ignored in a store run');
     expect(store.replay).toBe('./Application run x.conf --seed 1 --part store');
     expect((await runCliCommand(here, store.replay)).fingerprint).toBe(store.fingerprint);
     expect(here.read('dbg.log')).not.toContain('Node failed');

@@ -154,11 +154,15 @@ describe('which part runs', () => {
     expect(warnings).toEqual([`${FILE}:3:2: ${ignored}`]);
   });
 
-  test('--part store runs the store, without its failures or drops, and without a warning', () => {
+  test('--part store runs the store, without its failures or drops, and warns about each', () => {
     const { scenario, warnings } = read(`${both}DROP_MSG: 1\nMSG_DROP_PROB: 0.5`, 'store');
     expect(scenario).toMatchObject({ rubric: { part: 'store', test: 'READ' }, faults: [] });
     expect(scenario.network.loss).toBeUndefined();
-    expect(warnings).toEqual([]);
+    expect(warnings).toEqual(
+      ['2:1: SINGLE_FAILURE', '4:1: DROP_MSG', '5:1: MSG_DROP_PROB'].map(
+        (key) => `${FILE}:${key} is ignored in a store run (--part membership uses it)`,
+      ),
+    );
   });
 
   test('a file with only one part gives no warning', () => {
