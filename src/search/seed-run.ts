@@ -97,9 +97,10 @@ function* asWrittenRun(seed: SearchSeed, [main]: readonly SeedRun[]): OptionalRu
   if (seed.mode === 'none' || seed.checksAll !== true) return undefined;
   const scenario = withOmittedChecks(seed.scenario, main?.scenario ?? seed.scenario);
   if (scenario === undefined) return undefined;
+  const named = typeof seed.mode === 'string' ? undefined : seed.mode;
   const requires: Requirements = ({ index }) => {
     const listed = scenario.expect[index];
-    return listed && isDecidedUnderFaults(listed, seed.scenario) ? 'noFailure' : 'pass';
+    return listed && isDecidedUnderFaults(listed, seed.scenario, named) ? 'noFailure' : 'pass';
   };
   const run = yield* runConfirmed(seed, () => plainDirector(scenario), requires);
   const [failure, undecided] = [run.result.failure, run.result.undecided].map(

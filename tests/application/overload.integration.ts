@@ -1,5 +1,5 @@
 import { replayScenario } from '../../src/history/replay-scenario';
-import { cluster, type Run, runScenario } from '../../src/index';
+import { cluster, runScenario } from '../../src/index';
 import '../../src/jest';
 import { toYaml } from '../../src/scenario/formats/yaml/write';
 import { problemsIn, scenarioOf } from '../support/yaml-files';
@@ -43,13 +43,10 @@ test.each([
   expect(asked.length - during).toBeLessThan(60);
 });
 
-test.each([
-  ['0%', '1s', (_failed: number) => 0],
-  ['10%', '1s', (failed: number) => Math.floor(failed / 10)],
-] as const)('a retry budget of %s allows that share of retries', (retryBudget, at, expected) => {
-  const { failed, retries } = outage(retryBudget, at);
+test.each([0, 10])('a retry budget of %d percent allows that share of retries', (percent) => {
+  const { failed, retries } = outage(`${percent}%`, '1s');
   expect(failed).toBeGreaterThan(100);
-  expect(retries).toBe(expected(failed));
+  expect(retries).toBe(Math.floor((failed * percent) / 100));
 });
 
 test('a client saves up at most 10 retries', () => {
@@ -97,7 +94,7 @@ test.each([{}, { preset: 'production' }] as const)(
 );
 
 test('a run with every kind of client stays linearizable, and replays from its plan and its file', () => {
-  const run: Run = runScenario(
+  const run = runScenario(
     scenarioOf(`duration: 8s
 cluster: { nodes: 3, preset: production, cpu: { perMessage: 2.5ms, perKilobyte: 7us, queue: 8 } }
 workload: { clients: 3, libraryClients: 1, grpcClients: 1, ratePerClient: 5/s, from: 1s, retryBudget: 20% }

@@ -55,6 +55,12 @@ test('a search is undecided if the cluster never carries its load', async () => 
   expect(code).toBe(3);
 });
 
+test('a listed check stays undecided if the named kinds allow no overload run', () => {
+  const scenario = scenarioOf(`${STORM.replace('20s', '8s')}expect: [recovers]`);
+  const { result } = runSeedSync({ scenario, seed: '1' }, ['duplicate'], { checksAll: true });
+  expect(result.undecided).toMatchObject({ check: 'recovers' });
+});
+
 test('a plug-in gets overload runs, and keeps its order runs', async () => {
   const file = STORM.replace('12ms', '1ms') + 'expect: [{ recovers: { within: 5s } }]';
   const { code, stdout } = await search(

@@ -1,6 +1,7 @@
 /** Selects the checks of a run with generated faults. */
 
 import { settleTicksOf } from '../../analysis/measures/settle-time';
+import type { FaultKindName } from '../../common/fault-kinds';
 import { canonicalJson } from '../../history/canonical-json';
 import { type Expectation, PAIRS_NODES_MAX } from '../../scenario/model/expectation';
 import { type GuaranteeOn, isConvergenceCheck } from '../../scenario/model/check-traits';
@@ -81,7 +82,12 @@ export function isRequiredUnderFaults(listed: Expectation): boolean | undefined 
  * Whether runs with generated faults decide a listed check. It may then stay undecided on the
  * scenario as written, which can be too short or lack a crash.
  */
-export function isDecidedUnderFaults(listed: Expectation, written: Scenario): boolean {
+export function isDecidedUnderFaults(
+  listed: Expectation,
+  written: Scenario,
+  named?: readonly FaultKindName[],
+): boolean {
+  if (listed.check === 'recovers') return triggersOf(written, named).length > 0;
   return !isExempt(listed, written) || isRequiredUnderFaults(listed) === true;
 }
 
