@@ -31,7 +31,7 @@ const BENCHMARKS: readonly Benchmark[] = [
   ['A `fetch` and its reply, whole command', requests],
   ...bySize([10_000, 100_000], 'SWIM, # nodes', swim),
   ...bySize(
-    [10_000, 100_000],
+    [100, 10_000, 100_000],
     'Averaging gossip as a plug-in, # nodes, whole command',
     pluginAveraging,
   ),

@@ -102,7 +102,7 @@ export class Application {
     const { cluster } = withFreshModules(scenario);
     const extensions = Extension && new Extension(this, cluster);
     const ring = ringPlan(cluster);
-    const initial = ringOf(ring.space, ring.owners ?? []);
+    const initial = ringOf(ring.space, (cluster.store && ring.owners) ?? []);
     const nodeOptions = { ...cluster, ring: { settings: cluster.ring, initial } };
     const views = this.viewStore();
     const plain = this.kernelOptions(nodeOptions, views);

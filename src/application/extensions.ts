@@ -6,6 +6,7 @@ import type { ViewStore } from '../membership/core/membership-protocol';
 import { clusterNodeMessages } from '../node/cluster/catalogs';
 import { customProtocolOf } from '../membership/protocols';
 import { membershipMessages, Node, type NodeOptions } from '../node/node';
+import { ProtocolNode } from '../plugins/running/plugin-membership';
 import { CustomStoreNode } from '../plugins/running/custom-store-node';
 import { describePlugins } from '../scenario/builder/plugins';
 import { linksOf, pluginsIn, serves, usesTcp } from '../scenario/model/cluster-plugins';
@@ -77,10 +78,10 @@ export class Extensions implements RunExtensions {
         return apps?.createReactor(host) ?? clientReactor(host, setting!, deployment);
       if (deployment !== undefined) return deployment.createReactor(host);
       const customStore = monitors?.of('store');
-      const shared = monitors?.of('protocol') ?? views;
-      return customStore === undefined
-        ? new Node(host, options, shared)
-        : new CustomStoreNode(host, customStore, options, shared);
+      const protocol = monitors?.of('protocol');
+      if (customStore) return new CustomStoreNode(host, customStore, options, protocol ?? views);
+      if (protocol?.plugin.usesPluginHost && !store) return new ProtocolNode(host, protocol);
+      return new Node(host, options, protocol ?? views);
     };
     const links = linksOf(cluster);
     return {

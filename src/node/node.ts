@@ -6,7 +6,7 @@ import { clockEvents, clockMessages } from '../hash-table/clock/clock-messages';
 import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../host/host';
 import { fireTimer } from '../host/timer';
 import { heartbeatMessages } from '../membership/heartbeat/heartbeat-messages';
-import type { Membership, MembershipListener } from '../membership/core/membership';
+import type { Membership, MembershipListener, View } from '../membership/core/membership';
 import { membershipEvents } from '../membership/core/membership-events';
 import type { ViewStore } from '../membership/core/membership-protocol';
 import type { MembershipOptions } from '../membership/core/parameters';
@@ -89,6 +89,10 @@ export const nodeEvents = Catalog.union(
   atomicEvents,
 );
 
+export function memberNames(view: View): NodeName[] {
+  return [...view.members()].sort((a, b) => a - b).map(nodeName);
+}
+
 const NO_OP_LISTENER: MembershipListener = {
   joined: () => undefined,
   returned: () => undefined,
@@ -108,7 +112,7 @@ export class Node implements Reactor {
    * Members that are neither suspected nor removed. This set affects request routing, but not token
    * ownership.
    */
-  private readonly believedUp = new Set<Address>();
+  private readonly believedUp: Set<Address> | undefined;
 
   /** @param views the view storage shared by the nodes of a simulated cluster */
   constructor(
@@ -144,6 +148,7 @@ export class Node implements Reactor {
           ? new AutoRing(host, initial, onVersion)
           : new OperatorRing(host, operatorOptions, onVersion);
       this.ring = ring;
+      this.believedUp = new Set();
       this.clockGuard = this.makeClockGuard(options.store, options.isLegacyPeer);
       const dependencies: StoreDependencies = {
         ring: () => ring.current,
@@ -220,7 +225,7 @@ export class Node implements Reactor {
   /** Returns the node's status. The cost does not depend on the amount of stored data. */
   status(): NodeStatus {
     return {
-      members: [...this.membership.view.members()].sort((a, b) => a - b).map(nodeName),
+      members: memberNames(this.membership.view),
       ring: this.ring?.status(),
       store: this.store?.status(),
       clock: this.clockGuard?.status(),
@@ -252,7 +257,7 @@ export class Node implements Reactor {
 
   /** Whether the failure detector considers a node up. */
   isUp(node: Address): boolean {
-    return node === this.host.self || this.believedUp.has(node);
+    return node === this.host.self || this.believedUp?.has(node) === true;
   }
 
   inspect(): unknown {
@@ -297,7 +302,7 @@ export class Node implements Reactor {
     if (view.size <= 1) return;
     for (const member of view.members()) {
       ring.joined(member, 0);
-      this.believedUp.add(member);
+      this.believedUp!.add(member);
     }
   }
 }

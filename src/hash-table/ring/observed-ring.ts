@@ -20,20 +20,23 @@ export interface RingPlan {
 }
 
 export class ObservedRing {
-  private ring: TokenRing;
-  private readonly initial: TokenRing;
+  /** Undefined until the ring changes. */
+  private ring: TokenRing | undefined;
+  private built: TokenRing | undefined;
   private epoch = 1;
   /** The latest list of running nodes, or undefined if `ring` already reflects it. */
   private up: readonly Address[] | undefined;
 
-  constructor(private readonly plan: RingPlan) {
-    this.initial = ringOf(plan.space, plan.owners ?? []);
-    this.ring = this.initial;
+  constructor(private readonly plan: RingPlan) {}
+
+  /** Built on first use, because most runs without a store never need it. */
+  private get initial(): TokenRing {
+    return (this.built ??= ringOf(this.plan.space, this.plan.owners ?? []));
   }
 
   get current(): TokenRing {
     this.applyRunningNodes();
-    return this.ring;
+    return this.ring ?? this.initial;
   }
 
   /**
@@ -58,7 +61,7 @@ export class ObservedRing {
     if (this.up === undefined) return;
     const up = new Set(this.up);
     this.up = undefined;
-    const { ring } = this;
+    const ring = this.ring ?? this.initial;
     const left = ring.owners.map(({ address }) => address).filter((address) => !up.has(address));
     for (const { address } of ring.owners) up.delete(address);
     const joined = Array.from(up, (address) => newOwner(address, 0, ring.space.zoneOf(address)));

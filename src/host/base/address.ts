@@ -82,5 +82,7 @@ function inRange(id: number): Address | undefined {
 }
 
 export function allNodes(nodes: number): Address[] {
-  return Array.from({ length: nodes }, (_, i) => i + 1);
+  const all = [];
+  for (let node = 1; node <= nodes; node++) all.push(node);
+  return all;
 }

@@ -1,13 +1,13 @@
 /** A node that runs a user-defined store, alone or on top of a membership protocol. */
 
-import { type Address, nodeName } from '../../host/base/address';
+import type { Address } from '../../host/base/address';
 import type { DiskResult, DiskToken, Host, Reactor, TimerKind } from '../../host/host';
 import { Timer } from '../../host/timer';
 import type { Membership } from '../../membership/core/membership';
 import type { ViewStore } from '../../membership/core/membership-protocol';
 import { protocolOf } from '../../membership/protocols';
 import type { Message } from '../../host/base/message';
-import type { NodeOptions, NodeStatus } from '../../node/node';
+import { memberNames, type NodeOptions, type NodeStatus } from '../../node/node';
 import { AutoRing } from '../../hash-table/ring/auto-ring';
 import type { Operation, OperationResponse } from '../../hash-table/messages/store-messages';
 import { NO_VERSION } from '../../hash-table/data/record';
@@ -102,8 +102,7 @@ export class CustomStoreNode implements Reactor {
   }
 
   status(): NodeStatus {
-    const members = [...this.store.view.members()].sort((a, b) => a - b).map(nodeName);
-    return { members, ring: this.ring.status() };
+    return { members: memberNames(this.store.view), ring: this.ring.status() };
   }
 
   inspect(): unknown {

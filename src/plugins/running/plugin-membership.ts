@@ -1,9 +1,12 @@
-/** A custom protocol as the membership layer of a node. */
+/** A custom protocol as the membership layer of a node, or as the whole node. */
 
+import type { Host, Reactor } from '../../host/host';
+import { memberNames, type NodeStatus } from '../../node/node';
 import type { Membership } from '../../membership/core/membership';
 import type { MembershipOptions } from '../../membership/core/parameters';
 import { PluginRuntime } from './plugin-runtime';
-import type { PluginView } from './plugin-view';
+import { PluginView } from './plugin-view';
+import type { PropertyMonitor } from './property-monitor';
 
 export class PluginMembership extends PluginRuntime implements Membership {
   declare readonly view: PluginView;
@@ -18,5 +21,25 @@ export class PluginMembership extends PluginRuntime implements Membership {
     }
     this.view.addSelf();
     this.open();
+  }
+}
+
+/** Without a store, a `Node` would only forward each event to the protocol. */
+export class ProtocolNode extends PluginMembership implements Reactor {
+  constructor(host: Host, monitor: PropertyMonitor) {
+    super(monitor.hostFor(host), monitor, new PluginView(host));
+  }
+
+  /** Every command is for a store or its ring. */
+  onCommand(): void {
+    return;
+  }
+
+  status(): NodeStatus {
+    return { members: memberNames(this.view) };
+  }
+
+  override inspect(): unknown {
+    return { members: super.inspect() };
   }
 }

@@ -3,14 +3,13 @@
 import type { Address } from '../../host/base/address';
 import type { Kinded, Message } from '../../host/base/message';
 import { isSegment, rejectionOf } from '../../host/base/segment';
-import type { DiskResult, DiskToken, Host, TimerKind } from '../../host/host';
+import type { DiskResult, DiskToken, Host, TimerId, TimerKind } from '../../host/host';
 import { requireSynchronous } from '../../membership/checked-membership';
-import type { View } from '../../membership/core/membership';
+import type { MemberState, View } from '../../membership/core/membership';
 import type { AdaptedPlugin } from './adapted-plugin';
 import type { RecordedStoreEvent } from '../../node/custom-store-events';
 import { describe } from './field-types';
-import { PendingTimers } from './pending-timers';
-import type { PluginHost, PluginNode, StoreDisk } from './plugin-api';
+import type { PluginHost, PluginNode } from './plugin-api';
 import { PluginView } from './plugin-view';
 import type { ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from './property-monitor';
@@ -35,15 +34,25 @@ type Handlers<Node> = {
     : never;
 };
 
+type Callback = () => unknown;
+
+/**
+ * In a large cluster, each object that an event reads is a cache miss. So the members of the plug-in's
+ * host are methods that are bound to this one object, and it also holds the first pending timer.
+ */
 export class PluginRuntime<Extra = unknown> {
   /** Undefined until the plug-in's records have been recovered. */
   node: (Handlers<PluginNode> & Handlers<Extra>) | undefined;
+  private readonly self: Address;
+  private readonly plugin: AdaptedPlugin;
   /** The host that the plug-in got. */
   private given: PluginHost | undefined;
-  private readonly plugin: AdaptedPlugin;
-  private readonly timers = new PendingTimers();
-  private readonly timerKind: TimerKind;
   private timersSet = 0;
+  private firstCallback: Callback | undefined;
+  /** The number by which the plug-in knows the first timer; 0 if that is not pending. */
+  private firstTimer = 0;
+  private firstId: TimerId = 0;
+  private otherTimers: Map<number, { id: TimerId; callback: Callback }> | undefined;
   private readonly log: RecordLog | undefined;
   private fileSteps: Map<DiskToken, () => void> | undefined;
 
@@ -52,9 +61,9 @@ export class PluginRuntime<Extra = unknown> {
     protected readonly monitor: PropertyMonitor,
     readonly view: View,
   ) {
+    this.self = host.self;
     this.plugin = monitor.plugin;
     const { records, kind } = this.plugin;
-    this.timerKind = TIMERS[kind];
     this.log = records && new RecordLog(host, records.catalog, FILES[kind]);
   }
 
@@ -101,8 +110,8 @@ export class PluginRuntime<Extra = unknown> {
 
   /** Returns false if the timer is not the plug-in's. */
   onTimer(kind: TimerKind, timer: number): boolean {
-    if (kind !== this.timerKind) return false;
-    const { callback } = this.timers.take(timer)!;
+    if (kind !== TIMERS[this.plugin.kind]) return false;
+    const callback = this.takeTimer(timer);
     this.afterHandler('a timer callback', callback());
     return true;
   }
@@ -123,12 +132,12 @@ export class PluginRuntime<Extra = unknown> {
 
   /** Reads the objects that a handler is likely to use. `typeof` loads an object's header. */
   prefetch(): number {
-    const { given, node, timers } = this;
+    const { given, node } = this;
     if (given === undefined || node === undefined) return 0;
     const loaded = (value: unknown) => (typeof value === 'function' ? 1 : 0);
     /* eslint-disable @typescript-eslint/unbound-method -- nothing is called */
     const ofHost = loaded(given.send) + loaded(given.setTimer) + loaded(given.random.below);
-    return ofHost + loaded(node.onMessage) + loaded(timers.callback);
+    return ofHost + loaded(node.onMessage) + loaded(this.firstCallback);
     /* eslint-enable @typescript-eslint/unbound-method */
   }
 
@@ -138,28 +147,24 @@ export class PluginRuntime<Extra = unknown> {
 
   afterHandler(handler: string, returned: unknown): void {
     requireSynchronous(handler, returned);
-    for (const violation of this.monitor.update(this.host.self, this.node!))
-      this.host.record(violation);
+    for (const violation of this.monitor.update(this.self, this.node!)) this.host.record(violation);
   }
 
-  private disk(recovered: readonly Kinded[]): StoreDisk {
-    const openLog = () => {
-      if (this.log !== undefined) return this.log;
-      throw new TypeError(`a ${this.plugin.kind} that uses the disk must declare its \`records\``);
-    };
-    return {
-      recovered,
-      append: (record) => {
-        this.plugin.records?.require(record);
-        openLog().append(record);
-      },
-      sync: (callback: () => unknown) => {
-        if (typeof callback !== 'function') throw new TypeError('sync needs a callback');
-        openLog().sync(() => {
-          this.afterHandler('a sync callback', callback());
-        });
-      },
-    };
+  private openLog(): RecordLog {
+    if (this.log !== undefined) return this.log;
+    throw new TypeError(`a ${this.plugin.kind} that uses the disk must declare its \`records\``);
+  }
+
+  private append(record: Kinded): void {
+    this.plugin.records?.require(record);
+    this.openLog().append(record);
+  }
+
+  private sync(callback: Callback): void {
+    if (typeof callback !== 'function') throw new TypeError('sync needs a callback');
+    this.openLog().sync(() => {
+      this.afterHandler('a sync callback', callback());
+    });
   }
 
   private programDisk(): ProgramDisk {
@@ -185,53 +190,83 @@ export class PluginRuntime<Extra = unknown> {
     this.host.send(to, this.plugin.messages.toWire(to, message));
   }
 
-  private setTimer(delay: number, callback: () => unknown): number {
+  private setTimer(delay: number, callback: Callback): number {
     if (typeof callback !== 'function') throw new TypeError('setTimer needs a callback');
     if (isNaN(delay)) throw new TypeError(`setTimer needs a number of ticks, not ${delay}`);
     this.monitor.onTimerSet?.(delay);
     const timer = ++this.timersSet;
-    this.timers.add(timer, this.host.setTimer(delay, this.timerKind, timer), callback);
+    const id = this.host.setTimer(delay, TIMERS[this.plugin.kind], timer);
+    if (this.firstTimer === 0) {
+      this.firstTimer = timer;
+      this.firstId = id;
+      this.firstCallback = callback;
+    } else (this.otherTimers ??= new Map()).set(timer, { id, callback });
     return timer;
   }
 
+  /** Removes a timer, which must be pending. */
+  private takeTimer(timer: number): Callback {
+    if (timer === this.firstTimer) {
+      this.firstTimer = 0;
+      return this.firstCallback!;
+    }
+    const { callback } = this.otherTimers!.get(timer)!;
+    this.otherTimers!.delete(timer);
+    return callback;
+  }
+
+  private cancel(timer: number): void {
+    const isFirst = timer !== 0 && timer === this.firstTimer;
+    const id = isFirst ? this.firstId : this.otherTimers?.get(timer)?.id;
+    if (id === undefined) return;
+    this.takeTimer(timer);
+    this.host.cancel(id);
+  }
+
+  private readClock(name: 'monotonicNow' | 'wallNow'): number {
+    this.monitor.hasReadClock = true;
+    return this.host[name]();
+  }
+
+  private measure(name: string, sample: number): void {
+    if (typeof name !== 'string' || !/^[a-z][\w-]*$/i.test(name))
+      throw new TypeError(`measure needs a one-word name such as hops, not ${describe(name)}`);
+    if (!Number.isFinite(sample))
+      throw new TypeError(`measure needs a finite number for ${name}, not ${describe(sample)}`);
+    this.host.record({ kind: 'measured', name, sample });
+  }
+
+  private members(): Address[] {
+    return [...this.view.members()];
+  }
+
+  private updateView(member: Address, state: MemberState | 'left', incarnation?: number): void {
+    const { plugin, view } = this;
+    if ((plugin.kind === 'store' && !plugin.ownsNode) || !(view instanceof PluginView))
+      throw new TypeError('a store that calls updateView must declare `ownsNode: true`');
+    view.update(member, state, incarnation);
+  }
+
+  /** A plug-in may destructure, copy or patch its host, so each member is an own property. */
   private pluginHost(recovered: readonly Kinded[]): PluginHost & Record<string, unknown> {
-    const { host, monitor, plugin, timers, view } = this;
-    const clock = (name: 'monotonicNow' | 'wallNow') => () => {
-      monitor.hasReadClock = true;
-      return host[name]();
-    };
     return {
-      self: host.self,
-      // Unlike a closure, a bound function has no scope that `prefetch` could not reach.
+      self: this.self,
       random: { below: this.below.bind(this) },
       send: this.send.bind(this),
       setTimer: this.setTimer.bind(this),
-      boot: host.boot,
-      tickMicros: monitor.run.tickMicros,
+      boot: this.host.boot,
+      tickMicros: this.monitor.run.tickMicros,
       call: rejectAsync,
       sleep: rejectAsync,
-      monotonicNow: clock('monotonicNow'),
-      wallNow: clock('wallNow'),
-      disk: this.disk(recovered),
+      monotonicNow: this.readClock.bind(this, 'monotonicNow'),
+      wallNow: this.readClock.bind(this, 'wallNow'),
+      disk: { recovered, append: this.append.bind(this), sync: this.sync.bind(this) },
       record: this.recordEvent.bind(this),
-      cancel: (timer) => {
-        const pending = timers.take(timer);
-        if (pending !== undefined) host.cancel(pending.id);
-      },
-      measure: (name, sample) => {
-        if (typeof name !== 'string' || !/^[a-z][\w-]*$/i.test(name))
-          throw new TypeError(`measure needs a one-word name such as hops, not ${describe(name)}`);
-        if (!Number.isFinite(sample))
-          throw new TypeError(`measure needs a finite number for ${name}, not ${describe(sample)}`);
-        host.record({ kind: 'measured', name, sample });
-      },
-      members: () => [...view.members()],
-      stateOf: (member) => view.stateOf(member),
-      updateView: (member, state, incarnation) => {
-        if ((plugin.kind === 'store' && !plugin.ownsNode) || !(view instanceof PluginView))
-          throw new TypeError('a store that calls updateView must declare `ownsNode: true`');
-        view.update(member, state, incarnation);
-      },
+      cancel: this.cancel.bind(this),
+      measure: this.measure.bind(this),
+      members: this.members.bind(this),
+      stateOf: this.view.stateOf.bind(this.view),
+      updateView: this.updateView.bind(this),
     };
   }
 }

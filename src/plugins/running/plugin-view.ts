@@ -9,25 +9,27 @@ import { describe } from './field-types';
 const STATES = ['alive', 'suspected', 'removed', 'left'];
 
 export class PluginView implements View {
-  private readonly current = new Map<Address, MemberState>();
+  /** The other members. Many plug-ins never add one, so both maps are created on first use. */
+  private current: Map<Address, MemberState> | undefined;
   /** Includes former members. */
-  private readonly incarnations = new Map<Address, number>();
+  private incarnations: Map<Address, number> | undefined;
 
   constructor(
     private readonly host: Host,
-    private readonly listener: MembershipListener,
+    private readonly listener?: MembershipListener,
   ) {}
 
   get size(): number {
-    return this.current.size;
+    return 1 + (this.current?.size ?? 0);
   }
 
-  members(): Iterable<Address> {
-    return this.current.keys();
+  members(): Address[] {
+    return [this.host.self, ...(this.current?.keys() ?? [])];
   }
 
   stateOf(member: Address): MemberState | undefined {
-    return this.current.get(member) ?? (this.incarnations.has(member) ? 'removed' : undefined);
+    if (member === this.host.self) return 'alive';
+    return this.current?.get(member) ?? (this.incarnations?.has(member) ? 'removed' : undefined);
   }
 
   addSelf(): void {
@@ -41,14 +43,14 @@ export class PluginView implements View {
     if (!Number.isInteger(member) || member < 1 || !Number.isInteger(incarnation ?? 0))
       throw new TypeError('updateView needs an address and, optionally, an integer incarnation');
     if (member === this.host.self) return;
-    const before = this.current.get(member);
-    const known = this.incarnations.get(member) ?? -1;
+    const before = this.current?.get(member);
+    const known = this.incarnations?.get(member) ?? -1;
     if (before === undefined) {
       if (state === 'alive') this.add('joined', member, incarnation ?? known + 1);
     } else if (state === 'removed' || state === 'left') {
-      this.current.delete(member);
+      this.current!.delete(member);
       this.host.record({ kind: state, member, incarnation: known });
-      this.listener[state](member);
+      this.listener?.[state](member);
     } else {
       if (state !== before) this.mark(member, state);
       if (state === 'alive' && (incarnation ?? known) > known)
@@ -58,15 +60,17 @@ export class PluginView implements View {
 
   private mark(member: Address, state: 'alive' | 'suspected'): void {
     const kind = state === 'alive' ? 'aliveAgain' : state;
-    this.current.set(member, state);
+    this.current!.set(member, state);
     this.host.record({ kind, member });
-    this.listener[kind](member);
+    this.listener?.[kind](member);
   }
 
   private add(kind: 'joined' | 'returned', member: Address, incarnation: number): void {
-    this.current.set(member, 'alive');
-    this.incarnations.set(member, incarnation);
+    if (member !== this.host.self) {
+      (this.current ??= new Map()).set(member, 'alive');
+      (this.incarnations ??= new Map()).set(member, incarnation);
+    }
     this.host.record({ kind, member, incarnation });
-    this.listener[kind](member, incarnation);
+    this.listener?.[kind](member, incarnation);
   }
 }

@@ -37,6 +37,7 @@ export function requireOwnerChanges(scenario: Scenario): void {
  * owner, remove a node that is not, or leave fewer owners than replicas.
  */
 export function findRejectedOwnerChanges({ faults, cluster }: Scenario): RejectedOwnerChange[] {
+  if (faults.every((step) => ownerChangesOf(step).length === 0)) return [];
   const owners = new Set(startingNodes(cluster));
   const earliest = earliestChanges(faults);
   const replicas = cluster.store?.replicas ?? 0;

@@ -4,7 +4,6 @@ import type { Pending, Stepper } from '../../application/schedule/stepper';
 import type { Address } from '../../host/base/address';
 import type { Message } from '../../host/base/message';
 import type { Host } from '../../host/host';
-import type { MembershipListener } from '../../membership/core/membership';
 import { PluginView } from '../../plugins/running/plugin-view';
 import type { ProgramDisk } from '../../runtime/machine/hardware';
 import type { PropertyMonitor } from '../../plugins/running/property-monitor';
@@ -15,7 +14,6 @@ import type { HostWithMachine } from '../../plugins/running/plugin-machines';
 import type { Lan } from '../../runtime/machine/lan';
 
 const ignore = () => undefined;
-const NO_LISTENER = new Proxy({}, { get: () => ignore }) as MembershipListener;
 
 interface Cluster {
   readonly setup: BareSetup;
@@ -101,11 +99,8 @@ export class BareNode {
   }
 
   private get view(): PluginView {
-    if (this.ownView !== undefined) return this.ownView;
-    const host: Partial<Host> = { self: this.self, boot: this.boot, record: ignore };
-    this.ownView = new PluginView(host as Host, NO_LISTENER);
-    this.ownView.addSelf();
-    return this.ownView;
+    const host: Partial<Host> = { self: this.self, record: ignore };
+    return (this.ownView ??= new PluginView(host as Host));
   }
 
   private host(): StoreHost & HostWithMachine & { libraryCache: object } {
