@@ -18,6 +18,8 @@ const SKIPPING = [
   'const two = () => { expect(1).toBe(1);\nexpect(2).toBe(2); }; afterEach(() => { two(); outside(); expect(s.leaks).toBe(0); })',
   'const both = () => { outside(); noLeaks(); }; afterEach(both)',
   'afterEach(() => { outside(); helpers.balanced(s); })',
+  'afterEach(() => { outside(); s.scope?.done(); })',
+  'afterEach(() => { outside(); s.schema?.validateSync(); })',
   'afterEach(() => { outside(); renamed(s); })',
   'afterEach(() => { outside(); [s].forEach(noLeaks); })',
   'const { ok } = nodeAssert; afterEach(() => { outside(); ok(s.leaks === 0); })',

@@ -12,7 +12,8 @@ import { childrenOf } from './module-variables';
 const HOOK = /^\.?(afterEach|afterAll|onTestFinished)\d*$/;
 /** Packages are not analyzed, so only a name shows that one of their functions asserts. */
 const LIBRARY = /^\.?(expect|assert|should)\d*$/;
-const ASSERTS = /^\.?(expect|assert|check|verify|always|sometimes|increasing|exclusively)(?![a-z])/;
+const ASSERTS =
+  /^\.done$|^\.?(expect|assert|check|verify|validate|always|sometimes|increasing|exclusively)(?![a-z])/;
 const IMPORTS_ASSERT = /(from |require\()"(node:)?assert(\/strict)?"[\w.);]*$/;
 const ALIAS = / = ([\w.]+)$/;
 /** These return a function that runs no code but their operands. */
