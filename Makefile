@@ -15,7 +15,7 @@ unexport MAKEFLAGS
 EVERYDAY := build run test lint clean
 LONG_TESTS := test-integration test-lsm test-slow test-cluster grade-full model
 MAINTENANCE := schema golden docs api site screenshot distclean
-BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-client bench-page \
+BENCHMARKS := bench bench-explorer bench-node bench-cluster bench-overload bench-client bench-page \
   search-planted search-protocols search-programs search-mutants search-coverage
 .PHONY: help $(EVERYDAY) $(LONG_TESTS) $(MAINTENANCE) $(BENCHMARKS)
 
@@ -249,6 +249,10 @@ bench-node: build ## Measures one real node with each storage engine
 bench-cluster: build ## Compares three nodes with etcd and Redis; needs Go
 	$(BUNDLE) bench/cluster/main.ts --outfile=.build/bench-cluster.js
 	node .build/bench-cluster.js
+
+bench-overload: build ## Overloads three nodes, their simulation and etcd
+	$(BUNDLE) bench/cluster/overload/main.ts $(LAZY) --external:@grpc/grpc-js --outfile=.build/bench-overload.js
+	node .build/bench-overload.js
 
 bench-client: build ## Compares the client library with ioredis
 	$(BUNDLE) bench/cluster/client-library.ts --external:ioredis --outfile=.build/bench-client.js

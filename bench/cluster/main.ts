@@ -10,8 +10,8 @@ import {
   withRanges,
 } from '../report';
 import { buildDriver, drive, type Load, type Measurement } from './go-driver';
-import { isInstalled, Processes } from './processes';
-import { type Cluster, type System, SYSTEMS } from './systems';
+import { Processes } from './processes';
+import { type Cluster, isAvailable, SYSTEMS } from './systems';
 
 const PLAN = IS_QUICK ? { warmUp: '0.3s', duration: '0.3s' } : { warmUp: '20s', duration: '15s' };
 
@@ -74,12 +74,6 @@ async function compare(clusters: readonly Cluster[]): Promise<void> {
     }
     printRow([name, ...figures(results)]);
   }
-}
-
-function isAvailable({ needs }: System): boolean {
-  if (needs === undefined || isInstalled(needs.program)) return true;
-  console.error(`Skipping ${needs.program}. To include it: apt-get install ${needs.debianPackage}`);
-  return false;
 }
 
 async function main(): Promise<void> {

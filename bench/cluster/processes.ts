@@ -9,6 +9,9 @@ import { join } from 'node:path';
 
 /** Linux reports process CPU time in hundredths of a second. */
 const TICK_US = 10_000;
+const LIMIT_INTERVAL_MS = 10;
+/** The unused CPU time that a limited process can save up. */
+const CREDIT_US_MAX = 30_000;
 const POLL_MS = 50;
 const START_TIMEOUT_MS = 60_000;
 
@@ -44,9 +47,22 @@ export async function until(what: string, holds: () => Promise<boolean>): Promis
   }
 }
 
+function cpuTimeUsOf({ pid }: ChildProcess): number {
+  const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
+  // The command name can contain any character. utime and stime are the 12th and 13th fields
+  // after it.
+  const [user, system] = stat
+    .slice(stat.lastIndexOf(')') + 2)
+    .split(' ')
+    .slice(11, 13);
+  return (Number(user) + Number(system)) * TICK_US;
+}
+
 export class Processes {
   private readonly root = mkdtempSync(join(tmpdir(), 'ringsim-bench-'));
   private readonly running: ChildProcess[] = [];
+  private cores = Infinity;
+  private limiter: NodeJS.Timeout | undefined;
 
   directory(name: string): string {
     const path = join(this.root, name);
@@ -63,20 +79,31 @@ export class Processes {
 
   /** The total CPU time of all processes in microseconds. Linux only. */
   cpuTimeUs(): number {
-    const ofOne = ({ pid }: ChildProcess): number => {
-      const stat = readFileSync(`/proc/${pid}/stat`, 'latin1');
-      // The command name can contain any character. utime and stime are the 12th and 13th fields
-      // after it.
-      const [user, system] = stat
-        .slice(stat.lastIndexOf(')') + 2)
-        .split(' ')
-        .slice(11, 13);
-      return (Number(user) + Number(system)) * TICK_US;
-    };
-    return this.running.reduce((sum, child) => sum + ofOne(child), 0);
+    return this.running.reduce((sum, child) => sum + cpuTimeUsOf(child), 0);
+  }
+
+  /** Stops each process whenever it has used its share of a core, as a container's CPU limit does. */
+  limitCpu(cores: number): void {
+    this.cores = cores;
+    const allowedUs = this.running.map(cpuTimeUsOf);
+    let checkedAt = performance.now();
+    this.limiter ??= setInterval(() => {
+      const elapsedMs = performance.now() - checkedAt;
+      checkedAt += elapsedMs;
+      for (const [i, child] of this.running.entries()) {
+        if ((child.exitCode ?? child.signalCode) !== null) continue;
+        const usedUs = cpuTimeUsOf(child);
+        allowedUs[i] = Math.min(
+          allowedUs[i]! + 1000 * elapsedMs * this.cores,
+          usedUs + CREDIT_US_MAX,
+        );
+        child.kill(usedUs < allowedUs[i] ? 'SIGCONT' : 'SIGSTOP');
+      }
+    }, LIMIT_INTERVAL_MS);
   }
 
   async end(): Promise<void> {
+    clearInterval(this.limiter);
     for (const child of this.running) {
       const exited = once(child, 'exit');
       if (child.exitCode === null && child.kill('SIGKILL')) await exited;

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { RespClient } from '../../src/server/client/resp-client';
-import { freePorts, listens, type Processes, until } from './processes';
+import { freePorts, isInstalled, listens, type Processes, until } from './processes';
 
 export type AtomicWrite = 'cas' | 'incr' | 'delifeq' | 'script';
 
@@ -24,6 +24,12 @@ export interface Cluster {
 
 export const HOST = '127.0.0.1';
 const NODES = [0, 1, 2];
+
+export function isAvailable({ needs }: System): boolean {
+  if (needs === undefined || isInstalled(needs.program)) return true;
+  console.error(`Skipping ${needs.program}. To include it: apt-get install ${needs.debianPackage}`);
+  return false;
+}
 
 export async function startRingsim(processes: Processes, isRecording = false): Promise<number[]> {
   const ports = await freePorts(NODES.length);
