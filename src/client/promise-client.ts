@@ -189,16 +189,16 @@ export class PromiseClient implements Client {
         'cache cannot be used with replication.clock: vector',
       );
     if (!isAbandoned) return rejectionOf(reason, mayBeApplied);
-    if (reason === 'overloaded') {
+    const interruption = this.interruption(signal, mayBeApplied);
+    if (interruption !== undefined) return interruption;
+    if (reason === 'overloaded' && !mayBeApplied) {
       const problems = this.problems.list().map((problem) => `; ${problem}`);
       const advice = 'too many calls are waiting, so this one had no effect; retry with backoff';
       return new ClientError('OVERLOADED', advice + problems.join(''));
     }
     const causes = [...(reason === '' ? [] : [reason]), ...this.problems.list()].join('; ');
     const message = `timed out after ${timeoutMs} ms${causes === '' ? '' : `: ${causes}`}`;
-    return (
-      this.interruption(signal, mayBeApplied) ?? new ClientError('TIMEOUT', message, mayBeApplied)
-    );
+    return new ClientError('TIMEOUT', message, mayBeApplied);
   }
 
   private interruption(

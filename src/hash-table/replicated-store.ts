@@ -58,6 +58,7 @@ export class ReplicatedStore {
     const view = {
       ring: () => dependencies.ring(),
       isUp: (node: Address) => dependencies.isUp?.(node) ?? true,
+      isCongested: () => dependencies.isCongested?.() ?? false,
       onRingMismatch: (node: Address) => dependencies.onRingMismatch?.(node),
     };
     const calls = new QuorumCalls(host, options, rules, clock, view);

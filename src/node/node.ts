@@ -54,6 +54,7 @@ export interface NodeOptions extends Pick<
   | 'hasOldPeer'
   | 'lacks'
   | 'isStopping'
+  | 'isCongested'
   | 'isAtomicEnabled'
   | 'markUsed'
   | 'expectsData'
@@ -158,6 +159,7 @@ export class Node implements Reactor {
         isCurrent: options.isCurrent,
         hasOldPeer: options.hasOldPeer,
         lacks: options.lacks,
+        isCongested: options.isCongested,
         isStopping: options.isStopping,
         isAtomicEnabled: options.isAtomicEnabled,
         markUsed: options.markUsed,

@@ -73,6 +73,7 @@ export class ClientServices {
       admission: {
         timeoutTicks: settings.store!.operationTimeoutTicks,
         replicas: settings.store!.replicas,
+        isCongested: () => active.isCongested(),
       },
       ring: this.operator,
       library: libraryHandler(active, this.store),

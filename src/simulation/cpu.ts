@@ -66,6 +66,11 @@ export class Cpu {
     return this.urgent.length + this.ordinary.length + (this.current === undefined ? 0 : 1);
   }
 
+  /** An estimate of how long a message that arrives now would wait. */
+  get backlogTicks(): number {
+    return (this.length * this.serviceParts) / PARTS;
+  }
+
   /** Takes a message off the network, or drops it if its queue is full. */
   receive(from: Address, type: number, sentId: number, message: Message): void {
     const { net, scheduler } = this.world;

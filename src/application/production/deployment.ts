@@ -85,6 +85,7 @@ export class Deployment {
       setTimer: host.setTimer.bind(host),
       record: host.record.bind(host),
       abort: host.abort.bind(host),
+      lagTicks: () => kernel.cpuOf(host.self)?.backlogTicks ?? 0,
       lookup: (name) => this.discovery?.lookup(host.self, name) ?? [],
       restart: (reset) => {
         if (reset !== undefined) {
@@ -98,12 +99,14 @@ export class Deployment {
       },
     };
     const flags = this.flagsOf(host.self);
+    const main = new SimulatedProcess(host, environment, flags);
     const reactor = new ServerReactor(
       host,
-      new SimulatedProcess(host, environment, flags),
+      main,
       {
         timeoutTicks: flags.settings.store!.operationTimeoutTicks,
         replicas: flags.settings.store!.replicas,
+        isCongested: () => main.node.queries?.isCongested() === true,
       },
       this.scenario.cluster.redis,
     );

@@ -41,6 +41,8 @@ export interface ProcessEnvironment extends Pick<Host, 'disk' | 'setTimer' | 're
   restart(reset?: Candidate): never;
   /** Returns the machines that a DNS name currently resolves to. */
   lookup?(name: string): readonly string[];
+  /** How long messages currently wait for the machine's CPU. */
+  lagTicks?(): number;
 }
 
 const IDENTITY_SAVED: TimerKind = { name: 'identitySaved', layer: 'store' };
@@ -102,7 +104,13 @@ export class SimulatedProcess {
   onTimer(kind: TimerKind, data: number): void {
     if (kind === IDENTITY_SAVED) this.finishSave();
     else if (kind === RESOLVED) this.finishLookup(this.resolving.shift()!);
-    else this.node.handle({ kind: 'timer', timer: kind, data });
+    else
+      this.node.handle({
+        kind: 'timer',
+        timer: kind,
+        data,
+        lagTicks: this.environment.lagTicks?.() ?? 0,
+      });
   }
 
   private finishLookup(name: string): void {

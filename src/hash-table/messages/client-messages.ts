@@ -280,6 +280,9 @@ export function cancellationOf({ cluster, client, request, key }: ClientCommit):
  */
 export const PROCEDURE_MARK = 1;
 
+/** The `value` of a failed step that a congested node has rejected. Releases up to 0.9 ignore it. */
+export const CONGESTION_MARK = 'congested';
+
 export function isCancellation({ ttlTicks, expiresAt }: ClientPrepare): boolean {
   return ttlTicks === 0 && expiresAt === 1;
 }

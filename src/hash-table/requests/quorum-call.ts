@@ -40,6 +40,8 @@ export interface ClusterView {
   ring(): RingVersion;
   /** Whether the failure detector considers the node up. */
   isUp(node: Address): boolean;
+  /** Whether nodes are short of CPU time, so that an overdue message is probably only queued. */
+  isCongested(): boolean;
   /** Called when a replica rejects a request because it uses a different ring version. */
   onRingMismatch(node: Address): void;
 }
@@ -286,7 +288,9 @@ export class QuorumCalls {
    */
   private speculationTicks({ value: storedBytesMax }: ReplicaRequest): number {
     const transfer = (Number(storedBytesMax) || 0) / SPECULATIVE_BYTES_PER_TICK;
-    const ticks = Math.floor(Math.min(transfer, this.options.operationTimeoutTicks / 5));
+    const { operationTimeoutTicks } = this.options;
+    const queueing = this.view.isCongested() ? operationTimeoutTicks / 10 : 0;
+    const ticks = Math.floor(Math.min(transfer + queueing, operationTimeoutTicks / 5));
     return Math.max(SPECULATIVE_RETRY_TICKS, ticks);
   }
 

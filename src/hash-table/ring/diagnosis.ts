@@ -25,6 +25,7 @@ export const NODE_CONDITIONS = [
   'noSpace',
   'keysBlocked',
   'stopping',
+  'saturated',
   'streamStalled',
   'needsSalvage',
 ] as const;

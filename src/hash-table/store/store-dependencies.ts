@@ -23,6 +23,8 @@ export interface StoreDependencies {
   readonly isConnected?: ((node: Address) => boolean) | undefined;
   /** Whether a node has announced that it is shutting down. */
   readonly isStopping?: ((node: Address) => boolean) | undefined;
+  /** See `ClusterView.isCongested`. */
+  readonly isCongested?: (() => boolean) | undefined;
   /** See `RequestContext.isCurrent`; true by default. */
   readonly isCurrent?: ((node: Address) => boolean) | undefined;
   /** See `RingPolicy.isOutdated`; false by default. */

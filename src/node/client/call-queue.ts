@@ -18,6 +18,8 @@ const ACTIVE_BYTES_MAX = 4 * 1024 * 1024;
  */
 const RUN_SHARE_MAX = 1 / 5;
 const ACTIVE_CALLS_MIN = 16;
+/** Only rejections take the limit below that minimum. It then rises by this much for each call. */
+const RECOVERY_STEP = 1 / 8;
 /** A call starts only if twice the usual duration is left, within these shares of its time limit. */
 const RESERVE_SHARE_MIN = 1 / 10;
 const RESERVE_SHARE_MAX = 1 / 2;
@@ -84,6 +86,11 @@ export class CallQueue<Call extends QueuedCall> {
     }
   }
 
+  /** Halves the limit, because the cluster has rejected a call for lack of CPU time. */
+  onCongestion(): void {
+    this.limit = Math.max(1, Math.min(this.limit, this.active.size / 2));
+  }
+
   private get hasRoom(): boolean {
     return this.active.size < this.limit && this.activeBytes < ACTIVE_BYTES_MAX;
   }
@@ -101,7 +108,8 @@ export class CallQueue<Call extends QueuedCall> {
     this.activeBytes -= call.bytes;
     this.runTicks += (ticks - this.runTicks) / 8;
     const limit = this.limit + (ticks > call.timeoutTicks * RUN_SHARE_MAX ? -1 : 1);
-    this.limit = Math.min(Math.max(limit, ACTIVE_CALLS_MIN), ACTIVE_CALLS_MAX);
+    if (this.limit < ACTIVE_CALLS_MIN) this.limit += RECOVERY_STEP;
+    else this.limit = Math.min(Math.max(limit, ACTIVE_CALLS_MIN), ACTIVE_CALLS_MAX);
   }
 
   private reserveFor({ timeoutTicks }: Call): number {

@@ -44,6 +44,7 @@ import {
   type ClientRingMessage,
   type ClientScan,
   type ClientStep,
+  CONGESTION_MARK,
   type NodeReplyMessage,
   PROCEDURE_MARK,
   stepResult,
@@ -117,6 +118,8 @@ const BYTES_PER_TICK = 500;
 const ATTEMPT_TICKS_MAX = 6_000;
 const BACKOFF_TICKS = 2;
 const BACKOFF_DOUBLINGS_MAX = 8;
+/** After a congested node has rejected a retry, the call waits this long for each retry so far. */
+const CONGESTION_BACKOFF_TICKS = 500;
 const SKIP_TICKS = 10_000;
 const ROUND_TICKS = 1_000;
 const ROUNDS_PER_REFRESH = 5;
@@ -187,6 +190,11 @@ export class ClusterClient {
       onFailure: ({ call, contact, number }, reason) => {
         if (reason === '') this.silent.add(contact);
         else call.reason = reason;
+        // The first rejection may come from the only node that is slow.
+        if (reason === 'overloaded' && number > 1) {
+          call.queue.onCongestion();
+          return Math.min((number - 1) * CONGESTION_BACKOFF_TICKS, SLOW_ATTEMPT_TICKS_MAX);
+        }
         if (!this.isReplaced()) return BACKOFF_TICKS << Math.min(number - 1, BACKOFF_DOUBLINGS_MAX);
         this.end(call, failedStep('wrong cluster', call.commits.length > 0));
         return undefined;
@@ -406,7 +414,9 @@ export class ClusterClient {
       call.staleVersions = [...(call.staleVersions ?? []), version];
       call.commits = [];
       this.beginFirstStep(call);
-    } else if (!PERMANENT_REASONS.includes(reason)) this.retries.onRejected(request, from, reason);
+    } else if (reply.value === CONGESTION_MARK)
+      this.retries.onRejected(request, from, 'overloaded');
+    else if (!PERMANENT_REASONS.includes(reason)) this.retries.onRejected(request, from, reason);
     else this.end(call, failedStep(reason, outcome === 'unknown' || call.commits.length > 1));
   }
 

@@ -57,6 +57,7 @@ export class StandaloneCoordinator implements Reactor {
     const clock = new VersionClock(host, store);
     const rules = { pending, epochCheck, countHints: false };
     this.calls = new QuorumCalls(host, store, rules, clock, {
+      isCongested: () => false,
       ring: () => this.ring.current,
       isUp,
       onRingMismatch: (node) => {

@@ -21,6 +21,7 @@ import { type ProgressMessage, progressOf, withProgress } from './ring-progress'
 import type { NodeSession } from './session';
 import { BlockedKeys } from './blocked-keys';
 import { RingMonitor } from './ring-monitor';
+import { SaturationMonitor } from './saturation-monitor';
 import { DiskMonitor } from './disk-monitor';
 import { dispatchTable } from '../../host/base/handlers';
 import type { ReplicatedStore } from '../../hash-table/replicated-store';
@@ -46,6 +47,7 @@ export class ActiveNode {
   readonly store: ReplicatedStore;
   readonly scan: ClusterScan;
   readonly disk: DiskMonitor;
+  readonly saturation: SaturationMonitor;
   readonly ringMonitor: RingMonitor;
   readonly blockedKeys: BlockedKeys;
   readonly drain: Drain;
@@ -70,6 +72,7 @@ export class ActiveNode {
     const { settings, isSpare, address } = session.options;
     const { identity, peers } = identityStore;
     this.disk = new DiskMonitor(session.host);
+    this.saturation = new SaturationMonitor(peers);
     this.blockedKeys = new BlockedKeys(session.host, (key) => this.clients.hasQuorum(key));
     const host = this.hostFor(session);
     const others = peers.present.map(({ number }) => number);
@@ -85,6 +88,7 @@ export class ActiveNode {
       isConnected,
       isStopping: (each) =>
         each === host.self ? this.drain.hasBegun : peers.conditionsOf(each).includes('stopping'),
+      isCongested: () => this.saturation.isCongested,
       isCurrent: (peer) => peers.isCurrent(peer),
       hasOldPeer: () => peers.hasOldPeer,
       lacks: (peer, capability) => peers.lacks(peer, capability),
@@ -183,6 +187,7 @@ export class ActiveNode {
     if (this.store.repairs.streaming.stalledSources().length > 0) conditions.push('streamStalled');
     if (this.needsSalvage) conditions.push('needsSalvage');
     if (this.drain.hasBegun) conditions.push('stopping');
+    if (this.saturation.isSaturated) conditions.push('saturated');
     return conditions;
   }
 
@@ -238,7 +243,10 @@ export class ActiveNode {
     if (restores > this.identityStore.identity.restores) this.identityStore.change({ restores });
   }
 
-  onRound(): void {
+  onRound(lagTicks: number): void {
+    // Slow scripts have their own limit, and must not reduce that of other commands.
+    const hasSlowScripts = this.store.linearizable?.coordinator.hasScriptBacklog === true;
+    this.saturation.onRound(hasSlowScripts ? 0 : lagTicks);
     this.disk.onRound();
     this.ringMonitor.onRound();
     this.blockedKeys.onRound();

@@ -36,7 +36,13 @@ export type NodeInput =
       readonly message: Message;
     }
   | { readonly kind: 'ownMessage'; readonly message: Message }
-  | { readonly kind: 'timer'; readonly timer: TimerKind; readonly data: number }
+  | {
+      readonly kind: 'timer';
+      readonly timer: TimerKind;
+      readonly data: number;
+      /** How long inputs currently wait for the CPU; 0 by default. */
+      readonly lagTicks?: number;
+    }
   | { readonly kind: 'disk'; readonly token: DiskToken; readonly result: DiskResult }
   /** The identity from the `count`th call of `save`, or a later one, is durable. */
   | { readonly kind: 'saved'; readonly count: number }

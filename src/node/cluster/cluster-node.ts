@@ -56,7 +56,7 @@ export class ClusterNode implements NodeBoundary {
         });
         return;
       case 'timer':
-        this.onTimer(input.timer, input.data);
+        this.onTimer(input.timer, input.data, input.lagTicks);
         return;
       case 'disk':
         active?.onDisk(input.token, input.result);
@@ -125,7 +125,7 @@ export class ClusterNode implements NodeBoundary {
     );
   }
 
-  private onTimer(kind: TimerKind, data: number): void {
+  private onTimer(kind: TimerKind, data: number, lagTicks = 0): void {
     if (kind !== ROUND) {
       this.active?.node.onTimer(kind, data);
       return;
@@ -133,7 +133,7 @@ export class ClusterNode implements NodeBoundary {
     this.host.setTimer(ROUND_TICKS, ROUND);
     this.session.seeds.onRound();
     this.phase?.onRound();
-    this.active?.onRound();
+    this.active?.onRound(lagTicks);
   }
 
   private beginBootstrap(candidate: Candidate): void {

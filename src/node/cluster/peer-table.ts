@@ -13,6 +13,8 @@ interface Link extends Endpoint {
   /** When the peer last replied; -Infinity while there is no connection to it. */
   repliedAt: number;
   conditions: readonly NodeCondition[];
+  /** When the peer last reported its conditions. */
+  reportedAt: number;
   /** See `Profile.protocol`. */
   readonly protocol: number;
 }
@@ -88,11 +90,21 @@ export class PeerTable {
     return this.links.get(number)?.conditions ?? [];
   }
 
+  /** A saturated peer may be too slow to count as connected, but it keeps sending its own reports. */
+  isSaturated(number: Address): boolean {
+    const link = this.links.get(number);
+    return (
+      link?.conditions.includes('saturated') === true &&
+      this.now() - link.reportedAt < SILENCE_TICKS
+    );
+  }
+
   setConditions(number: Address, session: number, reported: readonly string[] = []): void {
     const link = this.links.get(number);
     // A node never resumes after it began to stop, so a report without `stopping` was reordered.
     if (link?.session !== session || link.conditions.includes('stopping')) return;
     link.conditions = NODE_CONDITIONS.filter((condition) => reported.includes(condition));
+    link.reportedAt = this.now();
   }
 
   admit(peer: Peer, session: number, protocol = 0): void {
@@ -102,6 +114,7 @@ export class PeerTable {
         session,
         repliedAt: -Infinity,
         conditions: [],
+        reportedAt: -Infinity,
         protocol,
       });
     }

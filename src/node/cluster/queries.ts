@@ -45,6 +45,8 @@ export interface NodeQueries {
   foreignNodes(): string[];
   /** Whether the cluster has enabled atomic operations. */
   isAtomic(): boolean;
+  /** See `SaturationMonitor.isCongested`. */
+  isCongested(): boolean;
   /** The number of request IDs that were forgotten early to limit memory use. */
   evictedRequestIds(): number;
   /** The state of the table of clients that cache this node's keys. */
@@ -87,6 +89,7 @@ export function queriesOf(active: ActiveNode, session: number): NodeQueries {
     isAdmitted: (peer, given) => peers.admitted(peer)?.session === given,
     foreignNodes: () => active.foreignNodes(),
     isAtomic: () => identityStore.isAtomic,
+    isCongested: () => active.saturation.isCongested,
     evictedRequestIds: () =>
       store.eventual.planned.deduplicator.votes.evictions +
       (acceptor === undefined ? 0 : acceptor.requests.evictions + acceptor.histories.evictions),

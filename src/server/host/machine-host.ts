@@ -7,6 +7,7 @@ import { type NodeBoundary, type NodeInput, NodeRequests } from '../../node/clus
 import type { ClusterHost, Endpoint } from '../../node/cluster/cluster-host';
 import type { Greeting } from '../../node/cluster/greeting';
 import type { Candidate, StoredIdentity } from '../../node/cluster/identity';
+import { LAG_TICKS_MIN } from '../../node/cluster/saturation-monitor';
 import type { Contact } from '../../host/base/contact';
 import type { DiskResult, DiskToken, TimerId, TimerKind } from '../../host/host';
 import type { Message, RecordedEvent } from '../../host/base/message';
@@ -202,9 +203,17 @@ export class MachineHost implements ClusterHost {
 
   setTimer(delay: number, kind: TimerKind, data = 0): TimerId {
     const timer = ++this.lastTimer;
+    const dueAt = this.monotonicNow() + delay;
     this.schedule(timer, delay, () => {
       this.timers.delete(timer);
-      this.deliver({ kind: 'timer', timer: kind, data });
+      // A timer waits for the event loop as long as a message does.
+      const lagTicks = this.monotonicNow() - dueAt;
+      this.deliver({
+        kind: 'timer',
+        timer: kind,
+        data,
+        ...(lagTicks >= LAG_TICKS_MIN && { lagTicks }),
+      });
     });
     return timer;
   }

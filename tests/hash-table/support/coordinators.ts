@@ -33,7 +33,12 @@ export function coordinatorOn(
   const { onRingMismatch = () => undefined, respond = () => undefined } = setting;
   const rules = { pending, countHints, epochCheck };
   const versions = new VersionClock(host, { clock });
-  const calls = new QuorumCalls(host, options, rules, versions, { ring, isUp, onRingMismatch });
+  const calls = new QuorumCalls(host, options, rules, versions, {
+    ring,
+    isUp,
+    onRingMismatch,
+    isCongested: () => false,
+  });
   const writeBack = new WriteBack(host, options, conflictResolutionOf(options), hint);
   const context = { host, options, clock: versions, calls, writeBack };
   const coordinator = new Coordinator(context, new RetryMemory(options), respond);

@@ -2,6 +2,7 @@ import {
   type ClientRequestMessage,
   type ClientRingMessage,
   type ClientStep,
+  CONGESTION_MARK,
   isCancellation,
   PROCEDURE_MARK,
   stepResult,
@@ -325,4 +326,12 @@ test('sends a procedure only after a node has shown that it can decode one', () 
     { kind: 'clientPrepare' },
     { kind: 'clientCommit', change: procedure.change },
   ]);
+});
+
+test('bypasses one congested node at once, and backs off if the next is congested too', () => {
+  const rejection = stepResult('failed', 'no quorum', { value: CONGESTION_MARK });
+  const a = new Fixture().submit(READ).answer(rejection).wait(2).answer(rejection);
+  expect(a.submit(READ).wait(499).nodes).toEqual([FIRST, SECOND]);
+  expect(a.wait(1).nodes).toEqual([FIRST, SECOND, THIRD]);
+  expect(a.answer(OK).nodes).toHaveLength(4);
 });

@@ -42,3 +42,18 @@ test('a short exchange of a node with itself ends within one turn of the event l
 test('a long exchange of a node with itself does not block the event loop', async () => {
   expect(await exchangeWithSelf(1000)).toBeLessThan(20);
 });
+
+test('a timer reports how long the event loop has delayed it', async () => {
+  const ignore = () => undefined;
+  const guard = await guardOf(a.here.path);
+  const host = new MachineHost({ guard, credentials: {}, record: ignore, exited: ignore });
+  const clock = jest.spyOn(host, 'monotonicNow').mockReturnValue(1_000);
+  const input = await new Promise((resolve) => {
+    const handle = jest.fn(resolve).mockImplementationOnce(ignore);
+    host.run({ queries: undefined, handle }, undefined);
+    host.setTimer(1, { name: 'test', layer: 'store' });
+    clock.mockReturnValue(1_081);
+  });
+  await host.close();
+  expect(input).toMatchObject({ kind: 'timer', lagTicks: 80 });
+});

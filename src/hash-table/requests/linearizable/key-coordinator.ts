@@ -31,6 +31,8 @@ export class KeyCoordinator {
   private readonly procedureSenders = new Set<Address>();
   /** The large values whose abandoned promises this node is closing, by key. */
   private readonly settling = new Map<string, { readonly size: number; readonly endsAt: number }>();
+  /** When a sweep last found the cluster congested. */
+  private congestedAt = -Infinity;
   private isSweepScheduled = false;
 
   constructor(node: RequestContext) {
@@ -54,6 +56,10 @@ export class KeyCoordinator {
 
   get isBusy(): boolean {
     return this.attempts.isBusy;
+  }
+
+  get hasScriptBacklog(): boolean {
+    return this.procedures.waitTicks > -this.context.sweepTicks;
   }
 
   /**
@@ -136,7 +142,7 @@ export class KeyCoordinator {
     const { acceptor, queues } = this;
     this.isSweepScheduled = false;
     for (const queue of queues.values()) queue.sweep();
-    if (this.procedures.waitTicks > -this.context.sweepTicks)
+    if (this.hasScriptBacklog)
       for (const node of this.procedureSenders) this.context.host.send(node, BUSY);
     acceptor.sweep(this.settler());
     if (queues.size > 0 || !acceptor.isIdle) this.scheduleSweep();
@@ -147,6 +153,13 @@ export class KeyCoordinator {
     const { host, options, replica } = this.context;
     const { settling, queues, acceptor } = this;
     const now = host.monotonicNow();
+    if (this.context.isCongested()) this.congestedAt = now;
+    // Rounds that time out in a queue leave their promises open, so they would sustain an overload.
+    // After one, their number therefore grows by only one per sweep.
+    const roundsMax = Math.min(
+      SETTLES_PER_SWEEP,
+      (now - this.congestedAt) / this.context.sweepTicks,
+    );
     let rounds = 0;
     let bytes = 0;
     for (const [key, { size, endsAt }] of settling) {
@@ -156,7 +169,7 @@ export class KeyCoordinator {
       else settling.delete(key);
     }
     return (key) => {
-      if (rounds === SETTLES_PER_SWEEP) return false;
+      if (rounds >= roundsMax) return false;
       const size = replica.sizeAbove(key, SETTLE_BYTES_MAX / SETTLES_PER_SWEEP);
       if (size !== undefined) {
         if (bytes > 0 && bytes + size > SETTLE_BYTES_MAX) return false;

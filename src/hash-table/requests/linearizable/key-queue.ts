@@ -138,6 +138,8 @@ export class KeyQueue {
    */
   private reportProgress(): void {
     const { context } = this;
+    // A message for each key would only lengthen the queues.
+    if (context.isCongested()) return;
     const ticks = context.roundTime.boundedTicks;
     if (ticks < 2 * context.sweepTicks || this.now - this.progressAt > 2 * ticks) return;
     // The request covers all keys, so with a stalled disk, each new key would delay every failover.

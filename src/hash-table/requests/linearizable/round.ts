@@ -95,14 +95,17 @@ export class Round {
     }
   }
 
-  /** A large value that is overdue is probably queued, and a second copy would lengthen the queue. */
+  /**
+   * An overdue request is probably queued if its value is large or the cluster is congested, and a
+   * second copy would lengthen the queue.
+   */
   private get transferTicks(): number {
     const { request, context } = this;
     const isLarge =
       request.kind === 'keyAccept'
         ? valuesLength(request.record) > SMALL_BYTES
         : context.replica.sizeAbove(request.key, SMALL_BYTES) !== undefined;
-    return isLarge ? context.options.operationTimeoutTicks / 4 : 0;
+    return isLarge || context.isCongested() ? context.options.operationTimeoutTicks / 4 : 0;
   }
 
   private get awaited(): Address[] {

@@ -4,6 +4,7 @@ import { KEY_BYTES_MAX } from '../../../hash-table/data/record';
 import {
   type Admitted,
   type ClientStep,
+  CONGESTION_MARK,
   type NodeReplyMessage,
   stepResult,
 } from '../../../hash-table/messages/client-messages';
@@ -51,6 +52,7 @@ export function stepOperation(
   return {
     bytes: kind === 'clientScan' ? pageBytes(step.count) : written,
     hasOwnDeadline: true,
+    isContinuation: commit !== undefined,
     canWaitAtClient: commit === undefined,
     run: (ended, { storedBytes, storedBytesMax }) =>
       execute({ ...step, storedBytesMax }, (reply) => {
@@ -58,9 +60,12 @@ export function stepOperation(
         ended(isCommitted === true ? { ...reply, number: storedBytes } : reply);
       }),
     deferredFor: deferredStepBytes,
-    rejected: () => {
+    rejected: (_, isCongested) => {
       // Every release of the library understands this reason, and then tries another node.
-      const result = stepResult('failed', 'no quorum', { version: commit?.version });
+      const result = stepResult('failed', 'no quorum', {
+        version: commit?.version,
+        value: isCongested ? CONGESTION_MARK : '',
+      });
       return { kind: 'clientReply', request, step: kind, epoch: 0, ...result };
     },
   };

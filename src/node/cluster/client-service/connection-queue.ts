@@ -49,13 +49,11 @@ export interface Grant {
   readonly storedBytesMax: number;
 }
 
-export interface ClientOperation<R> {
+export interface ClientOperation<R> extends Pick<Applicant, 'isContinuation' | 'hasOwnDeadline'> {
   /** If set, the operation waits for the connection's earlier operations on this key. */
   readonly key?: string | undefined;
   /** The bytes that it moves apart from the key's stored value. */
   readonly bytes: number;
-  /** Whether the client retries on its own schedule, so that a longer time limit would be wasted. */
-  readonly hasOwnDeadline?: boolean;
   /**
    * Whether a deferral goes back to the client if the connection has a backlog. Otherwise the backlog
    * could stop the node from reading the requests of a proxy's other clients.
@@ -68,7 +66,7 @@ export interface ClientOperation<R> {
   /** The size of the key's value, as far as a result shows it. */
   bytesSeen?(result: R): number;
   /** The result of an operation that will never start. */
-  rejected(reason: Rejection): R;
+  rejected(reason: Rejection, isCongested: boolean): R;
 }
 
 interface Entry extends Applicant {
@@ -178,6 +176,8 @@ export class ConnectionQueue {
     };
     const entry: Entry = {
       cost: Math.max(bytes, SMALL_BYTES),
+      hasOwnDeadline,
+      isContinuation: operation.isContinuation,
       cancel: undefined,
       waitedTicks: () =>
         Math.floor(
@@ -203,7 +203,8 @@ export class ConnectionQueue {
       },
       reject: (reason) => {
         this.admission.rejections[reason]++;
-        this.runRejection(end.bind(undefined, operation.rejected(reason)));
+        const isCongested = this.admission.options.isCongested?.() === true;
+        this.runRejection(end.bind(undefined, operation.rejected(reason, isCongested)));
       },
     };
     this.activeAt = arrivedAt;

@@ -1,0 +1,18 @@
+# yaml-language-server: $schema=../scenario.schema.json
+# Four slow nodes with the defaults of `serve`, at about half of their capacity. To test that they
+# recover from slowdowns and surges:
+#   ./Application search testcases/production-overload.yaml --faults
+name: production-overload
+duration: 20s
+cluster: { nodes: 4, preset: production, cpu: { perMessage: 5ms } }
+workload:
+  clients: 6
+  libraryClients: 2
+  grpcClients: 2
+  from: 3s
+  to: 16s
+  ratePerClient: 6/s
+  keys: 100
+  mix: { read: 50%, put: 35%, increment: 15% }
+  retries: 2
+expect: [viewsAgree, linearizable]

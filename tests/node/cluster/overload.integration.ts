@@ -1,0 +1,78 @@
+import { isAnswered } from '../../../src/history/operation-span';
+import { ProductionCluster } from '../../support/production-cluster';
+
+const NODES = [1, 2, 3];
+const CLIENTS = 12;
+
+/** Three nodes that handle 250 messages a second each. Their clients start after 5 s. */
+function clusterAt(rate: number | 'closed loop', libraryClients = 0): ProductionCluster {
+  return new ProductionCluster({
+    nodes: NODES.length,
+    cpu: { perMessage: '4ms' },
+    workload: {
+      clients: CLIENTS,
+      libraryClients,
+      ...(rate === 'closed loop'
+        ? { thinkTime: '1ms' }
+        : { ratePerClient: `${Math.ceil(rate / CLIENTS)}/s` }),
+      keys: { count: 500, preload: true },
+      mix: { read: '50%', put: '50%' },
+      ...(libraryClients === 0 && { retries: 0 }),
+    },
+  }).wait(5);
+}
+
+/** Runs the cluster, and returns its successes per second and the reasons for its failures. */
+function observe(cluster: ProductionCluster, seconds: number) {
+  let successes = 0;
+  const failures: string[] = [];
+  cluster.application.kernel.subscribe({
+    kinds: ['answered'],
+    on: ({ data }) => {
+      if (isAnswered(data)) successes++;
+      else failures.push(data.reason);
+    },
+  });
+  cluster.wait(seconds);
+  return { rate: successes / seconds, failures: [...failures] };
+}
+
+describe.each([
+  ['plain clients', 0],
+  ['the client library', CLIENTS],
+])('with %s', (_, libraryClients) => {
+  test('a cluster at twice its capacity completes 80% of its peak, and rejects the rest', () => {
+    const peak = observe(clusterAt('closed loop', libraryClients).wait(1), 5).rate;
+    const { rate, failures } = observe(clusterAt(2 * peak, libraryClients).wait(10), 8);
+    expect(rate).toBeGreaterThan(0.8 * peak);
+    const rejections = failures.filter((reason) => reason === 'overloaded');
+    expect(rejections.length).toBeGreaterThan(0.9 * failures.length);
+  });
+
+  test('no request fails from 5 s after a slowdown', () => {
+    const cluster = clusterAt(48, libraryClients).wait(2);
+    cluster.inject({ slow: { nodes: NODES }, factor: 4, for: 10_000 });
+    expect(observe(cluster, 15).failures).toContain('overloaded');
+    const { rate, failures } = observe(cluster, 8);
+    expect(failures).toEqual([]);
+    expect(rate).toBeGreaterThan(40);
+  });
+});
+
+test.each([
+  [[2], false],
+  [[2, 3], true],
+])('with the nodes %j saturated, an idle node limits its requests: %s', (nodes, isCongested) => {
+  const cluster = clusterAt(36).inject({ slow: { nodes }, factor: 10 }).wait(3);
+  expect(cluster.active(1)!.saturation).toMatchObject({ isSaturated: false, isCongested });
+  cluster.inject({ crash: { nodes } }).wait(4);
+  expect(cluster.active(1)!.saturation.isCongested).toBe(false);
+});
+
+test('requests that wait for slow disks and a dead node are not rejected', () => {
+  const cluster = clusterAt(24);
+  cluster.inject({ disk: { nodes: NODES }, slowSyncTicks: 400 }, { crash: { nodes: [3] } });
+  const { rate, failures } = observe(cluster, 10);
+  expect(failures).not.toContain('overloaded');
+  expect(rate).toBeGreaterThan(12);
+});
