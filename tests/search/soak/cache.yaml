@@ -11,5 +11,4 @@ workload:
   ratePerClient: 12/s
   keys: { count: 6, distribution: zipf }
   mix: { read: 80%, put: 17%, delete: 3% }
-  retries: 0
 expect: [cacheCoherent]
