@@ -33,10 +33,13 @@ export class NodeConditions implements EventSink {
   readonly kinds = [
     ...this.lifecycles.kinds,
     ...['startup', 'groupStarted', 'joinTried', 'recovered', 'storageDamaged', 'served', 'rebuilt'],
+    'memoryFull',
   ] as const;
   /** Nodes that lost their storage and have not yet regained both their data and their vote. */
   private readonly voteless = new Set<Address>();
   private readonly fullDisks = new Set<Address>();
+  /** Nodes that reached their memory limit, and have not restarted or stored a new value since. */
+  private readonly fullMemories = new Set<Address>();
   /** A backup is partial if it was taken during a rebuild, which a restore then resumes. */
   private readonly backups = new Map<Address, 'complete' | 'partial'>();
   private readonly conditions = new Map<Address, Condition[]>();
@@ -61,6 +64,10 @@ export class NodeConditions implements EventSink {
     return this.fullDisks.has(node);
   }
 
+  hasFullMemory(node: Address): boolean {
+    return this.fullMemories.has(node);
+  }
+
   /** Returns a node's conditions, oldest first, at an event or by default at the latest one. */
   of(node: Address, event = Number.MAX_SAFE_INTEGER): Condition[] {
     const all = this.conditions.get(node) ?? [];
@@ -72,6 +79,7 @@ export class NodeConditions implements EventSink {
     this.lifecycles.on(event);
     switch (kind) {
       case 'started':
+        this.fullMemories.delete(node);
         this.onStarted(event);
         return;
       case 'crashed':
@@ -96,7 +104,13 @@ export class NodeConditions implements EventSink {
       case 'storageDamaged':
         this.begin(event, { kind: 'rebuilding', cause: 'corrupt' });
         return;
+      case 'memoryFull':
+        this.fullMemories.add(node);
+        return;
       case 'served':
+        if (data.reason === 'out of memory') this.fullMemories.add(node);
+        else if (data.outcome === 'ok' && data.operation !== 'read' && data.operation !== 'delete')
+          this.fullMemories.delete(node);
         // A node that waits to regain its vote serves requests before it reports `rebuilt`.
         if (this.voteless.has(node)) this.end(event, 'rebuilding');
         return;

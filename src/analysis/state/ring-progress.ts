@@ -210,7 +210,7 @@ export class RingProgress implements EventSink {
       ...{ state, ring: ringOfOwners(initial, state), replicas, readQuorum, writeQuorum },
       awaited: isMoving(state) ? new Movement(state, initial, replicas).awaited : [],
       isUp: (node) => nodes.isUp(node) && nodes.of(node).every(({ kind }) => kind !== 'starting'),
-      conditionsOf: (node) => this.conditionsOf(node),
+      conditionsOf: (node) => this.conditionsOf(node, facts.awaited.includes(node)),
     };
     const blocking = diagnose(facts).filter((problem) => {
       if (!isMoving(state)) return BLOCKS_AGREEMENT.includes(problem.cause);
@@ -254,12 +254,13 @@ export class RingProgress implements EventSink {
     return moved.some(lacksSources);
   }
 
-  private conditionsOf(node: Address): RingCondition[] {
+  private conditionsOf(node: Address, isReceiver: boolean): RingCondition[] {
     const { nodes } = this;
     const conditions: RingCondition[] = [];
     if (nodes.of(node).some(({ kind }) => kind === 'rebuilding')) conditions.push('rebuilding');
     if (nodes.hasLostVote(node)) conditions.push('noVote');
     if (nodes.hasFullDisk(node)) conditions.push('diskFull');
+    if (isReceiver && nodes.hasFullMemory(node)) conditions.push('memoryFull');
     return conditions;
   }
 }

@@ -94,7 +94,7 @@ export function describeBlocker({
     case 'diskFull':
       return `${names} ${has} no disk space for the ring state`;
     case 'memoryFull':
-      return `${names} ${has} reached the memory limit`;
+      return `${names} ${has} reached the memory limit (maxMemory), and cannot store the keys that are moving`;
     default:
       return `${outage}, so not every new replica can stream its token ranges`;
   }
