@@ -7,7 +7,7 @@ import { problemsIn, scenarioOf } from '../support/yaml-files';
 const SEEDS = 1;
 
 /** The parts of a scenario in which a fault and its cure may differ. */
-const SETTINGS = /^(cluster\.(membership|store|ring|storage)|workload\.clients\.cache)\./;
+const SETTINGS = /^(cluster\.(membership|store|ring|storage|cpu)|workload\.clients\.cache)\./;
 
 function faultOf(name: string): string {
   return ANOMALIES.find((anomaly) => anomaly.name.startsWith(name))!.fault;
@@ -38,6 +38,8 @@ test('the catalog is complete', () => {
     'S23',
     'S24',
     'S25',
+    'S26',
+    'S27',
   ]);
 });
 

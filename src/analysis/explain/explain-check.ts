@@ -25,6 +25,8 @@ import {
 import { MessageLoadCounter } from './network/message-load';
 import { explainHealthyQuorum } from './operations/healthy-quorum';
 import { UnansweredOperations } from './operations/unanswered-operations';
+import { trackDelays } from './overload/delays';
+import { explainSlowRingChange } from './overload/slow-ring-change';
 import { NO_EXPLAINER } from './select-explainer';
 import { hasStory, tell, type Telling } from './story/story';
 import type { Explanation } from './types';
@@ -108,8 +110,9 @@ export function* explainVerdict(
   const origins = check === 'readsWereWritten' ? yield* explainOrigins(scenario, first) : [];
   const isUnserved = check === 'healthyQuorumServes' && verdict.verdict === 'fail';
   const health = isUnserved ? yield* explainHealthyQuorum(scenario) : [];
+  const slow = check === 'ringChangesFinish' ? yield* explainSlowRingChange(scenario) : [];
   const which = others.length === 1 ? 'event' : 'events';
-  const sections = [...health, ...withStory(found, told), ...origins];
+  const sections = [...health, ...withStory(found, told).toSpliced(1, 0, ...slow), ...origins];
   if (others.length === 0 || about !== undefined || check === 'replicasAgree') return sections;
   const before = `Related ${which}: ${others.join(', ')}. Use `;
   return [...sections, { role: 'detail', lines: [{ before, after: ' for details.' }] }];
@@ -223,11 +226,11 @@ function* explainAvailability(
   scenario: Scenario,
   options: CheckOptions['availability'],
 ): Passes<Explanation> {
-  const operations = new UnansweredOperations(scenario, options);
+  const operations = new UnansweredOperations(scenario, options, yield* trackDelays(scenario));
   operations.finish(yield { sinks: [operations], isEnough: () => false });
   return [
     ...operations.sections(),
-    ...((yield* explainEvidence(scenario, operations.first)) ?? []),
+    ...((yield* explainEvidence(scenario, operations.example)) ?? []),
   ];
 }
 

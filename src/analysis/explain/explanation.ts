@@ -23,6 +23,7 @@ import { formatStepName } from '../state/fault-steps';
 import { eventTimeOf, idSuffix, timeOf } from './times';
 import { formatHeadline } from './format/describe-event';
 import { findDisruptions } from './disruptions/disruptions';
+import { explainOverload } from './overload/explain-overload';
 import type { Passes, PassResult } from './passes';
 import { NO_EXPLAINER } from './select-explainer';
 import type { Drawing } from './diagram/model';
@@ -87,9 +88,8 @@ export class ExplanationBuilder {
       scenario.cluster.customStore === undefined
         ? key === undefined && CLUSTER_KINDS.includes(event.kind)
         : !isMembership;
-    const involved = isClusterWide
-      ? undefined
-      : [...nodes.map((node) => parseAddress(node)!), ...this.keyHolders];
+    const hosts = isClusterWide ? undefined : nodes.map((node) => parseAddress(node)!);
+    const involved = hosts && [...hosts, ...this.keyHolders];
     const disruptions = yield* findDisruptions({ nodes: involved, key, since }, context);
     const interval = `from ${timeOf(since, context)} to ${timeOf(trace.now, context)}`;
     // Omit the disruptions of a single tick, or a crash would be listed in its own explanation.
@@ -102,6 +102,7 @@ export class ExplanationBuilder {
       : analysis.why;
     const sections: Explanation = [
       headline(formatHeadline(event, context), why),
+      ...(yield* explainOverload({ nodes: hosts, since }, context)),
       ...(customStore === undefined ? [...parts, ...steps] : [...steps, ...parts]),
       { role: 'faults', title: `Disruptions ${interval}`, lines: isAlone ? [] : disruptions.lines },
       ...(store === undefined || isMembership ? [] : [clusterStateSection(nodes, context)]),
@@ -210,6 +211,7 @@ export function* explainWholeRun(scenario: Scenario, events: number): Passes<Exp
   const rest = isQuiet ? 'The run had no faults or ring changes.' : '';
   return [
     headline('No single event shows this failure.', rest),
+    ...(yield* explainOverload({ nodes: undefined, since: 0 }, context)),
     { role: 'faults', title: 'Disruptions during the run', lines: found.lines },
     { role: 'faults', title: 'Active faults', lines: active },
   ];

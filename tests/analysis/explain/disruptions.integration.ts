@@ -194,7 +194,7 @@ expect: [noFalseRemovals]`,
     'noFalseRemovals',
   );
   expect(text).toContain('still in flight (bandwidth limited by step "thin")');
-  expect(text).toMatch(/From [34].*s, n1 filled its link, mostly with replicaRequest messages/);
+  expect(text).toMatch(/What kept n1's link busy: Between [34].* its time on replicaRequest \(9/);
 });
 
 test.each([

@@ -14,7 +14,6 @@ import { idSuffix, timeOf } from '../times';
 import { formatStepName, stepOf } from '../../state/fault-steps';
 import type { Disruptions, ExplainContext } from '../types';
 import type { Outage } from '../../state/lifecycles';
-import { SendQueues } from '../network/send-queues';
 import { HeldMessages } from './held-messages';
 
 /** Selects the disruptions to report, from tick `since` to the end of the replay. */
@@ -58,9 +57,6 @@ export function* findDisruptions(
   const held = new HeldMessages(context, isInvolved, key, since);
   if (touching.some(({ step }) => 'link' in step && (step.link.hold ?? step.link.delay)))
     yield { sinks: [held], isEnough: () => held.isOver };
-  const queues = new SendQueues(context, isInvolved, since);
-  if (touching.some(({ step }) => 'link' in step && step.link.bandwidth))
-    yield { sinks: [queues], isEnough: () => queues.isOver };
   return {
     outages,
     ringChanges,
@@ -74,7 +70,7 @@ export function* findDisruptions(
         dated.map(({ text }) => text),
         LINES_MAX,
       ),
-      ...abridge([...held.finish(), ...queues.lines()], LINES_MAX),
+      ...abridge(held.finish(), LINES_MAX),
     ],
   };
 }

@@ -7,7 +7,7 @@ import { messageTypeOf } from '../../../history/event';
 import { type Address, nodeName } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { ExplainContext } from '../types';
-import { describeFate } from '../network/message-fates';
+import { describeFate, wasQueued } from '../network/message-fates';
 import { joinWithAnd } from '../format/join-with-and';
 import { type TrackedMessage, MessageTracker } from '../trace/message-tracker';
 import { idSuffix, timeOf } from '../times';
@@ -59,6 +59,16 @@ export class ProbeTrace {
       );
       this.isAnswered ||= message.type === 'ack' && message.to === nodeName(this.observer);
     }
+  }
+
+  /** Returns a sentence about the probe's first message that a queue held up, if there is one. */
+  describeQueueing(context: ExplainContext): string[] {
+    const message = this.all.find((each) => wasQueued(each, context));
+    if (message === undefined) return [];
+    const { from, to, type, id } = message;
+    return [
+      `In the probe that failed, ${from}'s ${type} to ${to}${idSuffix(`event ${id}`, context)} ${describeFate(message, context)}.`,
+    ];
   }
 
   /** Describes the direct ping and each indirect ping on a line of its own. */

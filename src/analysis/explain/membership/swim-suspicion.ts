@@ -49,9 +49,11 @@ export class SwimSuspicionExplainer implements Explainer {
   }
 
   analyze(context: ExplainContext): EventAnalysis {
-    return this.event.kind === 'removed'
-      ? this.explainRemoval(context)
-      : this.explainSuspicion(context);
+    const analysis =
+      this.event.kind === 'removed' ? this.explainRemoval(context) : this.explainSuspicion(context);
+    const { own, first } = this.suspicions;
+    const queueing = (own?.probe ?? first?.probe)?.describeQueueing(context) ?? [];
+    return { ...analysis, why: [analysis.why, ...queueing].join(' ') };
   }
 
   private explainSuspicion(context: ExplainContext): EventAnalysis {

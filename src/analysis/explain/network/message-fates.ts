@@ -1,13 +1,15 @@
 /** Describes what happened to messages and which fault step, network setting or limit caused it. */
 
-import { parseAddress } from '../../../host/base/address';
+import { isClient, parseAddress } from '../../../host/base/address';
+import { typicalLinkTicks } from '../../../simulation/network/delay';
+import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
 import { formatPercent } from '../format/describe-fault';
 import type { ExplainContext } from '../types';
 import { joinWithAnd } from '../format/join-with-and';
 import type { TrackedMessage } from '../trace/message-tracker';
 import { lastLifecycleMark, lifecycleOf, describeNodeState } from '../node-state';
 import { formatStepName } from '../../state/fault-steps';
-import { timeOf } from '../times';
+import { durationOf, timeOf } from '../times';
 import { formatStepSuffix, describeEvent } from '../format/describe-event';
 import type { DiagramMark, Sign } from '../diagram/model';
 import { pluralize } from '../../../common/pluralize';
@@ -19,6 +21,8 @@ export function describeFate(message: TrackedMessage, context: ExplainContext): 
   const because = why === '' ? '' : ` (${why})`;
   switch (fate) {
     case 'arrived':
+      if (wasQueued(message, context))
+        return `waited ${durationOf(message.queuedTicks!, context)} in ${to}'s queue, until ${timeOf(fateAt, context)}`;
       return `arrived at ${timeOf(fateAt, context)}`;
     case 'under way':
       return `${isUnrecorded(message, context) ? UNRECORDED : 'was still in flight'}${because}`;
@@ -33,19 +37,33 @@ export function describeFate(message: TrackedMessage, context: ExplainContext): 
   }
 }
 
+/** Whether a message waited long in its receiver's queue, is still there, or found it full. */
+export function wasQueued(message: TrackedMessage, context: ExplainContext): boolean {
+  const { scenario, trace } = context;
+  const { fate, to, sentAt, queuedTicks = 0 } = message;
+  if (scenario.cluster.cpu === undefined || isClient(parseAddress(to)!)) return false;
+  if (fate !== 'under way')
+    return fate === 'queue full' || queuedTicks >= LONG_SHARE * timeoutOf(scenario);
+  // No event marks the arrival in a queue. Reordering can double a latency.
+  return trace.now - sentAt > 2 * typicalLinkTicks(scenario.network);
+}
+
 /**
  * Counts messages by delivery outcome, failures first: `1 lost (1% network loss) and 8 arrived`.
+ * @param deadline ID of the event after which a message was of no use
  */
 export function summarizeFates(
   messages: readonly TrackedMessage[],
   context: ExplainContext,
+  deadline = Infinity,
 ): string {
   const groups = new Map<string, { readonly isUneventful: boolean; count: number }>();
   for (const message of messages) {
     const { fate } = message;
     const why = describeFateCause(message, context);
     const label = isUnrecorded(message, context) ? 'not seen to arrive' : FATE_LABELS[fate];
-    const words = `${label ?? 'dropped'}${why === '' ? '' : ` (${why})`}`;
+    const late = fate === 'arrived' && message.fateId > deadline ? ' too late' : '';
+    const words = `${label ?? 'dropped'}${late}${why === '' ? '' : ` (${why})`}`;
     const group = groups.get(words) ?? { isUneventful: fate === 'arrived' || why === '', count: 0 };
     group.count++;
     groups.set(words, group);
@@ -90,7 +108,8 @@ export function describeFateCause(message: TrackedMessage, context: ExplainConte
       if (isPaused) return `${message.to} was paused`;
       const limit = deciding('bandwidth');
       const limited = limit ? `bandwidth limited by ${formatStepName(limit.step)}` : '';
-      return describeDelay(message, context) || limited;
+      const queued = wasQueued(message, context) ? `waiting in ${message.to}'s queue` : '';
+      return describeDelay(message, context) || [limited, queued].filter(Boolean).join(', or ');
     }
     case 'lost':
       if (scenario.cluster.recorded !== undefined) return 'no working connection';

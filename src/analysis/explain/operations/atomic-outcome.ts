@@ -12,7 +12,6 @@ import {
 import { isClient, parseAddress } from '../../../host/base/address';
 import type { EventView } from '../../../host/base/events';
 import type { Reason } from '../../../hash-table/messages/store-messages';
-import type { Version } from '../../../host/stored-record';
 import { describeChange } from '../../linearizability/models/store';
 import { describeEventWithTime, quoteValue } from '../format/describe-event';
 import { joinWithAnd } from '../format/join-with-and';
@@ -24,24 +23,13 @@ import {
   marksOf,
   summarizeFates,
 } from '../network/message-fates';
+import { type References, requestOf } from '../trace/message-references';
 import { MessageTracker, type TrackedMessage } from '../trace/message-tracker';
 import type { EventAnalysis, ExplainContext, Explainer } from '../types';
 import { ValueHistory } from './value-history';
 import type { DiagramMark } from '../diagram/model';
 import { resultMark } from '../diagram/marks';
 import { pluralize } from '../../../common/pluralize';
-
-/** The fields by which a message or event refers to a key, or a reply to its request. */
-interface References {
-  readonly kind?: string;
-  readonly key?: string;
-  readonly client?: number;
-  readonly request?: number;
-  readonly stamp?: Version;
-  readonly ballot?: Version;
-  readonly record?: { readonly version: Version };
-  readonly options?: { readonly expected?: string };
-}
 
 /** Maximum number of lines in a section. */
 const LISTED_MAX = 12;
@@ -245,10 +233,4 @@ function workOf(step: SimulationEvent): string | undefined {
 
 function isClientName(name: string): boolean {
   return isClient(parseAddress(name)!);
-}
-
-function requestOf(data: References): string | undefined {
-  const ballot = data.kind === 'keyAccept' ? data.record?.version : (data.ballot ?? data.stamp);
-  if (ballot !== undefined) return `${ballot.storageId}.${ballot.counter}`;
-  return data.request === undefined ? undefined : `${data.client} ${data.request}`;
 }

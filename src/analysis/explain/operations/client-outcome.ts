@@ -9,7 +9,7 @@ import {
   explainAttemptOutcome,
 } from './describe-attempt';
 import { RESULTS } from './atomic-outcome';
-import { describeFate } from '../network/message-fates';
+import { describeFate, wasQueued } from '../network/message-fates';
 import type { EventAnalysis, Explainer, Section, ExplainContext } from '../types';
 import { hintsSection } from '../hints/describe-hints';
 import type { HintTracker } from '../hints/hint-tracker';
@@ -55,6 +55,9 @@ export class ClientOutcomeExplainer implements Explainer {
         event.node,
         ...(last === undefined ? [] : [last.coordinator, ...replicas]),
         ...attempts.map(({ coordinator }) => coordinator),
+        ...operationTrace.clientExchanges.flatMap(({ request }) =>
+          wasQueued(request, context) ? request.to : [],
+        ),
       ],
     };
   }

@@ -224,11 +224,13 @@ export function summarizeAttempt(attempt: Attempt, context: ExplainContext): str
       : `finished with outcome ${end.outcome} at ${eventTimeOf(end, context)}.`;
   const replies = exchanges.flatMap(({ reply }) => reply ?? []);
   const requests = exchanges.map(({ request }) => request);
-  const answered = replies.length === 0 ? '' : ` Replies: ${summarizeFates(replies, context)}.`;
+  const deadline = end?.outcome === 'unknown' ? end.id : Infinity;
+  const answered =
+    replies.length === 0 ? '' : ` Replies: ${summarizeFates(replies, context, deadline)}.`;
   const messages =
     exchanges.length === 0
       ? ''
-      : ` Replica requests: ${summarizeFates(requests, context)}.${answered}`;
+      : ` Replica requests: ${summarizeFates(requests, context, deadline)}.${answered}`;
   return `${coordinator} began coordinating at ${eventTimeOf(attempt, context)} and ${ended}${messages}`;
 }
 

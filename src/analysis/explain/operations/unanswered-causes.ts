@@ -7,6 +7,9 @@ import type { EventName, EventView } from '../../../host/base/events';
 import { addressesOf, ringPlan, type Scenario } from '../../../scenario/model/scenario';
 import { NodeConditions } from '../../state/node-conditions';
 import { ReplicaPlacement } from '../../trackers/replica-placement';
+import { type Delay, type Delays, describeDelay } from '../overload/delays';
+import { LONG_SHARE, timeoutOf } from '../overload/queue-waits';
+import { durationOf } from '../times';
 
 export interface Cause {
   /** A column heading. */
@@ -14,6 +17,8 @@ export interface Cause {
   readonly text: string;
   /** The nodes that were down, or at the ends of the faulty links. */
   readonly nodes: readonly Address[];
+  /** The delay that the text states, if any. */
+  readonly ticks?: number;
 }
 
 /** An operation in progress. */
@@ -50,12 +55,19 @@ export class UnansweredCauses {
   private readonly failedAt = new Map<string, number>();
   /** Undefined unless all coordinators use the same replicas for a key, whether or not they are up. */
   private readonly placement: ReplicaPlacement | undefined;
+  private readonly cluster: Scenario['cluster'];
 
-  constructor(private readonly cluster: Scenario['cluster']) {
+  constructor(
+    private readonly scenario: Scenario,
+    private readonly delays: Delays,
+  ) {
+    const { cluster } = scenario;
+    this.cluster = cluster;
     const { store, customStore, ring } = cluster;
     this.conditions = new NodeConditions(cluster);
     this.kinds = [
       ...this.conditions.kinds,
+      ...delays.kinds,
       'asked',
       'invoked',
       'sent',
@@ -70,6 +82,7 @@ export class UnansweredCauses {
   on(event: EventView): void {
     const { kind, node, time } = event;
     this.conditions.on(event);
+    this.delays.on(event);
     if (kind === 'started' || kind === 'resumed') this.upSince.set(node, time);
     else if (kind === 'crashed' || kind === 'stopped' || kind === 'paused')
       this.upSince.delete(node);
@@ -133,6 +146,12 @@ export class UnansweredCauses {
         text: 'a link to the coordinator or a replica was cut',
         nodes: cut,
       };
+    const delay = this.delays.longest(
+      links.filter((ends) => !ends.some(wasAbsent)),
+      start,
+    );
+    const timeout = timeoutOf(this.scenario);
+    if (delay && delay.ticks >= timeout) return this.causeOfDelay(delay);
     if (lost.length > 0)
       return {
         name: 'loss',
@@ -146,10 +165,20 @@ export class UnansweredCauses {
         text: 'it timed out while other nodes were down or recovering',
         nodes: absent,
       };
+    if (delay && delay.ticks >= LONG_SHARE * timeout) return this.causeOfDelay(delay);
     return {
       name: 'timeout',
       text: 'it timed out, although its nodes were up and connected',
       nodes: [],
+    };
+  }
+
+  private causeOfDelay(delay: Delay): Cause {
+    const { scenario } = this;
+    const timeout = `the timeout is ${durationOf(timeoutOf(scenario), scenario)}, and `;
+    return {
+      ...delay,
+      text: (delay.ticks < Infinity ? timeout : '') + describeDelay(delay, scenario),
     };
   }
 

@@ -11,6 +11,7 @@ import { AvailabilityCheck } from '../../checks/store/availability';
 import type { RunRecord } from '../../../history/run';
 import { overdueAtEndOf } from '../../measures/overdue';
 import { joinWithAnd } from '../format/join-with-and';
+import type { Delays } from '../overload/delays';
 import { durationOf, timeOf } from '../times';
 import type { Section } from '../types';
 import { type Cause, type OpenOperation, UnansweredCauses } from './unanswered-causes';
@@ -21,10 +22,15 @@ const PERIODS_MAX = 12;
 /** Maximum number of causes in the table, which must fit in 80 columns. */
 const COLUMNS_MAX = 4;
 
-interface Tally extends Omit<Cause, 'nodes'> {
+interface Tally {
+  readonly name: string;
+  /** The cause with the longest delay, or else the first one. */
+  worst: Cause;
   readonly nodes: Set<Address>;
   /** ID of the event that ended the first such operation, or that began it if it never ended. */
   readonly event: number;
+  /** ID of the event that ended the last such operation. */
+  lastEnd?: number;
   /** When each operation began. */
   readonly starts: number[];
 }
@@ -43,17 +49,22 @@ export class UnansweredOperations implements EventSink {
   constructor(
     private readonly scenario: Scenario,
     options: CheckOptions['availability'],
+    delays: Delays,
   ) {
-    this.causes = new UnansweredCauses(scenario.cluster);
+    this.causes = new UnansweredCauses(scenario, delays);
     this.check = new AvailabilityCheck(options, undefined, (id, event, isAnswered) => {
       this.onEnd(id, event, isAnswered);
     });
     this.kinds = [...new Set([...this.causes.kinds, ...this.check.kinds])];
   }
 
-  /** ID of the event that stands for the first unanswered operation. */
-  get first(): number | undefined {
-    return [...this.tallies.values()][0]?.event;
+  /**
+   * ID of the event that stands for the first operation of the largest cause. For an overload it is
+   * the last one, because the first shows only the trigger, and not what kept the nodes busy.
+   */
+  get example(): number | undefined {
+    const [largest] = this.ranked();
+    return largest?.name === 'overload' ? (largest.lastEnd ?? largest.event) : largest?.event;
   }
 
   on(event: EventView): void {
@@ -81,8 +92,12 @@ export class UnansweredOperations implements EventSink {
     ];
   }
 
+  private ranked(): Tally[] {
+    return [...this.tallies.values()].sort((a, b) => b.starts.length - a.starts.length);
+  }
+
   private sectionsByCause(): Section[] {
-    const tallies = [...this.tallies.values()].sort((a, b) => b.starts.length - a.starts.length);
+    const tallies = this.ranked();
     const count = tallies.reduce((sum, { starts }) => sum + starts.length, 0);
     if (count === 0) return [];
     const hosts = [...this.byHost].sort(([, a], [, b]) => b - a);
@@ -91,7 +106,7 @@ export class UnansweredOperations implements EventSink {
       'the rest at other hosts',
     );
     const title = `${pluralize(count, 'operation')} ${count === 1 ? 'was' : 'were'} not answered (${where})`;
-    const lines = tallies.map(({ name, text, nodes, event, starts }) => {
+    const lines = tallies.map(({ name, worst: { text }, nodes, event, starts }) => {
       const names = [...nodes].sort((a, b) => a - b).map(nodeName);
       const which = names.length === 0 ? '' : ` (${abridge(names, 'others')})`;
       const [from, to] = rangeOf(starts).map((tick) => timeOf(tick, this.scenario));
@@ -120,15 +135,18 @@ export class UnansweredOperations implements EventSink {
     reason: Reason,
     event: Pick<EventView, 'id' | 'node'>,
   ): void {
-    const { name, text, nodes } = this.causes.causeOf(operation, reason);
+    const cause = this.causes.causeOf(operation, reason);
+    const { name, nodes, ticks = 0 } = cause;
     const tally: Tally = this.tallies.get(name) ?? {
       name,
-      text,
+      worst: cause,
       nodes: new Set(),
       event: event.id,
       starts: [],
     };
     this.tallies.set(name, tally);
+    if (ticks > (tally.worst.ticks ?? 0)) tally.worst = cause;
+    if (event.id !== operation.event) tally.lastEnd = event.id;
     tally.starts.push(operation.start);
     for (const node of nodes) tally.nodes.add(node);
     this.byHost.set(event.node, (this.byHost.get(event.node) ?? 0) + 1);

@@ -145,6 +145,7 @@ function affects({ step, rules }: StepSpan, nodes: readonly number[]): boolean {
   const isEnd = (end: LinkRule['from']) => end === 'all' || end.some(isAmong);
   const isTouched = ({ from, to }: LinkRule) =>
     new Set(nodes).size === 1 ? isEnd(from) || isEnd(to) : isEnd(from) && isEnd(to);
+  if (hasEffect(step, 'load')) return !('slow' in step) || nodesIn(step.slow).some(isAmong);
   return rules.some(isTouched) || machinesOf(step).some(isAmong);
 }
 

@@ -19,6 +19,8 @@ export interface TrackedMessage {
   /** The tick at which the message was delivered, lost or dropped. */
   fateAt: number;
   fateId: number;
+  /** How much of the time until `fateAt` it spent in the receiver's queue, in ticks. */
+  queuedTicks?: number;
 }
 
 /** Maximum number of messages tracked. Further messages are only counted. */
@@ -64,6 +66,8 @@ export class MessageTracker {
     message.fate = kind === 'delivered' ? 'arrived' : kind === 'lost' ? 'lost' : event.reason;
     message.fateAt = time;
     message.fateId = id;
+    if (kind === 'delivered' && event.data !== undefined)
+      message.queuedTicks = Math.floor(event.data.waitTicks + event.data.serviceTicks);
     return message;
   }
 }

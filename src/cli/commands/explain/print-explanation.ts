@@ -111,7 +111,13 @@ export async function printCheck(request: ExplainRequest, name: string): Promise
   const explanations = found.map(({ explanation }) => explanation);
   for (const [i, { verdict, explanation }] of found.entries()) {
     print(explanation, scenario);
-    const result = formatVerdictLine(verdict, scenario);
+    const isListed = [...scenario.expect, ...scenario.expectFailure].some(
+      ({ check }) => check === name,
+    );
+    const result =
+      name === 'availability' && !isListed
+        ? `${name} (the scenario sets no limit): ${verdict.reason}`
+        : formatVerdictLine(verdict, scenario);
     if (i < found.length - 1) {
       printProse(escapeControlCharacters(`${result}.`));
       continue;

@@ -1,0 +1,176 @@
+import { runScenario } from '../../../src/index';
+import { ANOMALIES } from '../../support/anomalies';
+import { explanationOf } from '../../support/explained-runs';
+import { scenarioOf } from '../../support/yaml-files';
+
+function explain(
+  check: string,
+  { cluster = '', workload = 'keys: 100, retries: 0', faults = '', more = '' },
+): string {
+  const yaml = `duration: 12s
+cluster: { nodes: 3, replication: { n: 3 }, ${cluster} }
+workload: { clients: 3, ratePerClient: 6/s, mix: { put: 100% }, ${workload} }
+faults: [${faults}]
+${more}`;
+  return explanationOf(yaml, check);
+}
+
+function numberIn(text: string, pattern: RegExp): number {
+  expect(text).toMatch(pattern);
+  return Number(pattern.exec(text)![1]);
+}
+
+describe('what kept a node busy', () => {
+  test('retries, after the trigger has ended', () => {
+    const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S26'))!;
+    const yaml = fault.replace('35s', '22s').replace('25s', '15s');
+    const text = explanationOf(yaml, 'availability');
+    expect(text).toContain('by a factor of 10. That trigger had already ended at 14 s');
+    expect(text).not.toContain('was hot');
+
+    const { events } = runScenario(scenarioOf(yaml), { seed: '1', events: 'messages' });
+    const node = `n${numberIn(text, /What kept n(\d) busy/)}`;
+    const last = numberIn(text, /^At .*?\(event (\d+)/m);
+    const handled = events
+      .where({ kind: 'delivered', node })
+      .filter(({ id, time }) => id < last && time > 10_000);
+    const rootOf = (id: number): string => {
+      const event = events.at(id - 1)!;
+      return event.kind === 'timer' ? event.timer : event.cause === 0 ? '' : rootOf(event.cause);
+    };
+    const workOf = (some: typeof handled) =>
+      some.reduce((all, each) => all + each.serviceTicks!, 0);
+    const shareOf = (some: typeof handled) => (100 * workOf(some)) / workOf(handled);
+    const retries = shareOf(handled.filter(({ id }) => rootOf(id) === 'askAgain'));
+    const requests = shareOf(handled.filter(({ type }) => type === 'replicaRequest'));
+    // The report rounds, and starts at the first long wait instead of at the fault.
+    expect(Math.abs(numberIn(text, /Retries made up (\d+)%/) - retries)).toBeLessThan(2);
+    expect(Math.abs(numberIn(text, /replicaRequest \((\d+)%/) - requests)).toBeLessThan(2);
+    expect(retries).toBeGreaterThan(20);
+  });
+
+  test('a cluster that does not recover, and its first false removal', () => {
+    const { fault } = ANOMALIES.find(({ name }) => name.startsWith('S26'))!;
+    const yaml = fault
+      .replace('35s', '27s')
+      .replace(/^expect:.*/ms, 'expect: [{ recovers: { within: 1s } }, noFalseRemovals]');
+    expect(explanationOf(yaml, 'recovers')).toMatch(
+      /attempts per operation.*already ended at 14 s/,
+    );
+    const removal = explanationOf(yaml.replace('27s', '16s'), 'noFalseRemovals');
+    expect(removal).toMatch(/n\d's ack waited 1[\d.]+ s in n\d's queue/);
+    expect(removal).not.toContain('was hot');
+  });
+
+  test('a hot key, without any fault', () => {
+    const text = explain('availability', {
+      cluster: 'cpu: { perMessage: 40ms }',
+      workload: 'keys: { count: 10, distribution: zipf }, retries: 0',
+    });
+    expect(text).toMatch(/The key "k[01]" was hot/);
+    expect(text).toContain('Retries made up 0% of that work');
+    expect(text).toContain('No fault was active when the overload began.');
+  });
+
+  test('repair, and the probe that waited behind it', () => {
+    const yaml = `duration: 25s
+cluster: { nodes: 4, membership: swim, replication: { n: 3 }, ring: { hash: murmur3, policy: auto }, cpu: { perMessage: 60ms } }
+workload: { clients: 1, ratePerClient: 1/s, keys: { count: 400, preload: true }, to: 6s }
+faults: [{ at: 7s, leave: n4 }]
+expect: [noFalseRemovals]`;
+    const text = explanationOf(yaml, 'noFalseRemovals');
+    expect(numberIn(text, /and repair (\d+)%/)).toBeGreaterThan(70);
+    expect(text).toMatch(
+      /In the probe that failed, n\d's (ping|ack) to (n\d) \(event \d+\) .{0,40} in \2's queue/,
+    );
+  });
+
+  test('a full queue, during a surge', () => {
+    const text = explain('availability', {
+      cluster: 'cpu: { perMessage: 10ms, queue: 8 }',
+      faults: '{ at: 10s, surge: { by: 5, for: 5s } }',
+    });
+    expect(text).toMatch(/overload: .*a full queue dropped messages/);
+    expect(text).toMatch(/its queue dropped \d+ messages.* That fault was still active/);
+    expect(text).toContain('Active faults:');
+  });
+
+  test('nothing, if the messages waited only for a pause', () => {
+    const text = explain('availability', {
+      cluster: 'cpu: { perMessage: 100us }',
+      workload: 'retries: 1',
+      faults: '{ at: 6s, pause: { nodes: [n2, n3], for: 2s } }',
+    });
+    expect(text).toContain('no quorum');
+    expect(text).not.toMatch(/What kept|overload/);
+  });
+});
+
+describe('unanswered operations', () => {
+  const thin = '{ at: 1s, link: { from: [n1, n2, n3], to: [n1, n2, n3], bandwidth: 2500B } }';
+
+  test('retries keep a link full, and the example comes from that larger cause', () => {
+    const faults = `${thin}, { at: 5s, pause: { nodes: [n2, n3], for: 2s } }`;
+    const text = explain('availability', { workload: 'keys: 100, retries: 3', faults });
+    expect(text).toMatch(/overload: \d+, .* no quorum: \d+/);
+    expect(numberIn(text, /issued the put .*? at ([\d.]+) s/)).toBeGreaterThan(7);
+    expect(text).toMatch(/What kept n\d's link busy.*attempts per operation.*already ended at 7 s/);
+  });
+
+  test('replies after the end of an attempt are late', () => {
+    const parts = {
+      cluster: 'zones: 3',
+      workload: 'retries: 1',
+      more: 'network: { zoneLatency: 300ms }',
+    };
+    expect(explain('availability', parts)).toContain('Replies: 2 arrived too late and 1 arrived.');
+  });
+
+  test.each([
+    [
+      'latency: .* a round trip took up to 600 ms',
+      { cluster: 'zones: 3', more: 'network: { zoneLatency: 300ms }' },
+    ],
+    [
+      'latency: .* a round trip took up to 1.6',
+      {
+        cluster: 'cpu: { perMessage: 1ms }',
+        faults: '{ at: 6s, link: { latency: 800ms, bandwidth: 1MB } }',
+      },
+    ],
+    [
+      'slow disk: .* a disk write took up to 2',
+      {
+        cluster: 'storage: { kind: log }',
+        faults: '{ at: 6s, disk: { nodes: [n1, n2, n3], slow: 2s } }',
+      },
+    ],
+    ['overload: ', { cluster: 'cpu: { perMessage: 60ms }', more: 'network: { loss: 2% }' }],
+  ])('the largest cause is %s', (cause, parts) => {
+    const text = explain('availability', parts);
+    expect(text).toMatch(new RegExp(`^\\d+ operations were not answered \\(.*?\\): ${cause}`));
+    expect(text).not.toContain('up and connected');
+  });
+});
+
+describe('a ring change', () => {
+  const join = (store: string, network: string) =>
+    explanationOf(
+      `duration: 16s
+cluster: { nodes: 7, later: [n7], zones: { a: [n1, n2, n3, n4, n5, n6], b: [n7] },
+  ring: { hash: murmur3, pending: slot, epochCheck: on }, replication: { n: 3, ${store} } }
+network: { ${network} }
+workload: { clients: 1, ratePerClient: 60/s, keys: 1000, mix: { put: 100% }, to: 7s }
+faults: [{ at: 7s, start: n7 }, { at: 10s, addOwner: n7 }]
+expect: [{ ringChangesFinish: { within: 500ms } }]`,
+      'ringChangesFinish',
+    );
+
+  test('is slowed by long round trips', () => {
+    expect(join('', 'zoneLatency: 300ms')).toMatch(/a round trip took up to 600 ms \(n\d and n7\)/);
+  });
+
+  test('is blocked by the memory limit of the joining node, and not by that of the others', () => {
+    expect(join('maxMemory: 20kB', '')).toContain('Blocked: n7 has reached the memory limit');
+  });
+});
