@@ -160,6 +160,9 @@ docs: build ## Regenerates the anomalies guide and the figures in docs
 	  --svg docs/which-protocol.svg > /dev/null
 	./Application compare examples/zone-outage.yaml --vary cluster.zones=2,3,4,6 \
 	  --vary cluster.coordinator=client,node --measures availability --seeds 10 --svg docs/zone-outage.svg > /dev/null
+	./Application compare testcases/overload.yaml --vary workload.ratePerClient=1/s,2/s,4/s,6/s,8/s \
+	  --vary cluster.cpu.queue=10000,15 --measures 'throughput,read latency p50,attempts' --seeds 6 \
+	  --svg docs/retry-storm.svg > /dev/null
 
 site: build ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js

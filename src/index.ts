@@ -364,6 +364,7 @@ export type {
   TornTail,
 } from './analysis/measures/storage-damage';
 export type { MeasuredFailure } from './analysis/measures/detection';
+export type { BusiestNode, Throughput } from './analysis/measures/overload';
 export type { CacheMeasures } from './analysis/measures/cache-measures';
 export type { KeyValueMeasures } from './analysis/measures/key-value-measures';
 export type { Latency, OperationLatency } from './analysis/measures/operation-counts';

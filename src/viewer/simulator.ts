@@ -23,6 +23,7 @@ import { addressesOf, ringPlan, type Scenario } from '../scenario/model/scenario
 import { nodeZonesOf } from '../scenario/parts/zones';
 import { RunRecordBuilder } from '../recording/merge/run-record';
 import { readWindow } from '../recording/merge/window';
+import { queueLengths } from './data/queue-lengths';
 import { buildColumns } from './data/event-columns';
 import { faultBands, interruptBands, outageBands } from './data/fault-bands';
 import { ReactorError } from '../simulation/execution-context';
@@ -179,6 +180,7 @@ function runOnce(given: ViewerRun): void {
     ]
       .map((band) => ({ ...band, text: renamerOf(scenario)(band.text) }))
       .sort((a, b) => a.from - b.from),
+    queues: queueLengths(history, scenario),
     ring: ringOrder(scenario),
     hasPluginState: showsState(scenario.cluster),
     zones: nodeZonesOf(scenario.cluster.zones),

@@ -6,6 +6,7 @@ import { codeBlocksOf, readDocument } from '../support/documents';
 const a = tempDirectoryPerTest();
 
 test.each([
+  ['overload.md', 'retry-storm.svg'],
   ['which-protocol.md', 'which-protocol.svg'],
   ['zones.md', 'zone-outage.svg'],
 ])('the command in %s draws %s', (guide, figure) => {

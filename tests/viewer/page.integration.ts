@@ -46,6 +46,17 @@ describeInBrowser('the viewer in a browser', () => {
     expect(stdout).toContain((await full.textContent())!);
   });
 
+  test("charts each node's queue", async () => {
+    const file = 'testcases/anomalies/S26-retry-storm.cure.yaml';
+    await open(file);
+    const chart = tab.page.locator('canvas[aria-label*="queues, max 15 messages"]');
+    const { width } = (await chart.boundingBox())!;
+    await chart.hover({ position: { x: (width * 13) / 35, y: 50 } });
+    expect(await tab.page.getByText('queued:').textContent()).toMatch(
+      /^queued: \d+ at n1, \d+ at n2, \d+ at n3$/,
+    );
+  });
+
   test('warns if its run differs from that of the CLI', async () => {
     const plugin = (value: string) => `module.exports = require('ringsim').membershipProtocol({
       name: 'engine', async: true, ownsNode: true,

@@ -5,6 +5,7 @@ import type { EventSink } from '../../host/base/events';
 import { settleTicksOf } from './settle-time';
 import { CacheMeasureCollector, type CacheMeasures } from './cache-measures';
 import { DetectionTracker, type MeasuredFailure } from './detection';
+import { type BusiestNode, OverloadCollector, type Throughput } from './overload';
 import { type SentCount, type MessageLoad, computeMessageLoad, UpTime } from './message-load';
 import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 import type { KeyValueMeasures } from './key-value-measures';
@@ -33,6 +34,10 @@ export interface Measures {
   readonly falseRemovalRate: number;
   /** Network traffic per node per second, in total and by message kind. */
   readonly load: MessageLoad;
+  /** The offered and the successful load; undefined unless the workload has clients. */
+  readonly throughput?: Throughput;
+  /** Undefined unless `cluster.cpu` is set. */
+  readonly busiestNode?: BusiestNode;
   /** Measurements of the key-value store; undefined if the scenario has no store. */
   readonly store?: StoreMeasures;
   /**
@@ -52,6 +57,7 @@ export class MeasureCollector {
   /** The event listeners to attach to the run. */
   readonly sinks: readonly EventSink[];
   private readonly detection: DetectionTracker;
+  private readonly overload: OverloadCollector;
   private readonly upTime = new UpTime();
   private readonly custom = new CustomMeasureCollector();
   private readonly store: StoreMeasureCollector | undefined;
@@ -60,6 +66,7 @@ export class MeasureCollector {
   constructor(private readonly scenario: Scenario) {
     const isRecorded = scenario.cluster.recorded !== undefined;
     this.detection = new DetectionTracker(settleTicksOf(scenario), undefined, isRecorded);
+    this.overload = new OverloadCollector(scenario);
     this.store =
       scenario.cluster.store === undefined
         ? undefined
@@ -68,6 +75,7 @@ export class MeasureCollector {
     this.sinks = [
       // A partial view omits live nodes by design, so it does not show failure detection.
       ...(ownerOf(scenario.cluster) === undefined ? [this.detection] : []),
+      this.overload,
       this.custom,
       this.upTime,
       ...(this.store?.sinks ?? []),
@@ -93,6 +101,7 @@ export class MeasureCollector {
       falseSuspicionRate: rateOf(detection.falseSuspicions),
       falseRemovalRate: rateOf(detection.falseRemovals),
       load: computeMessageLoad(sent, upTime.nodeTicks(now), scenario.tickMicros),
+      ...this.overload.finish(now),
       ...(store && { store: store.finish() }),
       ...(this.cache && { cache: this.cache.finish() }),
       ...(custom && { custom }),

@@ -11,6 +11,9 @@ export type MetricUnit =
   | 'times'
   | 'per pair per hour'
   | 'mean'
+  | 'ops/s'
+  | 'per operation'
+  | '% of the time'
   | 'a node and second'
   | '% of operations'
   | 'keys'
@@ -58,6 +61,23 @@ export const RUN_METRICS = [
     name: 'bytes',
     unit: 'a node and second',
     of: ({ load }) => load.perNodeSecond.bytes,
+  },
+  { name: 'offered load', unit: 'ops/s', of: ({ throughput }) => throughput?.offeredPerSecond },
+  { name: 'throughput', unit: 'ops/s', of: ({ throughput }) => throughput?.answeredPerSecond },
+  {
+    name: 'attempts',
+    unit: 'per operation',
+    of: ({ throughput }) => throughput?.attemptsPerOperation,
+  },
+  {
+    name: 'utilization',
+    unit: '% of the time',
+    of: ({ busiestNode }) => busiestNode && 100 * busiestNode.utilization,
+  },
+  {
+    name: 'queueing delay',
+    unit: 'ticks',
+    of: ({ busiestNode }) => busiestNode?.queueingTicks.mean,
   },
   { name: 'cache hits', unit: '% of reads', of: ({ cache }) => percent(cache?.hits, cache?.reads) },
   {

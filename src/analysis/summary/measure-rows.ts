@@ -1,6 +1,7 @@
 /** Formats a run's measurements as summary rows. */
 
 import type { RunRecord } from '../../history/run';
+import { nodeName } from '../../host/base/address';
 import { RUN_METRICS, type RunMetricName } from '../measures/run-metrics';
 import { hasObservers } from '../measures/detection';
 import type { Measures } from '../measures/measures';
@@ -30,8 +31,29 @@ export function measureRows(
     ...cacheRows(measures.cache, tickMicros),
     ...antiEntropyRows(measures),
     ...loadRows(measures, tickMicros),
+    ...overloadRows(measures, tickMicros),
     ...customRows(measures),
   ];
+}
+
+/** Without `cluster.cpu`, nodes have no capacity, so a throughput would mislead. */
+function overloadRows(
+  { throughput, busiestNode }: Measures,
+  tickMicros: number | undefined,
+): Row[] {
+  if (busiestNode === undefined) return [];
+  const { node, utilization, queueingTicks } = busiestNode;
+  const [mean, max] = [queueingTicks.mean, queueingTicks.max].map((ticks) =>
+    formatDuration(Number(ticks.toPrecision(3)), tickMicros),
+  );
+  const busiest: Row = [
+    'busiest CPU',
+    `${nodeName(node)}, ${(100 * utilization).toFixed(1)}% busy; queueing delay ${mean!}, max ${max!}`,
+  ];
+  if (throughput === undefined) return [busiest];
+  const { answeredPerSecond, offeredPerSecond, attemptsPerOperation } = throughput;
+  const rates = `${answeredPerSecond.toFixed(1)} of ${offeredPerSecond.toFixed(1)} ops per second`;
+  return [['throughput', `${rates}, ${attemptsPerOperation.toFixed(2)} attempts each`], busiest];
 }
 
 function customRows({ custom = {} }: Measures): Row[] {

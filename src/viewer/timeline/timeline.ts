@@ -13,6 +13,8 @@ import { formatAxisTime } from '../ui/format';
 import type { Lane } from './lane';
 import { type Latencies, latenciesOf, latencyLane, formatMedian } from './latency-lane';
 import { layOutLegend } from './legend';
+import { formatQueues, longestQueues, queueLane } from './queue-lane';
+import type { Series } from './series-lane';
 import { OUTCOMES } from '../data/outcomes';
 import { type DrawingContext, prepareCanvas } from '../ui/canvas';
 import type { ViewerOutcome, ViewerRun } from '../worker/protocol';
@@ -29,6 +31,7 @@ const LABEL_FAULTS_MAX = 6;
 
 export class Timeline {
   private x: TimeScale = scaleLinear();
+  private readonly queues: readonly Series[];
   private counts: TimelineCounts | undefined;
   private readonly latencies: Latencies;
 
@@ -42,6 +45,7 @@ export class Timeline {
     private readonly outcome: ViewerOutcome,
   ) {
     this.latencies = latenciesOf(outcome.columns);
+    this.queues = longestQueues(outcome.queues ?? []);
     attachTooltip(canvas, (x) => this.tooltipLines(x));
   }
 
@@ -68,6 +72,9 @@ export class Timeline {
       ...storeEventLanes(columns),
       ...(OUTCOMES.some((name) => sum(counts[name]) > 0) ? [operationsLane(counts)] : []),
       ...(hasLatencies ? [latencyLane(this.latencies, tickMicros)] : []),
+      ...(this.queues.length === 0
+        ? []
+        : [queueLane(this.queues, this.run.scenario.cluster.nodes)]),
       ...(this.run.scenario.cluster.nodes === 0 ? [] : [membersLane(counts)]),
     ];
     this.drawLanes(lanes);
@@ -124,6 +131,7 @@ export class Timeline {
       latenciesInBucket.length === 0
         ? ''
         : `latency: ${formatMedian(latenciesInBucket, tickMicros)}`,
+      formatQueues(this.queues, to),
       ...faults.map(({ text }) => text),
     ].filter((line) => line !== '');
   }

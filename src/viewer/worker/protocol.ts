@@ -7,6 +7,7 @@ import type { CompiledProgram, SourceSite } from '../../runtime/process-types';
 import type { Address } from '../../host/base/address';
 import type { Scenario } from '../../scenario/model/scenario';
 import type { EventColumns } from '../data/event-columns';
+import type { QueueLengths } from '../data/queue-lengths';
 import type { FaultBand } from '../data/fault-bands';
 import type { Story } from '../../analysis/explain/story/types';
 import type { Shape } from '../diagram/story-diagram';
@@ -150,6 +151,7 @@ export interface ViewerOutcome {
   readonly checks: readonly ViewerCheck[];
   readonly conflict: ViewerConflict | undefined;
   readonly faults: readonly FaultBand[];
+  readonly queues?: readonly QueueLengths[];
   /** Node addresses, ordered by their first token on the ring. */
   readonly ring: readonly number[];
   readonly columns: EventColumns;

@@ -181,7 +181,11 @@ async function runComparison(
     ];
     return words.join(' ') + formatPluginFlags(pluginPathsOf(scenarios[combination]!));
   });
-  const report = { title, facts, seeds: seeds.length, settings, rows: shown };
+  const isOpen = scenarios.every(
+    ({ workload }) => 'clients' in workload && workload.clients?.loop === 'open',
+  );
+  const offered = all.filter(({ figure }) => isOpen && figure === 'offered load');
+  const report = { title, facts, seeds: seeds.length, settings, rows: shown, offered };
   outputs.page?.write(
     renderComparisonPage(report, verdict.text + verdict.next, readViewerAsset('page.css')),
   );

@@ -19,7 +19,7 @@ import {
   type Point,
   toSvg,
 } from '../../charts/line-chart';
-import { assignRoles, axisOf, type Setting } from './setting-roles';
+import { assignRoles, type Axis, axisOf, type Setting } from './setting-roles';
 
 export interface ComparisonReport {
   readonly title: string;
@@ -28,7 +28,12 @@ export interface ComparisonReport {
   readonly seeds: number;
   readonly settings: readonly Setting[];
   readonly rows: readonly CompareRow[];
+  /** The rows of the measure `offered load`, if all clients send at a set rate (an open loop). */
+  readonly offered: readonly CompareRow[];
 }
+
+/** If one of these settings is the x axis, the axis shows the offered load that results from it. */
+const LOAD_SETTINGS = ['workload.ratePerClient', 'workload.clients'];
 
 /** Maximum number of charts side by side in a figure. */
 const COLUMNS_MAX = 4;
@@ -50,7 +55,7 @@ export function renderComparisonPage(
 ): string {
   const { title, facts, settings } = report;
   const metrics = groupByMetric(report.rows);
-  const charts = metrics.map((metric) => chartsOf(metric, settings));
+  const charts = metrics.map((metric) => chartsOf(metric, report));
   const shown = (pictures: readonly Picture[], more = '') =>
     element('div', { class: `pictures ${more}` }, pictures.map(toSvg));
   const sections = metrics.map(({ name, rows }, i) =>
@@ -71,8 +76,9 @@ export function renderComparisonPage(
 }
 
 /** A measure that has several panels gets its own row of the figure. */
-export function renderComparisonSvg({ title, seeds, settings, rows }: ComparisonReport): string {
-  const charts = groupByMetric(rows).map((metric) => chartsOf(metric, settings));
+export function renderComparisonSvg(report: ComparisonReport): string {
+  const { title, seeds, settings, rows } = report;
+  const charts = groupByMetric(rows).map((metric) => chartsOf(metric, report));
   const { panels, fixed } = assignRoles(settings);
   const lines = panels.length === 0 ? [charts.flat()] : charts;
   const longest = Math.max(...lines.map(({ length }) => length));
@@ -94,9 +100,10 @@ function legendOf(settings: readonly Setting[], charts: readonly LineChart[]): P
 }
 
 /** Returns one chart for each panel. They share a y axis, which starts at zero. */
-function chartsOf({ name, rows }: MetricRows, settings: readonly Setting[]): LineChart[] {
+function chartsOf({ name, rows }: MetricRows, report: ComparisonReport): LineChart[] {
+  const { settings } = report;
   const { x, lines, panels } = assignRoles(settings);
-  const { title: xTitle, ticks: xTicks, isContinuous } = axisOf(x);
+  const { title: xTitle, ticks: xTicks, isContinuous, place } = xAxisOf(x, report);
   const drawn = rows.flatMap(({ median, interval, predicted }) => [
     median,
     ...(interval ?? []),
@@ -104,7 +111,7 @@ function chartsOf({ name, rows }: MetricRows, settings: readonly Setting[]): Lin
   ]);
   const y = scaleOf([0, ...(drawn.some(isPositive) ? [] : [1]), ...drawn.filter(Number.isFinite)]);
   const pointOf = (row: CompareRow): Point => ({
-    at: xTicks.find(({ text }) => text === row.values[x.index])!.at,
+    at: place(row),
     value: row.median,
     interval: row.interval,
     predicted: row.predicted,
@@ -117,6 +124,23 @@ function chartsOf({ name, rows }: MetricRows, settings: readonly Setting[]): Lin
     const points = ofLines.map((ofLine) => ofLine.map(pointOf).sort((a, b) => a.at - b.at));
     return { title, xTitle, xTicks, isContinuous, yTitle: name, y, lines: points };
   });
+}
+
+function xAxisOf(
+  x: Setting,
+  { offered }: ComparisonReport,
+): Axis & { place: (row: CompareRow) => number } {
+  if (offered.length === 0 || !LOAD_SETTINGS.includes(x.name)) {
+    const axis = axisOf(x);
+    return {
+      ...axis,
+      place: ({ values }) => axis.ticks.find(({ text }) => text === values[x.index])!.at,
+    };
+  }
+  const { at, ticks } = scaleOf([0, ...offered.map(({ median }) => median)]);
+  const place = (row: CompareRow) =>
+    at(offered.find(({ values }) => values === row.values)?.median ?? 0);
+  return { title: 'offered load, ops/s', isContinuous: true, ticks, place };
 }
 
 function isPositive(value: number): boolean {

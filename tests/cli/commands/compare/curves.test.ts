@@ -38,7 +38,7 @@ function draw(medians: Record<string, number>, more: Partial<CompareRow> = {}): 
     return { ...row, values: values.split(' '), median, interval, ...more };
   });
   const settings = settingsOf({ loss: '4,0,1', protocol: 'a,<b>' });
-  return renderComparisonSvg({ title: 'x', facts: '', seeds: 9, settings, rows });
+  return renderComparisonSvg({ title: 'x', facts: '', seeds: 9, settings, rows, offered: [] });
 }
 
 /** The vertices of each path of a class. */
@@ -65,4 +65,16 @@ test('draws a prediction, and marks an event that never happened outside the lin
   expect(pathsOf(svg, 'predicted')[0]!.map(([, y]) => y)).toEqual([129, 129, 129, 46, 46, 46]);
   expect(svg).toContain('>never</text>');
   expect(svg).not.toMatch(/NaN|Infinity/);
+});
+
+test('a varied rate is drawn at the load that it offered', () => {
+  const rows = ['1/s', '2/s'].map((rate): CompareRow => {
+    const row = { figure: 'throughput', unit: 'ops/s', runs: 1, median: 5, mean: 5 };
+    return { ...row, values: [rate], interval: undefined, predicted: undefined };
+  });
+  const offered = rows.map((row, i) => ({ ...row, median: 10 * (i + 1) }));
+  const settings = settingsOf({ 'workload.ratePerClient': '1/s,2/s' });
+  const svg = renderComparisonSvg({ title: 'x', facts: '', seeds: 1, settings, rows, offered });
+  expect(svg).toContain('offered load, ops/s');
+  expect(pathsOf(svg, 'median')[0]!.map(([x]) => x)).toEqual([(82 + 310) / 2, 310]);
 });

@@ -1,0 +1,72 @@
+/** Recalculates the measures of overload from the plain events of a run. */
+
+import { sum } from 'd3-array';
+import { RUN_METRICS } from '../../../src/analysis/measures/run-metrics';
+import { runScenario } from '../../../src/index';
+import { trialSeeds } from '../../support/trials';
+import { scenarioOf } from '../../support/yaml-files';
+
+const [SERVICE, LATENCY, LAST] = [10, 2, 9_000];
+
+function run(cluster: string, workload: string, seed = '1') {
+  const yaml = `duration: 12s
+cluster: { nodes: 4, replication: { n: 3 }, ${cluster} }
+network: { latency: ${LATENCY}ms }
+${workload}`;
+  const { events, measures } = runScenario(scenarioOf(yaml), { seed, events: 'messages' });
+  const metrics = Object.fromEntries(RUN_METRICS.map(({ name, of }) => [name, of(measures)]));
+  return { events, measures, metrics };
+}
+
+const SEEDS = trialSeeds(30).map(Number);
+
+test.each(SEEDS)('seed %i agrees with the plain calculation', (seed) => {
+  const { events, measures, metrics } = run(
+    `cpu: { perMessage: ${SERVICE}ms, queue: ${seed % 2 === 0 ? 20 : 500} }`,
+    `workload: { clients: 3, ratePerClient: ${[30, 4, 20][seed % 3]!}/s, keys: 20, retries: 2, to: ${LAST}ms,
+  mix: { read: 50%, put: 30%, delete: 20% } }`,
+    String(seed),
+  );
+  const time = { from: events.where({ kind: 'asked' })[0]!.time, to: LAST };
+  const ticks = time.to + 1 - time.from;
+  const asked = events.where({ kind: 'asked', time });
+  const answered = events
+    .where({ kind: 'answered', time })
+    .filter(
+      ({ outcome, reason }) =>
+        outcome === 'ok' || (outcome === 'fail' && ['no such key', 'exists'].includes(reason)),
+    );
+  const requests = events.where({ kind: 'sent', type: 'operation', time });
+  const [handled = []] = ['n1', 'n2', 'n3', 'n4']
+    .map((node) =>
+      events.where({ kind: 'delivered', node, time }).filter(({ id }) => id > asked[0]!.id),
+    )
+    .sort((a, b) => b.length - a.length);
+  const waits = handled.map(
+    (each) => each.time - events.at(each.cause - 1)!.time - LATENCY - SERVICE,
+  );
+  expect(metrics['offered load']).toBeCloseTo((1000 * asked.length) / ticks, 9);
+  expect(metrics['throughput']).toBeCloseTo((1000 * answered.length) / ticks, 9);
+  expect(metrics['attempts']).toBeCloseTo(requests.length / asked.length, 9);
+  expect(metrics['utilization']).toBeCloseTo(
+    Math.min(100, (100 * SERVICE * handled.length) / ticks),
+    9,
+  );
+  expect(metrics['queueing delay']).toBeCloseTo(sum(waits) / waits.length, 9);
+  expect(measures.busiestNode!.queueingTicks.max).toBe(Math.max(...waits));
+  expect(`n${measures.busiestNode!.node}`).toBe(handled[0]!.node);
+});
+
+test('without clients, the utilization covers the whole run', () => {
+  const { events, measures } = run(`cpu: { perMessage: ${SERVICE}ms }`, '');
+  const { node, utilization } = measures.busiestNode!;
+  const handled = events.where({ kind: 'delivered', node: `n${node}` });
+  expect(utilization).toBeCloseTo((SERVICE * handled.length) / 12_000, 9);
+  expect(measures.throughput).toBeUndefined();
+});
+
+test('without a CPU, there is a throughput but no busiest node', () => {
+  const { measures } = run('', 'workload: { clients: 1, ratePerClient: 5/s }');
+  expect(measures.throughput!.attemptsPerOperation).toBe(1);
+  expect(measures.busiestNode).toBeUndefined();
+});
