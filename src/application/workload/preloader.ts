@@ -16,11 +16,14 @@ import type { Node } from '../../node/node';
 import { startingNodes, startTick } from '../../scenario/model/scenario';
 import { COORDINATOR } from '../../scenario/parts/clients';
 import type { Application } from '../application';
+import { murmur3 } from '../../host/base/murmur3';
 
 /** No client writes this value, and it is valid for increments. */
 const VALUE = '0';
 /** Limits the writes in flight on a fast disk. Batches do not wait for each other. */
-const BATCH_KEYS = 1000;
+const BATCH_KEYS = 128;
+/** Large replicas keep their keys in a `HashTrie`, which has this many leaves on its second level. */
+const TRIE_LEAVES = 256;
 
 interface Put {
   readonly request: number;
@@ -42,22 +45,25 @@ export class Preloader {
   /** The actions that wait for the last batch to end; undefined once it has. */
   private waiting: (() => void)[] | undefined = [];
   private batchesLeft: number;
+  /** The numbers of the keys, in the order of loading. */
+ private readonly order: readonly number[];
   /** The keys that another writer reached first. They keep its value. */
   private readonly taken = new Set<string>();
 
   constructor(
     private readonly application: Application,
-    private readonly count: number,
+count: number,
   ) {
     const { kernel, scenario } = application;
     this.batchesLeft = Math.ceil(count / BATCH_KEYS);
+this.order = loadOrder(count);
     const on = ({ kind, data }: EventView<'served' | 'promised' | 'hinted'>) => {
       const isWrite = kind !== 'served' || (data.operation !== 'read' && data.outcome === 'ok');
       if (isWrite && this.waiting) this.taken.add(data.key);
     };
     kernel.subscribe({ kinds: ['served', 'promised', 'hinted'], on });
     const lastStart = startTick(scenario, startingNodes(scenario.cluster).at(-1) ?? 1);
-    kernel.at(lastStart, 'application', this.loadFrom.bind(this, 1));
+    kernel.at(lastStart, 'application', this.loadFrom.bind(this, 0));
   }
 
   whenDone(action: () => void): void {
@@ -65,7 +71,7 @@ export class Preloader {
     else action();
   }
 
-  /** Begins the batch that starts with the key of this number. */
+  /** Begins the batch that starts at an index of `order`. */
   private loadFrom(first: number): void {
     const { kernel, scenario } = this.application;
     const ring = this.agreedRing();
@@ -78,8 +84,8 @@ export class Preloader {
     for (const address of kernel.upNodes())
       shares.set(address, { address, node: this.nodeAt(address)!, puts: [], stored: [], ended: 0 });
     const puts: Put[] = [];
-    const next = Math.min(first + BATCH_KEYS, this.count + 1);
-    for (let number = first; number < next; number++) {
+    const next = first + BATCH_KEYS;
+    for (const number of this.order.slice(first, next)) {
       const [key, request] = [`k${number}`, FIRST_PRELOAD_REQUEST + number];
       if (this.taken.has(key)) continue;
       const put = { request, key, record: recordOf(number, clock === 'vector'), copies: 0 };
@@ -91,7 +97,7 @@ export class Preloader {
     for (const share of shares.values()) submit(share);
     const quorum = startsSmall === true ? Math.min(writeQuorum, ring.owners.length) : writeQuorum;
     kernel.at(kernel.now, 'application', this.finish.bind(this, puts, shares, quorum));
-    if (next <= this.count) kernel.at(kernel.now, 'application', this.loadFrom.bind(this, next));
+    if (next < this.order.length) kernel.at(kernel.now, 'application', this.loadFrom.bind(this, next));
   }
 
   /** Acknowledges a batch once each replica has ended its writes or has gone down. */
@@ -144,6 +150,14 @@ export class Preloader {
   private record(event: StoreEvent): void {
     this.application.kernel.record(COORDINATOR, event);
   }
+}
+
+/** Fills one leaf of a trie at a time, which then stays in the CPU's cache. */
+function loadOrder(count: number): number[] {
+  const leaves = Array.from({ length: count > BATCH_KEYS ? TRIE_LEAVES : 1 }, (): number[] => []);
+  for (let number = 1; number <= count; number++)
+    leaves[murmur3(`k${number}`) % leaves.length]!.push(number);
+  return leaves.flat();
 }
 
 /** Writes from a timer of the node, because storage may abort the handler that calls it. */
