@@ -11,7 +11,7 @@ cluster:
 workload:
   clients: 12
   ratePerClient: 2/s
-  keys: 1000
+  keys: { count: 1000, preload: true }
   mix: { read: 50%, put: 50% }
   from: 2s
   to: 10s

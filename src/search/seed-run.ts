@@ -40,8 +40,12 @@ type SearchSeed = Seed & SeedOptions;
 /** Returns undefined if the seed does not need the run. */
 type OptionalRun = Steps<SeedRun | undefined>;
 
+/** The seeds that get `localRun`. They make a search 2.5% longer. */
+const LOCAL_SEEDS = { first: 10, every: 40 };
+
 const RUNS: readonly ((seed: SearchSeed, earlier: readonly SeedRun[]) => OptionalRun)[] = [
   mainRun,
+  localRun,
   asWrittenRun,
   exemptRun,
   assertedRun,
@@ -90,6 +94,20 @@ function* mainRun(seed: SearchSeed): OptionalRun {
   const run = yield* searchOrders(seed, timed, requires);
   const untested = mode === 'survivable' ? untestedSyncs(scenario) : [];
   return { ...run, result: { ...run.result, caveats: untested.concat(run.result.caveats ?? []) } };
+}
+
+/**
+ * Repeats the main run with the timing of a real server, whose messages to itself arrive at once. It
+ * is a run of its own, so that the seeds of saved searches keep their meaning.
+ */
+function* localRun(seed: SearchSeed): OptionalRun {
+  const { scenario, mode } = seed;
+  const { cluster, network, apps } = scenario;
+  if (mode === 'none' || !cluster.preset || apps || network.selfMessages) return undefined;
+  if (Number(seed.seed) % LOCAL_SEEDS.every !== LOCAL_SEEDS.first) return undefined;
+  const local: Scenario = { ...scenario, network: { ...network, selfMessages: 'local' } };
+  const run = yield* mainRun({ ...seed, scenario: local });
+  return run && { ...run, result: { ...run.result, caveats: [], coverage: undefined } };
 }
 
 /** Has no generated faults, and the listed checks that the main run omitted or relaxed. */

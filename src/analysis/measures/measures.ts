@@ -11,6 +11,8 @@ import { type StoreMeasures, StoreMeasureCollector } from './store-measures';
 import type { KeyValueMeasures } from './key-value-measures';
 import { ownerOf } from '../../scenario/model/cluster-plugins';
 import { CustomMeasureCollector, type Measurement } from './custom-measures';
+import { Distortions } from './distortions';
+import { workloadClientsOf } from '../../scenario/model/machines';
 
 /** The measurements of a run. Times are in ticks. */
 export interface Measures {
@@ -49,6 +51,8 @@ export interface Measures {
   readonly cache?: CacheMeasures;
   /** What plug-ins passed to `host.measure`, by name; undefined if they measured nothing. */
   readonly custom?: Readonly<Record<string, Measurement>>;
+  /** One line for each setting that distorts these figures; undefined if there is none. */
+  readonly notes?: readonly string[];
 }
 
 const MICROS_PER_HOUR = 3.6e9;
@@ -62,6 +66,7 @@ export class MeasureCollector {
   private readonly custom = new CustomMeasureCollector();
   private readonly store: StoreMeasureCollector | undefined;
   private readonly cache: CacheMeasureCollector | undefined;
+  private readonly distortions: Distortions | undefined;
 
   constructor(private readonly scenario: Scenario) {
     const isRecorded = scenario.cluster.recorded !== undefined;
@@ -72,11 +77,14 @@ export class MeasureCollector {
         ? undefined
         : new StoreMeasureCollector(scenario.cluster);
     this.cache = CacheMeasureCollector.of(scenario);
+    const clients = scenario.rubric ? undefined : workloadClientsOf(scenario);
+    this.distortions = clients && new Distortions(scenario, clients);
     this.sinks = [
       // A partial view omits live nodes by design, so it does not show failure detection.
       ...(ownerOf(scenario.cluster) === undefined ? [this.detection] : []),
       this.overload,
       this.custom,
+      ...(this.distortions ? [this.distortions] : []),
       this.upTime,
       ...(this.store?.sinks ?? []),
       ...(this.cache ? [this.cache] : []),
@@ -91,6 +99,7 @@ export class MeasureCollector {
   finish(sent: readonly SentCount[], now = this.scenario.durationTicks): Measures {
     const { detection, upTime, store, scenario } = this;
     const custom = this.custom.finish();
+    const notes = this.distortions?.notes() ?? [];
     const pairHours = (upTime.pairTicks(now) * (scenario.tickMicros ?? 1e6)) / MICROS_PER_HOUR;
     const rateOf = (count: number) => (pairHours === 0 ? 0 : count / pairHours);
     return {
@@ -105,6 +114,7 @@ export class MeasureCollector {
       ...(store && { store: store.finish() }),
       ...(this.cache && { cache: this.cache.finish() }),
       ...(custom && { custom }),
+      ...(notes.length > 0 && { notes }),
     };
   }
 }

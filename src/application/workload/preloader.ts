@@ -46,17 +46,17 @@ export class Preloader {
   private waiting: (() => void)[] | undefined = [];
   private batchesLeft: number;
   /** The numbers of the keys, in the order of loading. */
- private readonly order: readonly number[];
+  private readonly order: readonly number[];
   /** The keys that another writer reached first. They keep its value. */
   private readonly taken = new Set<string>();
 
   constructor(
     private readonly application: Application,
-count: number,
+    count: number,
   ) {
     const { kernel, scenario } = application;
     this.batchesLeft = Math.ceil(count / BATCH_KEYS);
-this.order = loadOrder(count);
+    this.order = loadOrder(count);
     const on = ({ kind, data }: EventView<'served' | 'promised' | 'hinted'>) => {
       const isWrite = kind !== 'served' || (data.operation !== 'read' && data.outcome === 'ok');
       if (isWrite && this.waiting) this.taken.add(data.key);
@@ -97,7 +97,8 @@ this.order = loadOrder(count);
     for (const share of shares.values()) submit(share);
     const quorum = startsSmall === true ? Math.min(writeQuorum, ring.owners.length) : writeQuorum;
     kernel.at(kernel.now, 'application', this.finish.bind(this, puts, shares, quorum));
-    if (next < this.order.length) kernel.at(kernel.now, 'application', this.loadFrom.bind(this, next));
+    if (next < this.order.length)
+      kernel.at(kernel.now, 'application', this.loadFrom.bind(this, next));
   }
 
   /** Acknowledges a batch once each replica has ended its writes or has gone down. */

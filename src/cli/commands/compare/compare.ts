@@ -153,6 +153,7 @@ async function runComparison(
   const measures = parseMeasures(flags.measures ?? [], scenarios);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
   for (const line of idleStepLines(runs)) warn(line);
+  for (const note of new Set(runs.flatMap(({ notes = [] }) => notes))) warn(`note: ${note}`);
   const all = compareRows(
     combinations.map((combination, i): ComparedRuns => ({
       values: combination.map(({ text }) => text),

@@ -17,6 +17,7 @@ export interface ComparedRun {
   /** The value of each metric in `RUN_METRICS`, in the same order. */
   readonly figures: readonly (number | undefined)[];
   readonly custom?: Measures['custom'];
+  readonly notes?: Measures['notes'];
   /** Traffic sent per node per second, keyed by message type. */
   readonly load: Readonly<Record<string, PerNodeSecond>>;
   /** Latency of successful operations; undefined if none succeeded. */
@@ -54,6 +55,7 @@ export async function measureRun(scenario: Scenario, seed: string): Promise<Comp
       FALSE_ALARM_UNITS.includes(unit) && !hasDetector ? undefined : of(measures),
     ),
     custom: measures.custom,
+    notes: measures.notes,
     load: Object.fromEntries(
       measures.load.kinds.map(({ kind, perNodeSecond }) => [kind, perNodeSecond]),
     ),

@@ -25,12 +25,13 @@ cluster:
 network:
   latency: { distribution: uniform, min: 1ms, max: 10ms }
   loss: 1%
+  selfMessages: local # a node's messages to itself have no delay or loss
 
 # Three clients, each sending ten operations per second.
 workload:
   clients: 3
   ratePerClient: 10/s
-  keys: 20
+  keys: { count: 20, preload: true } # the keys exist before the clients start
   mix: { read: 60%, update: 40% }
   stamp: client # a retried write keeps its timestamp, so it cannot overwrite a later write
 

@@ -284,6 +284,7 @@ function figureLines(report: Report, written: readonly string[]): string[] {
     ...summaryLines(run, operations, wallSeconds, measures, report.idleSteps),
     ...randomValueLines(report.drawn),
     ...written,
+    ...(measures.notes ?? []).map((note) => `note: ${note}`),
     ...limits.map(escapeControlCharacters),
   ];
 }

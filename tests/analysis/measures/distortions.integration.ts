@@ -1,0 +1,103 @@
+import { Simulation } from '../../../src/application/simulation';
+import { runSeedSync } from '../../../src/search/seed-run';
+import { tempDirectoryPerTest } from '../../support/cli-program';
+import { runCli } from '../../support/run-cli';
+import { problemsIn, scenarioOf } from '../../support/yaml-files';
+
+const a = tempDirectoryPerTest();
+const THREE = 'nodes: 3, replication: {}';
+const ALONE = 'nodes: 1, replication: { n: 1, r: 1, w: 1 }';
+const ZONES = 'nodes: 6, zones: 3, replication: {}';
+const FAR = 'zoneLatency: 40ms';
+const PUTS = 'mix: { put: 100% }';
+
+function file(cluster: string, network: string, workload: string): string {
+  return `duration: 3s
+cluster: { ${cluster} }
+network: { ${network} }
+workload: { clients: 3, ratePerClient: 20/s, from: 1s, to: 2s, retries: 0, ${workload} }\n`;
+}
+
+function run(text: string) {
+  return new Simulation(scenarioOf(text), { seed: 1 }).finishSilently();
+}
+
+function latenciesOf(text: string): number[] {
+  return [...new Set(run(text).operations.map((each) => each.completedAt! - each.invokedAt))];
+}
+
+test.each([
+  [THREE, '', 'keys: 1000', 'workload.keys.preload'],
+  [THREE, '', 'keys: 2', undefined],
+  [THREE, '', `keys: 1000, ${PUTS}`, undefined],
+  [THREE, '', 'keys: { count: 1000, preload: false }', undefined],
+  [THREE, '', 'keys: { count: 100, preload: true }', undefined],
+  [ALONE, '', PUTS, 'network.selfMessages'],
+  [THREE, 'loss: 5%', PUTS, 'network.selfMessages'],
+  [THREE, 'loss: 5%, selfMessages: network', PUTS, undefined],
+  [`${THREE}, coordinator: client`, 'loss: 5%', PUTS, undefined],
+  [`${ZONES}, coordinator: client`, FAR, PUTS, 'workload.zones'],
+  [`${ZONES}, coordinator: client`, FAR, `${PUTS}, zones: [a]`, undefined],
+])('the note for { %s }, { %s } and { %s } names %s', (cluster, network, workload, key) => {
+  const { notes } = run(file(cluster, network, workload)).measures;
+  expect(notes).toEqual(key && [expect.stringContaining(key)]);
+});
+
+test('run and compare print a note once', async () => {
+  a.here.write('s.yaml', file(THREE, '', 'keys: 1000'));
+  const compare = 'compare s.yaml --vary cluster.replication.r=2,3 --seeds 2 --jobs 1';
+  const note = /^note: .*preload: true$/gm;
+  expect((await runCli(a.here, 'run', 's.yaml')).stdout.match(note)).toHaveLength(1);
+  expect((await runCli(a.here, ...compare.split(' '))).stderr.match(note)).toHaveLength(1);
+});
+
+describe('selfMessages', () => {
+  test('local saves a round trip, whatever happens to the link', () => {
+    const fault = 'faults: [{ at: 0s, link: { from: n1, to: n1, loss: 100% } }]';
+    expect(latenciesOf(file(ALONE, 'latency: 5ms', PUTS))).toEqual([20]);
+    expect(latenciesOf(file(ALONE, 'latency: 5ms, selfMessages: local', PUTS) + fault)).toEqual([
+      10,
+    ]);
+  });
+
+  test.each([
+    ['', [undefined, 'local']],
+    ['selfMessages: network', ['network']],
+  ])('a search of the production preset with { %s } tries %j', (network, expected) => {
+    const scenario = scenarioOf(file('nodes: 3, preset: production', network, PUTS));
+    const tried = new Set<unknown>();
+    runSeedSync({ scenario, seed: '10' }, 'survivable', {}, (each) => {
+      tried.add(each.network.selfMessages);
+      return { kinds: [], on: () => undefined };
+    });
+    expect([...tried]).toEqual(expected);
+  });
+});
+
+describe('clients in zones', () => {
+  test.each([
+    ['client', '[a, b, c]', 80],
+    ['node', '[c, b]', 82],
+    ['server', '[b]', 82],
+  ])('cross zones once if a %s coordinates', (coordinator, zones, ticks) => {
+    const text = file(`${ZONES}, coordinator: ${coordinator}`, FAR, `${PUTS}, zones: ${zones}`);
+    expect(latenciesOf(text)).toEqual([ticks]);
+  });
+
+  test('are cut off with their zone', () => {
+    const fault = 'faults: [{ at: 0s, partition: { groups: [{ zone: a }, { zone: [b, c] }] } }]';
+    const text = file(`${ZONES}, coordinator: client`, '', `${PUTS}, zones: [a, b]`) + fault;
+    const served = run(text).operations.filter(({ outcome }) => outcome === 'ok');
+    expect([...new Set(served.map(({ client }) => client))]).toEqual([2]);
+  });
+
+  test.each([
+    [THREE, '[a]', 'needs `zones` under `cluster`'],
+    [ZONES, '[]', 'is empty; the zones are a, b, c'],
+    [ZONES, '[constructor]', 'there is no zone "constructor"'],
+  ])('{ %s } rejects %s', (cluster, zones, problem) => {
+    expect(problemsIn(file(cluster, '', `zones: ${zones}`))).toEqual([
+      expect.stringContaining(`workload.zones: ${problem}`),
+    ]);
+  });
+});
