@@ -163,6 +163,8 @@ docs: build ## Regenerates the anomalies guide and the figures in docs
 	./Application compare testcases/overload.yaml --vary workload.ratePerClient=1/s,2/s,4/s,6/s,8/s \
 	  --vary cluster.cpu.queue=10000,15 --measures 'throughput,read latency p50,attempts' --seeds 6 \
 	  --svg docs/retry-storm.svg > /dev/null
+	./Application compare examples/quorums.yaml --vary cluster.replication.r=1,2,3 --vary cluster.replication.w=1,2,3 \
+	  --measures 'stale reads,read latency p95,write latency p95' --seeds 10 --svg docs/quorums.svg > /dev/null
 
 site: build ## Builds the docs and the playground as a static site
 	$(BUNDLE) scripts/docs/site.mts $(LAZY) --outfile=.build/site.js

@@ -149,6 +149,7 @@ The range \`1ms..20ms\` would instead pick one delay for the whole run.
 `,
   workload: `For random load, set \`clients\` and either \`ratePerClient\` or \`thinkTime\`; [\`mix\`](#workloadmix) chooses the operations.
 To script individual operations at fixed times, list them under \`operations\`. A workload can do both.
+To measure latency or availability, see [realistic figures](results.md#realistic-figures).
 `,
   'faults[]': `A step's trigger is \`at\`, \`every\` or \`when\`. Its actions are \`crash\` and the keys below it in the table.
 The [faults guide](../guides/faults.md) has examples, and [System calls](system-calls.md#faults-at-a-call) describes each fault of an \`interrupt\`.

@@ -35,7 +35,7 @@ test.each([
       `{ distribution: exponential, floor: 10us, mean: ${mean} }`;
     const text = `tick: 10us
 duration: 6s
-cluster: { nodes: 5, replication: { n: 3, r: 1, w: 1, timeout: 1s } }
+cluster: { nodes: 5, ring: { hash: murmur3 }, replication: { n: 3, r: 1, w: 1, timeout: 1s } }
 network: { latency: ${exponential('1ms')} }`;
     // In the paper's model, a coordinator is not a replica.
     const [writer, reader] = [1, 3];
@@ -43,7 +43,7 @@ network: { latency: ${exponential('1ms')} }`;
     const scenario = scenarioOf(`${text}\nfaults: [${link}]`);
     const { space, owners } = ringPlan(scenario.cluster);
     const ring = ringOf(space, owners!);
-    const keys = range(1, 40 * TRIALS)
+    const keys = range(1, 20 * TRIALS)
       .map(String)
       .filter((key) =>
         ring

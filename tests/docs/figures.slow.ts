@@ -8,6 +8,7 @@ const a = tempDirectoryPerTest();
 test.each([
   ['overload.md', 'retry-storm.svg'],
   ['which-protocol.md', 'which-protocol.svg'],
+  ['quorums.md', 'quorums.svg'],
   ['zones.md', 'zone-outage.svg'],
 ])('the command in %s draws %s', (guide, figure) => {
   const { content } = codeBlocksOf(`docs/guides/${guide}`).find(({ info }) => info === 'sh')!;

@@ -64,6 +64,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'dist/page/steps.css',
     'dist/ringsim.js',
     'dist/vitest.mjs',
+    'docs/quorums.svg',
     'docs/stale-read.svg',
     'docs/viewer.png',
     'docs/which-protocol.svg',
@@ -101,6 +102,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     'examples/http-server/late-reply.yaml',
     'examples/leader-election.mjs',
     'examples/quorum-store.ts',
+    'examples/quorums.yaml',
     'examples/raft-store.ts',
     'examples/raft.yaml',
     ...[
@@ -114,6 +116,7 @@ test('the tarball contains the bundles, types, scenarios, schema and docs', () =
     ].map((file) => `examples/ring-store/${file}`),
     'examples/spanning-tree.ts',
     'examples/spanning-tree.yaml',
+    'examples/tokens.yaml',
     'examples/upgrade/client.mjs',
     'examples/upgrade/mixed.mjs',
     'examples/upgrade/mixed.yaml',

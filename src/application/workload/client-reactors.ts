@@ -28,7 +28,7 @@ export interface ClientSetting {
   readonly standalone: StandaloneCoordinatorOptions;
   /** The nodes that clients may contact. */
   readonly nodes: readonly Address[];
-  readonly zones: Zones | undefined;
+  readonly zones?: Zones | undefined;
   /** The options of the generated client workload; undefined if all operations are scripted. */
   readonly clients: ClientsOptions | undefined;
 }

@@ -48,7 +48,7 @@ test('run and compare print a note once', async () => {
   const compare = 'compare s.yaml --vary cluster.replication.r=2,3 --seeds 2 --jobs 1';
   const note = /^note: .*preload: true$/gm;
   expect((await runCli(a.here, 'run', 's.yaml')).stdout.match(note)).toHaveLength(1);
-  expect((await runCli(a.here, ...compare.split(' '))).stderr.match(note)).toHaveLength(1);
+  expect((await runCli(a.here, ...compare.split(' '))).stdout.match(note)).toHaveLength(1);
 });
 
 describe('selfMessages', () => {

@@ -153,7 +153,6 @@ async function runComparison(
   const measures = parseMeasures(flags.measures ?? [], scenarios);
   const runs = await executeComparison({ file, bytes, combinations, seeds, paths }, threads);
   for (const line of idleStepLines(runs)) warn(line);
-  for (const note of new Set(runs.flatMap(({ notes = [] }) => notes))) warn(`note: ${note}`);
   const all = compareRows(
     combinations.map((combination, i): ComparedRuns => ({
       values: combination.map(({ text }) => text),
@@ -191,12 +190,15 @@ async function runComparison(
     renderComparisonPage(report, verdict.text + verdict.next, readViewerAsset('page.css')),
   );
   outputs.svg?.write(renderComparisonSvg(report));
+  const notes = new Set(runs.flatMap((run) => run.notes ?? []).map((note) => `note: ${note}`));
+  if (flags.json === true || flags.csv === true) for (const note of notes) warn(note);
   if (flags.json === true) printLine(formatJson(toJsonDocument(file, names, seeds, rows)));
   else if (flags.csv === true) process.stdout.write(formatCsv(csvRows(names, rows)));
   else {
     const color = await loadColors();
     printLine(escapeControlCharacters(`${title}: ${facts}`));
     printLine(formatComparisonTable(settings, shown));
+    for (const note of notes) printLine(note);
     for (const { path } of Object.values(outputs))
       printLine(escapeControlCharacters(`Wrote the charts to ${path}.`));
     printLine((verdict.isGood ? color.green : color.red)(verdict.text) + verdict.next);
