@@ -152,7 +152,7 @@ function newestOf(names: string[]): string | undefined {
 }
 
 /** The numbers of the blob files in use; undefined unless RocksDB's listing was understood. */
-function liveBlobs(database: RocksDatabase): Set<number> | undefined {
+export function liveBlobs(database: RocksDatabase): Set<number> | undefined {
   const listing = database.getDBProperty('rocksdb.sstables') ?? '';
   const live = new Set(listing.match(/(?<=^blob_file_number: )\d+/gm)?.map(Number));
   return live.size === database.getDBIntProperty('rocksdb.num-blob-files') ? live : undefined;

@@ -19,6 +19,7 @@ import { DamagedTable, diskFullCode, failureOf } from './rocks-errors';
 import {
   contradictsMetadata,
   hasDataFiles,
+  liveBlobs,
   liveDataFiles,
   liveMetadataFiles,
   measureMetadataFiles,
@@ -33,6 +34,9 @@ const RESUME_INTERVAL_MS = 1_000;
 
 /** RocksDB cannot resume after an error of this severity, which includes an exceeded quota. */
 const FATAL_SEVERITY = 3;
+
+/** Only constant writes can preempt this many passes, and their compactions free old blob files too. */
+const COMPACTION_PASSES_MAX = 4;
 
 export interface EngineStatus {
   /** The total size of the table's files. */
@@ -256,7 +260,7 @@ export class RocksTable implements Table {
       case 'tableFlush':
         return this.flush();
       case 'tableCompact':
-        return this.writable().compact({ bottommost: true });
+        return this.compact();
     }
   }
 
@@ -283,6 +287,21 @@ export class RocksTable implements Table {
       reader?.close();
     }
     return this.database!;
+  }
+
+  /**
+   * A manual compaction skips the files that an automatic one writes meanwhile (`kForceOptimized`).
+   * An automatic one rewrites only the oldest blob files, so the others keep their garbage. A pass
+   * was therefore complete only if it replaced every blob file.
+   */
+  private async compact(): Promise<void> {
+    const database = this.writable();
+    const old = liveBlobs(database) ?? new Set();
+    for (let pass = 0; pass < COMPACTION_PASSES_MAX; pass++) {
+      await database.compact({ bottommost: true });
+      const isClosed = this.database !== database;
+      if (isClosed || ![...(liveBlobs(database) ?? [])].some((blob) => old.has(blob))) return;
+    }
   }
 
   private async flush(): Promise<void> {

@@ -229,6 +229,29 @@ describe('the table', () => {
     expect(subject.table.setAside()).toBe(true);
   });
 
+  test.each([0, 1, 2])(
+    'a compaction frees deleted values although %i passes are preempted',
+    async (preempted) => {
+      const open = jest.spyOn(binding, 'open');
+      await subject.perform({ kind: 'tableWrite', changes: [['deleted', randomBytes(100_000)]] });
+      await writeAndFlush('kept', 400_000);
+      await subject.crash();
+      await subject.perform({ kind: 'tableOpen' });
+      await subject.perform({ kind: 'tableWrite', changes: [['deleted', undefined]] });
+      const database = open.mock.results.at(-1)!.value as RocksDatabase;
+      const compact = database.compact.bind(database);
+      let passes = 0;
+      // With the default options, a pass has the effect of the automatic compaction that preempts it.
+      jest
+        .spyOn(database, 'compact')
+        .mockImplementation((options) => compact(passes++ < preempted ? {} : options));
+      expect(await subject.perform({ kind: 'tableCompact', liveBytes: 0 })).toBe('ok');
+      expect(database.getDBIntProperty('rocksdb.live-blob-file-size')).toBeLessThan(410_000);
+      expect(subject.table.get('kept')).toHaveLength(400_000);
+      expect(passes).toBe(preempted + 1);
+    },
+  );
+
   test('a compaction starts only if the disk has space for the live rows', async () => {
     await writeAndFlush('key', 5_000);
     jest
