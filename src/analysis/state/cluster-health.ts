@@ -185,18 +185,20 @@ export class ClusterHealth implements EventSink {
     isHealthy: (node: Address) => boolean,
   ): boolean {
     const { replicas, readQuorum } = this.scenario.cluster.store!;
-    const serves = (ring: TokenRing) => {
-      const owners = ring.owners.map(({ address }) => address);
-      if (!isMajority(owners, isHealthy)) return false;
-      if (key !== undefined) return this.hasQuorum(ring.preferenceList(key, replicas), isHealthy);
-      const missing = owners.filter((owner) => !isHealthy(owner)).length;
-      return missing <= Math.max(0, Math.min(replicas, owners.length) - readQuorum);
-    };
-    return this.ringsDuring(period).every(
-      (rings) =>
-        (key !== undefined && this.lacksOnlyOneZone(rings, isHealthy)) ||
-        (rings.every(serves) && (key === undefined || this.hasPairs(rings, key, isHealthy))),
-    );
+    const quorum = key === undefined ? readQuorum : this.quorum;
+    const hasMajority = ({ owners }: TokenRing) =>
+      isMajority(
+        owners.map(({ address }) => address),
+        isHealthy,
+      );
+    return this.ringsDuring(period).every((rings) => {
+      if (this.lacksOnlyOneZone(rings, isHealthy)) return true;
+      const serves = (position: number) =>
+        rings.every((ring) =>
+          hasQuorum(ring.preferenceListAt(position, replicas), quorum, isHealthy),
+        ) && this.hasPairs(rings, position, quorum, isHealthy);
+      return rings.every(hasMajority) && positionsOf(key, rings).every(serves);
+    });
   }
 
   /**
@@ -219,19 +221,20 @@ export class ClusterHealth implements EventSink {
    */
   private hasPairs(
     rings: TokenRing[],
-    key: string,
+    position: number,
+    quorum: number,
     isHealthy: (node: Address) => boolean,
   ): boolean {
     const { zones, store } = this.scenario.cluster;
     if (zones === undefined) return true;
     const version = new RingVersion(0, rings[0]!, rings[1]);
-    const pairs = version.replacedBy(key, store!.replicas);
+    const pairs = version.replacedAt(position, store!.replicas);
     const hasPartner = (node: Address) =>
       pairs.every(
         ({ pending, replaced }) => replaced?.address !== node || isHealthy(pending.address),
       );
-    const replicas = version.preferenceList(key, store!.replicas);
-    return this.hasQuorum(replicas, (node) => isHealthy(node) && hasPartner(node));
+    const replicas = version.current.preferenceListAt(position, store!.replicas);
+    return hasQuorum(replicas, quorum, (node) => isHealthy(node) && hasPartner(node));
   }
 
   /** Whether a node is a current or pending owner of the newest ring. */
@@ -255,14 +258,15 @@ export class ClusterHealth implements EventSink {
     const moved = splitRanges(changedRanges(current, next, replicas), [current]);
     return (
       [...gainersOf(current, next, replicas)].every(isHealthy) &&
-      moved.every(({ last }) => this.hasQuorum(current.preferenceListAt(last, replicas), isHealthy))
+      moved.every(({ last }) =>
+        hasQuorum(current.preferenceListAt(last, replicas), this.quorum, isHealthy),
+      )
     );
   }
 
-  private hasQuorum(replicas: TokenRing['owners'], isHealthy: (node: Address) => boolean): boolean {
+  private get quorum(): number {
     const { readQuorum, writeQuorum } = this.scenario.cluster.store!;
-    const healthy = replicas.filter(({ address }) => isHealthy(address));
-    return healthy.length >= Math.min(Math.max(readQuorum, writeQuorum), replicas.length);
+    return Math.max(readQuorum, writeQuorum);
   }
 
   /** Returns `ringsOf` each epoch that a node may have used during a period. */
@@ -294,6 +298,19 @@ export class ClusterHealth implements EventSink {
     this.current.set(host, impairment);
     this.states.push(impairment);
   }
+}
+
+/** Returns a key's position or, without a key, one position for each possible set of replicas. */
+function positionsOf(key: string | undefined, rings: readonly TokenRing[]): number[] {
+  const { space } = rings[0]!;
+  if (key !== undefined) return [space.positionOf(key)];
+  return [...new Set(rings)].flatMap((ring) => [
+    ...ring.tokensIn({ first: 0, last: space.size - 1 }),
+  ]);
+}
+
+function hasQuorum(nodes: TokenRing['owners'], size: number, test: (node: Address) => boolean) {
+  return nodes.filter(({ address }) => test(address)).length >= Math.min(size, nodes.length);
 }
 
 function isMajority(nodes: readonly Address[], test: (node: Address) => boolean): boolean {

@@ -15,7 +15,8 @@ import type { Host, TimerId } from '../../host/host';
 import { Timer } from '../../host/timer';
 import { Catalog } from '../../host/base/message';
 import type { RingGuard } from '../store/ring-guard';
-import type { TokenRing } from '../ring/placement/token-ring';
+import { countPositions } from '../ring/placement/token-range';
+import { splitRanges, type TokenRing } from '../ring/placement/token-ring';
 import type { RingVersion } from '../ring/ring-version';
 import { covers, KEY_BYTES_MAX, versionField } from '../data/record';
 import type { ScannedKey, LocalKeyPage, Store, StoreStatus } from '../store/store';
@@ -153,7 +154,10 @@ export class ClusterScan {
   /** Estimates the number of live keys. Passes undefined to `done` if too few owners respond. */
   size(done: (keys: number | undefined) => void): void {
     const onCovered: Query['done'] = (coverage) => {
-      done(coverage && this.sizeOf(coverage));
+      const estimate = coverage && this.sizeOf(coverage);
+      if (coverage === undefined || !this.shouldList(coverage)) done(estimate);
+      else
+        this.page(0, PAGE_KEYS_MAX, (page) => done(page?.next === 0 ? page.keys.length : estimate));
     };
     this.send({ from: 0, count: 0, retries: 0, done: onCovered });
   }
@@ -242,22 +246,43 @@ export class ClusterScan {
     return next === undefined || isGrowing ? [current] : [current, next];
   }
 
-  /** Whether every key has a read quorum, even if all the missing owners are its replicas. */
+  /** Whether a read quorum of every token range has responded. */
   private isCovered({ ring, responses }: Coverage): boolean {
     const { replicas, readQuorum } = this.options;
-    return this.ringsOf(ring).every(({ owners }) => {
-      const missing = owners.filter(({ address }) => !responses.has(address));
-      return missing.length <= Math.max(0, Math.min(replicas, owners.length) - readQuorum);
+    const countMissing = (owners: TokenRing['owners']) =>
+      owners.filter(({ address }) => !responses.has(address)).length;
+    return this.ringsOf(ring).every((each) => {
+      const tolerated = Math.max(0, Math.min(replicas, each.owners.length) - readQuorum);
+      if (countMissing(each.owners) <= tolerated) return true;
+      return splitRanges([{ first: 0, last: each.space.size - 1 }], [each]).every(
+        ({ last }) => countMissing(each.preferenceListAt(last, replicas)) <= tolerated,
+      );
     });
   }
 
-  private sizeOf({ ring: { owners }, responses }: Coverage): number {
+  /**
+   * Whether to count the keys by listing them. Without some owner, the estimate assumes that keys
+   * are spread evenly over the ring, which is not true of a few keys.
+   */
+  private shouldList({ ring: { owners }, responses }: Coverage): boolean {
+    return (
+      owners.length > this.options.replicas &&
+      owners.some(({ address }) => !responses.has(address)) &&
+      [...responses.values()].every(({ total }) => total <= PAGE_KEYS_MAX)
+    );
+  }
+
+  private sizeOf({ ring: { owners, current }, responses }: Coverage): number {
     const totals = owners.flatMap(({ address }) => responses.get(address)?.total ?? []);
     // If there are at most N owners, each one stores every key, so use the highest count. An owner
     // with a lower count has not been repaired yet.
     if (owners.length <= this.options.replicas) return Math.max(...totals);
-    const mean = totals.reduce((sum, total) => sum + total, 0) / totals.length;
-    return Math.round((mean * owners.length) / this.options.replicas);
+    // Owners store unequal shares of the ring, so divide by how often the responders cover it.
+    const ranges = [...responses.keys()].flatMap((owner) =>
+      current.rangesOf(owner, this.options.replicas),
+    );
+    const copies = countPositions(ranges) / current.space.size;
+    return Math.round(totals.reduce((sum, total) => sum + total, 0) / copies);
   }
 }
 

@@ -71,6 +71,28 @@ function scanOf(
   return result;
 }
 
+/** Builds a ring with one node for each letter, which is its zone, and places keys on it. */
+function zoned(layout: string, count: number) {
+  const zones = layout.split('').map((zone, i) => ({ node: i + 1, zone }));
+  const nodes = zones.map(({ node }) => node);
+  const ring = ringOf(createTokenSpace(COURSE_RING, zones), nodes);
+  const stored = nodes.map((): ScannedKey[] => []);
+  const version = { timestamp: 1, storageId: 1, counter: 1 };
+  const replicas = Array.from({ length: count }, (_, point) => {
+    const list = ring.preferenceListAt(point % ring.space.size, 3).map(({ address }) => address);
+    for (const node of list)
+      stored[node - 1]!.push({ key: `${point}`, point, version, holds: 'value' });
+    return list;
+  });
+  const scanWithout = (down: readonly number[]) =>
+    scanOf(
+      stored,
+      Object.fromEntries(down.map((node) => [node, 'disconnected'])),
+      new RingVersion(1, ring),
+    );
+  return { nodes, replicas, scanWithout };
+}
+
 /** Places each key on three nodes. */
 function placed(keys: number, nodes: number): ScannedKey[][] {
   const stored: ScannedKey[][] = Array.from({ length: nodes }, () => []);
@@ -117,4 +139,29 @@ test('needs a quorum of both rings during a ring change', () => {
 
 test('sends no ring tag to owners that run version 0.2', () => {
   expect(scanOf(placed(10, 3), { 2: 'legacy', 3: 'legacy' }).keys).toHaveLength(10);
+});
+
+test.each(['aabbcc', 'abbbc', 'aabb', 'abcdef'])(
+  'in the zones %s, a scan and a count succeed exactly if every key has a quorum',
+  (layout) => {
+    // One key for each position of the ring.
+    const { nodes, replicas, scanWithout } = zoned(layout, 512);
+    for (let subset = 0; subset < 1 << nodes.length; subset += 2) {
+      const down = nodes.filter((_, i) => (subset >> i) % 2 === 1);
+      const hasQuorums = replicas.every(
+        (list) => list.filter((node) => !down.includes(node)).length >= 2,
+      );
+      const { keys, size } = scanWithout(down);
+      const expected = hasQuorums ? 512 : undefined;
+      expect([down, keys?.length, size]).toEqual([down, expected, expected]);
+    }
+  },
+);
+
+test.each([
+  ['a few keys that are spread unevenly', 40],
+  ['more keys than fit in a page', 1_536],
+])('counts %s without any one owner', (_, count) => {
+  const { scanWithout } = zoned('abbcd', count);
+  expect([2, 3, 4, 5].map((node) => scanWithout([node]).size)).toEqual(Array(4).fill(count));
 });

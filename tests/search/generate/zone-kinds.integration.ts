@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { ClusterScan } from '../../../src/hash-table/requests/cluster-scan';
 import { ZonePlacement } from '../../../src/hash-table/ring/placement/zones';
 import { ZONE_KINDS } from '../../../src/search/generate/cluster/zone-kinds';
 import { generate } from '../../../src/search/generate/generate-scenario';
@@ -59,4 +60,24 @@ test('a generated zone loss loses acknowledged writes if the placement ignores z
   ignoreZones();
   const failed = runGenerated(scenarioOf(TEXT), seed).unmet;
   expect(failed.map(({ name }) => name)).toContain('quorumsKeepAcknowledged');
+});
+
+test('a search fails a store whose scans tolerate only one missing owner', () => {
+  const scenario = scenarioOf(TEXT);
+  const seed = SEEDS.find((each) =>
+    generate(scenario, each).scenario.faults.some(
+      (step) =>
+        /lasting (crash|pause)/.test(step.id) &&
+        /"nodes":\[(1,2|3,4|5,6)\]/.test(JSON.stringify(step)),
+    ),
+  )!;
+  expect(runGenerated(scenarioOf(TEXT), seed).unmet).toEqual([]);
+  patchMethod(
+    ClusterScan,
+    'isCovered',
+    () =>
+      ({ responses }: { responses: Map<number, unknown> }) =>
+        responses.size >= 5,
+  );
+  expect(JSON.stringify(runGenerated(scenarioOf(TEXT), seed).unmet)).toContain('scan failed');
 });
