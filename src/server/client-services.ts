@@ -61,6 +61,7 @@ export class ClientServices {
       status: () => active.status(),
       facts: () => active.ringFacts(),
       info,
+      log: options.onNotice,
       ids: () => active.ids(),
       command: (command) => {
         active.execute('changeRing', command, () => undefined);

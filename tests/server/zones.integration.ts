@@ -28,7 +28,21 @@ test('real nodes keep every key readable and writable when a zone is destroyed',
     }
     const sums = await Promise.all(KEYS.map((key) => client.increment(key)));
     expect(sums).toEqual(KEYS.map((_, i) => BigInt(i + 1)));
+    const listed = new Set<string>();
+    for await (const key of client.scan()) listed.add(key);
+    expect(listed).toEqual(new Set(KEYS));
   } finally {
     client.close();
   }
+
+  await survivor.until(() => survivor.log.includes('warning: Without node1 node2, keys need'));
+  expect(await cluster.owners(survivor)).toMatch(
+    /^b .*100% of keys lose their quorum; ring changes stop$/m,
+  );
+  // This removal waits for node2, and can be canceled although node1 is down.
+  const removal = cluster.owners(survivor, 'remove', 'node1').catch(String);
+  await survivor.until(() => survivor.log.includes('node1 is leaving'));
+  expect(await cluster.owners(survivor, 'add', 'node1')).toContain('Without node1 node2');
+  expect(await removal).toContain('an operator canceled the change');
+  await survivor.untilHealthy();
 });

@@ -207,7 +207,7 @@ export class RingProgress implements EventSink {
     const { state, initial, nodes } = this;
     const { replicas, readQuorum, writeQuorum } = this.cluster.store!;
     const facts: RingFacts = {
-      ...{ state, ring: ringOfOwners(initial, state), replicas, readQuorum, writeQuorum },
+      ...{ state, initial, ring: ringOfOwners(initial, state), replicas, readQuorum, writeQuorum },
       awaited: isMoving(state) ? new Movement(state, initial, replicas).awaited : [],
       isUp: (node) => nodes.isUp(node) && nodes.of(node).every(({ kind }) => kind !== 'starting'),
       conditionsOf: (node) => this.conditionsOf(node, facts.awaited.includes(node)),

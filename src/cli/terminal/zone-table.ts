@@ -13,13 +13,21 @@ const COLUMNS: readonly Column[] = [
   { head: 'if the zone fails', align: 'left' },
 ];
 
-/** @param owners the number of owners, including those without a zone */
-export function formatZoneTable(zones: readonly NamedZoneLoad[], owners: number): string {
+/**
+ * @param owners the number of owners, including those without a zone
+ * @param down the owners that are down
+ */
+export function formatZoneTable(
+  zones: readonly NamedZoneLoad[],
+  owners: number,
+  down: readonly string[] = [],
+): string {
   const rows = zones.map(({ zone, nodes, sharePerNode, withoutQuorum }) => [
     zone,
     nodes.length,
     `${(100 * sharePerNode).toFixed(1)}%`,
-    describeZoneLoss(withoutQuorum) + (2 * nodes.length < owners ? '' : '; ring changes stop'),
+    describeZoneLoss(withoutQuorum) +
+      (2 * new Set([...nodes, ...down]).size < owners ? '' : '; ring changes stop'),
   ]);
   return formatTable(COLUMNS, rows);
 }

@@ -36,6 +36,7 @@ export interface RingFacts {
   readonly state: RingState;
   /** The token ring of the owners in `state`, without any change that is still in progress. */
   readonly ring: TokenRing;
+  readonly initial: TokenRing;
   readonly replicas: number;
   readonly readQuorum: number;
   readonly writeQuorum: number;
@@ -43,6 +44,8 @@ export interface RingFacts {
   readonly awaited: readonly Address[];
   /** The cluster's members, which include the owners even if every node has lost the ring. */
   readonly members?: readonly Address[];
+  /** The zone with which a member was started. */
+  readonly zoneOf?: ((node: Address) => string | undefined) | undefined;
   readonly isUp: (node: Address) => boolean;
   readonly conditionsOf: (node: Address) => readonly (RingCondition | NodeCondition)[];
 }

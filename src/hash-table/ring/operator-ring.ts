@@ -222,12 +222,14 @@ export class OperatorRing implements RingPolicy {
   }
 
   facts(): RingFacts | undefined {
-    const { initial, replicas, isUp, store } = this.options;
+    const { initial, replicas, isUp, store, zoneOf } = this.options;
     const { newest: state } = this.consensus;
     return (
       store && {
         state,
         ring: state === this.published ? this.version.current : ringOfOwners(initial, state),
+        initial,
+        zoneOf,
         replicas,
         readQuorum: store.readQuorum,
         writeQuorum: store.writeQuorum,

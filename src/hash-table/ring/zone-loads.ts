@@ -1,7 +1,8 @@
 /** Computes what each zone of a ring stores, and what its loss would cost. */
 
 import type { Address } from '../../host/base/address';
-import { splitRanges, type TokenRing } from './placement/token-ring';
+import { type Owner, splitRanges, type TokenRing } from './placement/token-ring';
+import { RingVersion } from './ring-version';
 
 export interface ZoneLoad {
   readonly zone: string;
@@ -15,20 +16,37 @@ export interface ZoneLoad {
 /**
  * Returns the load of each zone, sorted by name.
  * @param quorum the larger of R and W
+ * @param down the nodes that are unavailable already
+ * @param next the ring after the change that is in progress
  */
-export function zoneLoadsOf(ring: TokenRing, replicas: number, quorum: number): ZoneLoad[] {
+export function zoneLoadsOf(
+  ring: TokenRing,
+  replicas: number,
+  quorum: number,
+  down: readonly Address[] = [],
+  next?: TokenRing,
+): ZoneLoad[] {
   const { size } = ring.space;
   const zones = [...new Set(ring.owners.flatMap(({ zone }) => zone ?? []))].sort();
-  const ranges = zones.length === 0 ? [] : splitRanges([{ first: 0, last: size - 1 }], [ring]);
+  const ranges =
+    zones.length === 0 ? [] : splitRanges([{ first: 0, last: size - 1 }], [ring, next ?? ring]);
+  const version = new RingVersion(0, ring, next);
   return zones.map((zone) => {
     const nodes = ring.owners.flatMap((owner) => (owner.zone === zone ? owner.address : []));
+    const isLost = (owner: Owner) => owner.zone === zone || down.includes(owner.address);
     let stored = 0;
     let unavailable = 0;
     for (const { first, last } of ranges) {
       const list = ring.preferenceListAt(last, replicas);
       const inZone = list.filter((owner) => owner.zone === zone).length;
       stored += inZone * (last - first + 1);
-      if (list.length - inZone < Math.min(quorum, list.length)) unavailable += last - first + 1;
+      // A replica that is being replaced counts only together with its successor.
+      const broken = version.replacedAt(last, replicas).filter(({ pending }) => isLost(pending));
+      const left = list.filter(
+        (owner) =>
+          !isLost(owner) && broken.every(({ replaced }) => replaced?.address !== owner.address),
+      );
+      if (left.length < Math.min(quorum, list.length)) unavailable += last - first + 1;
     }
     return {
       zone,

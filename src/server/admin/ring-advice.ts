@@ -16,11 +16,18 @@ import { forcedState } from '../../hash-table/ring/consensus/forced-change';
 import {
   forcedLeavers,
   isMoving,
+  isOwner,
   participantsOf,
   stateAfterMovement,
   votersOf,
 } from '../../hash-table/ring/consensus/ring-state';
-import { zoneLoadsOf } from '../../hash-table/ring/zone-loads';
+import {
+  layoutWarnings,
+  liveZoneLoads,
+  spareZones,
+  type ZoneWarning,
+  zoneWarnings,
+} from '../../hash-table/ring/zone-warnings';
 import type { Info } from '../../node/redis/commands/info';
 
 /** Formats nodes as their IDs, separated by spaces. */
@@ -49,14 +56,19 @@ export function describeRingRejection(reason: string): string {
 export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
   const { state, isUp } = facts;
   const problems = diagnose(facts);
+  const warnings = zoneWarnings(facts);
   const fields: Record<string, string> = {
-    ring_health: ringHealth(facts, problems),
+    ring_health: ringHealth(facts, problems, warnings.length > 0),
     down: list(participantsOf(state).filter((node) => !isUp(node))),
     force_removing: list(forcedLeavers(state)),
     ...zoneFields(facts, list),
   };
-  for (const [i, problem] of problems.entries()) {
-    const [text, fix, command = ''] = adviceFor(problem, facts, list);
+  if (warnings.length > 0) fields.warnings = String(warnings.length);
+  const advice = [
+    ...problems.map((problem) => adviceFor(problem, facts, list)),
+    ...warnings.map((warning) => zoneAdvice(warning, list)),
+  ];
+  for (const [i, [text, fix, command = '']] of advice.entries()) {
     fields[`problem_${i + 1}`] = text;
     fields[`fix_${i + 1}`] = fix;
     fields[`command_${i + 1}`] = command;
@@ -64,24 +76,64 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
   return fields;
 }
 
-/** One field for each zone: its name, the two fractions of its `ZoneLoad`, and its owners. */
-function zoneFields(
-  { ring, replicas, readQuorum, writeQuorum }: RingFacts,
-  list: ListIds,
-): Record<string, string> {
-  const loads = zoneLoadsOf(ring, replicas, Math.max(readQuorum, writeQuorum));
-  return Object.fromEntries(
-    loads.map(({ zone, sharePerNode, withoutQuorum, nodes }, i) => [
-      `zone_${i + 1}`,
-      `${zone} ${sharePerNode} ${withoutQuorum} ${list(nodes)}`,
-    ]),
-  );
+/** A field for each zone, with its `ZoneLoad`, and one for each spare that has a zone. */
+function zoneFields(facts: RingFacts, list: ListIds): Record<string, string> {
+  const fields: Record<string, string> = {};
+  for (const [i, { zone, sharePerNode, withoutQuorum, nodes }] of liveZoneLoads(facts).entries())
+    fields[`zone_${i + 1}`] = `${zone} ${sharePerNode} ${withoutQuorum} ${list(nodes)}`;
+  for (const [i, { node, zone }] of spareZones(facts).entries())
+    fields[`spare_${i + 1}`] = `${zone} ${list([node])}`;
+  return fields;
 }
 
-function ringHealth({ state }: RingFacts, problems: readonly DiagnosedProblem[]): string {
+/** Returns the log lines about zones, as a map from each text to the name of its event. */
+export function zoneNotices(facts: RingFacts, list: ListIds): Map<string, string> {
+  const notices = new Map<string, string>();
+  for (const { node, zone } of spareZones(facts))
+    notices.set(`${list([node])} is in zone ${zone}, and is not an owner`, 'spareZone');
+  for (const warning of zoneWarnings(facts))
+    notices.set(`warning: ${zoneAdvice(warning, list).join(' ')}`, 'zoneWarning');
+  return notices;
+}
+
+function ringHealth({ state }: RingFacts, problems: DiagnosedProblem[], warns: boolean): string {
   if (problems.some(isBlocking)) return 'blocked';
   if (problems.length > 0) return 'degraded';
-  return isMoving(state) ? 'changing' : 'ok';
+  if (isMoving(state)) return 'changing';
+  return warns ? 'degraded' : 'ok';
+}
+
+function zoneAdvice({ cause, nodes, zones, isPending }: ZoneWarning, list: ListIds): Advice {
+  const ids = list(nodes);
+  const names = zones.join(' ');
+  const loss = `${isPending === true ? 'After the ring change, the' : 'The'} loss of zone ${names} (${ids})`;
+  switch (cause) {
+    case 'outage':
+      return [
+        `Without ${ids}, keys need each of these zones for their quorum: ${names}.`,
+        'Keep the nodes of these zones running.',
+      ];
+    case 'noZone':
+      return [
+        `These nodes have no zone: ${ids}. Each counts as a zone of its own, so two replicas of a key may fail together.`,
+        'Replace each owner among them with a new node that has --spare and --zone, and stop the others.',
+      ];
+    case 'similarNames':
+      return [
+        `These zones differ only in case: ${names} (${ids}). They count as separate zones, so two replicas of a key may fail together.`,
+        'Replace each node whose --zone is misspelled.',
+      ];
+    case 'holdsQuorum':
+      return [
+        `${loss} would leave keys without a quorum, and could lose acknowledged writes.`,
+        'Add an owner in a zone that has none.',
+      ];
+    case 'holdsMajority':
+      return [
+        `${loss} would stop ring changes and fail every health check, because the other owners are not a majority.`,
+        'Add owners in the other zones.',
+      ];
+  }
 }
 
 function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: ListIds): Advice {
@@ -100,10 +152,20 @@ function adviceFor({ cause, nodes }: DiagnosedProblem, facts: RingFacts, list: L
       return outage(
         `${formatPercent(unavailableFraction(facts))} of the key space has no quorum, and ring changes that affect those keys cannot finish.`,
       );
-    case 'movementStuck':
-      return outage(
+    case 'movementStuck': {
+      const advice = outage(
         'The ring change cannot finish, because a node that must receive data is down.',
       );
+      const { state } = facts;
+      const [member] = state.moving;
+      // A forced removal cannot be canceled.
+      if (member === undefined || forcedLeavers(state).length > 0) return advice;
+      return [
+        advice[0],
+        `Restart ${ids}. If that is impossible, cancel the change, which loses no data, and then replace each lost owner with a spare. Use owners force-remove only as a last resort. To cancel the change, run:`,
+        `owners ${isOwner(state, member) ? 'add' : 'remove'} ${list([member])}`,
+      ];
+    }
     case 'rebuildStuck':
       return outage('A node cannot finish rebuilding its data, because a source replica is down.');
     case 'joinerDown':
@@ -213,6 +275,7 @@ export function forceWarnings(
   return [
     `This removes ${ids} from the ring without copying the data stored there. Remaining nodes: ${list(remaining)}. No files are deleted.`,
     ...lossWarnings(facts),
+    ...layoutWarnings({ ...facts, state: forced }).map((each) => zoneAdvice(each, list).join(' ')),
     ...(canceled.length > 0
       ? [`The pending ring changes of these nodes will be canceled: ${list(canceled)}.`]
       : []),

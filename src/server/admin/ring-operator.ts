@@ -11,7 +11,13 @@ import type { ForceCommand, RingCommand } from '../../hash-table/ring/consensus/
 import { participantsOf } from '../../hash-table/ring/consensus/ring-state';
 import type { RingStatus } from '../../hash-table/ring/ring-status';
 import type { Info } from '../../node/redis/commands/info';
-import { describeRingRejection, diagnosisFields, forceWarnings, type ListIds } from './ring-advice';
+import {
+  describeRingRejection,
+  diagnosisFields,
+  forceWarnings,
+  type ListIds,
+  zoneNotices,
+} from './ring-advice';
 import type {
   ForcePlan,
   OwnerChange,
@@ -27,6 +33,7 @@ export interface OperatorAccess {
   /** Maps the ID of every known node, including this one, to its address. */
   ids(): ReadonlyMap<string, Address>;
   command(command: RingCommand | ForceCommand): void;
+  readonly log?: ((event: string, text: string) => void) | undefined;
 }
 
 interface PendingRingRequest {
@@ -49,6 +56,8 @@ const DECISION_TIMEOUT_MS = 5_000;
  * default timeout for the change, so the operator normally gets a definite result.
  */
 const FORCED_DECISION_TIMEOUT_MS = 30_000;
+/** Zones are logged this long after a change, so that nodes that start together cause no warning. */
+const ZONE_LOG_DELAY_MS = 1_000;
 const UNDECIDED =
   'the ring members have not agreed on the change yet; this node will keep proposing it. To see the cause, run "owners" or RING STATUS';
 
@@ -66,6 +75,8 @@ const FORCE_REJECTIONS: Partial<Record<RingRejectionReason, (id: string) => stri
 
 export class RingOperator implements RingControl {
   private readonly pending = new Set<PendingRingRequest>();
+  private loggedNotices = new Map<string, string>();
+  private logTimer: NodeJS.Timeout | undefined;
 
   constructor(private readonly node: OperatorAccess) {}
 
@@ -130,6 +141,11 @@ export class RingOperator implements RingControl {
    * pass in every event that the node records.
    */
   onEvent(event: RecordedEvent): void {
+    const isDown = event.kind === 'removed' || event.kind === 'left';
+    // A warning may have ended unnoticed, because the end of a peer's rebuild is not an event.
+    if (isDown) this.loggedNotices.clear();
+    if (isDown || event.kind === 'joined' || event.kind === 'ringChanged')
+      this.logTimer ??= setTimeout(() => this.logZones(), ZONE_LOG_DELAY_MS).unref();
     const ofRing = event as RingEvent;
     if (ofRing.kind === 'ringChanged') this.completeStarted();
     if (ofRing.kind !== 'moveRefused') return;
@@ -140,11 +156,21 @@ export class RingOperator implements RingControl {
   }
 
   close(): void {
+    clearTimeout(this.logTimer);
     for (const { end } of this.pending)
       end({
         outcome: 'unknown',
         reason: 'this node is shutting down; check RING STATUS on another node',
       });
+  }
+
+  private logZones(): void {
+    if (this.node.log === undefined) return;
+    const notices = zoneNotices(this.node.facts(), this.list);
+    for (const [text, event] of notices)
+      if (!this.loggedNotices.has(text)) this.node.log(event, text);
+    this.loggedNotices = notices;
+    this.logTimer = undefined;
   }
 
   private submit(timeoutMs: number, request: PendingRingRequest): void {
@@ -233,7 +259,9 @@ export class RingOperator implements RingControl {
     }
     if (change.kind === 'remove') return undefined;
     const { member } = change;
-    if (!members.includes(nameOf(member))) return `${member} is down; start it first`;
+    // Adding an owner that is leaving cancels its removal, for which it need not be up.
+    const isLeaving = ring!.owners.includes(nameOf(member)) && isChanging(member);
+    if (!isLeaving && !members.includes(nameOf(member))) return `${member} is down; start it first`;
     if (!isChanging(member)) {
       return willBeOwner(ring!, nameOf(member)) ? `${member} is already an owner` : undefined;
     }

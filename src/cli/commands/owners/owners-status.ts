@@ -14,6 +14,8 @@ export interface OwnersStatus {
   readonly members: readonly string[];
   readonly owners: readonly string[];
   readonly zones: readonly NamedZoneLoad[];
+  /** The zone of each owner and spare that has one. */
+  readonly nodeZones: ReadonlyMap<string, string>;
   /**
    * The ring change in progress, followed by the queued changes, as RING STATUS reports them. For
    * example, `node4 comes for node2` means that node4 replaces node2.
@@ -25,6 +27,8 @@ export interface OwnersStatus {
   readonly forceRemoving: readonly string[];
   /** Problems with the ring that the node reports. Older server versions report none. */
   readonly problems: readonly RingProblem[];
+  /** The problems that concern zones. */
+  readonly warnings: readonly RingProblem[];
   /** Whether ring changes are blocked until a down node comes back or an operator intervenes. */
   readonly isBlocked: boolean;
 }
@@ -48,6 +52,12 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     const [zone = '', share, lost, ...nodes] = listOf(`zone_${i}`);
     zones.push({ zone, nodes, sharePerNode: Number(share), withoutQuorum: Number(lost) });
   }
+  const nodeZones = new Map(zones.flatMap(({ zone, nodes }) => nodes.map((id) => [id, zone])));
+  for (let i = 1; lines.has(`spare_${i}`); i++) {
+    const [zone = '', id = ''] = listOf(`spare_${i}`);
+    nodeZones.set(id, zone);
+  }
+  const warnings = problems.slice(problems.length - Number(lines.get('warnings') ?? 0));
   const foreign = listOf('foreign_nodes');
   if (foreign.length > 0) {
     problems.push({
@@ -62,10 +72,12 @@ export function parseOwnersStatus(text: string): OwnersStatus {
     members: listOf('members').filter((id) => !down.includes(id)),
     owners: listOf('owners'),
     zones,
+    nodeZones,
     changes: [...listOf('movement', '\n'), ...listOf('next_movements', ', ')],
     awaited: listOf('movement_waits_for'),
     forceRemoving: listOf('force_removing'),
     problems,
+    warnings,
     isBlocked: lines.get('ring_health') === 'blocked',
   };
 }

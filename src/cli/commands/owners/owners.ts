@@ -158,12 +158,12 @@ const COLUMNS: readonly Column[] = [
   { head: 'state', align: 'left' },
   { head: 'ring', align: 'left' },
 ];
+const ZONE_COLUMN: Column = { head: 'zone', align: 'left' };
 
 function printStatus(status: OwnersStatus, flags: string): void {
-  const { members, owners: all, zones } = status;
-  // The status has the zones of owners only, so that of a spare is unknown, not absent.
-  const zoneOf = (id: string) =>
-    zones.find(({ nodes }) => nodes.includes(id))?.zone ?? (all.includes(id) ? '-' : '');
+  const { members, owners: all, zones, nodeZones } = status;
+  // Release 0.9 reports the zones of owners only, so that of a spare may be unknown, not absent.
+  const zoneOf = (id: string) => nodeZones.get(id) ?? (all.includes(id) ? '-' : '');
   const ids = [...new Set([...all, ...members])].sort((a, b) =>
     a.localeCompare(b, 'en', { numeric: true }),
   );
@@ -171,18 +171,15 @@ function printStatus(status: OwnersStatus, flags: string): void {
     id,
     members.includes(id) ? 'up' : 'down',
     all.includes(id) ? 'owner' : 'not an owner',
-    ...(zones.length === 0 ? [] : [zoneOf(id)]),
+    ...(nodeZones.size === 0 ? [] : [zoneOf(id)]),
   ]);
-  if (zones.length === 0) printLine(formatTable(COLUMNS, rows));
-  else {
-    printLine(formatTable([...COLUMNS, { head: 'zone', align: 'left' }], rows));
-    printLine(formatZoneTable(zones, all.length));
-  }
   const down = all.filter((id) => !members.includes(id));
+  printLine(formatTable(nodeZones.size === 0 ? COLUMNS : [...COLUMNS, ZONE_COLUMN], rows));
+  if (zones.length > 0) printLine(formatZoneTable(zones, all.length, down));
   const progress = describeProgress(status);
   if (progress !== undefined) printLine(progress);
-  printProblems(status, flags);
-  if (progress !== undefined || status.problems.length > 0) return;
+  printProblems(status.problems, flags);
+  if (progress !== undefined || status.problems.length > status.warnings.length) return;
   if (down.length === 0) printLine('All ring members are up, and no ring change is in progress.');
   else
     printLine(
@@ -190,7 +187,7 @@ function printStatus(status: OwnersStatus, flags: string): void {
     );
 }
 
-function printProblems({ problems }: OwnersStatus, flags: string): void {
+function printProblems(problems: OwnersStatus['problems'], flags: string): void {
   for (const { problem, fix, command } of problems) {
     printProse(`${problem} ${fix}`);
     if (command !== '') printLine(`  ${CLI_NAME} ${command}${flags}`);
@@ -240,12 +237,14 @@ async function pollUntilDone(
   try {
     for (;;) {
       const status = await ring.status();
+      const isFirstPoll = lastProgress === undefined;
+      if (isFirstPoll) printProblems(status.warnings, flags);
       if (!ids.some((id) => isChanging(status, id))) return status;
       const progress = describeProgress(status);
       if (progress !== lastProgress) printLine(progress!);
       lastProgress = progress;
       const blocker = status.isBlocked ? status.problems[0]?.problem : undefined;
-      if (blocker !== undefined && blocker !== shownBlocker) printProblems(status, flags);
+      if (blocker !== undefined && blocker !== shownBlocker) printProblems(status.problems, flags);
       shownBlocker = blocker;
       await pause(POLL_MS);
     }

@@ -7,11 +7,11 @@ import type { Address } from '../../../host/base/address';
 import type { RingRejectionReason } from './ring-events';
 import type { RingCommand } from './ring-messages';
 import {
+  finalState,
   forcedLeavers,
   isOwner,
   countOwners,
   type RingState,
-  stateAfterMovement,
   withoutUnusedZones,
 } from './ring-state';
 
@@ -113,9 +113,4 @@ function commandFor(state: RingState, member: Address): QueuedCommand {
   const zone = state.zones?.find(({ node }) => node === member)?.zone;
   if (replaced === undefined) return { kind: 'addOwner', member, zone };
   return { kind: 'replaceOwner', member, replaced, zone };
-}
-
-/** Returns the ring state that results once all queued changes have completed. */
-function finalState(state: RingState): RingState {
-  return state.moving.length === 0 ? state : finalState(stateAfterMovement(state));
 }

@@ -122,7 +122,7 @@ export function withoutUnusedZones(state: RingState): RingState {
 }
 
 /** Returns the zone of an owner or a joining node. */
-function zoneIn(initial: TokenRing, { zones }: Owners, node: Address): string | undefined {
+export function zoneIn(initial: TokenRing, { zones }: Owners, node: Address): string | undefined {
   const zone = zones?.find((each) => each.node === node)?.zone ?? initial.space.zoneOf(node);
   return zone === '' ? undefined : zone;
 }
@@ -170,6 +170,11 @@ export function stateAfterMovement(state: RingState): RingState {
     (rest, node) => ({ ...rest, ...withoutOwner(rest, node) }),
     moved,
   );
+}
+
+/** Returns the ring state that results once all queued changes have completed. */
+export function finalState(state: RingState): RingState {
+  return isMoving(state) ? finalState(stateAfterMovement(state)) : state;
 }
 
 function afterFirstMove(state: RingState): RingState {
