@@ -63,7 +63,7 @@ export function diagnosisFields(facts: RingFacts, list: ListIds): Info[string] {
     force_removing: list(forcedLeavers(state)),
     ...zoneFields(facts, list),
   };
-  if (warnings.length > 0) fields.warnings = String(warnings.length);
+  if (warnings.length > 0) fields['warnings'] = String(warnings.length);
   const advice = [
     ...problems.map((problem) => adviceFor(problem, facts, list)),
     ...warnings.map((warning) => zoneAdvice(warning, list)),

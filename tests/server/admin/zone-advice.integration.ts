@@ -37,7 +37,7 @@ function statusOf(sim: ProductionCluster, node = 1) {
       .join('\r\n'),
   );
   const said = status.warnings.map(({ problem }) => problem).join('\n');
-  return { ...status, health: fields.ring_health, said };
+  return { ...status, health: fields['ring_health'], said };
 }
 
 test.each(['abc a', 'aabbc', 'aaa'])('the layout %s has no warning', (layout) => {
