@@ -79,6 +79,8 @@ export class GeneratedRun {
   private readonly keys = new Set<string>();
   /** The number of scripted operations and burst requests that have ended. */
   private responses = 0;
+  /** When the final scan begins, until it ends. Late responses of other bursts must not replace it. */
+  private finalScanAt = Infinity;
 
   /** @param written the scenario without generated faults */
   constructor(
@@ -246,6 +248,7 @@ export class GeneratedRun {
       scan,
     };
     this.addFaults(application, [step]);
+    if (scan) this.finalScanAt = at;
     return yield* this.awaitResponses(
       2 * keys.length + Number(scan),
       at,
@@ -258,14 +261,15 @@ export class GeneratedRun {
     const awaited = this.responses + count;
     const end = Math.min(from + limitTicks, this.scenario.durationTicks);
     let tick = from;
-    while (tick < end && this.responses < awaited) {
+    while (tick < end && (this.responses < awaited || this.finalScanAt < Infinity)) {
       tick = Math.min(end, tick + Math.ceil(limitTicks / RESPONSE_POLLS));
       yield tick;
     }
     return tick;
   }
 
-  private onResponse({ kind, data }: EventView<'completed' | 'answered' | 'scanned'>): void {
+  private onResponse({ kind, time, data }: EventView<'completed' | 'answered' | 'scanned'>): void {
+    if (kind === 'scanned' && time - data.ticks >= this.finalScanAt) this.finalScanAt = Infinity;
     if (
       kind === 'scanned' ||
       (kind === 'completed' ? data.client === 0 && !isPreload(data) : isBurstRequest(data.request))

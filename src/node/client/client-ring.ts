@@ -33,6 +33,12 @@ export class ClientRing {
     return this.addresses.values();
   }
 
+  /** The owners, beginning in different zones, so that a silent zone cannot use up a scan's time. */
+  scanOrder(): string[] {
+    const first = this.tokens.hasZones ? this.replicasOf('') : [];
+    return [...new Set([...first, ...this.owners])];
+  }
+
   /** The replicas of a key, primary first. */
   replicasOf(key: string): string[] {
     return this.addressesOf(this.tokens.preferenceList(key, this.message.replicas));

@@ -448,7 +448,8 @@ export class ClusterClient {
    * the addresses that the nodes advertise to each other, as with a container's published ports.
    */
   private contactsOf(step: ClientStep): string[] {
-    const nodes = step.kind === 'clientScan' ? this.owners() : this.replicasFor(step);
+    const nodes =
+      step.kind === 'clientScan' ? (this.ring?.scanOrder() ?? []) : this.replicasFor(step);
     for (const seed of this.host.seeds()) if (!nodes.includes(seed)) nodes.push(seed);
     return nodes;
   }

@@ -3,6 +3,7 @@
 import type { Address } from '../../../src/host/base/address';
 import type { KeyPage } from '../../../src/hash-table/requests/cluster-scan';
 import { ProductionCluster } from '../../support/production-cluster';
+import { unmet } from '../../support/shipped-runs';
 import { putCommand } from '../../../src/hash-table/requests/command';
 
 const KEYS = Array.from({ length: 80 }, (_, i) => `key ${i}`).sort();
@@ -107,4 +108,13 @@ test('lists keys with a TTL although the unchecked clock of a replica is past th
     { crash: only(1), restartAfter: 1 },
   );
   expect(scan(sim.wait(2), 1)).toEqual(KEYS);
+});
+
+test('a scan of the client library does not spend its time on the nodes of one silent zone', () => {
+  const text = `duration: 14s
+cluster: { nodes: 9, preset: production, zones: { a: [n1, n2, n3, n4], b: [n5, n6, n7], c: [n8, n9] } }
+workload: { clients: 1, libraryClients: 1, from: 1s, to: 2s, thinkTime: 200ms, keys: 5, mix: { put: 100% } }
+faults: [{ at: 3s, pause: { zone: a } }, { at: 3s, burst: { clients: [c1], scan: true } }]
+expect: [healthyQuorumServes]`;
+  expect(unmet(text, '1')).toEqual([]);
 });

@@ -64,20 +64,17 @@ test('a generated zone loss loses acknowledged writes if the placement ignores z
 
 test('a search fails a store whose scans tolerate only one missing owner', () => {
   const scenario = scenarioOf(TEXT);
-  const seed = SEEDS.find((each) =>
-    generate(scenario, each).scenario.faults.some(
-      (step) =>
-        /lasting (crash|pause)/.test(step.id) &&
-        /"nodes":\[(1,2|3,4|5,6)\]/.test(JSON.stringify(step)),
-    ),
-  )!;
-  expect(runGenerated(scenarioOf(TEXT), seed).unmet).toEqual([]);
+  const seed = SEEDS.find((each) => {
+    const faults = JSON.stringify(generate(scenario, each).scenario.faults);
+    const losesZone = /lasting (crash|pause)[^}]*"nodes":\[(1,2|3,4|5,6)\]/.test(faults);
+    // Large values excuse the errors of the client that scans.
+    return losesZone && !faults.includes('valueBytes');
+  })!;
+  expect(runGenerated(scenario, seed).unmet).toEqual([]);
   patchMethod(
     ClusterScan,
     'isCovered',
-    () =>
-      ({ responses }: { responses: Map<number, unknown> }) =>
-        responses.size >= 5,
+    () => (page: { responses: Map<number, unknown> }) => page.responses.size >= 5,
   );
-  expect(JSON.stringify(runGenerated(scenarioOf(TEXT), seed).unmet)).toContain('scan failed');
+  expect(JSON.stringify(runGenerated(scenario, seed).unmet)).toContain('scan failed');
 });
