@@ -112,7 +112,7 @@ test('lists keys with a TTL although the unchecked clock of a replica is past th
 
 test('a scan of the client library does not spend its time on the nodes of one silent zone', () => {
   const text = `duration: 14s
-cluster: { nodes: 9, preset: production, zones: { a: [n1, n2, n3, n4], b: [n5, n6, n7], c: [n8, n9] } }
+cluster: { nodes: 11, preset: production, zones: { a: [n1, n2, n3, n4, n5], b: [n6, n7, n8], c: [n9, n10, n11] } }
 workload: { clients: 1, libraryClients: 1, from: 1s, to: 2s, thinkTime: 200ms, keys: 5, mix: { put: 100% } }
 faults: [{ at: 3s, pause: { zone: a } }, { at: 3s, burst: { clients: [c1], scan: true } }]
 expect: [healthyQuorumServes]`;
