@@ -4,7 +4,10 @@ import { runSeedSync } from '../../../src/search/seed-run';
 import { shrinkFailure } from '../../support/shrink-helpers';
 import { trialSeeds } from '../../support/trials';
 import { scenarioOf, unmetOf } from '../../support/yaml-files';
+import { runCli } from '../../support/run-cli';
+import { tempDirectoryPerTest } from '../../support/cli-program';
 
+const a = tempDirectoryPerTest();
 const KEYS = 150;
 const PLAIN = 'replication: { n: 3 }';
 const PRODUCTION = 'preset: production';
@@ -65,6 +68,13 @@ describe('the loss of keys that only preload wrote', () => {
     expect(unmetOf(run(losing(checks))).map(({ verdict }) => verdict)).toEqual(
       Array(4).fill('fail'),
     );
+  });
+
+  test('is explained without a write path', async () => {
+    a.here.write('s.yaml', losing('acknowledgedWritesSurvive'));
+    const text = (await runCli(a.here, 'explain', 's.yaml')).stdout.replaceAll(/\s+/g, ' ');
+    expect(text).toMatch(/missed c0's preload of .* stored the key at .* but no longer had it/);
+    expect(text).not.toMatch(/sent the (write|put)/);
   });
 
   test('shrinks to a write and a read', () => {

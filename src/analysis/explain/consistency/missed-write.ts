@@ -9,6 +9,7 @@ import type { HintTracker } from '../hints/hint-tracker';
 import { joinWithAnd } from '../format/join-with-and';
 import { type Attempt, type OperationId, OperationTrace } from '../operations/operation-trace';
 import { eventTimeOf, timeOf } from '../times';
+import { isPreload } from '../../../hash-table/messages/request-numbers';
 
 /** A transfer of the key's record from one node to another. */
 interface Copy {
@@ -31,7 +32,7 @@ export class MissedWrite {
 
   /** @param hintTracker hints for the key, if hinted handoff is enabled */
   constructor(
-    of: OperationId,
+    private readonly of: OperationId,
     private readonly key: string,
     hintTracker: HintTracker | undefined,
   ) {
@@ -80,6 +81,12 @@ export class MissedWrite {
    * @param before id of that event; records that the node received later are ignored
    */
   explainMissingWrite(node: string, before: number, context: ExplainContext): string {
+    if (isPreload(this.of)) {
+      const copy = this.copies.find((one) => one.node === node && one.id < before);
+      return copy === undefined
+        ? `${node} had received the key neither by preload nor from another replica.`
+        : `${node} stored the key at ${eventTimeOf(copy, context)}, but no longer had it.`;
+    }
     return `${this.describeRequest(node, before, context)}. ${this.describeRepair(node, before, context)}.`;
   }
 

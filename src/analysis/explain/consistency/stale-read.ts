@@ -19,6 +19,7 @@ import { eventTimeOf, timeOf } from '../times';
 import { describeOperation, quoteValue } from '../format/describe-event';
 import type { DiagramMark } from '../diagram/model';
 import { resultMark } from '../diagram/marks';
+import { isPreload } from '../../../hash-table/messages/request-numbers';
 
 /** When a replica applied a write. */
 interface Stored {
@@ -126,7 +127,7 @@ export class StaleReadExplainer implements Explainer {
    */
   private finalAttempts(used: Attempt | undefined): NamedAttempt[] {
     const { finalAttempt } = this.write;
-    if (finalAttempt === undefined || used === undefined) return [];
+    if (finalAttempt === undefined || used === undefined || isPreload(this.newer)) return [];
     return [
       [this.newer.operation, finalAttempt],
       ['read', used],

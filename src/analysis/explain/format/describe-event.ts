@@ -12,6 +12,7 @@ import { formatStepName, stepOf } from '../../state/fault-steps';
 import { type IdStyle, idSuffix, durationOf, type TimedPlan, timeOf } from '../times';
 import { pluralize } from '../../../common/pluralize';
 import { describeMove, describeRejection } from './describe-ring-change';
+import { isPreload } from '../../../hash-table/messages/request-numbers';
 
 /** Describes an event with its time and id: `n5 crashed at 8.3 s (event 281, step "crash")`. */
 export function describeEventWithTime(event: SimulationEvent, plan: TimedPlan): string {
@@ -325,6 +326,7 @@ export function describeOperation(
   },
   style: IdStyle = {},
 ): string {
+  if (isPreload({ client, request })) return `preload of ${quoteValue(key)}`;
   const name = `${command?.name ?? operation} of ${quoteValue(key)}`;
   return isInternalClient(client)
     ? `internal ${name}`
