@@ -4,15 +4,15 @@
 #   ./Application search testcases/production-overload.yaml --faults
 name: production-overload
 duration: 20s
-cluster: { nodes: 4, preset: production, cpu: { perMessage: 5ms } }
+cluster: { nodes: 4, preset: production, cpu: { perMessage: 8ms } }
 workload:
   clients: 6
   libraryClients: 2
-  grpcClients: 2
+  grpcClients: 1
   from: 3s
   to: 16s
-  ratePerClient: 6/s
+  ratePerClient: 4/s
   keys: 100
-  mix: { read: 50%, put: 35%, increment: 15% }
+  mix: { read: 50%, put: 35%, compareAndSet: 15% }
   retries: 2
 expect: [viewsAgree, linearizable]
