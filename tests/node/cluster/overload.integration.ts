@@ -76,3 +76,50 @@ test('requests that wait for slow disks and a dead node are not rejected', () =>
   expect(failures).not.toContain('overloaded');
   expect(rate).toBeGreaterThan(12);
 });
+
+describe('a congested node', () => {
+  function congestFirstNode() {
+    const cluster = new ProductionCluster({ nodes: 3 }).wait(5);
+    const { saturation, store } = cluster.active(1)!;
+    jest.spyOn(saturation, 'onRound').mockReturnValue();
+    saturation.isCongested = true;
+    const sent: unknown[] = [];
+    cluster.application.kernel.subscribe({
+      kinds: ['sent'],
+      on: ({ data }) => sent.push(data?.kind),
+    });
+    const count = (kind: string) => sent.filter((each) => each === kind).length;
+    const abandonPromises = (keys: number) =>
+      cluster.await((done) => {
+        for (let i = 0; i < keys; i++)
+          store.store.promises!.add(
+            `k${i}`,
+            store.context.clock.stamp(),
+            i === 0 ? done : jest.fn(),
+          );
+      });
+    return { cluster, saturation, store, count, abandonPromises };
+  }
+
+  test('postpones the rounds that close promises, and resumes them gradually', () => {
+    const { cluster, saturation, store, count, abandonPromises } = congestFirstNode();
+    abandonPromises(50);
+    cluster.wait(7);
+    expect(count('keyPrepare')).toBe(0);
+    saturation.isCongested = false;
+    cluster.wait(1);
+    expect(count('keyPrepare')).toBe(NODES.length * (1 + 2 + 3 + 4));
+    cluster.wait(3);
+    expect(store.store.promises!.size).toBe(0);
+  });
+
+  test('does not repeat requests whose replies are merely late', () => {
+    const { cluster, store, count } = congestFirstNode();
+    const key = Array.from({ length: 20 }, (_, i) => `k${i}`).find(
+      (each) => store.store.guard.replicasOf(each)[0] === 1,
+    )!;
+    cluster.inject({ pause: { nodes: [2, 3] }, for: 400 }).request(1, 'read', key);
+    cluster.inject({ pause: { nodes: [2, 3] }, for: 800 }).request(1, 'increment', key, '1');
+    expect([count('replicaRequest'), count('keyPrepare')]).toEqual([2, 3]);
+  });
+});
