@@ -356,9 +356,10 @@ function faultsFor(
   );
   const timeoutsTicks = TIMEOUTS * (store?.operationTimeoutTicks ?? Infinity);
   // These scenarios keep their slow failure detector, so few faults of that scale would fit.
-  const parts = isFixed ? oneOf(random.stream('search: scale'), [1, 2, 4, 8, 16]) : 2;
+  const keepsSettings = isFixed || cluster.cpu !== undefined;
+  const parts = keepsSettings ? oneOf(random.stream('search: scale'), [1, 2, 4, 8, 16]) : 2;
   const maxTicks =
-    apps || isFixed
+    apps || keepsSettings
       ? Math.ceil(Math.max(1, targets.lastTick - targets.firstTick) / parts)
       : Infinity;
   const shortTicks = Math.min(
