@@ -59,6 +59,7 @@ describe('limits', () => {
     expect(carried.length).toBe(3);
     expect(net.counts.dropped).toEqual(dropped({ 'network full': 2 }));
     net.leave(1, 2);
+    net.recordDelivery(1, 2, TYPE, carried[0]!.sentId);
     net.purge(1, 2, TYPE, carried[1]!.sentId);
     for (let i = 0; i < 3; i++) net.send(1, 2, parcel());
     expect(carried.length).toBe(5);

@@ -578,7 +578,7 @@ const WRONG: readonly (readonly [string, string])[] = [
     'faults: [{ at: 5s, heal: ^x }, { at: 4s, pause: n1 }]',
     'faults[0].heal: no partition, link, slow or surge has the id "x", none are defined',
   ],
-  ['faults: [{ id: a, at: 5s, pause: n1 }, { at: 6s, heal: ^a }]', 'or link has the id "a"'],
+  ['faults: [{ id: a, at: 5s, pause: n1 }, { at: 6s, heal: ^a }]', 'or surge has the id "a"'],
   ['faults: [{ id: cut, at: 5s, link: { cut: true } }, { at: 6s, heal: ^cot }]', 'mean cut?'],
   [
     'faults: [{ every: 5s, lose: ^{ from: n1, to: n2 } }]',
