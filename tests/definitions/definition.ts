@@ -28,12 +28,37 @@ export interface Log {
 export type Definition<Check extends CheckName> = (log: Log, options: OptionsOf<Check>) => Answer;
 export type Definitions = { readonly [Check in CheckName]?: Definition<Check> };
 
-export function eventsOf<K extends EventName>({ events }: Log, ...kinds: K[]): EventView<K>[] {
-  return events.filter((event) => hasKind(event, kinds));
+const selections = memoized<Log, Map<string, readonly EventView[]>>(() => new Map());
+
+export function eventsOf<K extends EventName>(log: Log, ...kinds: K[]): readonly EventView<K>[] {
+  const [known, name] = [selections(log), kinds.join()];
+  if (!known.has(name))
+    known.set(
+      name,
+      log.events.filter((event) => hasKind(event, kinds)),
+    );
+  return known.get(name) as readonly EventView<K>[];
 }
 
 /** The ticks of the run at which `network.loss` starts or ends. */
 export function lossChanges({ scenario: { network, durationTicks } }: Log): number[] {
   const { probability = 0, firstTick = 0, lastTick = 0 } = network.loss ?? {};
   return [firstTick, lastTick + 1].filter((tick) => probability > 0 && tick < durationTicks);
+}
+
+export function passIf(holds: boolean): Answer {
+  return holds ? 'pass' : 'fail';
+}
+
+/** Returns the worst answer. A check that examined nothing is undecided. */
+export function allOf(answers: readonly (Answer | 'excused')[]): Answer {
+  return (['fail', 'unknown', 'pass'] as const).find((each) => answers.includes(each)) ?? 'unknown';
+}
+
+export function memoized<K extends object, V>(compute: (key: K) => V): (key: K) => V {
+  const known = new WeakMap<K, V>();
+  return (key) => {
+    if (!known.has(key)) known.set(key, compute(key));
+    return known.get(key)!;
+  };
 }

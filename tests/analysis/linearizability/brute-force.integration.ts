@@ -3,27 +3,9 @@
 import { checkLinearizability } from '../../../src/analysis/linearizability/check';
 import type { HistoryOperation, Model } from '../../../src/analysis/linearizability/model';
 import { RandomRoot } from '../../../src/simulation/random';
+import { canLinearize } from '../support/brute-force';
 import { randomHistory, WORKLOADS } from '../support/random-histories';
 import { scaledTrials } from '../../support/trials';
-
-/** Whether some order of all `mandatory` operations and any of the others is legal. */
-function canLinearize(
-  model: Model<unknown, unknown>,
-  rest: readonly HistoryOperation[],
-  mandatory: readonly HistoryOperation[],
-  state = model.initial,
-): boolean {
-  if (!rest.some((operation) => mandatory.includes(operation))) return true;
-  return rest.some((next) => {
-    const isEarlier = ({ completedAt = Infinity }: HistoryOperation) =>
-      completedAt < next.invokedAt;
-    if (rest.some((other) => isEarlier(other) && mandatory.includes(other))) return false;
-    const output = next.completedAt === undefined ? undefined : next.output;
-    const after = model.step(state, next.input, output);
-    const later = rest.filter((other) => other !== next && !isEarlier(other));
-    return after !== undefined && canLinearize(model, later, mandatory, after);
-  });
-}
 
 /** The values of the writes that complete before any of the `later` operations is invoked. */
 function valuesWrittenBefore(

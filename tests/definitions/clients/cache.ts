@@ -1,65 +1,69 @@
-/** The definition of `cacheCoherent`, for workloads in which each write sets or deletes its key. */
+/** "Policies" in docs/operations/cache.md. */
 
 import { covers } from '../../../src/hash-table/data/record';
 import { cacheOf } from '../../../src/scenario/parts/client-cache';
-import type { Answer, Log } from '../definition';
-import { clientsOf, eventsOf, forAll, isAcknowledged, type Operation } from './operations';
-import { acknowledgmentOf, Registers } from './registers';
+import { allOf, type Answer, eventsOf, type Log, passIf } from '../definition';
+import { hadClockFault } from '../model/clocks';
+import {
+  clientsOf,
+  isDelete,
+  mayHaveExpired,
+  type Operation,
+  precedes,
+  type Read,
+  readsOf,
+  writesOf,
+} from '../model/operations';
 
-const LEASE_TICKS = 3000;
-
-export function cacheCoherent(log: Log): Answer {
-  if (usesInvalidatedEntry(log)) return 'fail';
-  const all = new Registers(log);
-  return forAll(all.reads, (read) => {
-    const { client, time } = read.start;
-    const { policy = 'validate', ttlTicks = 0 } = cacheOf(clientsOf(log), client) ?? {};
-    const due = all
-      .acknowledgedBefore(read)
-      .filter(
-        ({ start, end }) =>
-          policy === 'validate' || start.client === client || end!.time + ttlTicks < time,
-      );
-    const hasExpired = (write: Operation) => {
-      const ttl = write.start.options?.ttlTicks ?? 0;
-      return (
-        read.values.length > 0 && ttl > 0 && isAcknowledged(write) && write.end.time + ttl < time
-      );
-    };
-    if (read.values.length === 0 && due.length === 0) return true;
-    return all
-      .explaining(read)
-      .some(
-        (source) =>
-          !hasExpired(source) && due.every(({ start }) => start.id < acknowledgmentOf(source)),
-      );
-  });
+/** Whether a read used an entry more than 3 s after the node that tracks it stored a newer version. */
+function missedInvalidation(log: Log, { start, key, request }: Read): boolean {
+  const hit = eventsOf(log, 'cacheRead').find(
+    ({ node, data }) => node === start.node && data.request === request && data.result !== 'miss',
+  );
+  if (hit === undefined) return false;
+  const entry = eventsOf(log, 'cacheFilled').findLast(
+    ({ id, node, data }) => id < hit.id && node === hit.node && data.key === key,
+  )!.data;
+  return eventsOf(log, 'served', 'copied').some(
+    ({ node, time, data }) =>
+      node === entry.from &&
+      data.key === key &&
+      !covers(entry.version, data.version) &&
+      time + 3000 < start.time,
+  );
 }
 
-/** Once its node has a newer version or is down, an entry lasts until the report, or for 3 s. */
-function usesInvalidatedEntry(log: Log): boolean {
-  const [fills, reports] = [eventsOf(log, 'cacheFilled'), eventsOf(log, 'cacheInvalidated')];
-  const changes = eventsOf(log, 'served', 'copied', 'crashed', 'stopped');
-  return eventsOf(log, 'cacheRead').some(({ node, key, id, time, result }) => {
-    if (
-      result === 'miss' ||
-      cacheOf(clientsOf(log), Number(node.slice(1)))?.policy !== 'invalidate'
-    )
-      return false;
-    const isOwn = (each: (typeof fills | typeof reports)[number]) =>
-      each.node === node && each.key === key && each.id < id;
-    const fill = fills.findLast(isOwn)!;
-    const change = changes.find(
-      (each) =>
-        each.node === fill.from &&
-        ('key' in each
-          ? each.key === key && !covers(fill.version, each.version)
-          : each.id > fill.id),
-    );
-    if (change === undefined) return false;
+function isCoherent(log: Log, read: Read): boolean {
+  const { policy = 'validate', ttlTicks = 0 } = cacheOf(clientsOf(log), read.client) ?? {};
+  if (policy === 'invalidate' && missedInvalidation(log, read)) return false;
+  const writes = writesOf(log).filter(
+    ({ key, start, end, outcome }) =>
+      key === read.key && start.id < read.end.id && (outcome !== 'fail' || end!.id > read.end.id),
+  );
+  const required = writes.filter(
+    (write) =>
+      precedes(write, read) &&
+      (policy === 'validate' ||
+        write.client === read.client ||
+        write.end!.time + ttlTicks < read.start.time),
+  );
+  const fresh = writes.filter((write) => !required.some((later) => precedes(write, later)));
+  if (read.values.length === 0)
     return (
-      time > change.time + LEASE_TICKS ||
-      reports.some((each) => isOwn(each) && each.from === fill.from && each.id > change.id)
+      required.length === 0 ||
+      fresh.some((write) => isDelete(write) || mayHaveExpired(log, write, read))
     );
-  });
+  const hasExpired = (write: Operation) =>
+    precedes(write, read) &&
+    write.end!.time + write.ttl < read.start.time &&
+    !hadClockFault(log, read.end.time);
+  const stores = (write: Operation) =>
+    write.operation === 'increment'
+      ? write.outcome !== 'ok' || write.end!.data.value === read.values[0]
+      : !isDelete(write) && write.value === read.values[0];
+  return fresh.some((write) => stores(write) && !hasExpired(write));
+}
+
+export function cacheCoherent(log: Log): Answer {
+  return allOf(readsOf(log).map((read) => passIf(isCoherent(log, read))));
 }

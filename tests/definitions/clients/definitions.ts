@@ -1,16 +1,15 @@
-/** The definitions of the checks that judge what clients see. */
-
 import type { Definitions } from '../definition';
 import { cacheCoherent } from './cache';
+import { healthyQuorumServes } from './healthy-quorum';
 import * as locks from './locks';
 import * as reads from './reads';
-import { availability, healthyQuorumServes, outcome } from './service';
+import { availability, outcome } from './service';
 
 export const DEFINITIONS = {
   ...reads,
   ...locks,
   cacheCoherent,
   availability,
-  healthyQuorumServes,
   outcome,
+  healthyQuorumServes,
 } satisfies Definitions;

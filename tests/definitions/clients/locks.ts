@@ -1,54 +1,60 @@
-/** Definitions of the checks of locks, for runs whose clocks are correct. */
+/** The checks of locks, from docs/reference/scenarios.md and results.md. */
 
-import type { EventOf } from '../../../src/history/event';
-import type { Log, Answer } from '../definition';
-import { forAll, isAcknowledged, operationsOf } from './operations';
+import { allOf, type Answer, type Log, passIf } from '../definition';
+import { mayHaveEnded } from '../model/clocks';
+import { type Operation, operationsOf } from '../model/operations';
 
-function commandsOf(log: Log, name: string) {
-  return operationsOf(log).flatMap((operation) => {
-    const { start, end } = operation;
-    if (start.kind !== 'asked' || start.command?.name !== name) return [];
-    const answer = isAcknowledged(operation) ? (end as EventOf<'answered'>) : undefined;
-    return { start, answer, ...start.command.change };
-  });
-}
-
-function grantsOf(log: Log, name: string) {
-  return commandsOf(log, name).flatMap(({ answer, ...rest }) =>
-    answer ? { ...rest, answer } : [],
+function granted(log: Log, ...names: string[]): Operation[] {
+  return operationsOf(log).filter(
+    ({ command, outcome }) => outcome === 'ok' && names.includes(command?.name ?? ''),
   );
 }
 
-/** An extension grants the lock to its owner again. */
-export function locksAreExclusive(log: Log): Answer {
-  const releases = commandsOf(log, 'unlock');
-  const grants = [
-    ...grantsOf(log, 'lock').map((grant) => ({ ...grant, owner: grant.operand })),
-    ...grantsOf(log, 'extendLock').map((grant) => ({ ...grant, owner: grant.expected })),
-  ];
-  const inTime = grants.filter(({ start, answer, time }) => answer.time < start.time + time);
-  return forAll(inTime, ({ answer: now }) => {
-    const held = grants.filter(
-      ({ start, answer, time, owner }) =>
-        start.key === now.key &&
-        answer.id <= now.id &&
-        now.time < start.time + time &&
-        !releases.some((release) => release.expected === owner && release.start.time <= now.time),
-    );
-    return new Set(held.map(({ owner }) => owner)).size <= 1;
-  });
+function ownerOf({ command }: Operation): string | undefined {
+  return command?.name === 'lock' ? command.change.operand : command?.change.expected;
 }
 
-/** A holder is earlier if it had its response before the other asked, or before the other held the lock. */
+/** A client holds a lock from the response until it starts to release it, or its TTL may have ended. */
+function isHeld(log: Log, grant: Operation, at = grant.end!): boolean {
+  const isReleased = operationsOf(log).some(
+    (each) =>
+      each.command?.name === 'unlock' && ownerOf(each) === ownerOf(grant) && each.start.id < at.id,
+  );
+  return (
+    grant.end!.id <= at.id &&
+    !isReleased &&
+    !mayHaveEnded(log, grant.command!.change.time, grant.start.time, at.time)
+  );
+}
+
+export function locksAreExclusive(log: Log): Answer {
+  const grants = granted(log, 'lock', 'extendLock');
+  return allOf(
+    grants
+      .filter((grant) => isHeld(log, grant))
+      .map((grant) =>
+        passIf(
+          !grants.some((other) => other.client !== grant.client && isHeld(log, other, grant.end)),
+        ),
+      ),
+  );
+}
+
 export function tokensNeverFall(log: Log): Answer {
-  const grants = grantsOf(log, 'lock').map((grant) => ({
-    ...grant,
-    token: BigInt(grant.answer.result!.number),
-  }));
-  return forAll(grants, ({ start, answer, time, token }) => {
-    const heldFrom = answer.time < start.time + time ? answer.id : start.id;
-    return grants
-      .filter((other) => other.start !== start && other.start.key === start.key)
-      .every((other) => (other.answer.id < heldFrom ? other.token < token : other.token !== token));
-  });
+  const grants = granted(log, 'lock');
+  const tokenOf = ({ end }: Operation) =>
+    BigInt(end?.kind === 'answered' ? end.data.result!.number : 0);
+  return allOf(
+    grants.map((grant) => {
+      const since = isHeld(log, grant) ? grant.end! : grant.start;
+      const others = grants.filter((other) => other !== grant);
+      return passIf(
+        others.every((other) =>
+          other.end!.id < since.id
+            ? tokenOf(other) < tokenOf(grant)
+            : tokenOf(other) !== tokenOf(grant),
+        ),
+      );
+    }),
+  );
 }

@@ -1,127 +1,176 @@
-/** Definitions of the checks of what a read may return. */
+/** What reads may return, from "Checks of clients" in docs/reference/results.md. */
 
-import { compareVersions, covers } from '../../../src/hash-table/data/record';
-import type { Answer, Log } from '../definition';
+import { covers, NO_VERSION } from '../../../src/hash-table/data/record';
+import { allOf, type Answer, eventsOf, type Log, passIf } from '../definition';
+import { hadClockFault } from '../model/clocks';
 import {
-  eventsOf,
-  forAll,
-  isAnswer,
   isDelete,
   isSameRequest,
+  mayHaveExpired,
+  type Operation,
+  precedes,
+  type Read,
   readsOf,
   writesOf,
-} from './operations';
-import { mayHaveExpired, Registers } from './registers';
-import { Siblings } from './siblings';
+} from '../model/operations';
+import { isPurged, mayBePurged } from '../model/writes';
 
-function hasSiblings(log: Log): boolean {
-  return log.scenario.cluster.store?.clock === 'vector';
+/** The writes and deletes that may have taken effect when a read ended. */
+function visibleTo(log: Log, read: Read): Operation[] {
+  return writesOf(log).filter(
+    ({ key, start, outcome }) => key === read.key && start.id < read.end.id && outcome !== 'fail',
+  );
+}
+
+/** Judges each read that follows an acknowledged delete, or an acknowledged write of a value. */
+function readsAfter(
+  log: Log,
+  kind: 'delete' | 'value',
+  isRight: (read: Read, acknowledged: Operation[]) => boolean,
+): Answer {
+  return allOf(
+    readsOf(log).flatMap((read) => {
+      const acknowledged = visibleTo(log, read).filter(
+        (write) => precedes(write, read) && isDelete(write) === (kind === 'delete'),
+      );
+      return acknowledged.length === 0 ? [] : passIf(isRight(read, acknowledged));
+    }),
+  );
+}
+
+/** The values that a write is based on, or undefined if it has no context. */
+function contextOf(log: Log, write: Operation): readonly string[] | undefined {
+  if (write.start.data.options?.context === undefined) return undefined;
+  const { operations } = log.run.plan;
+  const isBasis = ({ client, request }: Read) =>
+    client !== 0 || operations[request - 1]!.id === operations[write.request - 1]!.basedOn;
+  const reads = readsOf(log).filter(
+    (read) =>
+      read.client === write.client &&
+      read.key === write.key &&
+      precedes(read, write) &&
+      isBasis(read),
+  );
+  return reads.sort((a, b) => a.end.id - b.end.id).at(-1)?.values ?? [];
+}
+
+function hasVectors(log: Log): boolean {
+  return log.scenario.cluster.store!.clock === 'vector';
+}
+
+function replaces(log: Log, later: Operation, write: Operation): boolean {
+  const context = hasVectors(log) ? contextOf(log, later) : undefined;
+  return context === undefined
+    ? precedes(write, later)
+    : write.outcome === 'ok' && context.includes(write.value);
+}
+
+function writersOf(log: Log, read: Read, value: string): Operation[] {
+  return visibleTo(log, read).filter((write) => !isDelete(write) && write.value === value);
+}
+
+/** A read returns an acknowledged value, unless it has expired or a later write saw it. */
+function isKept(log: Log, read: Read, write: Operation): boolean {
+  if (read.values.includes(write.value) || mayHaveExpired(log, write, read)) return true;
+  return visibleTo(log, read).some((later) => {
+    const context = contextOf(log, later);
+    if (later.start === write.start || !(context?.includes(write.value) ?? !precedes(later, write)))
+      return false;
+    if (isDelete(later) || mayHaveExpired(log, later, read)) return true;
+    if (precedes(later, read) && (context !== undefined || precedes(write, later))) return true;
+    return readsOf(log).some(
+      (other) =>
+        other.key === read.key &&
+        other.end.id <= read.end.id &&
+        other.values.includes(later.value) &&
+        (hadClockFault(log, read.end.time) || !other.values.includes(write.value)),
+    );
+  });
 }
 
 export function acknowledgedWritesSurvive(log: Log): Answer {
-  if (hasSiblings(log)) {
-    const all = new Siblings(log);
-    return all.reads.some((read) => all.returnsReplaced(read, false)) ? 'fail' : noLostUpdates(log);
-  }
-  const all = new Registers(log);
-  const answers = all.reads.flatMap((read): Answer[] => {
-    const writes = all.acknowledgedBefore(read).filter((write) => !isDelete(write));
-    const current = all.notSuperseded(all.begunBy(read), writes, read);
-    if (writes.length === 0)
-      return read.values.length > 0 && all.explaining(read).length === 0 ? ['fail'] : [];
-    if (all.explaining(read).some((write) => current.includes(write))) return ['pass'];
-    const mayBeEarly =
-      read.values.length === 0 &&
-      all.mayBeSkewed(read.end.id) &&
-      current.some((write) => mayHaveExpired(write, Infinity));
-    return [mayBeEarly ? 'unknown' : 'fail'];
-  });
-  return (['fail', 'unknown', 'pass'] as const).find((each) => answers.includes(each)) ?? 'unknown';
-}
-
-export function deletesStayDeleted(log: Log): Answer {
-  const all = new Siblings(log);
-  const reads = all.reads.filter((read) => all.acknowledgedBefore(read).some(isDelete));
-  return forAll(reads, (read) => {
-    if (hasSiblings(log)) return !all.returnsReplaced(read, true);
-    const sources = all.explaining(read);
-    const deletes = all.acknowledgedBefore(read).filter(isDelete);
-    if (sources.length > 0) return all.notSuperseded(sources, deletes, read).length > 0;
-    // Only a write that was reported as failed can have stored the value.
-    return !writesOf(log).some(
-      ({ end }) =>
-        end?.key === read.end.key &&
-        end.value === read.values[0] &&
-        end.id < deletes.at(-1)!.end!.id,
-    );
+  return readsAfter(log, 'value', (read, acknowledged) => {
+    const isCurrent = (write: Operation) =>
+      !acknowledged.some((later) => replaces(log, later, write));
+    if (!read.values.every((value) => writersOf(log, read, value).some(isCurrent))) return false;
+    if (hasVectors(log)) return acknowledged.every((write) => isKept(log, read, write));
+    const empties = (write: Operation) => isDelete(write) || mayHaveExpired(log, write, read);
+    return read.values.length > 0 || visibleTo(log, read).filter(empties).some(isCurrent);
   });
 }
 
 export function noLostUpdates(log: Log): Answer {
-  const all = new Siblings(log);
-  const losses = all.reads
-    .filter((read) => !all.acknowledgedBefore(read).every(isDelete))
-    .map((read) => ({ read, lost: all.lostIn(read) }))
-    .filter(
-      ({ read, lost }) => lost.length === 0 || !lost.every((write) => all.isExcused(write, read)),
-    );
-  return forAll(losses, ({ lost }) => lost.length === 0);
+  return readsAfter(log, 'value', (read, acknowledged) =>
+    acknowledged.every((write) => isKept(log, read, write)),
+  );
+}
+
+export function deletesStayDeleted(log: Log): Answer {
+  return readsAfter(log, 'delete', (read, deletes) =>
+    read.values.every((value) => {
+      const writers = writersOf(log, read, value);
+      return (
+        writers.length === 0 ||
+        writers.some((write) => !deletes.some((later) => replaces(log, later, write)))
+      );
+    }),
+  );
 }
 
 export function readsWereWritten(log: Log): Answer {
   const writes = eventsOf(log, 'invoked').filter(
-    ({ operation }) => !['read', 'delete'].includes(operation),
+    ({ data }) => !['read', 'delete'].includes(data.operation),
   );
-  return forAll(readsOf(log), ({ values, end }) =>
-    values.every((value) =>
-      writes.some((each) => each.key === end.key && each.value === value && each.id < end.id),
+  return allOf(
+    readsOf(log).map(({ key, end, values }) =>
+      passIf(
+        values.every((value) =>
+          writes.some(({ id, data }) => id < end.id && data.key === key && data.value === value),
+        ),
+      ),
     ),
   );
 }
 
-/** Returns each read with the version that its coordinator found, or that its client had cached. */
-function versionedReadsOf(log: Log) {
-  const [attempts, fills] = [eventsOf(log, 'completed'), eventsOf(log, 'cacheFilled')];
-  return readsOf(log).flatMap(({ start, end }) => {
-    const source =
-      attempts.find(
-        (each) => isSameRequest(each, end) && isAnswer(each) && each.value === end.value,
-      ) ??
-      fills.findLast(({ node, key, id }) => node === end.node && key === end.key && id < end.id);
-    return source ? { start, end, version: source.version, isValue: end.outcome === 'ok' } : [];
-  });
+/** The version that the coordinator reported or, for a cache hit, that the cache was filled with. */
+function versionOf(log: Log, read: Read) {
+  const past = eventsOf(log, 'completed', 'cacheFilled').filter(
+    ({ id, data }) => id <= read.end.id && data.key === read.key,
+  );
+  const own = past.findLast(
+    ({ data }) =>
+      data.kind === 'completed' &&
+      isSameRequest(data, read) &&
+      data.outcome === read.outcome &&
+      data.value === read.end.data.value,
+  );
+  return (
+    (own ?? past.findLast(({ kind, node }) => kind === 'cacheFilled' && node === read.end.node))
+      ?.data.version ?? NO_VERSION
+  );
 }
 
 export function readsAreMonotone(log: Log): Answer {
-  const grace = log.scenario.cluster.store!.graceTicks ?? Infinity;
-  const starts = eventsOf(log, 'invoked');
-  const purgeable = eventsOf(log, 'completed', 'purged').map((event) => {
-    if (event.kind === 'purged') return { ...event, from: event.time };
-    const ttl = starts.find((start) => isSameRequest(start, event))?.options?.ttlTicks ?? 0;
-    const lifetime = event.operation === 'delete' ? 0 : ttl || Infinity;
-    return { ...event, from: event.version.timestamp + Math.max(lifetime, grace) };
-  });
-  const reads = versionedReadsOf(log);
-  const results = reads.flatMap(({ start, end, version, isValue }) => {
-    const earlier = reads.filter(
-      (each) => each.end.key === end.key && each.end.id < start.id && each.version.timestamp > 0,
-    );
-    const newer = earlier.filter(
-      (each) =>
-        compareVersions(version, each.version) < 0 ||
-        (covers(each.version, version) && !covers(version, each.version)),
-    );
-    const newest = newer.sort((a, b) => compareVersions(b.version, a.version))[0];
-    if (earlier.length === 0) return [];
-    if (newest === undefined || (!isValue && !newest.isValue)) return true;
-    const mayBePurged = purgeable.some(
-      (each) =>
-        each.key === end.key &&
-        each.id < end.id &&
-        each.from <= end.time &&
-        compareVersions(each.version, newest.version) >= 0,
-    );
-    return !isValue && mayBePurged ? [] : false;
-  });
-  return forAll(results, Boolean);
+  const reads = readsOf(log).map((read) => ({ ...read, version: versionOf(log, read) }));
+  return allOf(
+    reads.flatMap((read) =>
+      reads
+        .filter(
+          (earlier) =>
+            earlier.key === read.key &&
+            precedes(earlier, read) &&
+            !covers(NO_VERSION, earlier.version),
+        )
+        .map((earlier) => {
+          if (
+            covers(read.version, earlier.version) ||
+            read.values.length + earlier.values.length === 0
+          )
+            return 'pass';
+          const isGone =
+            isPurged(log, earlier, read.end.time) || mayBePurged(log, earlier, read.end.time);
+          return read.values.length === 0 && isGone ? 'excused' : 'fail';
+        }),
+    ),
+  );
 }

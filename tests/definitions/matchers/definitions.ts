@@ -1,95 +1,101 @@
-/**
- * Defines each `to…` matcher. It passes if its definition gives `pass`, and with `.not` if that gives
- * `fail`.
- */
+/** "Matchers" in docs/reference/testing.md. A matcher passes on `pass`, and with `.not` on `fail`. */
 
 import { toSimulationEvent } from '../../../src/history/event';
-import { type Answer, eventsOf, type Log } from '../definition';
-import { verdictsOf } from '../logs';
-import { allOf, passIf, perLog } from '../membership/cluster-state';
+import type { Expectation } from '../../../src/scenario/model/expectation';
+import { DEFINITIONS as CLIENT_DEFINITIONS } from '../clients/definitions';
+import { requestsOf } from '../clients/service';
+import {
+  allOf,
+  type Answer,
+  type CheckName,
+  type Definition,
+  type Definitions,
+  type Log,
+  passIf,
+} from '../definition';
 import { MEMBERSHIP_DEFINITIONS } from '../membership/membership';
-import { holds, latestValues, type State, tickStatesOf } from '../replicas/states';
+import { RING_DEFINITIONS } from '../membership/ring';
+import { holds, replicasOf, stateAt } from '../model/cluster';
+import { ticksFrom } from '../model/deadlines';
+import { valuesOf } from '../model/writes';
+import { DEFINITIONS as REPLICA_DEFINITIONS } from '../replicas/definitions';
+import { toBeLinearizable } from './linearizable';
 import { toHaveJoined, toHaveRemoved } from './membership';
 
 export type MatcherDefinition = (log: Log, isNot: boolean, ...args: never[]) => Answer;
-
-/** Some fields of an event, with its time in ticks. */
 export type Fields = Readonly<Record<string, unknown>>;
 
+const CHECKS: Definitions = {
+  ...MEMBERSHIP_DEFINITIONS,
+  ...RING_DEFINITIONS,
+  ...REPLICA_DEFINITIONS,
+  ...CLIENT_DEFINITIONS,
+};
 const OPPOSITE = { pass: 'fail', fail: 'pass', unknown: 'unknown' } as const;
 
-const publicEvents = perLog(({ events }) =>
-  events.map((event): Fields => ({ ...toSimulationEvent(event) })),
-);
+function answerTo(log: Log, check: Expectation): Answer {
+  return (CHECKS[check.check] as Definition<CheckName>)(log, check);
+}
+
+function toReplicate(
+  log: Log,
+  _: boolean,
+  key: string,
+  { copies, within = Infinity }: { copies?: number; within?: number },
+): Answer {
+  const values = valuesOf(log).filter((write) => write.key === key);
+  const valuesAt = (tick: number) =>
+    values.filter(({ time, until }) => time <= tick && tick < until);
+  const hasCopies = (tick: number) => {
+    const state = stateAt(log, tick);
+    const count =
+      copies ?? Math.max(1, Math.min(log.scenario.cluster.store!.replicas, state.live.length));
+    const replicas = replicasOf(log, state.ring, key)
+      .slice(0, copies)
+      .filter((node) => state.live.includes(node));
+    return valuesAt(tick).every(
+      (write) => replicas.filter((node) => holds(state, node, write)).length >= count,
+    );
+  };
+  if (valuesAt(log.end - 1).length === 0 || !hasCopies(log.end - 1)) return 'fail';
+  const ticks = [
+    ...ticksFrom(log, 0),
+    ...values.flatMap(({ time, until }) => [time, until]),
+  ].filter((tick) => tick < log.end);
+  const complete = ticks.filter(hasCopies);
+  return passIf(
+    ticks.every((tick) => complete.some((later) => later >= tick && later <= tick + within)),
+  );
+}
 
 export const MATCHER_DEFINITIONS = {
   toHaveJoined,
   toHaveRemoved,
+  toReplicate,
+  toBeLinearizable,
 
-  toHaveFalseRemovals: (log) =>
-    OPPOSITE[MEMBERSHIP_DEFINITIONS.noFalseRemovals(log, { check: 'noFalseRemovals' })],
-
-  // The checks that these two restate have their own definitions or models.
-  toBeLinearizable: (log, _isNot, options: { conditions: boolean }) =>
-    verdictsOf(log, [{ check: 'linearizable', ...options }])[0]!.verdict,
   toMeetExpectations: (log) =>
     allOf([
-      ...verdictsOf(log, log.scenario.expect).map(({ verdict }) => verdict),
-      ...verdictsOf(log, log.scenario.expectFailure).map(({ verdict }) => OPPOSITE[verdict]),
+      ...log.scenario.expect.map((check) => answerTo(log, check)),
+      ...log.scenario.expectFailure.map((check) => OPPOSITE[answerTo(log, check)]),
     ]),
 
-  toReplicate(log, _isNot, key: string, options: { copies?: number; within?: number }) {
-    const { replicas } = log.scenario.cluster.store!;
-    const { copies, within = Infinity } = options;
-    const states = tickStatesOf(log);
-    const valuesAt = (state: State, tick: number) =>
-      latestValues(state).filter((value) => value.key === key && tick < value.expiresAt);
-    function isShort(state: State, tick: number): boolean {
-      const values = valuesAt(state, tick);
-      const holders = state
-        .replicasOf(key, copies)
-        .filter(
-          (node) => state.live.includes(node) && values.every((value) => holds(state, node, value)),
-        );
-      const required = copies ?? Math.max(1, Math.min(replicas, state.live.length));
-      return values.length > 0 && holders.length < required;
-    }
-    // While a state lasts, a shortage can only end, because the value expires.
-    const isShortThroughout = (from: number, last: number) =>
-      states.every((state, i) => {
-        const next = states[i + 1]?.time ?? Infinity;
-        return next <= from || state.time > last || isShort(state, Math.min(last, next - 1));
-      });
-    const wasLate = states.some(
-      ({ time }) => time + within < log.end && isShortThroughout(time, time + within),
-    );
-    const final = states.at(-1)!;
-    return passIf(valuesAt(final, log.end).length > 0 && !isShort(final, log.end) && !wasLate);
-  },
+  toHaveFalseRemovals: (log) => OPPOSITE[answerTo(log, { check: 'noFalseRemovals' })],
 
-  toHaveOutcome(log, _isNot, id: string, outcome: string) {
-    const step = log.run.plan.operations.find((each) => each.id === id);
-    const end =
-      step === undefined
-        ? eventsOf(log, 'answered').find(
-            ({ data }) => id === `client ${data.client}, request ${data.request}`,
-          )
-        : eventsOf(log, 'completed').find(
-            ({ data }) => data.client === 0 && data.request === step.request,
-          );
-    const reachedNoNode = step !== undefined && step.coordinator === undefined;
-    return passIf(outcome === (end?.data.outcome ?? (reachedNoNode ? 'fail' : 'unknown')));
-  },
+  toHaveOutcome: (log, _, operation: string, outcome: string) =>
+    passIf(
+      requestsOf(log).some(
+        ({ id, end }) => id === operation && (end?.data.outcome ?? 'unknown') === outcome,
+      ),
+    ),
 
-  toHaveEventsInOrder(log, _isNot, patterns: readonly Fields[]) {
-    let last = -1;
-    for (const pattern of patterns) {
-      const fields = Object.entries(pattern);
-      last = publicEvents(log).findIndex(
-        (event, i) => i > last && fields.every(([name, value]) => event[name] === value),
-      );
-      if (last < 0) return 'fail';
+  toHaveEventsInOrder(log, _, patterns: readonly Fields[]) {
+    const left = [...patterns];
+    for (const event of log.events) {
+      if (event.kind !== left[0]?.['kind']) continue;
+      const fields: Fields = { ...toSimulationEvent(event) };
+      if (Object.entries(left[0]).every(([name, value]) => fields[name] === value)) left.shift();
     }
-    return 'pass';
+    return passIf(left.length === 0);
   },
 } satisfies Record<string, MatcherDefinition>;

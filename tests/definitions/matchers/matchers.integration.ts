@@ -3,6 +3,7 @@
 import { type Run, runScenario } from '../../../src/index';
 import type { Document } from '../../support/random-scenarios';
 import { Choices } from '../choices';
+import { scriptedScenario } from '../clients/sources';
 import { findBoundary, requireNoDisagreement, requireSeen, seedsUpTo } from '../compare';
 import type { Log } from '../definition';
 import { logOf } from '../logs';
@@ -80,15 +81,13 @@ function compareMembership(comparison: Comparison, random: Choices): void {
 }
 
 function compareStore(comparison: Comparison, random: Choices): void {
-  const { operations, scenario } = comparison.run;
+  const { operations } = comparison.run;
   for (const key of ['k1', 'scripted']) {
     comparison.compareThreshold('toReplicate', key, random.maybe(30, { copies: 2 }), 'within');
     comparison.compareThreshold('toReplicate', key, {}, 'copies');
   }
   for (const { id } of operations.filter(({ client }) => client === undefined || random.chance(10)))
     comparison.compare('toHaveOutcome', [id, random.pick(['ok', 'fail', 'unknown'])]);
-  if (scenario.cluster.store!.clock !== 'vector')
-    comparison.compare('toBeLinearizable', [{ conditions: random.chance(50) }]);
 }
 
 function compareEvents(comparison: Comparison, random: Choices): void {
@@ -140,6 +139,22 @@ test.each(seedsUpTo(20))('churn, seed %s', (seed) => {
   const random = new Choices(seed, 'churn');
   const comparison = new Comparison(churn(random), seed);
   compareMembership(comparison, random);
+  requireNoDisagreement(comparison.disagreements, seed, comparison.log.text);
+});
+
+// These histories are short enough to try every order.
+test.each(seedsUpTo(30))('scripted operations, seed %s', (seed) => {
+  const random = new Choices(seed, 'scripted');
+  const checks = {
+    expect: ['readsWereWritten'],
+    [random.pick(['expect', 'expectFailure'])]: ['acknowledgedWritesSurvive'],
+  };
+  const comparison = new Comparison({ ...scriptedScenario(random), ...checks }, seed);
+  comparison.compare('toMeetExpectations', []);
+  comparison.compareThreshold('toReplicate', 'k', {}, 'within');
+  if (comparison.log.scenario.cluster.store!.clock !== 'vector')
+    for (const conditions of [false, true])
+      comparison.compare('toBeLinearizable', [{ conditions }]);
   requireNoDisagreement(comparison.disagreements, seed, comparison.log.text);
 });
 

@@ -1,195 +1,148 @@
-/** Definitions of the checks of the operator-managed ring. */
+/** The checks of the ring, from "Checks" in docs/reference/membership.md. */
 
-import { isDeepStrictEqual } from 'node:util';
 import type { RingChangedEvent } from '../../../src/hash-table/ring/consensus/ring-events';
+import type { EventView } from '../../../src/host/base/events';
 import { startingNodes } from '../../../src/scenario/model/scenario';
-import { typicalLinkTicks } from '../../../src/simulation/network/delay';
-import { type Definitions, eventsOf, type Log } from '../definition';
-import { allowances } from './allowances';
-import {
-  allOf,
-  bootOf,
-  byDeadline,
-  heldSince,
-  lastFault,
-  lifecycles,
-  liveNodes,
-  nextLifecycle,
-  opinions,
-  passIf,
-  pauses,
-  perLog,
-  ringRequests,
-} from './cluster-state';
+import { allOf, type Definitions, eventsOf, type Log, memoized, passIf } from '../definition';
+import { bootsOf, nextOn, stateAt, wipesOf } from '../model/cluster';
+import { converges, ringStepsOf } from '../model/deadlines';
+import { nodesOf, unhealthyDuring } from '../model/health';
+
+type Ring = Pick<RingChangedEvent, 'epoch' | 'added' | 'taken' | 'places' | 'moving' | 'replacing'>;
+const INITIAL: Ring = { epoch: 1, added: [], taken: [], places: [], moving: [], replacing: [] };
+
+function ownersOf(log: Log, { added, taken }: Ring): number[] {
+  return [...startingNodes(log.scenario.cluster).filter((node) => !taken.includes(node)), ...added];
+}
+
+function contentOf({ added, taken, places, moving, replacing }: Ring): string {
+  return JSON.stringify([added, taken, places, moving, replacing]);
+}
+
+/** The first adoption of each ring that was then the newest. */
+const decisionsOf = memoized((log: Log) =>
+  eventsOf(log, 'ringChanged').filter(({ data }, i, all) =>
+    all.slice(0, i).every((each) => each.data.epoch < data.epoch),
+  ),
+);
+
+function newestRing(log: Log, tick: number): Ring {
+  return decisionsOf(log).findLast(({ time }) => time <= tick)?.data ?? INITIAL;
+}
+
+function ringOn(log: Log, node: number, tick: number): Ring {
+  const isPast = (event: EventView) => event.node === node && event.time <= tick;
+  const adoption = eventsOf(log, 'ringChanged').findLast(isPast);
+  return adoption !== undefined && adoption.id > (wipesOf(log).findLast(isPast)?.id ?? 0)
+    ? adoption.data
+    : INITIAL;
+}
+
+type Step = ReturnType<typeof ringStepsOf>[number];
+
+function membersOf(step: Step): readonly number[] {
+  if ('forceRemove' in step) return nodesOf(step.forceRemove);
+  return ['addOwner' in step ? step.addOwner : step.removeOwner];
+}
+
+function appliesTo(step: Step, { member, reason }: EventView<'moveRefused'>['data']): boolean {
+  const isNamed = membersOf(step).includes(member);
+  switch (reason) {
+    case 'it is on the ring':
+    case 'it was down for too long':
+      return 'addOwner' in step && isNamed;
+    case 'it is not on the ring':
+      return 'addOwner' in step ? step.replaces === member : isNamed;
+    case 'too few owners would be left':
+      return 'removeOwner' in step ? isNamed : 'forceRemove' in step && isNamed;
+    case 'it is up':
+      return 'forceRemove' in step && isNamed;
+    case 'it is down and was not named':
+    case 'it did not agree in time':
+      return 'forceRemove' in step && !isNamed;
+    default:
+      return !('forceRemove' in step) && isNamed;
+  }
+}
+
+/** Each request, with the tick at which the owners accepted it or its node rejected it. */
+const requestsOf = memoized((log: Log) => {
+  const rejections = new Set(eventsOf(log, 'moveRefused'));
+  return ringStepsOf(log).map((step, i, steps) => {
+    const { at, by } = step;
+    const members = membersOf(step);
+    const leadsThere = (ring: Ring) =>
+      members.every(
+        (node) =>
+          (ownersOf(log, ring).includes(node) !== ring.moving.includes(node)) ===
+          'addOwner' in step,
+      );
+    const isQueued = (ring: Ring) => leadsThere(ring) && ring.moving.includes(members[0]!);
+    const downAt =
+      eventsOf(log, 'crashed', 'stopped').find(({ node, time }) => node === by && time >= at)
+        ?.time ?? Infinity;
+    const later = steps.slice(i + 1);
+    const replacedAt =
+      later.find((each) => 'forceRemove' in step && 'forceRemove' in each && each.by === by)?.at ??
+      Infinity;
+    const rejection = [...rejections].find(
+      ({ node, time, data }) =>
+        node === by && time >= at && time <= Math.min(downAt, replacedAt) && appliesTo(step, data),
+    );
+    const acceptedAt = isQueued(newestRing(log, at))
+      ? at
+      : (decisionsOf(log).find(({ time, data }) => time >= at && leadsThere(data))?.time ??
+        Infinity);
+    if (rejection !== undefined && rejection.time <= acceptedAt) rejections.delete(rejection);
+    const answeredAt = Math.min(acceptedAt, rejection?.time ?? Infinity);
+    const isLost =
+      answeredAt === Infinity &&
+      (by === undefined ||
+        Math.min(downAt, replacedAt) < Infinity ||
+        isQueued(ringOn(log, by, at)));
+    const isRepeated = later.some(
+      (each) =>
+        'addOwner' in each === 'addOwner' in step && String(membersOf(each)) === String(members),
+    );
+    return { by, members, answeredAt, isLost, isRepeated };
+  });
+});
 
 export const RING_DEFINITIONS = {
   oneRingPerEpoch: (log) =>
     allOf(
-      adoptions(log).flatMap(({ data: a }) =>
-        adoptions(log).map(({ data: b }) =>
-          passIf(a.epoch !== b.epoch || isDeepStrictEqual({ ...a }, { ...b })),
+      eventsOf(log, 'ringChanged').map(({ data }, _, all) =>
+        passIf(
+          JSON.stringify(data) ===
+            JSON.stringify(all.find((each) => each.data.epoch === data.epoch)!.data),
         ),
       ),
     ),
 
-  /** `healthyOnly` is defined for a slow network, and endless pauses of spares or half the owners. */
   ringChangesFinish(log, { withinTicks, healthyOnly = false }) {
-    const { network, cluster } = log.scenario;
-    const isAllSlow = 2 * typicalLinkTicks(network) > cluster.store!.operationTimeoutTicks / 7;
-    if (healthyOnly && isAllSlow) return 'unknown';
-    const ignored = pauses(log).flatMap(({ node, to }) =>
-      healthyOnly && to === Infinity ? node : [],
-    );
-    const owners = startingNodes(cluster);
-    const hasMajority = 2 * owners.filter((node) => ignored.includes(node)).length < owners.length;
-    const requests = fates(log).filter(({ answeredAt }) => hasMajority || answeredAt < Infinity);
-    if (requests.length + adoptions(log).length === 0) return 'unknown';
-    const stableSince = heldSince([...lifecycles(log), ...adoptions(log)], (id) => {
-      const newest = newestRing(log, id);
-      return (
-        newest.moving.length === 0 &&
-        liveNodes(log, id)
-          .filter((node) => isRunning(log, node, Infinity) && !ignored.includes(node))
-          .every((node) => isDeepStrictEqual(ringOf(log, node, id), newest))
-      );
+    const ignored = healthyOnly ? unhealthyDuring(log, Infinity, Infinity) : [];
+    const isBlocked = (nodes: readonly number[], ring: Ring) =>
+      nodes.some((node) => ignored.includes(node)) ||
+      2 * ownersOf(log, ring).filter((node) => ignored.includes(node)).length >=
+        ownersOf(log, ring).length;
+    const isStarting = (node: number, tick: number) =>
+      log.scenario.cluster.preset !== undefined &&
+      (nextOn(log, bootsOf(log).findLast((boot) => boot.node === node)!.start, 'recovered')?.time ??
+        Infinity) > tick;
+    const requests = requestsOf(log).map(({ by, answeredAt, isLost, isRepeated }) => {
+      if (isLost) return isRepeated ? 'excused' : 'unknown';
+      if (answeredAt === Infinity && isBlocked([by!], newestRing(log, log.end))) return 'excused';
+      return converges(log, withinTicks, (tick) => answeredAt <= tick);
     });
-    const kept = requests.filter(({ answeredAt, isQueued }) => answeredAt < Infinity || isQueued);
-    const finishedAt = Math.max(stableSince, ...kept.map(({ answeredAt }) => answeredAt));
-    const byDefault = finishedAt < Infinity ? Infinity : defaultDeadline(log);
-    const deadline = withinTicks === undefined ? byDefault : lastFault(log) + withinTicks;
-    return allOf([
-      byDeadline(log, finishedAt, deadline),
-      kept.length < requests.length ? 'unknown' : 'pass',
-    ]);
+    const rings = stateAt(log, log.end)
+      .live.filter((node) => !ignored.includes(node) && !isStarting(node, log.end))
+      .map((node) =>
+        converges(log, withinTicks, (tick) => {
+          const newest = newestRing(log, tick);
+          if (newest.moving.length > 0 && !isBlocked(newest.moving, newest)) return false;
+          return isStarting(node, tick) || contentOf(ringOn(log, node, tick)) === contentOf(newest);
+        }),
+      );
+    return allOf([...requests, ...rings]);
   },
 } satisfies Definitions;
-
-type Ring = ReturnType<typeof contentOf>;
-
-const adoptions = perLog((log) => eventsOf(log, 'ringChanged'));
-
-/** The operator's commands that reached a node that had finished starting. */
-const commands = perLog((log) =>
-  eventsOf(log, 'command').filter(
-    ({ node, id, data }) => data.kind !== 'operation' && isRunning(log, node, id),
-  ),
-);
-
-function isRunning(log: Log, node: number, id: number): boolean {
-  return opinions(log, node, node, id).length > 0;
-}
-
-function contentOf(ring: Partial<RingChangedEvent> = {}) {
-  const { added = [], taken = [], places = [], moving = [], replacing = [] } = ring;
-  return { added, taken, places, moving, replacing };
-}
-
-function ringOf(log: Log, node: number, id: number): Ring {
-  const since = bootOf(log, node, id)!.id;
-  const own = adoptions(log).filter((each) => each.node === node && each.id > since);
-  return contentOf(own.findLast((each) => each.id <= id)?.data);
-}
-
-function newestAdoption(log: Log, id: number) {
-  const earlier = adoptions(log).filter((each) => each.id <= id);
-  return earlier.sort((a, b) => b.data.epoch - a.data.epoch)[0];
-}
-
-function newestRing(log: Log, id: number): Ring {
-  return contentOf(newestAdoption(log, id)?.data);
-}
-
-function ownersOf({ scenario }: Log, { added, taken }: Ring): number[] {
-  return [...startingNodes(scenario.cluster).filter((node) => !taken.includes(node)), ...added];
-}
-
-/** Returns the owners after all queued changes. */
-function futureOwners(log: Log, ring: Ring): number[] {
-  const owners = ownersOf(log, ring);
-  return [...owners, ...ring.moving]
-    .filter((node) => !(owners.includes(node) && ring.moving.includes(node)))
-    .filter((node) => ring.replacing.every(({ of }) => of !== node));
-}
-
-function changeOf(step: ReturnType<typeof ringRequests>[number]) {
-  if ('removeOwner' in step) {
-    const member = step.removeOwner;
-    return { joins: [], leaves: [member], command: { kind: 'removeOwner', member } };
-  }
-  if ('forceRemove' in step) {
-    const members = 'nodes' in step.forceRemove ? step.forceRemove.nodes : [];
-    return { joins: [], leaves: members, command: { kind: 'forceRemove', members } };
-  }
-  const { addOwner: member, replaces: replaced } = step;
-  return replaced === undefined
-    ? { joins: [member], leaves: [], command: { kind: 'addOwner', member } }
-    : { joins: [member], leaves: [replaced], command: { kind: 'replaceOwner', member, replaced } };
-}
-
-/** Whether a rejection gives a reason that can apply to a request. */
-function answers(
-  { member, reason }: { member: number; reason: string },
-  step: Parameters<typeof changeOf>[0],
-): boolean {
-  const { joins, leaves } = changeOf(step);
-  const isIn = (nodes: readonly number[]) => nodes.includes(member);
-  if (/is up|not named|did not agree/.test(reason)) return 'forceRemove' in step;
-  if (/is on the ring|too long/.test(reason)) return isIn(joins);
-  if (reason === 'it is not on the ring') return isIn(leaves);
-  if (reason === 'too few owners would be left') return joins.length === 0 && isIn(leaves);
-  return isIn('removeOwner' in step ? leaves : joins);
-}
-
-/** For each request, when it was accepted or rejected, and whether a node still has it. */
-const fates = perLog((log) =>
-  ringRequests(log).map((step) => {
-    const { joins, leaves, command } = changeOf(step);
-    const isAcceptedAt = ({ id }: { id: number }) => {
-      const owners = futureOwners(log, newestRing(log, id));
-      return (
-        joins.every((node) => owners.includes(node)) &&
-        !leaves.some((node) => owners.includes(node))
-      );
-    };
-    const asked = { id: log.events.findLast(({ time }) => time < step.at)?.id ?? 0, time: step.at };
-    const acceptances = [asked, ...adoptions(log).filter(({ id }) => id > asked.id)].filter(
-      isAcceptedAt,
-    );
-    const receipts = commands(log).filter(
-      ({ id, data }) => id > asked.id && isDeepStrictEqual(data, command),
-    );
-    const rejections = eventsOf(log, 'moveRefused')
-      .filter(({ data }) => answers(data, step))
-      .filter(({ node, id }) =>
-        receipts.some(
-          (each) => each.node === node && each.id < id && id < nextLifecycle(log, each.id, node).id,
-        ),
-      );
-    // A node may drop a command about a member that, in its ring, is already moving or has moved.
-    const looksRedundant = (ring: Ring) =>
-      (joins.length > 0 ? joins : leaves).every(
-        (node) =>
-          ring.moving.includes(node) || ownersOf(log, ring).includes(node) === joins.length > 0,
-      );
-    const isQueued = receipts.some(({ node, id }) => {
-      const isSuperseded = commands(log).some(
-        (each) => each.node === node && each.id > id && each.data.kind === 'forceRemove',
-      );
-      if ('forceRemove' in step && isSuperseded) return false;
-      const later = adoptions(log).flatMap((each) => (each.id > id ? each.data : []));
-      const rings = [ringOf(log, node, id), newestRing(log, id), ...later];
-      return nextLifecycle(log, id, node).id === Infinity && !rings.some(looksRedundant);
-    });
-    return {
-      answeredAt: Math.min(...[...acceptances, ...rejections].map(({ time }) => time)),
-      isQueued,
-    };
-  }),
-);
-
-const defaultDeadline = perLog((log) => {
-  const { settle, merge, backoff } = allowances(log);
-  const faults = eventsOf(log, 'started', 'crashed', 'stopped', 'paused', 'resumed', 'changed');
-  const changes = [...faults, ...commands(log), newestAdoption(log, Infinity)];
-  return Math.max(...changes.map((each) => each?.time ?? 0)) + settle + merge + backoff;
-});

@@ -1,0 +1,109 @@
+/** "Health" in docs/reference/generated-faults.md. */
+
+import type {
+  Operation as Sent,
+  OperationResponse,
+} from '../../../src/hash-table/messages/store-messages';
+import { isClient } from '../../../src/host/base/address';
+import { expendableZones } from '../../../src/scenario/model/scenario';
+import { allOf, type Answer, eventsOf, type Log } from '../definition';
+import { stateAt } from '../model/cluster';
+import { ticksFrom } from '../model/deadlines';
+import { unhealthyDuring } from '../model/health';
+import { clientsOf, isAnswer, isSameRequest, operationsOf } from '../model/operations';
+
+interface Request {
+  /** The client and, unless it uses the library, the node that it contacts. */
+  readonly hosts: readonly number[];
+  /** Undefined for a scan. */
+  readonly key?: string;
+  readonly from: number;
+  readonly end: { time: number; data: { outcome: string; reason: string } } | undefined;
+}
+
+function requestsOf(log: Log): Request[] {
+  const sent = eventsOf(log, 'sent');
+  const answers = sent
+    .filter(({ data }) => data?.kind === 'answer')
+    .map(({ id, node, time, data }) => ({ id, node, time, data: data as OperationResponse }));
+  return [
+    ...operationsOf(log)
+      .filter(({ client }) => client <= (clientsOf(log)?.libraryCount ?? 0))
+      .map(({ key, start, end }) => ({ hosts: [start.node], key, from: start.time, end })),
+    ...sent
+      .filter(({ node, data }) => isClient(node) && data?.kind === 'operation')
+      .map(({ id, node, to, time, data }) => ({
+        hosts: [node, to],
+        key: (data as Sent).key,
+        from: time,
+        end: answers.find(
+          (each) => each.id > id && each.node === to && isSameRequest(each.data, data as Sent),
+        ),
+      })),
+    ...eventsOf(log, 'scanned').map(({ node, time, data: { ticks, error } }) => ({
+      hosts: [node],
+      from: time - ticks,
+      end: { time, data: { outcome: error === '' ? 'ok' : 'unknown', reason: error } },
+    })),
+  ];
+}
+
+function mustSucceed(
+  log: Log,
+  { hosts, key, from }: Request,
+  to: number,
+  isContended: boolean,
+): boolean {
+  const { cluster } = log.scenario;
+  const { replicas, readQuorum, writeQuorum } = cluster.store!;
+  const unhealthy = unhealthyDuring(log, from, to, isContended);
+  const isHealthy = (host: number) => !unhealthy.includes(host);
+  const rings = new Set(
+    ticksFrom(log, from)
+      .filter((tick) => tick <= to)
+      .map((tick) => stateAt(log, tick).ring),
+  );
+  return (
+    hosts.every(isHealthy) &&
+    [...rings].every((ring) => {
+      const owners = ring.owners.map(({ address }) => address);
+      if (
+        expendableZones(cluster, owners).some((zone) =>
+          owners.every((node) => isHealthy(node) || zone.includes(node)),
+        )
+      )
+        return true;
+      const positions =
+        key === undefined ? ring.addresses.map(({ last }) => last) : [ring.positionOf(key)];
+      const hasQuorum = (position: number) =>
+        ring.preferenceListAt(position, replicas).filter(({ address }) => isHealthy(address))
+          .length >= Math.max(readQuorum, writeQuorum);
+      return 2 * owners.filter(isHealthy).length > owners.length && positions.every(hasQuorum);
+    })
+  );
+}
+
+export function healthyQuorumServes(log: Log): Answer {
+  const patience = Math.max(20_000, 2 * log.scenario.cluster.store!.operationTimeoutTicks);
+  const endOf = ({ from, end }: Request) => end?.time ?? from + patience;
+  return allOf(
+    requestsOf(log).map((request, _, all) => {
+      const { key, from, end } = request;
+      if (isAnswer(end?.data)) return 'pass';
+      const to = endOf(request);
+      const concurrent = all.filter((each) => each.from <= to && from <= endOf(each));
+      const isAtLimit =
+        end?.data.reason === 'out of memory' ||
+        (end?.data.reason === 'overloaded' && concurrent.length > 192);
+      if (to >= log.end || from < 1000 || isAtLimit) return 'excused';
+      return mustSucceed(
+        log,
+        request,
+        to,
+        concurrent.some((each) => each !== request && each.key === key),
+      )
+        ? 'fail'
+        : 'excused';
+    }),
+  );
+}

@@ -1,0 +1,84 @@
+/** The writes that coordinators have acknowledged, with their versions. */
+
+import { covers, isSameVersion } from '../../../src/hash-table/data/record';
+import type { Version } from '../../../src/host/stored-record';
+import { eventsOf, type Log, memoized } from '../definition';
+import { isSameRequest } from './operations';
+
+interface Versioned {
+  readonly key: string;
+  readonly version: Version;
+}
+
+export interface Write extends Versioned {
+  /** The event of the acknowledgment. */
+  readonly id: number;
+  readonly time: number;
+  /** The tick from which the write leaves no value: 0 for a delete, and Infinity without a TTL. */
+  readonly goneAt: number;
+}
+
+export const acknowledgedOf = memoized((log: Log): Write[] => {
+  const proposalOf = (key: string, version: Version) =>
+    eventsOf(log, 'proposed').find(
+      ({ data }) => data.key === key && isSameVersion(data.ballot, version),
+    )?.data;
+  return eventsOf(log, 'completed', 'roundEnded').flatMap(({ id, time, data }) => {
+    const { key } = data;
+    if (data.kind === 'roundEnded') {
+      const effect = proposalOf(key, data.ballot)?.effects.findLast(({ isApplied }) => isApplied);
+      if (data.reason !== '' || effect === undefined) return [];
+      return {
+        id,
+        time,
+        key,
+        version: data.ballot,
+        goneAt: effect.after === undefined ? 0 : effect.expiresAt || Infinity,
+      };
+    }
+    const { version, operation, outcome } = data;
+    if (operation === 'read' || outcome !== 'ok' || proposalOf(key, version) !== undefined)
+      return [];
+    const { ttlTicks = 0, expiresAt = 0 } =
+      eventsOf(log, 'invoked').findLast((each) => each.id < id && isSameRequest(each.data, data))
+        ?.data.options ?? {};
+    const expiry = ttlTicks === 0 ? Infinity : expiresAt || version.timestamp + ttlTicks;
+    return { id, time, key, version, goneAt: operation === 'delete' ? 0 : expiry };
+  });
+});
+
+export function supersedes(a: Versioned, b: Versioned): boolean {
+  return a.key === b.key && covers(a.version, b.version) && !covers(b.version, a.version);
+}
+
+/** Whether a node has purged a tombstone with this version or a newer one. */
+export function isPurged(log: Log, { key, version }: Versioned, tick: number): boolean {
+  return eventsOf(log, 'purged').some(
+    ({ time, data }) => time <= tick && data.key === key && covers(data.version, version),
+  );
+}
+
+/** Whether a tombstone with this version or a newer one has outlived `tombstoneGrace`. */
+export function mayBePurged(log: Log, { key, version }: Versioned, tick: number): boolean {
+  const { graceTicks = Infinity } = log.scenario.cluster.store!;
+  return eventsOf(log, 'tombstoned').some(
+    ({ time, data }) =>
+      time <= tick &&
+      data.key === key &&
+      covers(data.version, version) &&
+      data.version.timestamp + graceTicks <= tick,
+  );
+}
+
+/** Each acknowledged value, with the tick `until` which it is not replaced, deleted or expired. */
+export const valuesOf = memoized((log: Log) =>
+  acknowledgedOf(log).map((write, _, all) => {
+    const purges = eventsOf(log, 'purged').filter(
+      ({ data }) => data.key === write.key && covers(data.version, write.version),
+    );
+    const ends = [...all.filter((later) => supersedes(later, write)), ...purges].map(
+      ({ time }) => time,
+    );
+    return { ...write, until: Math.min(write.goneAt, ...ends) };
+  }),
+);
