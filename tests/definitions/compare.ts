@@ -15,6 +15,8 @@ interface Source {
   readonly pinned?: readonly number[];
   /** It may break the store with `patchMethod`, which is undone after each seed. */
   readonly log: (seed: string, choices: Choices) => Log;
+  /** Edits a log. Each log is also compared with several edits, which cost less than a run. */
+  readonly edit?: (log: Log, choices: Choices) => Log;
   /** The checks to compare on these logs; by default, all. */
   readonly only?: readonly CheckName[];
 }
@@ -34,6 +36,7 @@ interface Comparison {
   readonly thresholds?: Readonly<Record<string, Threshold>>;
 }
 
+const EDITS_PER_LOG = 8;
 const SELECTED_SEEDS = process.env['RINGSIM_CASES'];
 
 /**
@@ -114,8 +117,14 @@ export function compareWithDefinitions(comparison: Comparison): void {
   afterEach(() => jest.restoreAllMocks());
   for (const [name, source] of Object.entries(sources)) {
     test.each(seedsUpTo(source.seeds, source.pinned))(`${name}, seed %s`, (seed) => {
-      const log = source.log(seed, new Choices(seed, name));
-      requireNoDisagreement(disagreementsOn(log, seed, source.only ?? names), seed, log.text);
+      const choices = new Choices(seed, name);
+      const original = source.log(seed, choices);
+      const edits = Array.from(
+        { length: EDITS_PER_LOG },
+        () => source.edit?.(original, choices) ?? original,
+      );
+      for (const log of new Set([original, ...edits]))
+        requireNoDisagreement(disagreementsOn(log, seed, source.only ?? names), seed, log.text);
     });
   }
   requireSeen(seen, [

@@ -26,7 +26,11 @@ const LOCKS = ['locksAreExclusive', 'tokensNeverFall'] as const;
 function cachedLog(seed: string, random: Choices): Log {
   const policy = random.pick(['ttl', 'invalidate', 'validate', 'mixed']);
   const cache = { policy, ttl: random.pick(['200ms', '5s']) };
-  const mix = { read: '70%', put: '25%', delete: '5%' };
+  const mix = {
+    read: '70%',
+    delete: '5%',
+    ...random.pick([{ put: '25%' }, { put: '10%', compareAndSet: '5%', increment: '10%' }]),
+  };
   return logOf(
     productionScenario(random, { cache, mix, ...random.maybe(40, { ttl: '200ms' }) }),
     seed,
@@ -36,7 +40,10 @@ function cachedLog(seed: string, random: Choices): Log {
 /** The clients outlast the recovery time of every fault. */
 function recoveringLog(seed: string, random: Choices): Log {
   return logOf(
-    { ...productionScenario(random, { thinkTime: '2s', to: '19s' }), duration: '20s' },
+    {
+      ...productionScenario(random, { thinkTime: '2s', to: '19s' }),
+      duration: random.pick(['20s', '30s']),
+    },
     seed,
   );
 }
@@ -81,23 +88,14 @@ compareWithDefinitions({
       log: (seed, random) => withWrongRead(logOf(scriptedScenario(random), seed), random, 1),
     },
     cache: { seeds: 4, only: ['cacheCoherent', 'readsAreMonotone'], log: cachedLog },
-    'wrong cached read': {
-      seeds: 8,
-      only: ['cacheCoherent'],
-      log: (seed, random) => withWrongRead(cachedLog(seed, random), random),
-    },
+    'wrong cached read': { seeds: 8, only: ['cacheCoherent'], log: cachedLog, edit: withWrongRead },
     'wrong grant': {
       seeds: 8,
       only: LOCKS,
-      log: (seed, random) =>
-        withWrongGrant(logOf(productionScenario(random, { mix: { lock: '100%' } }), seed), random),
+      log: (seed, random) => logOf(productionScenario(random, { mix: { lock: '100%' } }), seed),
+      edit: withWrongGrant,
     },
-    outages: { seeds: 3, only: ['healthyQuorumServes'], log: recoveringLog },
-    error: {
-      seeds: 8,
-      only: ['healthyQuorumServes'],
-      log: (seed, random) => withError(recoveringLog(seed, random), random),
-    },
+    error: { seeds: 12, only: ['healthyQuorumServes'], log: recoveringLog, edit: withError },
   },
   thresholds: {
     'availability.atLeast': {

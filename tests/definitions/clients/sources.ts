@@ -52,17 +52,73 @@ export function scriptedScenario(random: Choices): Document {
   };
 }
 
-/** Three production nodes that crash or pause, with every kind of client. */
+/** One fault of each kind that the manual's section on health defines, as one or two steps. */
+export function healthFaults(random: Choices, all: readonly string[]): Document[][] {
+  const nodes = [...new Set([random.pick(all), ...(random.chance(25) ? [random.pick(all)] : [])])];
+  const [from, ticks] = [random.between(2000, 5000), random.between(100, 1500)];
+  const [at, end, length] = [`${from}ms`, `${from + ticks}ms`, `${ticks}ms`];
+  const ending = random.maybe(60, { for: length });
+  const restart = random.maybe(75, { restartAfter: length });
+  const undone = (fault: Document, undo: Document) => [
+    { at, ...fault },
+    ...(random.chance(60) ? [{ at: end, ...undo }] : []),
+  ];
+  const delay = random.pick(['50ms', '250ms', '400ms', '900ms']);
+  const link = random.pick([
+    { loss: '50%' },
+    { cut: true },
+    { latency: delay },
+    { bandwidth: random.pick(['4MiB', '4MB']) },
+  ]);
+  const step = random.pick([300, 2500, 2501, 20_000]) * random.pick([1, -1]);
+  const slow = random.pick(['slow', 'slowSync']);
+  return [
+    [{ at, crash: { nodes, ...restart, wipe: random.chance(40) } }],
+    [{ at, stop: { nodes, ...restart } }],
+    [{ at, pause: { nodes, ...ending } }],
+    [
+      {
+        at,
+        partition: { groups: [nodes, all.filter((node) => !nodes.includes(node))], ...ending },
+      },
+    ],
+    [{ at, link: { [random.pick(['from', 'to'])]: nodes, ...link, ...ending } }],
+    undone({ clock: { nodes, step: `${step}ms` } }, { clock: { nodes, step: `${-step}ms` } }),
+    undone(
+      { clock: { nodes, drift: random.pick(['-200000ppm', '200000ppm']) } },
+      { clock: { nodes, drift: '0ppm' } },
+    ),
+    undone({ disk: { nodes, [slow]: delay } }, { disk: { nodes, [slow]: '0s' } }),
+    undone({ disk: { nodes, full: true } }, { disk: { nodes, full: false } }),
+  ];
+}
+
+/** Production nodes with any faults, and every kind of client. */
 export function productionScenario(random: Choices, workload: Document): Document {
   const time = () => `${random.between(2000, 6000)}ms`;
+  const nodes = [...NODES, ...random.pick([[], [], ['n4'], ['n4', 'n5']])];
+  const burst = random.pick([{ scan: true }, { valueSize: random.pick(['16KiB', '17KiB']) }]);
   const faults = [
-    { crash: { nodes: 'n1', restartAfter: '500ms' } },
-    { pause: { nodes: 'n2', for: '1s' } },
+    ...Array.from({ length: random.between(0, 2) }, () =>
+      random.pick(healthFaults(random, nodes)),
+    ).flat(),
+    ...(nodes.length > 3 && random.chance(25) ? [{ at: time(), removeOwner: 'n4' }] : []),
+    ...(random.chance(30)
+      ? [{ at: time(), burst: { clients: ['c1'], operations: ['put'], ...burst } }]
+      : []),
   ];
   return {
     duration: '8s',
-    cluster: { nodes: 3, preset: 'production', ring: { tokens: 4 } },
-    network: { latency: { distribution: 'uniform', min: '1ms', max: '30ms' } },
+    cluster: {
+      nodes: nodes.length,
+      ...random.maybe(25, { zones: 3 }),
+      preset: 'production',
+      ring: { tokens: 4 },
+    },
+    network: {
+      latency: { distribution: 'uniform', min: '1ms', max: '30ms' },
+      ...random.maybe(10, { loss: { probability: '5%', from: '2s', to: '3s' } }),
+    },
     workload: {
       clients: 4,
       libraryClients: 2,
@@ -81,7 +137,7 @@ export function productionScenario(random: Choices, workload: Document): Documen
       })),
       ...workload,
     },
-    faults: faults.filter(() => random.chance(40)).map((fault) => ({ at: time(), ...fault })),
+    faults,
   };
 }
 
@@ -128,12 +184,16 @@ export function withWrongGrant(log: Log, random: Choices): Log {
   });
 }
 
-/** Makes one request fail: a scripted one, a call of the library, or one that a node answers. */
+/** Makes one request fail: a scripted one, a call of the library, a scan, or one that a node answers. */
 export function withError(log: Log, random: Choices): Log {
-  const responses = random.pick<EventView[]>([
+  const responses = random.pick<readonly EventView[]>([
     responsesOf(log).filter(({ data }) => data.client === 0),
     responsesOf(log).filter(({ data }) => data.client === 1),
+    eventsOf(log, 'scanned'),
     eventsOf(log, 'sent').filter(({ data }) => data?.kind === 'answer'),
   ]);
-  return editOne(log, random, responses, () => ({ outcome: 'unknown', reason: 'no quorum' }));
+  const reason = random.chance(80) ? 'no quorum' : random.pick(['overloaded', 'out of memory']);
+  return editOne(log, random, responses, ({ kind }) =>
+    kind === 'scanned' ? { error: 'no quorum' } : { outcome: 'unknown', reason },
+  );
 }

@@ -5,7 +5,7 @@ import { edited, logOf } from '../logs';
 import { wildScenario } from '../wild-scenarios';
 import { MEMBERSHIP_DEFINITIONS } from './membership';
 import { RING_DEFINITIONS } from './ring';
-import { churn, lastingPause, ringChanges } from './scenarios';
+import { churn, lastingFaults, ringChanges } from './scenarios';
 
 /** Changes fields of one random event of a kind, if there is any. */
 function withEdit(
@@ -99,7 +99,7 @@ describe('the healthy part of the ring', () => {
   const { oneRingPerEpoch: _, ...definitions } = RING_DEFINITIONS;
   compareWithDefinitions({
     definitions,
-    sources: { pauses: { seeds: 10, log: (seed, random) => logOf(lastingPause(random), seed) } },
+    sources: { faults: { seeds: 10, log: (seed, random) => logOf(lastingFaults(random), seed) } },
     checks: () => [check, { ...check, healthyOnly: false }],
     thresholds: { within: { check: (withinTicks) => ({ ...check, withinTicks }) } },
   });

@@ -2,6 +2,7 @@
 
 import { type Document, isValid } from '../../support/random-scenarios';
 import type { Choices } from '../choices';
+import { healthFaults } from '../clients/sources';
 
 const OWNERS = ['n1', 'n2', 'n3', 'n4'];
 const NODES = [...OWNERS, 'n5'];
@@ -76,9 +77,22 @@ export function ringChanges(random: Choices): Document {
   return isValid(scenario) ? scenario : ringChanges(random);
 }
 
-export function lastingPause(random: Choices): Document {
-  return ringScenario(random, [
-    { at: '5s', pause: random.pick([['n5'], ['n2', 'n3']]) },
-    { at: '6s', removeOwner: 'n4' },
+/** A ring change after faults of any kind, many of which never end. */
+export function lastingFaults(random: Choices): Document {
+  const request = random.pick([
+    { removeOwner: 'n4' },
+    { addOwner: 'n5' },
+    { addOwner: { node: 'n5', replaces: 'n4' } },
   ]);
+  return {
+    duration: random.pick(['12s', '30s']),
+    cluster: { nodes: 5, later: ['n5'], preset: 'production', ring: { tokens: 4 } },
+    faults: [
+      { at: '1s', start: 'n5' },
+      ...Array.from({ length: random.between(1, 2) }, () =>
+        random.pick(healthFaults(random, NODES)),
+      ).flat(),
+      { at: '6s', ...request },
+    ],
+  };
 }

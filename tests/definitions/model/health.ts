@@ -66,8 +66,8 @@ function outagesBy(log: Log, step: ResolvedFault, later: readonly ResolvedFault[
       }),
     );
   if ('stop' in step) return [{ hosts: nodesOf(step.stop), from, to: from }];
-  if ('burst' in step && (step.burst.valueBytes ?? 0) > 16 * 1024)
-    return [{ hosts: step.burst.clients, from, to: from }];
+  if ('burst' in step && (step.valueBytes ?? 0) > 16 * 1024)
+    return [{ hosts: step.burst, from, to: from }];
   return [];
 }
 
